@@ -1,6 +1,6 @@
 export default {
   displayName: 'packages-e2e',
   preset: '../../jest.preset.js',
-  // npm installs from the registry, which has bad minutes.
+  // The tests install packages from the npm registry, which can be slow for minutes at a time.
   testTimeout: 600_000,
 };

@@ -1,6 +1,6 @@
 export default {
   displayName: 'simulate-e2e',
   preset: '../../jest.preset.js',
-  // CI gives these tests only the CPU time that the others leave. No test sleeps.
+  // The timeout is long, because in CI these tests get only the CPU time that the other tests leave.
   testTimeout: 3_600_000,
 };

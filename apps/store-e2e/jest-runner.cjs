@@ -2,8 +2,8 @@ const { join, relative } = require('node:path');
 const { default: TestRunner } = require('jest-runner');
 
 /**
- * The files that run two at a time. Each leaves a core idle while it waits for one process to start, or for npm.
- * A file belongs here only if it waits for conditions, and asserts nothing about durations or failed requests.
+ * The test files that run two at a time. Each leaves a core idle while it waits for a process to start, or for npm. A
+ * file belongs here only if it waits for conditions, and asserts nothing about durations or failed requests.
  */
 const paired = new Set(
   `upgrade stored-data earlier-release/group-upgrade nightly/older-releases nightly/containers nightly/nx-serve

@@ -1,4 +1,4 @@
-// Jest loads modules itself, past Node's hooks: this transformer does for it what src/mutants/load-hook.ts does.
+// Jest bypasses Node's module hooks, so this transformer applies a mutant's edits in place of src/mutants/load-hook.ts.
 import { createTransformer } from '@swc/jest';
 import { plantedMutant, withMutant } from './dist/mutants/plant.js';
 

@@ -1,6 +1,6 @@
 export default {
   displayName: 'teach',
   preset: '../../jest.preset.js',
-  // Hundreds of schedules take a while on a busy machine. No test sleeps.
+  // The timeout is long, because hundreds of schedules take a while on a busy machine.
   testTimeout: 600_000,
 };

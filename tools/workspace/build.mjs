@@ -1,4 +1,4 @@
-// `tsc -b` with a line that says how far it is: the first build takes up to a minute.
+// Runs `tsc -b` and shows its progress, because the first build takes up to a minute.
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';

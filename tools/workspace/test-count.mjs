@@ -30,5 +30,5 @@ export function printCount({ hasPassed, allowsSkips = true }) {
   process.exitCode = isGreen ? 0 : 1;
 }
 
-// As a program, it takes the exit status of the checks, and requires that no test was skipped.
+// When this file is run as a program, its argument is the exit status of the checks, and no test may have been skipped.
 if (process.argv[1] === import.meta.filename) printCount({ hasPassed: process.argv[2] === '0', allowsSkips: false });

@@ -20,7 +20,10 @@ import { map } from 'rxjs';
 import { Cached, CacheInterceptor, CoherentCacheModule } from '@quorumkit/cache';
 import { followPostgres } from '@quorumkit/cache/postgres';
 
-/** Appends its name and its number of calls to the response, which shows its position and whether it ran on a hit. */
+/**
+ * Creates an interceptor that appends its name and call count to the response. The response then shows the order of the
+ * interceptors, and whether this one ran on a cache hit.
+ */
 function signing(name: string): NestInterceptor {
   let calls = 0;
   return { intercept: (_, next) => next.handle().pipe(map((steps: string[]) => [...steps, `${name} ${++calls}`])) };

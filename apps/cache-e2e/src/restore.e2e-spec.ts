@@ -49,7 +49,8 @@ async function run(program: string, ...parameters: string[]): Promise<void> {
     ['pg_restore', false],
     ['psql', true],
   ])('serves the restored data after %s has replaced the whole database, with install: %s', async (program, install) => {
-    // The check makes loading the data outlast two checks of the catalog.
+    // The CHECK constraint slows the restore down, so that it spans two of the cache's periodic checks of the system
+    // catalog.
     await bed.sql(`create table big (id int check (current_setting('application_name') = '' or pg_sleep(2.2) is not null));
       insert into big values (1); ${postgres.installSql({ tables: 'all' })}`);
     const instance = await bed.start({ install });

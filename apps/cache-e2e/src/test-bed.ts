@@ -95,7 +95,6 @@ const schema = `
 export class TestBed {
   readonly log: string[] = [];
   readonly url: string;
-  /** The application's pool. */
   readonly pool: Pool;
   private readonly closers: (() => Promise<unknown>)[] = [];
   private static databases = 0;

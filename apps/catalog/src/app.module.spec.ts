@@ -38,8 +38,8 @@ async function restart(options: { leaseMs?: number } = {}): Promise<CatalogApp> 
 const sale = { intent: 5, name: 'tux', quantity: 3 };
 const problem = (code: string) => expect.objectContaining({ type: `urn:toystore:problem:${code}` });
 
-describe('products', () => {
-  it('are returned with the catalog version at which they were read', async () => {
+describe('the catalog’s GET /products routes', () => {
+  it('return a product together with the catalog version (epoch and sequence) at which it was read', async () => {
     const app = await start();
 
     const before = await app.get('/products/tux');
@@ -51,7 +51,7 @@ describe('products', () => {
     expect(Number(after.body['sequence'])).toBeGreaterThan(Number(before.body['sequence']));
   });
 
-  it('are listed in the order of the toy list, all at the same version', async () => {
+  it('list the products in the order of toys.csv, all at the same catalog version', async () => {
     const app = await start();
 
     const { body } = await app.get('/products');
@@ -65,7 +65,7 @@ describe('products', () => {
     expect(body['sequence']).toBe((await app.get('/products/fox')).body['sequence']);
   });
 
-  it('are suggested when a request spells the name in another letter case', async () => {
+  it('suggest the existing product name when the requested name differs only in letter case', async () => {
     const app = await start();
 
     expect((await app.get('/products/TUX')).body).toMatchObject({ similar: 'tux' });
@@ -73,7 +73,7 @@ describe('products', () => {
   });
 
   it.each(['TUX', 'constructor', '__proto__', '=1'])(
-    'do not include %s, and the 404 response has a version',
+    'respond with 404 and the catalog version for the unknown product name %s',
     async (name) => {
       const app = await start();
 
@@ -85,7 +85,7 @@ describe('products', () => {
   );
 });
 
-describe('POST /debits', () => {
+describe('the catalog’s POST /debits (deducts ordered quantities from the stock)', () => {
   it('returns a result for each debit of a batch, in order', async () => {
     const app = await start();
 
@@ -112,7 +112,7 @@ describe('POST /debits', () => {
     expect(version).toBe(`${body['epoch']};${body['sequence']}`);
   });
 
-  it('rejects a deposed leader, sells nothing to it, and counts the rejection', async () => {
+  it('responds with 412 to an order leader of an older term, sells nothing, and counts the rejection', async () => {
     const app = await start();
     await app.debit([], { term: 3 });
     expect(await app.metricOf('toystore_catalog_fenced_batches_total')).toBe(0);
@@ -124,7 +124,7 @@ describe('POST /debits', () => {
     expect(await app.metricOf('toystore_catalog_fenced_batches_total')).toBe(1);
   });
 
-  it('rejects the delayed call of a paused leader, even for debits that were never executed', async () => {
+  it('responds with 412 to delayed calls from a replaced order leader, for both repeated and new debits', async () => {
     const app = await start();
     await app.debit([sale], { term: 2 });
     await app.debit([], { term: 3, settledThrough: 4 });
@@ -142,18 +142,18 @@ describe('POST /debits', () => {
   });
 
   it.each([
-    ['nothing', {}],
+    ['no fields', {}],
     ['a negative quantity', { term: 1, settledThrough: 0, debits: [{ ...sale, quantity: -1 }] }],
-    ['an intent without an id', { term: 1, settledThrough: 0, debits: [{ name: 'tux', quantity: 1 }] }],
-  ])('rejects %s', async (_what, body) => {
+    ['a debit without an id', { term: 1, settledThrough: 0, debits: [{ name: 'tux', quantity: 1 }] }],
+  ])('responds with 400 to a body with %s', async (_what, body) => {
     const app = await start();
 
     expect(await app.post(body)).toMatchObject({ status: 400, body: problem('validation-failed') });
   });
 });
 
-describe('a restart', () => {
-  it('keeps the stock, the outcomes and the fencing term, under a higher epoch', async () => {
+describe('the catalog after a restart', () => {
+  it('still has its stock, its debit results and the highest leader term seen, and starts a higher epoch', async () => {
     const first = await start();
     const epoch = Number((await first.get('/products/tux')).body['epoch']);
     await first.debit([sale], { term: 4 });
@@ -168,7 +168,7 @@ describe('a restart', () => {
     expect((await second.get('/audit')).body).toMatchObject({ soldDebits: 1 });
   });
 
-  it('does not read the toy list again, because the log is the source of truth', async () => {
+  it('does not read toys.csv again, because its log is the source of truth', async () => {
     await start();
     await writeFile(join(folder, 'toys.csv'), 'broken');
 
@@ -177,7 +177,7 @@ describe('a restart', () => {
     expect(await second.quantityOf('tux')).toBe(10);
   });
 
-  it('acknowledges no sale before the leases of the previous run have expired, and serves reads meanwhile', async () => {
+  it('acknowledges no sale until the cache leases granted before the restart expire, but serves reads', async () => {
     await start({ leaseMs: 400 });
     const app = await restart({ leaseMs: 400 });
     const openedAt = performance.now();
@@ -193,8 +193,8 @@ describe('a restart', () => {
   });
 });
 
-describe('a restart with another lease duration', () => {
-  it('still waits for the longer leases of the previous run, and forgets them once they have expired', async () => {
+describe('the catalog after a restart with a different cache lease duration', () => {
+  it('delays sales until the longer leases from before the restart expire, then records the shorter duration', async () => {
     await start({ leaseMs: 800 });
     const app = await restart({ leaseMs: 100 });
     const { ledger } = app.app.get(StockStateMachine);
@@ -213,7 +213,7 @@ describe('a restart with another lease duration', () => {
     );
   });
 
-  it('records the lease duration in the log before the catalog opens', async () => {
+  it('records a longer lease duration in its log before it serves requests', async () => {
     const first = await start({ leaseMs: 100 });
     expect(first.app.get(StockStateMachine).ledger.longestLeaseMs).toBe(100);
 
@@ -223,8 +223,8 @@ describe('a restart with another lease duration', () => {
   });
 });
 
-describe('the first start', () => {
-  it('lists every problem in the initial stock and does not open the catalog', async () => {
+describe('the catalog at its first start', () => {
+  it('fails to start and lists every problem when toys.csv is invalid', async () => {
     await writeFile(join(folder, 'toys.csv'), 'name,quantity,price\ntux,-1,25.99\ntux,1,free\n');
 
     await expect(start()).rejects.toThrow(/line 2: quantity "-1"[^]*line 3: name "tux"[^]*line 3: price "free"/);
@@ -233,17 +233,17 @@ describe('the first start', () => {
     expect(await (await start()).quantityOf('tux')).toBe(1);
   });
 
-  it('reports a missing toy list', async () => {
+  it('fails to start and names the file when toys.csv is missing', async () => {
     await rm(join(folder, 'toys.csv'));
 
     await expect(start()).rejects.toThrow(/toys\.csv[^]*a file that can be read/);
   });
 });
 
-describe('/toys', () => {
+describe('the catalog’s /toys routes (CSV import and export)', () => {
   const list = 'name;quantity;price\ntux;99;19,99\nowl;5;1,50\n';
 
-  it('previews the changes of a toy list, and applies them durably on request', async () => {
+  it('preview the changes of a CSV file with apply=false, and store them durably with apply=true', async () => {
     const app = await start();
     await app.debit([sale]);
 
@@ -268,7 +268,7 @@ describe('/toys', () => {
     ]);
   });
 
-  it('rejects the whole list if it has an error, and reports where the error is', async () => {
+  it('reject the whole CSV file if one row is invalid, and report the line of that row', async () => {
     const app = await start();
 
     const response = await app.sendToys(`${list}cat;1;free\n`, 'apply=true');
@@ -278,7 +278,7 @@ describe('/toys', () => {
     expect((await app.get('/products/owl')).status).toBe(404);
   });
 
-  it('exports a list that changes nothing when it is imported', async () => {
+  it('export a CSV file that changes nothing when it is imported again', async () => {
     const app = await start();
     await app.sendToys('name,quantity,price\n"=1+1, ""big""",5,1000\n', 'apply=true');
 
@@ -288,7 +288,7 @@ describe('/toys', () => {
     expect(await app.sendToys(body, 'apply=true')).toMatchObject({ body: { added: [], repriced: [], unchanged: 3 } });
   });
 
-  it('accepts 10,000 toys with names of the maximum length, and no more', async () => {
+  it('reject an import that adds a toy to a catalog of 10,000 toys with maximum-length names', async () => {
     const longest = Array.from({ length: 10_000 }, (_, n) => `${'🐧'.repeat(59)}${10_000 + n},1,1\n`);
     await writeFile(join(folder, 'toys.csv'), `name,quantity,price\n${longest.join('')}`);
 
@@ -300,7 +300,7 @@ describe('/toys', () => {
   });
 });
 
-describe('restocking', () => {
+describe('the catalog’s RestockService', () => {
   it('refills sold-out toys, and the audit shows the restocked units', async () => {
     const app = await start();
     await app.debit([{ intent: 1, name: 'fox', quantity: 1 }, sale]);
@@ -315,7 +315,7 @@ describe('restocking', () => {
 });
 
 describe('catalog.csv', () => {
-  it('shows the stock as it was when the catalog stopped', async () => {
+  it('contains the final stock after the catalog has stopped', async () => {
     const app = await start();
     await app.debit([sale]);
 

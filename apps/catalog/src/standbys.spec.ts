@@ -65,8 +65,8 @@ function servingLeader(among: readonly string[] = ids): Promise<{ id: string; ca
 
 const others = (id: string): readonly string[] => ids.filter((other) => other !== id);
 
-describe('several catalogs', () => {
-  it('serve sales and reads at the leader, and the followers respond with the leader’s address', async () => {
+describe('a group of three catalog replicas', () => {
+  it('serves sales and reads at the leader, while a follower responds with 421 and the leader’s id', async () => {
     const leader = await servingLeader();
     const standBy = catalogs.get(others(leader.id)[0] ?? '') as CatalogApp;
 
@@ -86,7 +86,7 @@ describe('several catalogs', () => {
     expect((await standBy.get('/audit/copy')).body).toMatchObject({ epoch: 0, soldDebits: 1 });
   });
 
-  it('begin a new epoch at each leader change, and acknowledge no sale before the previous epoch’s leases have expired', async () => {
+  it('starts a new epoch after a leader change, and delays sales until the old cache leases have expired', async () => {
     const first = await servingLeader();
     await first.catalog.debit([sale]);
     const epoch = epochOf(first.catalog) as number;
@@ -104,7 +104,7 @@ describe('several catalogs', () => {
     expect(epochOf(second.catalog)).toBeGreaterThan(epoch);
   });
 
-  it('do not apply a correction again when it is retried after a failover', async () => {
+  it('does not apply a stock correction again when it is retried after a failover', async () => {
     const payload = JSON.stringify({ key: 'a', action: 'set', name: 'tux', quantity: 50 });
     const headers = { 'content-type': 'application/json' };
     const request = { method: 'POST', url: '/toys/corrections', headers, payload } as const;
@@ -124,7 +124,7 @@ describe('several catalogs', () => {
     expect((await first.catalog.call(request)).statusCode).toBe(421);
   });
 
-  it('serve no stock and renew no lease once partitioned, although they still consider themselves the leader', async () => {
+  it('serves no read and renews no cache lease at a partitioned leader that has not yet stepped down', async () => {
     const { id, catalog } = await servingLeader();
     const callbackUrl = 'http://127.0.0.1:9';
     const capability = 'c'.repeat(64);

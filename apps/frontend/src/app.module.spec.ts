@@ -33,8 +33,8 @@ async function post(app: INestApplication, type: string | undefined, order: obje
   return reply.status;
 }
 
-describe.each(['application/json', 'application/x-www-form-urlencoded', undefined])('an order sent as %s', (type) => {
-  it('passes middleware, guards, interceptors and pipes, and a guard and a filter can reject it', async () => {
+describe.each(['application/json', 'application/x-www-form-urlencoded', undefined])('an order request with the content type %s', (type) => {
+  it('passes middleware, guards, interceptors and pipes, and reaches the exception filter when a guard denies it', async () => {
     const probe = new PipelineProbe();
     const group = new ScriptedOrderGroup({ placements: [placed, placed] });
     application = await publicApp({ group, builder: Test.createTestingModule({ imports: [probe.around(AppModule)] }) });
@@ -48,7 +48,7 @@ describe.each(['application/json', 'application/x-www-form-urlencoded', undefine
     expect(probe.seen).toEqual(['middleware', 'guard', 'interceptor', 'pipe', 'middleware', 'guard', 'filter']);
   });
 
-  it('is rejected by a guard on the controller', async () => {
+  it('gets 403 and is not placed when a guard on the controller denies it', async () => {
     let denies = true;
     UseGuards({ canActivate: () => !denies })(OrdersController);
     const group = new ScriptedOrderGroup({ placements: [placed] });
@@ -61,13 +61,13 @@ describe.each(['application/json', 'application/x-www-form-urlencoded', undefine
   });
 });
 
-describe('class-validator', () => {
+describe('request validation in the frontend', () => {
   it.each([
     ['POST', '/orders'],
     ['GET', '/orders/0'],
     ['GET', '/products?page=1'],
     ['GET', '/products/tux'],
-  ] as const)('validates %s %s', async (method, url) => {
+  ] as const)('runs class-validator for %s %s', async (method, url) => {
     application = await publicApp();
     const validate = jest.spyOn(Validator.prototype, 'validate');
 
@@ -76,7 +76,7 @@ describe('class-validator', () => {
     expect(validate).toHaveBeenCalled();
   });
 
-  it('validates and transforms the DTOs of a new route', async () => {
+  it('validates and transforms the DTOs of a controller that a developer adds', async () => {
     class Subscription {
       @IsEmail() email!: string;
     }
@@ -113,7 +113,7 @@ it.each([
   [422, 'Unprocessable Entity'],
   [503, 'The service is not available'],
   [504, 'The outcome is not known'],
-])('keeps the status %i and the message of an exception from a new route', async (status, title) => {
+])('the frontend preserves the status %i and the message of an HttpException from an added controller', async (status, title) => {
   @Controller('failing')
   class FailingController {
     @Get() fail() {
@@ -128,7 +128,7 @@ it.each([
   expect([response.statusCode, response.json()]).toMatchObject([status, { status, title, detail: 'My message.' }]);
 });
 
-it('boots with only its configuration replaced, on a plain adapter, and calls the catalog through HttpService', async () => {
+it('the frontend boots on a plain FastifyAdapter with only its config overridden, and reads via HttpService', async () => {
   const stock = { name: 'tux', priceCents: 2599, quantity: 3, epoch: 1, sequence: 1 };
   const peer = new LoopbackPeer(async () => ({ kind: 'answer', status: 200, json: stock }));
   const url = await peer.start();

@@ -140,7 +140,7 @@ for (const [engine, isInstalled, startServer] of engines) {
 
       for (const [round, signal] of (['SIGTERM', 'SIGKILL'] as const).entries()) {
         await Promise.all([send(hundred(5 * round)), send(hundred(5 * round + 1)), end(worker, signal)]);
-        // The API ends as soon as its requests are accepted, while there is no worker to apply them.
+        // The API process is stopped as soon as its requests are accepted, while no worker is running to apply them.
         await send(hundred(5 * round + 2));
         await end(api, signal);
         [api, worker] = await Promise.all([fleet.start('a', setups.a), fleet.start('b', setups.b)]);

@@ -27,7 +27,7 @@ describe('POST /orders', () => {
     expect(catalog.stock.get('tux')).toBe(7);
   });
 
-  it('replays the response for a repeated key, and marks it as replayed', async () => {
+  it('returns the original response for a repeated Idempotency-Key, and marks it as replayed', async () => {
     const catalog = await start();
     await order.place({ name: 'tux', quantity: 3 });
 
@@ -38,7 +38,7 @@ describe('POST /orders', () => {
     expect(catalog.stock.get('tux')).toBe(7);
   });
 
-  it('rejects a key that was used for a different order', async () => {
+  it('responds with 422 to an Idempotency-Key that was used for a different order', async () => {
     await start();
     await order.place({ name: 'tux', quantity: 3 });
 
@@ -49,25 +49,25 @@ describe('POST /orders', () => {
 
   it.each([
     ['an unknown product', { name: 'unicorn', quantity: 1 }, 404, 'unknown-product'],
-    ['more than there is', { name: 'fox', quantity: 2 }, 400, 'insufficient-stock'],
+    ['a quantity above the stock', { name: 'fox', quantity: 2 }, 400, 'insufficient-stock'],
     ['no quantity', { name: 'fox' }, 400, 'validation-failed'],
-    ['a fraction', { name: 'fox', quantity: 1.5 }, 400, 'validation-failed'],
-    ['nothing', { name: 'fox', quantity: 0 }, 400, 'validation-failed'],
-    ['a formula, which is a name like others', { name: '=1+1', quantity: 1 }, 404, 'unknown-product'],
+    ['a fractional quantity', { name: 'fox', quantity: 1.5 }, 400, 'validation-failed'],
+    ['quantity 0', { name: 'fox', quantity: 0 }, 400, 'validation-failed'],
+    ['an unknown name that looks like a formula', { name: '=1+1', quantity: 1 }, 404, 'unknown-product'],
     ['a name with a line break', { name: 'a\nb', quantity: 1 }, 400, 'validation-failed'],
     ['a note of 201 characters', { name: 'fox', quantity: 1, note: 'x'.repeat(201) }, 400, 'validation-failed'],
     ['a note that is not a string', { name: 'fox', quantity: 1, note: 7 }, 400, 'validation-failed'],
-    ['a note that acts on terminals', { name: 'fox', quantity: 1, note: '\u001b[2J' }, 400, 'validation-failed'],
-    ['a note with half a character', { name: 'fox', quantity: 1, note: '\ud83c' }, 400, 'validation-failed'],
+    ['a terminal escape sequence in the note', { name: 'fox', quantity: 1, note: '\u001b[2J' }, 400, 'validation-failed'],
+    ['a lone surrogate in the note', { name: 'fox', quantity: 1, note: '\ud83c' }, 400, 'validation-failed'],
     ['unknown properties', { name: 'fox', quantity: 1, price: 0 }, 400, 'validation-failed'],
-  ])('rejects %s', async (_what, body, status, code) => {
+  ])('rejects an order with %s', async (_what, body, status, code) => {
     await start();
 
     expect(await order.place(body)).toMatchObject({ status, body: problem(code) });
     expect((await order.get('/audit')).body).toMatchObject({ orders: 0, openIntents: 0 });
   });
 
-  it.each(['', '""', '"  "', 'two words', 'x'.repeat(256)])('rejects the key %p', async (key) => {
+  it.each(['', '""', '"  "', 'two words', 'x'.repeat(256)])('responds with 400 to the invalid Idempotency-Key %p', async (key) => {
     await start();
 
     const response = await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': key });
@@ -75,13 +75,13 @@ describe('POST /orders', () => {
     expect(response).toMatchObject({ status: 400, body: problem('invalid-idempotency-key') });
   });
 
-  it('rejects a deadline that is not a number', async () => {
+  it('responds with 400 to a Deadline-Ms header that is not a number', async () => {
     await start();
 
     expect(await order.place({ name: 'tux', quantity: 1 }, { 'deadline-ms': 'soon' })).toMatchObject({ status: 400 });
   });
 
-  it('writes nothing for a deadline that has passed', async () => {
+  it('responds with 503 and queues no order when the request’s deadline has already passed', async () => {
     await start();
 
     const response = await order.place({ name: 'tux', quantity: 1 }, { 'deadline-ms': '0' });
@@ -90,7 +90,7 @@ describe('POST /orders', () => {
     expect(order.app.get(Leadership).unrecordedCount).toBe(0);
   });
 
-  it('reports an unknown outcome when the catalog does not respond by the deadline, and a retry with the same key gets the result', async () => {
+  it('responds with 504 when the catalog misses the deadline, and a retry with the same key gets the order number', async () => {
     const catalog = await start();
     const release = catalog.holdCalls();
 
@@ -102,7 +102,7 @@ describe('POST /orders', () => {
     expect(again).toMatchObject({ status: 200, body: { order_number: 0 } });
   });
 
-  it('rejects new orders while the catalog is unreachable, continues the open ones, and recovers automatically', async () => {
+  it('responds with 503 to new orders while the catalog is unreachable, and completes pending ones when it is back', async () => {
     const catalog = await start();
     const leadership = order.app.get(Leadership);
     const reachability = order.app.get(CatalogReachability);
@@ -122,7 +122,7 @@ describe('POST /orders', () => {
     expect(retried).toMatchObject({ status: 200, body: { order_number: 1 } });
   });
 
-  it('detects that the catalog is back although no order is waiting for it', async () => {
+  it('accepts orders again when the catalog recovers, even if no pending order triggers a call to it', async () => {
     const catalog = await start();
     const reachability = order.app.get(CatalogReachability);
     await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': 'before' });
@@ -140,7 +140,7 @@ describe('POST /orders', () => {
     });
   });
 
-  it('refuses what is beyond its limits at once and completes what it took', async () => {
+  it('responds with 429 immediately above the limit of concurrent requests, and completes the accepted orders', async () => {
     const catalog = new FakeCatalog({ tux: 10 });
     await start(catalog, { requestsMax: 2 });
     const release = catalog.holdCalls();
@@ -155,7 +155,7 @@ describe('POST /orders', () => {
     expect((await Promise.all(taken)).map((response) => response.status)).toEqual([200, 200]);
   });
 
-  it('rejects new orders while too many wait for the catalog', async () => {
+  it('responds with 429 to new orders while too many orders are waiting for the catalog', async () => {
     const catalog = new FakeCatalog({ tux: 10 });
     await start(catalog, { pendingOrdersMax: 1 });
     const release = catalog.holdCalls();
@@ -172,8 +172,8 @@ describe('POST /orders', () => {
   });
 });
 
-describe('a follower', () => {
-  it('redirects orders and order queries to the leader, and still serves its log and audit', async () => {
+describe('an order replica that is not the leader', () => {
+  it('responds with 421 to orders and order lookups, but still serves the order list and /audit', async () => {
     await start();
     await order.place({ name: 'tux', quantity: 1 });
     await order.app.get(Leadership).leave();
@@ -191,7 +191,7 @@ describe('a follower', () => {
 });
 
 describe('GET /orders', () => {
-  it('finds an order, and responds with 404 only after a quorum confirms the read', async () => {
+  it('returns an existing order by its number, and responds with 404 for an unknown number', async () => {
     await start();
     await order.place({ name: 'tux', quantity: 2 });
 
@@ -199,13 +199,13 @@ describe('GET /orders', () => {
     expect(await order.get('/orders/1')).toMatchObject({ status: 404, body: problem('order-not-found') });
   });
 
-  it.each(['01', '-1', '1e3', '1.0', 'abc', '9007199254740993'])('rejects %s as an order number', async (number) => {
+  it.each(['01', '-1', '1e3', '1.0', 'abc', '9007199254740993'])('responds with 400 to the invalid order number %s', async (number) => {
     await start();
 
     expect(await order.get(`/orders/${number}`)).toMatchObject({ status: 400 });
   });
 
-  it('returns a note of 200 characters, but not to a caller whose release has no notes', async () => {
+  it('returns an order’s 200-character note, but omits it for a caller whose release does not support notes', async () => {
     await start();
     const note = '🎁'.repeat(200);
     await order.place({ name: 'tux', quantity: 2, note });
@@ -230,7 +230,7 @@ describe('GET /orders', () => {
   });
 
   it.each(['/orders?after=x', '/orders?after=-2', '/orders?limit=0', '/orders?after=1&after=2'])(
-    'rejects %s',
+    'responds with 400 to the invalid paging query %s',
     async (url) => {
       await start();
 
@@ -240,7 +240,7 @@ describe('GET /orders', () => {
 });
 
 describe('GET /audit', () => {
-  it('reports the applied state', async () => {
+  it('reports the replica’s role, its order count and the units sold per product', async () => {
     const catalog = await start();
     await order.place({ name: 'tux', quantity: 2 });
 
@@ -258,7 +258,7 @@ describe('orders.csv', () => {
     return read();
   }
 
-  it('follows the applied log', async () => {
+  it('gets a row for each placed order', async () => {
     await start();
     await order.place({ name: 'tux', quantity: 2 }, { 'idempotency-key': 'a' });
     await order.place({ name: 'fox', quantity: 1 }, { 'idempotency-key': 'b' });
@@ -266,7 +266,7 @@ describe('orders.csv', () => {
     expect(await csvWith('1,fox,1\n')).toBe('\ufeffnumber,name,quantity\n0,tux,2\n1,fox,1\n');
   });
 
-  it('gets a note column with the first note, and writes notes as text', async () => {
+  it('gains a note column with the first order that has a note, and escapes notes for spreadsheets', async () => {
     await start();
     await order.place({ name: 'tux', quantity: 2 });
     await csvWith('0,tux');

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findFreeBasePort } from '@toystore/lab';
 
-describe.each(['catalog', 'order', 'frontend'])('%s', (service) => {
+describe.each(['catalog', 'order', 'frontend'])('the %s service', (service) => {
   const project = join(import.meta.dirname, '../..', service);
   let folder: string;
   let env: NodeJS.ProcessEnv;
@@ -31,7 +31,7 @@ describe.each(['catalog', 'order', 'frontend'])('%s', (service) => {
   });
   afterAll(() => rm(folder, { recursive: true }));
 
-  describe('bundled', () => {
+  describe('as a single-file bundle', () => {
     let seen: { readonly modules: readonly string[]; readonly stack: string };
 
     beforeAll(async () => {
@@ -40,7 +40,7 @@ describe.each(['catalog', 'order', 'frontend'])('%s', (service) => {
       seen = JSON.parse(/^\{"isCurrent".*$/m.exec(stdout)?.[0] ?? stdout) as typeof seen;
     });
 
-    it('is current after a build, and V8 accepts its code cache', () => {
+    it('is up to date after a build, and V8 accepts its code cache', () => {
       expect(seen).toMatchObject({ isCurrent: true, isCodeCacheRejected: false });
     });
 
@@ -48,7 +48,7 @@ describe.each(['catalog', 'order', 'frontend'])('%s', (service) => {
       expect(seen.modules).toEqual([]);
     });
 
-    it('names source files and their lines in a stack trace', async () => {
+    it('shows the original source files and line numbers in a stack trace', async () => {
       const source = join(project, `src/config/${service}.config.ts`);
       const lines = (await readFile(source, 'utf8')).split('\n');
 

@@ -34,7 +34,7 @@ describe('the stock that shoppers see', () => {
     if (result.kind !== 'placed') throw new Error(`The order request returned ${JSON.stringify(result)}.`);
   }
 
-  it('is never served from a cache fill that a sale invalidated while it was loading', async () => {
+  it('is not stale when a sale happens while the frontend is loading the product into its cache', async () => {
     const port = await findFreeBasePort();
     gate = await CatalogGate.open(portBlock(port).catalog, '/products/tux');
     sut = await startStoreUnderTest({ port, stock: 100, env: { CATALOG_URL: gate.url } });
@@ -62,7 +62,7 @@ describe('the stock that shoppers see', () => {
     expect((await sut.store.verify()).violations).toEqual([]);
   }, 240_000);
 
-  it('is never older than an acknowledged sale at any of three frontends, while they and the catalog are killed, paused and partitioned', async () => {
+  it('is never stale at any of three frontends while frontends and the catalog are killed, paused and partitioned', async () => {
     const dataDir = await mkdtemp(join(tmpdir(), 'toystore-coherence-'));
 
     const report = await runCoherence({

@@ -11,7 +11,7 @@ for (const { engine, isInstalled } of engines) {
   if (!isInstalled)
     console.warn(`NO ${engine}: the store is not tested on it here. Debian: apt-get install postgresql etcd-server.`);
   (isInstalled ? describe : describe.skip)(`a store that keeps its log on ${engine}`, () => {
-    it('neither loses nor duplicates orders while its processes are killed and the server crashes', async () => {
+    it('neither loses nor duplicates orders while its processes are killed and the database server crashes', async () => {
       const report = await chaosRun({
         title: engine,
         engine,

@@ -10,7 +10,7 @@ import { startStoreUnderTest, toys, until, type StoreUnderTest } from './store-u
 const replicas = ['order-1', 'order-2', 'order-3'];
 
 /** The tests share one store under load. Each checks that its fault occurred and that nothing was lost. */
-describe('with faults injected into the processes', () => {
+describe('a store under load with injected faults', () => {
   let sut: StoreUnderTest;
   const acknowledged: AcknowledgedOrder[] = [];
 
@@ -140,7 +140,7 @@ describe('with faults injected into the processes', () => {
 
   const hasExited = (armed: FaultedProcess): Promise<boolean> => Promise.resolve(exitOf(armed) !== undefined);
 
-  describe('every order is placed exactly once when', () => {
+  describe('when the order leader is killed at a specific step', () => {
     it.each([
       ['before-send', 'its log has an order that no follower has'],
       ['before-commit', 'a follower has an order that the leader has not committed'],
@@ -148,9 +148,9 @@ describe('with faults injected into the processes', () => {
       ['after-debit-answer', 'only the catalog has recorded the sale'],
       ['before-reply', 'the order is placed but not acknowledged'],
       ['after-reply', 'the order has just been acknowledged'],
-      ['before-sync', 'something in its log is not synced'],
+      ['before-sync', 'part of its log is not synced to disk'],
     ] as const)(
-      'the leader dies %s: %s',
+      'places every order exactly once after a kill at %s, where %s',
       async (at, _situation) => {
         await shopping(async (shoppers) => {
           const died = await faultLeader({ kind: 'kill', at, hit: 3 }, hasExited);
@@ -166,9 +166,9 @@ describe('with faults injected into the processes', () => {
     );
   });
 
-  describe('no order is lost when the leader is frozen', () => {
+  describe('when the order leader is frozen', () => {
     it.each([[500], [2_000], [5_000], [10_000]])(
-      'paused for %i ms',
+      'loses no order if the leader’s process is paused for %i ms',
       async (ms) => {
         await shopping(async (shoppers) => {
           const { name, pid } = await sut.store.pause('leader');
@@ -186,7 +186,7 @@ describe('with faults injected into the processes', () => {
       120_000,
     );
 
-    it('its event loop blocked for 5 s', async () => {
+    it('loses no order if the leader’s event loop is blocked for 5 s', async () => {
       await shopping(async (shoppers) => {
         const blocked = await sut.store.fault('leader', { kind: 'block', ms: 5_000 });
 
@@ -202,8 +202,8 @@ describe('with faults injected into the processes', () => {
     }, 120_000);
   });
 
-  describe('no acknowledged order is lost when a crash discards the unsynced writes of', () => {
-    it('all order replicas at once, just after a shopper was answered, each with a write that its disk never had', async () => {
+  describe('when a crash discards writes that were not synced to disk', () => {
+    it('loses no acknowledged order if all order replicas crash together just after an acknowledgement', async () => {
       await shopping(async (shoppers) => {
         const before = await Promise.all(replicas.map((name) => sut.store.fault(name, { kind: 'lose-unsynced' })));
         await Promise.all(replicas.map((name) => sut.store.fault(name, { kind: 'slow-sync', ms: 1_000 })));
@@ -227,7 +227,7 @@ describe('with faults injected into the processes', () => {
       });
     }, 120_000);
 
-    it('the leader, with entries that its disk never had', async () => {
+    it('loses no acknowledged order if the order leader crashes with unsynced log entries', async () => {
       await shopping(async (shoppers) => {
         const written = new Map<string, () => Promise<string>>();
         for (const name of replicas) written.set(name, await faultLines(name));
@@ -242,7 +242,7 @@ describe('with faults injected into the processes', () => {
       });
     }, 120_000);
 
-    it('the catalog, with sales that never reached its disk', async () => {
+    it('loses no acknowledged order if the catalog crashes with unsynced sales', async () => {
       await shopping(async () => {
         const written = await faultLines('catalog');
         await sut.store.fault('catalog', { kind: 'lose-unsynced' });
@@ -254,8 +254,8 @@ describe('with faults injected into the processes', () => {
     }, 120_000);
   });
 
-  describe('the disk', () => {
-    it('of a follower is full: the others keep serving, and it catches up when there is space again', async () => {
+  describe('when the disk of an order replica fails', () => {
+    it('keeps serving while a follower’s disk is full, and the follower catches up once there is space', async () => {
       await shopping(async (shoppers) => {
         const full = await sut.store.fault(await follower(), { kind: 'disk-full', bytes: 2_000 });
 
@@ -270,7 +270,7 @@ describe('with faults injected into the processes', () => {
       });
     }, 120_000);
 
-    it('of the leader is full: another one leads, and it serves again when there is space', async () => {
+    it('elects another leader when the leader’s disk is full, and the old leader catches up once there is space', async () => {
       await shopping(async (shoppers) => {
         const full = await faultLeader(
           { kind: 'disk-full', bytes: 2_000 },
@@ -285,7 +285,7 @@ describe('with faults injected into the processes', () => {
       });
     }, 120_000);
 
-    it('of the leader refuses a sync: the process ends, the others go on, and it comes back', async () => {
+    it('keeps serving when the leader exits after a failed fsync, and that replica rejoins after a restart', async () => {
       await shopping(async (shoppers) => {
         const failed = await faultLeader({ kind: 'sync-error' }, hasExited);
 
@@ -294,7 +294,7 @@ describe('with faults injected into the processes', () => {
       });
     }, 120_000);
 
-    it('of the leader is slow: it hands over to a replica whose disk is quick', async () => {
+    it('transfers leadership to another replica when the leader’s disk is slow', async () => {
       await shopping(async (shoppers) => {
         const slow = await faultLeader(
           { kind: 'slow-sync', ms: 700 },

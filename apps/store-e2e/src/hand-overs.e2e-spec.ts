@@ -13,7 +13,7 @@ const takeoverStableMs = 3_000;
 const shutdownDelayMs = 2_000;
 
 /** The tests share one store behind a load balancer, under steady load. No shopper's request may fail. */
-describe('while processes are stopped and restarted under load', () => {
+describe('a store whose processes are stopped and restarted under load', () => {
   let sut: StoreUnderTest;
   let balancer: Balancer;
   const acknowledged: AcknowledgedOrder[] = [];
@@ -71,7 +71,7 @@ describe('while processes are stopped and restarted under load', () => {
     return found as ServiceStatus;
   }
 
-  it('a leader of the highest priority that was killed catches up when it is back, and leads again after the stable period', async () => {
+  it('returns leadership to the killed highest-priority replica after it has been back for TAKEOVER_STABLE_MS', async () => {
     await leads(highestPriority);
 
     await shopping(async (shoppers) => {
@@ -99,7 +99,7 @@ describe('while processes are stopped and restarted under load', () => {
     ['all replicas, the lowest priority first', replicas],
     ['the leader first, then the other replicas and every frontend', [...[...replicas].reverse(), ...frontends]],
   ])(
-    'processes are restarted one after the other by SIGTERM: %s',
+    'fails no request during a rolling restart with SIGTERM of %s',
     async (_, order) => {
       await leads(highestPriority);
       const before = sut.store.services.map(({ pid }) => pid);

@@ -1,16 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
 import { type ChaosCase, chaosRun } from './chaos-run.js';
 
-describe('while processes are being killed under load', () => {
+describe('a store whose processes are killed or paused under load', () => {
   const cases: ChaosCase[] = [
     { title: 'kill -9 of the leader', victims: ['leader'], pauseShare: 0, seed: 11 },
     { title: 'kill -9 of a follower', victims: ['follower'], pauseShare: 0, seed: 12 },
     { title: 'kill -9 of the catalog', victims: ['catalog'], pauseShare: 0, seed: 13 },
-    { title: 'kill -9 of all order replicas at once', victims: ['all-orders'], pauseShare: 0, seed: 14 },
+    { title: 'kill -9 of all order replicas together', victims: ['all-orders'], pauseShare: 0, seed: 14 },
     { title: 'kill -9 of the frontend', victims: ['frontend'], pauseShare: 0, seed: 15 },
     { title: 'leader and catalog paused (SIGSTOP)', victims: ['leader', 'catalog'], pauseShare: 1, seed: 16 },
     {
-      title: 'everything mixed',
+      title: 'random kills and pauses of all processes',
       victims: ['leader', 'follower', 'catalog', 'all-orders', 'frontend'],
       pauseShare: 0.3,
       seed: 17,
@@ -18,7 +18,7 @@ describe('while processes are being killed under load', () => {
   ];
 
   it.each(cases)(
-    '$title: nothing acknowledged is lost, nothing is placed twice, nobody is shown old stock',
+    'loses no acknowledged order, duplicates no order and shows no stale stock with the fault: $title',
     async (each) => {
       const report = await chaosRun(each);
 

@@ -10,7 +10,6 @@ export const labMain = fileURLToPath(new URL('../../../tools/lab/dist/main.js', 
 /** A store that runs under a separate `lab up` process, as it does with `npm start`. */
 export interface RunningLab {
   readonly url: string;
-  /** The pid of the lab process. */
   readonly pid: number;
   /** What `lab up` printed while it started the store. */
   readonly output: string;
@@ -20,7 +19,6 @@ export interface RunningLab {
   end(signal: NodeJS.Signals): Promise<number | null>;
 }
 
-/** @param options - Additional arguments for `lab up`. */
 export async function startLab(dataDir: string, options: readonly string[] = []): Promise<RunningLab> {
   const count = (flag: string): number => (options.includes(flag) ? Number(options[options.indexOf(flag) + 1]) : 1);
   const port = await findFreeBasePort({

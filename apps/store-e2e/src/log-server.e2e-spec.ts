@@ -10,7 +10,7 @@ interface Ready {
 }
 
 (hasPostgres ? describe : describe.skip)('a store whose PostgreSQL server is down', () => {
-  it('reports the outage, resumes afterwards, and never starts empty under another name', async () => {
+  it('reports the outage, takes orders once the server is back, and fails to start under a wrong STORE_NAME', async () => {
     const server = await startPostgres();
     const { store, shop, dataDir, stop } = await startStoreUnderTest({
       env: { ENGINE: server.url, STORE_NAME: 'toystore' },

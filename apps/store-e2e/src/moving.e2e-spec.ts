@@ -37,7 +37,7 @@ if (engines.length < 2)
   console.warn('NO PostgreSQL or etcd: no store moves there. Debian: apt-get install postgresql etcd-server.');
 
 describe('a store that is exported and imported', () => {
-  it('keeps its orders, keys and stock from an earlier release’s export, through embedded Raft, PostgreSQL, etcd and back', async () => {
+  it('keeps orders, idempotency keys and stock when an old export moves through local disk, PostgreSQL and etcd', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'toystore-moving-'));
     ending.push(() => rm(folder, { recursive: true, force: true }));
     const inFolders = () => Promise.resolve('');

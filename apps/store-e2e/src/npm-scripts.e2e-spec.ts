@@ -18,15 +18,15 @@ describe('the npm scripts', () => {
       )
       .flatMap((script) => script.split(' && '));
 
-    // On Windows, `exec` is the file exec.cmd.
-    // `npm run prove` runs only on Linux, and says so before it gets to bash.
+    // On Windows, `exec` is the file exec.cmd. `npm run prove` may use bash, because on platforms other than Linux it
+    // stops with a message first.
     const portable = /^(exec node|node|npm|nx|prettier)( [\w./:=-]+)+$|^bash \.ci\/prove$/;
 
     expect(commands).toContain('node tools/workspace/build.mjs');
     expect(commands.filter((command) => !portable.test(command))).toEqual([]);
   });
 
-  it('have exec.cmd on their PATH after an installation, for a cmd.exe that does not search the working directory', () => {
+  it('install exec.cmd into node_modules/.bin, so that cmd.exe finds it without searching the working directory', () => {
     const clone = mkdtempSync(join(tmpdir(), 'toystore-prepare-'));
     try {
       for (const file of ['package.json', 'exec.cmd', 'tools/workspace/install-exec.mjs', 'tools/packing/prepare.mjs'])
@@ -41,7 +41,7 @@ describe('the npm scripts', () => {
     }
   });
 
-  it('do not run a command whose --dry-run was taken by npm', () => {
+  it('exit with 2 without running the command when npm has consumed --dry-run instead of passing it on', () => {
     const { status, stdout, stderr } = spawnSync('npm run --silent lab help --dry-run', {
       cwd: workspace,
       shell: true,

@@ -6,7 +6,7 @@ jest.setTimeout(400_000);
 const tasksOf = async (command: string): Promise<string[]> => Object.keys((await taskGraph(command)).tasks.tasks);
 
 describe('the task graph of Nx', () => {
-  it('has the unit tests of every project for nx test', async () => {
+  it('includes the unit tests of every project in nx test', async () => {
     const { graph, tasks } = await taskGraph('test');
     const projects = Object.entries(graph.nodes).filter(([, { data }]) => 'test' in data.targets);
     const tests = Object.keys(tasks.tasks).filter((task) => task.endsWith(':test'));
@@ -15,7 +15,7 @@ describe('the task graph of Nx', () => {
     expect(tests.sort()).toEqual(projects.map(([name]) => `${name}:test`).sort());
   });
 
-  it("selects the store's end-to-end tests and their builds for a frontend edit, but no test of a package", async () => {
+  it('selects the store’s tests and builds for a frontend edit, but no tests of the published libraries', async () => {
     const tasks = await tasksOf('affected -t test e2e --files=apps/frontend/src/main.ts');
 
     expect(tasks).toEqual(

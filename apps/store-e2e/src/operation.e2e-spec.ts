@@ -26,7 +26,7 @@ function run(args: string[], env: Record<string, string> = {}): Promise<Ended> {
   });
 }
 
-describe('operating the store', () => {
+describe('a service started with an invalid configuration', () => {
   const folders: string[] = [];
   afterEach(async () => {
     for (const folder of folders.splice(0)) await rm(folder, { recursive: true, force: true });
@@ -39,7 +39,7 @@ describe('operating the store', () => {
   }
 
   it.each(['catalog', 'order', 'frontend'])(
-    '%s lists every problem of an invalid configuration and exits with 1',
+    '%s lists every invalid setting and exits with 1',
     async (app) => {
       const env = {
         PORT: 'eighty',
@@ -77,7 +77,7 @@ describe('a running store', () => {
     expect(`${stdout}${stderr}`).toContain(sut.dataDir);
   }, 180_000);
 
-  it('refuses a second service on the same data folder and says who holds it', async () => {
+  it('makes a second replica on the same data folder exit with 1 and name the process that uses the folder', async () => {
     const order = sut.store.services.find(({ name }) => name === 'order-1');
     const port = await findFreeBasePort();
 
@@ -94,13 +94,13 @@ describe('a running store', () => {
 
   const command = (...args: string[]): Promise<Ended> => run([labMain, ...args, '--data-dir', sut.dataDir, '--json']);
 
-  it('pauses and resumes a process from the lab command line [needs POSIX signals]', async () => {
+  it('pauses and resumes a process with `lab pause` and `lab resume` [needs POSIX signals]', async () => {
     expect(JSON.parse((await command('pause', 'catalog')).stdout)).toMatchObject({ name: 'catalog' });
     expect(JSON.parse((await command('resume', 'catalog')).stdout)).toMatchObject({ name: 'catalog' });
     await sut.store.waitUntilReady({ limitMs: 60_000 });
   }, 240_000);
 
-  it('prints one JSON document for each lab command with --json', async () => {
+  it('prints a single JSON document for each command of the lab CLI with --json', async () => {
     const status = JSON.parse((await command('status')).stdout) as {
       services: { name: string; kind: string; state: string; pid: number; hash: string }[];
     };
@@ -126,7 +126,7 @@ describe('a running store', () => {
     expect((await command('kill', 'nobody')).code).not.toBe(0);
   }, 240_000);
 
-  it('takes orders as soon as it is ready, although its leader had marked the catalog as unavailable', async () => {
+  it('processes orders as soon as it reports ready after a catalog outage', async () => {
     const order = { name: 'unicorn', quantity: 1, deadlineMs: 60_000 };
     await sut.store.kill('catalog');
     await sut.rawShop.placeOrder({ ...order, key: 'without-the-catalog' });
@@ -137,7 +137,7 @@ describe('a running store', () => {
     expect(await sut.shop.placeOrder({ ...order, key: 'with-it' })).toMatchObject({ kind: 'unknown_product' });
   }, 240_000);
 
-  it('serves no cached toy or suggestion from before a correction', async () => {
+  it('serves no stale toy or name suggestion from the cache after `lab toys set` and `lab toys remove`', async () => {
     const toys = (...args: string[]): Promise<Ended> => run([labMain, 'toys', ...args, '--data-dir', sut.dataDir]);
     const read = async (name: string): Promise<string> => JSON.stringify(await sut.shop.product(name));
     expect(await read('Fox')).toContain('did you mean');
@@ -151,7 +151,7 @@ describe('a running store', () => {
     expect(await read('Fox')).not.toContain('did you mean');
   }, 240_000);
 
-  it('resumes from a backup under another path, with every order and the next order number', async () => {
+  it('restarts from a copy of its data folder at another path, with every order and the next order number', async () => {
     const order = { name: 'tux', quantity: 2, deadlineMs: 60_000 };
     expect(await sut.shop.placeOrder({ ...order, key: 'before-the-backup' })).toMatchObject({ kind: 'placed' });
     await sut.store.stop();

@@ -22,7 +22,7 @@ describe('the cost of an order', () => {
       body: '{"name":"tux","quantity":3}',
     });
 
-  it('is recorded from the first order, and returned only with ?include=cost', async () => {
+  it('is recorded starting with a new store’s first order, and is returned only with ?include=cost', async () => {
     expect(await place('first')).toMatchObject({ orderNumber: 0, cost: 29.97 });
 
     expect(await (await post('/orders', 'first')).text()).toBe('{"data":{"order_number":0}}');
@@ -31,7 +31,7 @@ describe('the cost of an order', () => {
     expect(await get('/orders/0?include=cost')).toBe('{"data":{"number":0,"name":"tux","quantity":3,"cost":29.97}}');
   });
 
-  it('is the only thing that can be included, and a request for anything else places nothing', async () => {
+  it('is the only valid value of ?include, and any other value gets 400 without placing an order', async () => {
     const responses = [
       await post('/orders?include=price', 'x'),
       await fetch(`${sut.store.url}/orders/0?include=price`),
@@ -57,7 +57,7 @@ describe('the cost of an order', () => {
     });
   });
 
-  it('is the same on a replay after a price change and the death of the leader', async () => {
+  it('is unchanged when the order is retried with the same key after a price change and a leader kill', async () => {
     await sut.store.importToys({ list: Buffer.from('name,quantity,price\ntux,0,0.10\n'), apply: true });
     expect(await place('second')).toMatchObject({ orderNumber: 1, cost: 0.3 });
 
@@ -69,7 +69,7 @@ describe('the cost of an order', () => {
     await sut.store.waitUntilReady({ limitMs: 60_000 });
   }, 180_000);
 
-  it('is in orders.csv, against which the store verifies', async () => {
+  it('is written to orders.csv, and verification detects an altered cost', async () => {
     const csv = '\ufeffnumber,name,quantity,note,cost\n0,tux,3,,29.97\n1,tux,3,,0.30\n';
     const path = join(sut.dataDir, 'order-1', 'orders.csv');
     await until('the file has both orders', async () => (await readFile(path, 'utf8')) === csv);

@@ -43,7 +43,7 @@ describe('the order history', () => {
     expect((await csv(follower)).trim().split('\n')).toHaveLength(1 + report.orders);
   }, 180_000);
 
-  it('answers a repeated key with the first number, also across a change of leader', async () => {
+  it('returns the original order number for a repeated idempotency key, also after a leader change', async () => {
     const key = randomUUID();
     const first = await place(4, key);
     const sameLeader = await place(4, key);
@@ -57,7 +57,7 @@ describe('the order history', () => {
     expect((await sut.store.verify()).violations).toEqual([]);
   }, 180_000);
 
-  it('rejects a repeated key with a different body and changes nothing', async () => {
+  it('rejects a repeated idempotency key with a different body, and places no order', async () => {
     const key = randomUUID();
     const number = await place(1, key);
 

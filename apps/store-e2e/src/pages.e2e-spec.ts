@@ -8,7 +8,7 @@ import { startStoreUnderTest, type StoreUnderTest, until } from './store-under-t
 /** The timeout is long enough that only a broken store triggers it, not a slow machine. */
 const timeoutMs = 60_000;
 
-(hasBrowser ? describe : describe.skip)('the pages', () => {
+(hasBrowser ? describe : describe.skip)('the web pages in a browser', () => {
   let sut: StoreUnderTest;
   let browser: Browser;
   beforeAll(async () => {
@@ -43,7 +43,7 @@ const timeoutMs = 60_000;
       Promise.all([addNote, note, toy.getByText('Anyone can read this note')].map((part) => part.isVisible()));
     expect(await shownParts()).toEqual([true, false, false]);
     await addNote.press('Enter');
-    // Nothing can hide the note again before it is sent.
+    // The button disappears, so the shopper cannot hide the note again before it is sent.
     expect(await shownParts()).toEqual([false, true, true]);
     await page.keyboard.type('<b>for Ada</b>');
     await note.press('Enter');
@@ -77,7 +77,7 @@ const timeoutMs = 60_000;
     await page.close();
   }, 300_000);
 
-  it('the shop spells a name as the API does', async () => {
+  it('the shop shows a toy name in its original letter case', async () => {
     const page = await openPage();
     await page.route('**/products?page=*', (route) =>
       route.fulfill({ json: { data: [{ name: 'iRobot', price: 5, quantity: 9 }] } }),
@@ -93,7 +93,7 @@ const timeoutMs = 60_000;
     await page.close();
   }, 120_000);
 
-  it('the lab page opens its tour until the visitor closes it, and starts no step', async () => {
+  it('the /lab dashboard shows its guided tour until the visitor closes it, and starts no tour step by itself', async () => {
     const page = await openPage();
     const firstStep = page.getByRole('button', { name: 'Buy a toy' });
     await page.goto(sut.store.pageUrls[0] as string);
@@ -110,7 +110,7 @@ const timeoutMs = 60_000;
     await page.close();
   }, 120_000);
 
-  it('the lab page, on a phone that blocks storage, has the tour and the faults next to labelled replicas', async () => {
+  it('the /lab dashboard shows the tour, the replicas and the fault buttons on a phone that blocks localStorage', async () => {
     const page = await openPage();
     const failures: string[] = [];
     page.on('pageerror', (error) => failures.push(error.message));
@@ -136,7 +136,7 @@ const timeoutMs = 60_000;
     await page.close();
   }, 120_000);
 
-  it('all work under a path behind a proxy', async () => {
+  it('the shop, the /lab dashboard and the API documentation work under a path prefix behind a proxy', async () => {
     const proxy = await Balancer.start([sut.store.url], { path: '/toys' });
     const page = await openPage();
     const elsewhere: string[] = [];
@@ -186,7 +186,7 @@ const timeoutMs = 60_000;
     await page.close();
   }, 120_000);
 
-  it('the shop shows an empty catalog without placeholders', async () => {
+  it('the shop shows no loading placeholders when the catalog is empty', async () => {
     const page = await openPage();
     await page.route('**/products?page=*', (route) => route.fulfill({ json: { data: [] } }));
 
@@ -197,7 +197,7 @@ const timeoutMs = 60_000;
     await page.close();
   }, 120_000);
 
-  it('neither page has animations when the user prefers reduced motion', async () => {
+  it('the shop and the /lab dashboard have no animations when the user prefers reduced motion', async () => {
     const page = await openPage();
     // Never respond, so that the animated loading placeholders stay visible.
     await page.route('**/products?page=*', () => undefined);

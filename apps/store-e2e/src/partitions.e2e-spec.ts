@@ -12,7 +12,7 @@ const cacheWaitMsMax = 2_000 + 250 + timerAllowanceMs;
 const takeoverStableMs = 1000;
 const highestPriority = 'order-3';
 
-describe('during a network partition', () => {
+describe('a store during a network partition', () => {
   let sut: StoreUnderTest;
   let acknowledged: AcknowledgedOrder[];
   let started: StoreUnderTest | undefined;
@@ -85,14 +85,14 @@ describe('during a network partition', () => {
       false,
     ],
     [
-      'is refused by every follower and refuses them',
+      'has its connections to and from every follower refused',
       (leader, follower) => sut.store.cut(leader, follower, { refuse: true }),
       false,
     ],
   ];
 
   it.each(isolations)(
-    'orders go on without a leader that %s, which acknowledges nothing and catches up afterwards',
+    'places orders under a new leader when the leader %s, and the old leader catches up after the partition heals',
     async (_, cut, receives) => {
       await startCuttable(1000);
       await buy('tux', 1);
@@ -119,9 +119,9 @@ describe('during a network partition', () => {
 
   it.each([
     ['is partitioned from', {}],
-    ['is refused by', { refuse: true }],
+    ['has its connections refused by', { refuse: true }],
   ])(
-    'orders continue under another leader when the leader %s the catalog, and it leads again after the repair',
+    'switches to another order leader when the leader %s the catalog, and back after the partition heals',
     async (_, how) => {
       acknowledged = [];
       sut = started = await startStoreUnderTest({
@@ -153,7 +153,7 @@ describe('during a network partition', () => {
     240_000,
   );
 
-  it('an order that failed at a frontend whose connections the leader refuses is placed once through another frontend', async () => {
+  it('places an order once when it fails at a frontend that cannot reach the leader and is retried at another', async () => {
     acknowledged = [];
     sut = started = await startStoreUnderTest({
       stock: 1000,
@@ -216,10 +216,10 @@ describe('during a network partition', () => {
 
   it.each([
     ['cannot reach', { oneWay: true }],
-    ['is partitioned from in both directions', {}],
-    ['is refused by and refuses', { refuse: true }],
+    ['is partitioned in both directions from', {}],
+    ['has its connections refused to and from', { refuse: true }],
   ])(
-    'a sale waits at most one lease for a frontend that the catalog %s; that frontend shows no stale stock, and the next sale does not wait',
+    'delays only the first sale, by at most one cache lease, and shows no stale stock when the catalog %s a frontend',
     async (_, how) => {
       await startCuttable(100);
       await until('the cache is in use', async () => (await readStock('tux'))?.hit === true);

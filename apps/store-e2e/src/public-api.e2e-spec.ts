@@ -93,7 +93,7 @@ describe('the public API', () => {
     ['an unknown product', '{"name":"unicorn","quantity":1}', 404],
     ['a quantity above the stock', '{"name":"fox","quantity":101}', 400],
   ];
-  it.each(badBodies)('rejects %s and changes nothing', async (_what, body, status) => {
+  it.each(badBodies)('rejects an order with %s and leaves the stock unchanged', async (_what, body, status) => {
     await expectProblem(await order(body), status);
 
     const shown = (await (await fetch(`${url}/products/fox`)).json()) as { data: { quantity: number } };
@@ -124,7 +124,7 @@ describe('the public API', () => {
     expect(bad.type).not.toBe(short.type);
   });
 
-  it('replays the response to a repeated key, quoted or not, and rejects the key with a different body', async () => {
+  it('replays the response to a repeated Idempotency-Key, quoted or not, and rejects the key with a different body', async () => {
     const key = randomUUID();
     const headers = { 'idempotency-key': key };
     const first = (await (await order('{"name":"lego","quantity":1}', headers)).json()) as {
@@ -170,7 +170,7 @@ describe('the public API', () => {
     await until('orders are taken again', async () => (await order('{"name":"elephant","quantity":1}')).status === 200);
   }, 180_000);
 
-  it('answers 503 with Retry-After while no leader can be had, and recovers by itself', async () => {
+  it('responds to an order with 503 or 504 while two of three order replicas are down, and recovers by itself', async () => {
     const replicas = ['order-1', 'order-2', 'order-3'];
     await Promise.all(replicas.slice(0, 2).map((name) => sut.store.kill(name)));
 

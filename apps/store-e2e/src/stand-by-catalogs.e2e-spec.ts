@@ -8,7 +8,7 @@ import { type ChaosCase, chaosRun } from './chaos-run.js';
 import { Shoppers } from './shoppers.js';
 import { startStoreUnderTest, type StoreUnderTest, toys, until } from './store-under-test.js';
 
-describe('a store of three catalogs', () => {
+describe('a store with three catalog replicas', () => {
   let sut: StoreUnderTest | undefined;
   afterEach(async () => {
     await sut?.stop();
@@ -58,7 +58,7 @@ describe('a store of three catalogs', () => {
     300_000,
   );
 
-  it('shows no stock older than an acknowledged sale at any frontend, while catalogs and frontends are killed, paused and partitioned', async () => {
+  it('shows no stale stock at any frontend while catalogs and frontends are killed, paused and partitioned', async () => {
     const dataDir = await mkdtemp(join(tmpdir(), 'toystore-stand-bys-'));
 
     const report = await runCoherence({

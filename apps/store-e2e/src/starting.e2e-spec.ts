@@ -45,7 +45,7 @@ describe('a store whose settings are in .env.local [needs symbolic links]', () =
   });
 
   it(
-    'gives the lab, the services and the client the same settings from a UTF-16 file',
+    'applies the settings of a UTF-16 file to the lab CLI, the services and the client alike',
     async () => {
       await writeSettings(`CLUSTER_SECRET=${'s'.repeat(40)}`, 'CURRENCY=EUR');
       let output = '';
@@ -66,7 +66,7 @@ describe('a store whose settings are in .env.local [needs symbolic links]', () =
   );
 
   it(
-    'does not start empty when ENGINE is added, whether the lab or the user starts a service',
+    'fails to start, instead of starting empty, when ENGINE is added to a store whose log is on local disk',
     async () => {
       await writeSettings(`ENGINE=etcd://127.0.0.1:${port}`);
 
@@ -81,7 +81,7 @@ describe('a store whose settings are in .env.local [needs symbolic links]', () =
   );
 
   it(
-    'lets order-2 lead after a wait if order-3 stays down, and stops with the whole log on order-3',
+    'elects order-2 after a delay while the preferred order-3 is down, and elects only order-3 after a clean restart',
     async () => {
       let store: LocalStore | undefined;
       const startedAt = performance.now();

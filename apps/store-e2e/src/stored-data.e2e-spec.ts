@@ -38,14 +38,14 @@ const formats = [
   { format: 4, about: 'snapshots record sales sessions', key: 'fixture-0' },
   { format: 5, about: 'all sales of sessions are in the log', key: 'rel-1' },
   { format: 6, about: 'orders have notes, in the snapshot and in the log', key: 'fixture-0' },
-  { format: 7, about: 'as 0bb942a left it, without costs', key: 'stored-0' },
+  { format: 7, about: 'written by release 0bb942a, without order costs', key: 'stored-0' },
   { format: 8, about: 'orders have costs, in the snapshot and in the log', key: 'fixture-0' },
-  { format: 9, about: 'as f488cf2 left it', key: 'stored-0' },
+  { format: 9, about: 'written by release f488cf2', key: 'stored-0' },
 ];
 
-describe('data that an earlier release has stored', () => {
+describe('a data folder that an earlier release has written', () => {
   it.each(formats)(
-    'opens completely, takes a new order and survives a restart: format $format, $about',
+    'loads with all its orders, takes a new order and survives a restart: format $format, $about',
     async ({ format, key }) => {
       const dataDir = await mkdtemp(join(tmpdir(), `toystore-data-${format}-`));
       folders.push(dataDir);

@@ -99,8 +99,8 @@ async function lead(storage: Storage, provider: Type): Promise<INestApplication>
   return app;
 }
 
-describe('the jobs that 0bb942a has stored', () => {
-  it('keep their history, their keys and their pause', async () => {
+describe('jobs that the earlier release 0bb942a has stored', () => {
+  it('keep their run history, their idempotency keys and their paused state in the current release', async () => {
     const jobs = (await lead(await folderFrom('jobs-1.tar.gz'), Jobs)).get(LeaderJobs);
 
     expect(await jobs.history('yearly')).toContainEqual(expect.objectContaining({ key: 'ticket-1', outcome: 'done' }));
@@ -115,8 +115,8 @@ const storages: readonly [string, boolean, () => Promise<Storage>][] = [
 ];
 
 for (const [place, isInstalled, open] of storages) {
-  (isInstalled ? describe : describe.skip)(`the schedules that f488cf2 has stored ${place}`, () => {
-    it('keep their times, data and pause, and a finished one does not run again', async () => {
+  (isInstalled ? describe : describe.skip)(`job schedules that the earlier release f488cf2 has stored ${place}`, () => {
+    it('keep their due times, data and paused state, and a finished one-time schedule does not run again', async () => {
       const application = await lead({ ...(await open()), clock: new ClockAfterStoring() }, Digests);
       const jobs = application.get(LeaderJobs);
       const { calls } = application.get(Digests);

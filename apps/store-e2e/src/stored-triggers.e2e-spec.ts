@@ -31,8 +31,8 @@ afterEach(async () => {
   await server?.dispose();
 });
 
-(hasPostgres ? describe : describe.skip)('the trigger that the cache of f488cf2 has installed', () => {
-  it('invalidates entries without a new installation', async () => {
+(hasPostgres ? describe : describe.skip)('the PostgreSQL trigger that the earlier release f488cf2 has installed', () => {
+  it('invalidates the current release’s cache entries without being reinstalled', async () => {
     server = await startPostgres();
     restoreReleasedDatabase(server);
     pool = new pg.Pool({ connectionString: server.url });

@@ -11,7 +11,7 @@ afterEach(async () => {
   server = undefined;
 }, 60_000);
 
-describe('a store of the previous release', () => {
+describe('a store that runs the previous release', () => {
   it('is upgraded process by process, the frontend first, and rolled back: every order keeps its cost', async () => {
     const store = await UpgradedStore.start(previousRelease, allProcesses);
 

@@ -6,5 +6,5 @@ export { PeersModule } from './peers/peers.module.js';
 export { CoarseClock } from './streams/coarse-clock.js';
 export { traceRequests } from './tracing/call-spans.js';
 
-// The services need these, and the package has no supported equivalent.
+// The services need these internal exports, for which `@quorumkit/leader` has no public equivalent.
 export { nodeFileOps, writeFileAtomically } from '@quorumkit/leader/internal';

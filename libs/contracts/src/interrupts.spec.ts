@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Interrupts, type InterruptSignal } from './interrupts.js';
 
-describe('Interrupts', () => {
+describe('Interrupts (signal handling for command-line tools)', () => {
   const signals = ['SIGINT', 'SIGTERM'] as const;
   let nowMs: number;
   let exit: jest.SpiedFunction<typeof process.exit>;
@@ -23,7 +23,7 @@ describe('Interrupts', () => {
   it.each([
     ['SIGINT', 130],
     ['SIGTERM', 143],
-  ] as const)('requests an early stop at the first %s, and provides the exit code', (name, exitCode) => {
+  ] as const)('aborts its AbortSignal and sets the exit code at the first %s, without exiting', (name, exitCode) => {
     const onFirst = jest.fn();
     const interrupts = new Interrupts({ onFirst });
     const before = [interrupts.signal.aborted, interrupts.exitCode];
@@ -36,7 +36,7 @@ describe('Interrupts', () => {
     expect(exit).not.toHaveBeenCalled();
   });
 
-  it('counts a Ctrl-C that npm forwards as the same key press, and ends the process at the next one', () => {
+  it('ignores a second SIGINT within one second, as npm forwards it, and exits at a later SIGINT', () => {
     const onFirst = jest.fn();
     new Interrupts({ onFirst });
 
@@ -49,7 +49,7 @@ describe('Interrupts', () => {
     expect(exit).toHaveBeenCalledWith(130);
   });
 
-  it('requests an early end when the terminal is closed, and never counts that as a second signal', () => {
+  it('aborts its AbortSignal when the terminal is closed, and does not exit at a second hang-up', () => {
     const interrupts = new Interrupts({ onFirst: () => undefined });
 
     interrupts.hangUp();
@@ -60,7 +60,7 @@ describe('Interrupts', () => {
     expect(exit).not.toHaveBeenCalled();
   });
 
-  it('calls onAgain at the second signal instead of exiting, if it is given', () => {
+  it('calls the onAgain callback, if there is one, instead of exiting at the second signal', () => {
     const onAgain = jest.fn();
     new Interrupts({ onFirst: () => undefined, onAgain });
 

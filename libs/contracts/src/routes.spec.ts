@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 
 import { parseDeadlineMs, productPath } from './routes.js';
 
-describe('routes', () => {
-  it('encodes a product name into one path segment', () => {
+describe('the route helpers', () => {
+  it('productPath encodes a product name into a single path segment', () => {
     expect(productPath('a/b?c #%é')).toBe('/products/a%2Fb%3Fc%20%23%25%C3%A9');
   });
 
@@ -11,11 +11,11 @@ describe('routes', () => {
     ['0', 0],
     ['900', 900],
     ['999999999', 60_000],
-  ])('reads a deadline of %s ms', (raw, ms) => {
+  ])('parseDeadlineMs parses %s ms, capped at 60 s', (raw, ms) => {
     expect(parseDeadlineMs(raw)).toBe(ms);
   });
 
-  it.each(['', '-1', '1.5', '1e3', 'soon', undefined, ['1'], '9'.repeat(10)])('rejects a deadline of %j', (raw) => {
+  it.each(['', '-1', '1.5', '1e3', 'soon', undefined, ['1'], '9'.repeat(10)])('parseDeadlineMs rejects %j', (raw) => {
     expect(parseDeadlineMs(raw)).toBeUndefined();
   });
 });

@@ -1,7 +1,6 @@
 import { PoolCaller } from '@quorumkit/cache/internal/testing';
 import { HmacAuthenticator } from '@toystore/service';
 
-/** A cache that receives DELETE requests. */
 export interface DeleteTarget {
   readonly name: string;
   readonly url: string;

@@ -20,7 +20,6 @@ export interface ContestantRounds {
   readonly rounds: readonly LoadFigures[];
 }
 
-/** The results of one set of server processes. */
 export interface CacheGeneration {
   /** All contestants have the same number of rounds. */
   readonly contestants: readonly ContestantRounds[];

@@ -66,7 +66,7 @@ class PlainWithHeadersController {
   }
 }
 
-/** The cheapest possible interceptor. Any cost above it is due to the cache package. */
+/** A baseline: the cheapest possible interceptor. Any cost above it is due to the cache package. */
 class FloorInterceptor implements NestInterceptor {
   intercept(context: ExecutionContext): Observable<unknown> {
     context.switchToHttp().getResponse<FastifyReply>().header('content-type', 'application/json; charset=utf-8');

@@ -10,7 +10,6 @@ export interface Chart {
   readonly labelColumns: number;
 }
 
-/** The result of one measurement: its title, its conditions and a table of values. */
 export interface Measurement {
   readonly title: string;
   readonly conditions: string;

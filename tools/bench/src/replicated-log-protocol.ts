@@ -1,9 +1,7 @@
-/** A message from the benchmark to one of its replicas. */
 export type ReplicaOrder =
   | { readonly kind: 'propose'; readonly proposers: number; readonly durationMs: number; readonly payloadBytes: number }
   | { readonly kind: 'stop' };
 
-/** A message from a replica to the benchmark. */
 export type ReplicaReport =
   | { readonly kind: 'role'; readonly leads: boolean }
   | {

@@ -16,7 +16,6 @@ export interface Manifest {
 /** A file, or files by condition (`import`, `require`, `types`, …), in the order in which they are tried. */
 export type ExportTarget = string | { readonly [condition: string]: ExportTarget };
 
-/** One project of this repository. */
 export interface WorkspacePackage {
   /** The path relative to the root, such as `libs/leader`. */
   readonly folder: string;

@@ -38,7 +38,7 @@ function oneWay(source, rows) {
     if (from === undefined)
       return { Program: (node) => context.report({ node, messageId: 'unlisted', data: { path } }) };
     return {
-      // Whatever names a module: import, export … from, and import() of a value or a type.
+      // Matches every module specifier: `import`, `export … from`, and `import()` of a value or a type.
       'Literal.source'(node) {
         if (!node.value.startsWith('.')) return;
         const target = pathOf(resolve(dirname(context.filename), node.value));

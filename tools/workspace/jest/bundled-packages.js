@@ -1,10 +1,10 @@
-// Jest loads every module anew for each test file, and these packages have some 1,500. Tests get each of them, whole and
-// unchanged, as a few files, which are made once for an installation.
+// Jest loads every module again for each test file, and these packages have about 1,500 modules. This file bundles each
+// package, unchanged, into a few files for the tests. The bundles are built once per installation.
 const { createHash } = require('node:crypto');
 const { existsSync, readFileSync, renameSync, rmSync } = require('node:fs');
 const { join } = require('node:path');
 
-/** For each package every path that it is imported by: another one would load a second copy of its classes. */
+/** Every import path of each package. A path that is missing here would load a second copy of the package's classes. */
 const packages = {
   mjs: [
     [
@@ -36,7 +36,7 @@ const packages = {
     ['undici/index.js'],
   ],
 };
-/** What has state that others share, or is seldom loaded. */
+/** The packages that stay out of the bundles, because they have shared state or are rarely loaded. */
 const leftAlone = /^(@nestjs\/|@opentelemetry\/|reflect-metadata$|pino$|uid$)/;
 
 const root = join(__dirname, '../../..');
@@ -82,7 +82,7 @@ module.exports = async function bundlePackages() {
   try {
     renameSync(draft, folder);
   } catch (error) {
-    // The tests of another project were quicker.
+    // The test run of another project may have created the folder first.
     if (!existsSync(folder)) throw error;
     rmSync(draft, { recursive: true });
   }

@@ -11,8 +11,9 @@ AsyncLocalStorage.prototype.run = function (...args) {
   return run.apply(this, args);
 };
 
-// Jest compiles every CommonJS module anew for each test file. A script is compiled once and runs in any context; but its
-// `import()` would belong to the first test file.
+// Jest compiles every CommonJS module again for each test file. A `vm.Script` is compiled once and runs in any context,
+// so third-party modules are cached as scripts. Modules with `import()` are excluded, because that call would belong to
+// the first test file.
 const scripts = new Map();
 const { compileFunction } = vm;
 vm.compileFunction = (code, parameters, options = {}) => {
@@ -38,8 +39,9 @@ const builtIns = `
 const bindBuiltIns = new vm.Script(`const { ${builtIns.trim().split(/\s+/)} } = globalThis;`);
 
 /**
- * Jest's own for Node, and it ends the storages of a test file with it. Jest makes one for each file and leaves it on;
- * before Node 24 every promise then pays for all the files that ran before.
+ * Jest's Node environment, extended to disable every `AsyncLocalStorage` that a test file has used. Jest creates one
+ * for each file and never disables it. Before Node.js 24, each of them would slow down every promise of the later
+ * files.
  */
 module.exports = class extends TestEnvironment {
   async setup() {

@@ -30,7 +30,8 @@ export const barrierTraps: readonly Trap[] = [
     title: "a write precedes a hit on Fastify's fast path",
     async run(bed) {
       const instance = await bed.start({ platform: 'fastify' });
-      // With this spelling, the route is not recognized on arrival, so only the hook waits for a poll.
+      // The percent-encoded path is not recognized when the request arrives, so only the Fastify hook waits for a poll
+      // of the database.
       for (const value of prices)
         await expectFreshAfter(instance, 'pric%65', () => bed.read(`update toys set price = ${value}`), value);
     },

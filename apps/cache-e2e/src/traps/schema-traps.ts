@@ -262,7 +262,7 @@ export const schemaTraps: readonly Trap[] = [
   {
     title: 'the database has a pglogical subscription',
     async run(bed) {
-      // What an ordinary role can see of the extension.
+      // Imitates the parts of the pglogical extension that an ordinary role can see.
       await bed.sql('create schema pglogical; create table pglogical.subscription (sub_name name)', 'test');
       const instance = await bed.start({ tables: ['toys'] });
       await instance.warm('price');

@@ -115,7 +115,7 @@ export const sharingTraps: readonly Trap[] = [
       const ping = await connectToEcho(bed);
       const handler = async (): Promise<unknown> => {
         isWaiting.open();
-        // The tracker does not know this promise, which is older than the application.
+        // The cache's query tracker does not know this promise, because it was created before the application.
         await hasWorked.passed;
         await Promise.all([ping(), initialized]);
         return bed.read(price);

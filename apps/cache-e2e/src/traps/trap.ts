@@ -7,7 +7,7 @@ export interface Trap {
   readonly title: string;
   /** Runs the scenario, and fails with an AssertionError if the guarantee is violated. */
   run(bed: TestBed): Promise<void>;
-  /** Each of them removes one rule, and must make `run` fail. */
+  /** Each bug removes one rule of the cache, and must make `run` fail. */
   readonly bugs: readonly PlantedBug[];
 }
 

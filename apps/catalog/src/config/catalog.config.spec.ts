@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { readCatalogConfig } from './catalog.config.js';
 
 describe('readCatalogConfig', () => {
-  it('has a default for everything', () => {
+  it('returns a default for every setting when no environment variable is set', () => {
     expect(readCatalogConfig({})).toMatchObject({
       nodeId: 'catalog',
       port: 8082,
@@ -16,7 +16,7 @@ describe('readCatalogConfig', () => {
     });
   });
 
-  it('resolves default paths against the store’s home folder', () => {
+  it('resolves default paths against the store’s home folder, and leaves explicit paths unchanged', () => {
     expect(readCatalogConfig({ DATA_DIR: 'here' }, '/home')).toMatchObject({
       toysCsvPath: join('/home/data/toys.csv'),
       clusterSecretPath: 'cluster-secret',
@@ -31,15 +31,15 @@ describe('readCatalogConfig', () => {
   it.each([
     [undefined, false],
     ['1', true],
-  ])('with FAULT_INJECTION=%s fault injection is on: %s', (value, faultInjection) => {
+  ])('with FAULT_INJECTION=%s sets faultInjection to %s', (value, faultInjection) => {
     expect(readCatalogConfig(value === undefined ? {} : { FAULT_INJECTION: value })).toMatchObject({ faultInjection });
   });
 
-  describe('with several catalogs', () => {
+  describe('when MEMBERS lists several catalog replicas', () => {
     const membersOf = (...numbers: readonly number[]): string =>
       numbers.map((number) => `c${number}=http://10.0.0.${number}:90${number}0;1`).join(',');
 
-    it('derives the port and the data folder from the member entry', () => {
+    it('derives the port and the data folder from the MEMBERS entry of its NODE_ID', () => {
       expect(readCatalogConfig({ NODE_ID: 'c2', MEMBERS: membersOf(1, 2, 3) })).toMatchObject({
         port: 9020,
         dataDir: join('data/var/c2'),
@@ -47,7 +47,7 @@ describe('readCatalogConfig', () => {
       });
     });
 
-    it('defaults to a shorter lease, because sales wait for it after a leader change', () => {
+    it('defaults to a cache lease of 1 s, because sales wait for leases to expire after a leader change', () => {
       const several = { NODE_ID: 'c2', MEMBERS: membersOf(1, 2, 3) };
 
       expect(readCatalogConfig(several).leaseMs).toBe(1_000);
@@ -61,12 +61,12 @@ describe('readCatalogConfig', () => {
       expect(readCatalogConfig({ ...two, ENGINE: 'etcd://127.0.0.1:2379' }).hasStandBys).toBe(true);
     });
 
-    it('rejects an id that is not a member', () => {
+    it('rejects a NODE_ID that is not in MEMBERS', () => {
       expect(() => readCatalogConfig({ MEMBERS: membersOf(1, 2, 3) })).toThrow(/NODE_ID=catalog.*c1, c2, c3/);
     });
   });
 
-  it('lists all problems in one error', () => {
+  it('lists all invalid environment variables in one error', () => {
     const read = () =>
       readCatalogConfig({
         PORT: 'x',

@@ -54,8 +54,8 @@ const logVersion = (): number => catalog.app.get(LogVersion).current;
 const setTux = { key: 'a', action: 'set', name: 'tux', quantity: 50 };
 const removeTux = { key: 'b', action: 'remove', name: 'tux' };
 
-describe('corrections', () => {
-  it('are not applied again by a retry after a sale and a restart', async () => {
+describe('POST /toys/corrections (sets a toy’s stock or price, or removes the toy)', () => {
+  it('does not apply a correction again when it is retried with the same key after a sale and a restart', async () => {
     const first = await correct(setTux);
     await catalog.debit([{ intent: 1, name: 'tux', quantity: 3 }]);
     await restart();
@@ -69,7 +69,7 @@ describe('corrections', () => {
     expect(await catalog.quantityOf('tux')).toBe(47);
   });
 
-  it('invalidate the toy, or all toys and their suggestions after a removal, also on a retry', async () => {
+  it('invalidates the corrected toy in the caches, or all toys after a removal, and does so again on a retry', async () => {
     const invalidated = watchInvalidations();
 
     for (const each of [setTux, setTux, removeTux, removeTux, { ...removeTux, key: 'c' }]) await correct(each);
@@ -77,7 +77,7 @@ describe('corrections', () => {
     expect(invalidated).toEqual([['products/tux'], ['products/tux'], ['products/'], ['products/'], ['products/']]);
   });
 
-  it('and imports invalidate the caches although they commit after the default deadline', async () => {
+  it('invalidates the caches, as an import does, even if the commit takes longer than the default deadline', async () => {
     const invalidated = watchInvalidations();
     const append = store.append.bind(store);
     let release = (): void => undefined;
@@ -88,7 +88,8 @@ describe('corrections', () => {
 
     const responses = Promise.all([correct(setTux), catalog.sendToys('name,quantity,price\ntux,1,9\n', 'apply=true')]);
     while (proposals.mock.calls.length < 2) await setImmediate();
-    // This later proposal has the default deadline, so that deadline has now passed for the other two.
+    // This later proposal has the default deadline. Once it has timed out, the two earlier proposals have waited longer
+    // than that deadline.
     await expect(log.propose({ kind: 'restock', names: [], level: 1 })).rejects.toBeInstanceOf(IndeterminateError);
     release();
 
@@ -96,7 +97,7 @@ describe('corrections', () => {
     expect(invalidated).toEqual(expect.arrayContaining([['products/tux'], 'products/']));
   });
 
-  it('report 503 for a failure before the commit, and 504 for one after it', async () => {
+  it('responds with 503 to a failure before the commit, and with 504 to a failure after the commit', async () => {
     jest
       .spyOn(catalog.app.get(CachePublisher), 'mutate')
       .mockRejectedValueOnce(new PublisherOverloadedError(1, true))
@@ -110,7 +111,7 @@ describe('corrections', () => {
     expect((await correct(setTux)).body).toMatchObject({ replayed: true, endedRollback: true });
   });
 
-  it('raise the log version only when the first one is applied', async () => {
+  it('raises the log format version when the first correction is applied, and not for rejected requests', async () => {
     jest.spyOn(catalog.app.get(LogVersion), 'obstacleTo').mockResolvedValueOnce('catalog-2 is of an earlier release');
     const invalid = [
       { ...setTux, quantity: undefined },
@@ -135,7 +136,7 @@ describe('corrections', () => {
     expect((await correct(removeTux)).body['endedRollback']).toBe(false);
   });
 
-  it('can empty the catalog, which a restart does not fill from the toy list again', async () => {
+  it('can remove every toy, and a restart does not load toys.csv into the empty catalog again', async () => {
     const metrics = async (): Promise<string> => (await catalog.call({ method: 'GET', url: '/metrics' })).body;
     expect(await metrics()).toContain('product="tux"');
 

@@ -3,6 +3,5 @@ import { ReadStock } from '@toystore/domain/catalog';
 import { StockModule } from '../stock/stock.module.js';
 import { ProductsController } from './products.controller.js';
 
-/** Serves the stock, with its version, to the frontends. */
 @Module({ imports: [StockModule], controllers: [ProductsController], providers: [ReadStock] })
 export class ProductsModule {}

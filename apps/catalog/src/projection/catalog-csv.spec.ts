@@ -6,7 +6,7 @@ import { catalogCsv } from './catalog-csv.js';
 const names = ['Teddybär', 'bat; ball', '007', '=1+1', "'67 Mustang"];
 const csv = catalogCsv(names.map((name) => ({ name, current: 3, priceCents: 250 }) as ProductFigures));
 
-describe('an exported toy list', () => {
+describe('a toy list exported by catalogCsv', () => {
   it('has a byte-order mark, and protects names that a spreadsheet would split, convert or calculate', () => {
     expect(csv).toBe(
       `\ufeffname,quantity,price\nTeddybär,3,2.50\n"bat; ball",3,2.50\n"\t007",3,2.50\n'=1+1,3,2.50\n'67 Mustang,3,2.50\n`,
@@ -15,12 +15,12 @@ describe('an exported toy list', () => {
 
   it.each([
     ['as it was written', csv],
-    ['saved without the optional quotes', csv.replaceAll('"', '')],
-  ])('is imported with the same names %s', (_, text) => {
+    ['after being saved without the optional quotes', csv.replaceAll('"', '')],
+  ])('is parsed back to the same toy names when the file is read %s', (_, text) => {
     expect(parseToys(Buffer.from(text))).toMatchObject({ kind: 'valid', toys: names.map((name) => ({ name })) });
   });
 
-  it('is imported with the same names, quantities and prices, and has no cell that starts a formula', () => {
+  it('is parsed back to the same names, quantities and prices, and has no cell that starts a formula', () => {
     const names = ['=1+1', "'=1+1", '@x', '-5', '"big" bear', 'Lego® car (red), 3+', "'tux'", 'a;b', '007'];
 
     const copy = catalogCsv(names.map((name) => ({ name, current: 1000, priceCents: 123456 }) as ProductFigures));

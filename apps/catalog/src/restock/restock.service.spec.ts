@@ -13,7 +13,7 @@ it.each([
   [{ RESTOCK_INTERVAL_MS: '20s' }, 3, ['restock']],
   [{ RESTOCK: 'off' }, 0, []],
   [{ RESTOCK: 'off', RESTOCK_INTERVAL_MS: '20s' }, 0, []],
-])('with %j, restocks %i times a minute as a scheduled job', async (env, rounds, jobs) => {
+])('with the environment %j, RestockService runs %i times a minute as a scheduled job', async (env, rounds, jobs) => {
   const round = jest.fn(async (_level: number) => ({ kind: 'skipped' }));
   const application = await Test.createTestingModule({
     imports: [ScheduleModule.forRoot()],

@@ -4,7 +4,9 @@ import { catalogRoutes, DebitBatch, type DebitResults, headerNames } from '@toys
 import type { FastifyReply } from 'fastify';
 import { SalesService } from './sales.service.js';
 
-/** `POST /debits` settles intents, which only earlier releases write to the order log. */
+/**
+ * `POST /debits` debits the stock for intents: orders that were logged before their sale, as only earlier releases do.
+ */
 @Controller(catalogRoutes.debits)
 export class DebitsController {
   constructor(private readonly sales: SalesService) {}

@@ -63,9 +63,9 @@ async function byStream(url: string, body: object) {
 
 describe.each([
   ['over HTTP', byHttp],
-  ['on a stream', byStream],
-])('a sale %s', (_transport, send) => {
-  it.each(['/sales', '/debits'] as const)('passes the global and the controller’s enhancers: %s', async (url) => {
+  ['over a persistent stream', byStream],
+])('a sale request sent to the catalog %s', (_transport, send) => {
+  it.each(['/sales', '/debits'] as const)('passes the global middleware and the global and controller-level guards, interceptors and pipes at %s', async (url) => {
     const response = await send(url, bodies[url]);
 
     expect(response.status).toBe(200);
@@ -74,7 +74,7 @@ describe.each([
     expect(await catalog.quantityOf('tux')).toBe(8);
   });
 
-  it.each(['/sales', '/debits'] as const)('is rejected by a guard and a filter: %s', async (url) => {
+  it.each(['/sales', '/debits'] as const)('sells nothing and gets the exception filter’s response when a guard denies it at %s', async (url) => {
     probe.denies = true;
     const response = await send(url, bodies[url]);
     probe.denies = false;
@@ -83,7 +83,7 @@ describe.each([
   });
 });
 
-it('responds on a stream as over HTTP', async () => {
+it('the catalog returns the same responses over a persistent stream connection as over HTTP', async () => {
   const sales = bodies['/sales'];
 
   for (const [url, body] of [

@@ -51,7 +51,7 @@ export class SalesService {
     }
   }
 
-  /** Like `sell`, for the intents that earlier releases wrote to the order log. */
+  /** Like `sell`, for intents: orders that an earlier release wrote to the order log before their sale. */
   async debit({ term, settledThrough, debits }: DebitBatch): Promise<Extract<TakenDebits, { kind: 'answered' }>> {
     const request = {
       term,

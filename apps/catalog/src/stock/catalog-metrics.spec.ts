@@ -3,7 +3,7 @@ import { Registry } from 'prom-client';
 import { StockStateMachine } from '@toystore/domain/catalog';
 import { CatalogMetrics } from './catalog-metrics.js';
 
-it('reports the stock of at most 100 toys, however long the list is', async () => {
+it('CatalogMetrics exports stock gauges for at most 100 toys, however many the catalog has', async () => {
   const registry = new Registry();
   const machine = new StockStateMachine();
   const products = Array.from({ length: 250 }, (_, offset) => ({

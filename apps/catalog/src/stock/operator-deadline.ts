@@ -2,8 +2,8 @@ const waitMs = 10 * 60_000;
 
 /**
  * The deadline for proposing an import or a correction. The caches are invalidated only if the catalog is still waiting
- * when the entry commits, and no other process retries these writes. The catalog therefore outwaits a stalled disk, even
- * after the operator's command has given up.
+ * when the entry commits, and no other process retries these writes. The deadline is therefore long enough to outlast a
+ * stalled disk, even if the operator's command has already timed out.
  */
 export function operatorDeadline(): number {
   return performance.now() + waitMs;

@@ -19,7 +19,6 @@ export interface CatalogAppOptions {
   readonly store: MemoryLogStore;
   readonly folder: string;
   readonly leaseMs?: number;
-  /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>;
   /** Makes the application one of several catalogs. By default it is the only one. */
   readonly member?: CatalogMember;
@@ -125,7 +124,6 @@ export class CatalogApp {
     return metric?.values[0]?.value;
   }
 
-  /** Sends a signed request. */
   call(request: InjectedCall) {
     return injectSigned(this.app, request);
   }

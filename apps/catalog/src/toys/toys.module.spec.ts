@@ -33,8 +33,8 @@ async function start(env: Record<string, string>): Promise<CatalogApp> {
 
 const savedReport = async (): Promise<unknown> => JSON.parse(await readFile(join(folder, firstImportFile), 'utf8'));
 
-describe('a list with an undecided column', () => {
-  it('stops the first start until TOYS_CSV_OPTIONS decides, and saves both reports', async () => {
+describe('a toy list (CSV) with an ambiguous column that may be a second stock count', () => {
+  it('fails the catalog’s first start until TOYS_CSV_OPTIONS maps the column, and each attempt saves a report', async () => {
     await expect(start({})).rejects.toThrow(/"Depot stock" .* second stock[^]*TOYS_CSV_OPTIONS/);
     const stopped = await savedReport();
     const app = await start(bothStocks);
@@ -44,7 +44,7 @@ describe('a list with an undecided column', () => {
     expect(await app.quantityOf('Top')).toBe(7);
   });
 
-  it('does not stop the restart of a store that has its toys, and neither do invalid options', async () => {
+  it('does not fail the restart of a catalog that has loaded its toys, even with invalid TOYS_CSV_OPTIONS', async () => {
     await start(bothStocks);
 
     const app = await start({ TOYS_CSV_OPTIONS: '--unknown' });
@@ -52,7 +52,7 @@ describe('a list with an undecided column', () => {
     expect(await app.quantityOf('Top')).toBe(7);
   });
 
-  it('is rejected by an import until query parameters decide', async () => {
+  it('is rejected by the import route until query parameters map the column', async () => {
     const app = await start(bothStocks);
     const drums = list.replace('Top', 'Drum');
 
@@ -72,14 +72,14 @@ describe('a list with an undecided column', () => {
   });
 });
 
-describe('the currency of a list', () => {
-  it('gets a warning at the first start if the store has another one', async () => {
+describe('the currency of the prices in a toy list (CSV)', () => {
+  it('causes a warning at the catalog’s first start if it differs from the store’s currency', async () => {
     await start(bothStocks);
 
     expect(await savedReport()).toMatchObject({ text: expect.stringMatching(/Warning: .* as USD.* CURRENCY=EUR/) });
   });
 
-  it('is compared with the currency of the store in an import', async () => {
+  it('makes an import report the store’s currency only if the two currencies differ', async () => {
     const app = await start({ ...bothStocks, CURRENCY: 'CAD' });
     const storeCurrencyFor = async (price: string) => {
       const { body } = await app.sendToys(`name,quantity,price\nDrum,1,${price}\n`, 'apply=false');

@@ -3,6 +3,5 @@ import { ImportToys } from '@toystore/domain/catalog';
 import { StockModule } from '../stock/stock.module.js';
 import { ToysController } from './toys.controller.js';
 
-/** Imports and exports toy lists. */
 @Module({ imports: [StockModule], controllers: [ToysController], providers: [ImportToys] })
 export class ToysModule {}

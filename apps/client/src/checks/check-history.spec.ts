@@ -40,7 +40,7 @@ describe('checkHistory with a simulated store', () => {
     ['periodically', (level) => [soldOut, { kind: 'sold-out', level }]],
     ['when-low', () => [soldOut, { kind: 'any' }]],
     ['top-up', () => [soldOut, { kind: 'any' }]],
-  ])('reports no violation for a correct store that restocks %s', (restock, rulesFor) => {
+  ])('reports no violation for a correct store with the restock policy %s', (restock, rulesFor) => {
     // A failure prints the options, and `simulateHistory(options)` replays it.
     const accusations = seeds(60).flatMap((seed) => {
       const options = correctStore(seed, restock);
@@ -53,7 +53,7 @@ describe('checkHistory with a simulated store', () => {
     expect(accusations.slice(0, 2)).toEqual([]);
   });
 
-  it('detects other shoppers in a store whose order numbers increase in steps', () => {
+  it('reports no violation when other shoppers also order and order numbers increase in steps of 2', () => {
     const options = { seed: 43, clients: 12, visits: 40, toys: 3, stock: 20, level: 100, outsiders: 1, numberStep: 2 };
 
     const history = simulateHistory({ ...options, restock: 'immediately' });
@@ -63,7 +63,7 @@ describe('checkHistory with a simulated store', () => {
 
   const busy = { clients: 5, visits: 60, toys: 3, stock: 60, level: 60, restock: 'periodically' } as const;
 
-  it.each(seeds(5))('passes the safety requirements of a correct store that sells out (seed %i)', (seed) => {
+  it.each(seeds(5))('passes every requirement except recovery for a correct store that sells out (seed %i)', (seed) => {
     const results = checkHistory(simulateHistory({ ...busy, seed }), soldOut);
 
     expect(results.filter(({ status }) => status !== 'passed').map(({ id }) => id)).toEqual(['recovery']);
@@ -85,7 +85,7 @@ describe('checkHistory with a simulated store', () => {
     ],
     ['number-reused', 'unique-order-numbers', soldOut, {}],
     ['order-lost', 'durable-orders', soldOut, {}],
-  ])('reports the bug %s as a violation of %s only, with %j and %j', (bug, id, rule, more) => {
+  ])('reports the injected bug %s as a violation of %s only, with the restock rule %j and the options %j', (bug, id, rule, more) => {
     const failed = seeds(4).map((seed) =>
       failures(checkHistory(simulateHistory({ ...busy, ...more, seed, bug }), rule)).map((result) => result.id),
     );
@@ -109,7 +109,7 @@ function history(reads: ReadEvent[], orders: OrderEvent[], more: Partial<History
   return { ...new HistoryLog(0).complete([]), reads, orders: [sale(0, 1, 0, { toy: 'Fox' }), ...orders], ...more };
 }
 
-describe('checkHistory with a directed history', () => {
+describe('checkHistory with a hand-written history of reads and orders', () => {
   const stale = [read(50, 5), read(20, 10), read(20, 30)];
 
   it('marks no requirement as passed when there are no observations', () => {
@@ -128,14 +128,14 @@ describe('checkHistory with a directed history', () => {
   });
 
   it.each<[string, History]>([
-    ['the read was sent before the acknowledgement', history(stale, [sale(1, 3, 20, { endedMs: 30 })])],
+    ['the read was sent before the order was acknowledged', history(stale, [sale(1, 3, 20, { endedMs: 30 })])],
     ['an order with an unknown outcome may have sold the toy out', history(stale, [unknown(17, 12), sale(1, 3, 20)])],
     ['an order with an unknown outcome may have been rolled back', history(stale, [unknown(3, 7), sale(1, 3, 20)])],
     ['an earlier run may have placed the order', history(stale, [sale(1, 3, -Infinity, { endedMs: 21 })])],
-    ['another shopper was there', history(stale, [sale(2, 3, 20)], { otherOrders: [{ number: 1 }] })],
-    ['a single refill explains it', history([read(20, 10), read(20, 30)], [sale(1, 3, 20)])],
+    ['another shopper also placed an order', history(stale, [sale(2, 3, 20)], { otherOrders: [{ number: 1 }] })],
+    ['a single restock could explain the unchanged stock', history([read(20, 10), read(20, 30)], [sale(1, 3, 20)])],
     ['only one read follows an order', history([read(20, 10), read(17, 30)], [sale(1, 3, 20)])],
-  ])('does not decide on stale reads when %s', (_, observed) => {
+  ])('marks the no-stale-reads requirement as not checked when %s', (_, observed) => {
     expect(statusOf(observed, 'fresh-stock')).toBe('not-checked');
   });
 
@@ -145,7 +145,7 @@ describe('checkHistory with a directed history', () => {
     ['failed', { kind: 'sold-out', level: 100 }],
     ['passed', { kind: 'sold-out', level: 2 }],
     ['not-checked', { kind: 'any' }],
-  ])('reports %s when 5 of 3 items are sold and the restock rule is %j', (status, rule) => {
+  ])('marks the no-overselling requirement as %s when 5 items are sold from a stock of 3 with the restock rule %j', (status, rule) => {
     const observed = history([read(3, 10), read(0, 40)], [sale(1, 3, 20), sale(2, 2, 20)]);
 
     expect(statusOf(observed, 'no-overselling', rule)).toBe(status);
@@ -157,7 +157,7 @@ describe('checkHistory with a directed history', () => {
     ['not-checked', 1, [{ number: 0 }]],
     ['not-checked', 8, []],
   ])(
-    'reports %s when the first orders exceed the stock, from number %i with the others %j',
+    'marks no-overselling as %s when orders from number %i on exceed the stock and other shoppers placed %j',
     (status, first, otherOrders) => {
       const orders = [sale(first, 3, 20), sale(first + 1, 3, 20)];
       const observed = history([read(3, 10), read(0, 40)], [], { orders, otherOrders });
@@ -166,7 +166,7 @@ describe('checkHistory with a directed history', () => {
     },
   );
 
-  it('does not pass the stock limit when orders are rejected although there is enough stock', () => {
+  it('marks the no-overselling requirement as not checked when an order is rejected despite enough stock', () => {
     const rejected = sale(0, 1, 40, { outcome: { kind: 'rejected' } });
 
     expect(statusOf(history([read(20, 10), read(17, 30)], [sale(1, 3, 20), rejected]), 'no-overselling')).toBe(
@@ -183,11 +183,11 @@ describe('checkHistory with a directed history', () => {
   it.each([
     ['passed', [unknown(1, 10), sale(1, 1, 20)]],
     ['not-checked', [sale(1, 1, 10), unknown(1, 20)]],
-  ])('reports recovery as %s, depending on whether an order follows the outage', (status, orders) => {
+  ])('marks the recovery requirement as %s, depending on whether an order succeeds after the outage', (status, orders) => {
     expect(statusOf(history([], orders), 'recovery')).toBe(status);
   });
 
-  it('fails the API requirement for an unusable response', () => {
+  it('fails the valid-responses requirement when a response could not be parsed', () => {
     expect(statusOf(history([], [], { wrongAnswers: ['not JSON'] }), 'valid-responses')).toBe('failed');
   });
 
@@ -195,17 +195,17 @@ describe('checkHistory with a directed history', () => {
     sale(0, quantity, sentMs, { outcome: { kind: 'rejected' } });
 
   it.each<[string, string, ReadEvent[], OrderEvent[]]>([
-    ['failed', 'the stock covered a rejected order', [read(2, 10)], [rejected(3), rejected(2)]],
-    ['failed', 'the only order that the stock covered failed', [read(2, 10)], [rejected(3), unknown(1, 30)]],
+    ['failed', 'an order was rejected despite enough stock', [read(2, 10)], [rejected(3), rejected(2)]],
+    ['failed', 'the only order with enough stock failed', [read(2, 10)], [rejected(3), unknown(1, 30)]],
     ['passed', 'every order exceeded the stock', [read(2, 10)], [rejected(3)]],
     ['passed', 'another shopper bought the stock', [read(9, 10), read(0, 30)], [rejected(3)]],
     ['passed', 'an earlier run sent the rejected order', [read(9, 10)], [rejected(3, -Infinity)]],
     ['passed', 'an interruption aborted the order', [read(9, 10)], [{ ...unknown(1, 20), isAborted: true }]],
-  ])('reports the API requirement as %s when nothing was placed and %s', (status, _, reads, orders) => {
+  ])('marks the valid-responses requirement as %s when no order was placed and %s', (status, _, reads, orders) => {
     expect(statusOf(history(reads, [], { orders }), 'valid-responses')).toBe(status);
   });
 
-  it('ignores the sales after the last read that fitted into the history', () => {
+  it('does not report overselling for sales after the history has reached its limit of recorded reads', () => {
     const log = new HistoryLog(0, 1);
     log.read(read(3, 10));
     log.read(read(100, 20));

@@ -57,7 +57,7 @@ function failsEveryOrder({ reads, orders }: History): boolean {
   for (const { toy, quantity } of reads) lowestStock.set(toy, Math.min(quantity, lowestStock.get(toy) ?? quantity));
   return orders.some(({ toy, quantity, outcome, sentMs, isAborted }) =>
     outcome.kind === 'rejected'
-      ? // The rejection of an earlier run's order may date from that run.
+      ? // An order that was resumed from an earlier run may have been rejected in that run, so it does not count.
         sentMs > -Infinity && quantity <= (lowestStock.get(toy) ?? 0)
       : isAborted !== true,
   );

@@ -82,7 +82,8 @@ function compareReads(timeline: ToyTimeline, restock: RestockRule): { confirmed:
       }
     }
   }
-  // Once a read has been attributed to a restock, reads near the end of the stock are no evidence: they could not fail.
+  // If any read was attributed to a restock, only the reads that no restock could explain count as evidence. The others
+  // could not have failed.
   return { confirmed: (assumesRestock ? confirmedWithoutRestock : confirmed).size, excesses };
 }
 

@@ -4,7 +4,6 @@ import type { History, HistoryRecorder, OrderEvent, ReadEvent } from './history.
 /** Bounds the memory of a long run, and the time that the checks take after it. */
 const readsMaxDefault = 200_000;
 
-/** Collects the observations of all sessions. */
 export class HistoryLog implements HistoryRecorder {
   private readonly reads: ReadEvent[] = [];
   private readonly orders: OrderEvent[] = [];

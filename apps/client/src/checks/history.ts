@@ -69,5 +69,4 @@ export type RestockRule =
   /** The stock may increase at any time. */
   | { readonly kind: 'any' };
 
-/** The result of one check. */
 export type Finding = Pick<RequirementResult, 'status' | 'detail'> & { readonly examples?: readonly string[] };

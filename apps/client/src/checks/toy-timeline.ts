@@ -83,7 +83,6 @@ export class ToyTimeline {
   }
 }
 
-/** Splits a history by toy. */
 export function toyTimelines(history: History, restock: RestockRule): readonly ToyTimeline[] {
   const { reads, readsOmitted, orders } = history;
   // Before this time, another shopper may sell a toy out unnoticed and so cause a restock.

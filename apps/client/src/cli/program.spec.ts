@@ -16,7 +16,7 @@ describe('client command line', () => {
     expect(await parse()).toMatchObject({ clients: 5, requests: 20, prob: [0.2], url: ['http://127.0.0.1:8080'] });
   });
 
-  it('leaves the output folder undefined unless it is given or disabled', async () => {
+  it('leaves the output folder undefined by default, and sets it with --out or disables it with --no-out', async () => {
     expect((await parse())?.out).toBeUndefined();
     expect((await parse('--out', 'dir'))?.out).toBe('dir');
     expect((await parse('--no-out'))?.out).toBe(false);
@@ -62,7 +62,7 @@ describe('client command line', () => {
     });
   });
 
-  it('reads the options for other implementations of the assignment', async () => {
+  it('parses --toys, --restock and --pause, the options for testing a third-party store', async () => {
     expect(await parse('--toys', 'Tux, Toy car', '--restock', '100', '--pause', '20')).toMatchObject({
       toys: ['Tux', 'Toy car'],
       restock: { kind: 'sold-out', level: 100 },
@@ -74,7 +74,7 @@ describe('client command line', () => {
     [[], undefined],
     [['--idempotency-keys'], true],
     [['--no-idempotency-keys'], false],
-  ])('reads %j as idempotency keys: %s', async (args, expected) => {
+  ])('parses the arguments %j to idempotencyKeys = %s', async (args, expected) => {
     expect((await parse(...args))?.idempotencyKeys).toBe(expected);
   });
 
@@ -92,7 +92,7 @@ describe('client command line', () => {
     ['--url', 'http://127.0.0.1:8080/products'],
     ['--seed', '4294967296'],
     ['--colour', 'red'],
-  ])('rejects %s %s', async (...args) => {
+  ])('rejects the invalid arguments %s %s', async (...args) => {
     await expect(parse(...args)).rejects.toMatchObject({ name: 'CommanderError' });
   });
 });

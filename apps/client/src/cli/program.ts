@@ -2,7 +2,6 @@ import { Command, InvalidArgumentError } from 'commander';
 import type { RestockRule } from '../checks/history.js';
 import { parseProbabilities } from '../plan/probabilities.js';
 
-/** The parsed command line. */
 export interface ClientArguments {
   readonly clients: number;
   readonly requests: number;
@@ -14,7 +13,6 @@ export interface ClientArguments {
   /** The folder for the order files. It is false with `--no-out`, and undefined if no folder was given. */
   readonly out?: string | false;
   readonly json?: boolean;
-  /** The path of the HTML report. */
   readonly html?: string;
   readonly toys?: readonly string[];
   readonly restock?: RestockRule;

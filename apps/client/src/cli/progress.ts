@@ -3,7 +3,6 @@ import { SingleBar } from 'cli-progress';
 /** A progress bar of the completed visits. It is shown only on a terminal. */
 export interface Progress {
   advance(): void;
-  /** Prints lines above the bar. */
   print(lines: readonly string[]): void;
   stop(): void;
 }

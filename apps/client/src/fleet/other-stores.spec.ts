@@ -69,8 +69,8 @@ const shop = (options: Partial<FleetOptions> = {}): Promise<FleetReport> =>
 const withStatus = ({ requirements = [] }: FleetReport, status: string): readonly string[] =>
   requirements.filter((result) => result.status === status).map(({ id }) => id);
 
-describe('runFleet with another implementation of the assignment', () => {
-  it('accepts a correct store and summarizes the result by requirement', async () => {
+describe('runFleet (the load-testing client) against a third-party implementation of the store API', () => {
+  it('reports success for a correct store, and summarizes the result by requirement', async () => {
     const report = await shop();
 
     expect(report).toMatchObject({ ok: true, idempotencyKeys: false });
@@ -79,7 +79,7 @@ describe('runFleet with another implementation of the assignment', () => {
     expect(reportText(report)).toContain('1 of 6 requirements could not be checked.');
   });
 
-  it('rejects a store that shows the same stock forever and sells without a limit', async () => {
+  it('reports failed requirements for a store that shows the same stock forever and sells without a limit', async () => {
     Object.assign(store, { shownStock: 1_000_000, checksStock: false });
 
     const report = await shop({ restock: { kind: 'sold-out', level: 100 } });
@@ -109,7 +109,7 @@ describe('runFleet with another implementation of the assignment', () => {
     ['a broken connection', { kind: 'break_connection' }],
     ['500', error(500)],
     ['503', error(503)],
-  ])('does not resend an order after %s, and does not hold its outcome against the store', async (_, fault) => {
+  ])('does not resend an order after %s, and does not count its unknown outcome as a violation', async (_, fault) => {
     store.faults.push(fault);
 
     const report = await shop({ requests: 3 });
@@ -120,7 +120,7 @@ describe('runFleet with another implementation of the assignment', () => {
     expect(withStatus(report, 'passed')).toContain('recovery');
   });
 
-  it('does not resend an order from the journal of an earlier run', async () => {
+  it('does not resend an order whose outcome an earlier run left unknown', async () => {
     const out = mkdtempSync(join(tmpdir(), 'client-other-'));
     store.faults.push({ kind: 'break_connection' });
 
@@ -142,13 +142,13 @@ describe('runFleet with another implementation of the assignment', () => {
     expect(store.keysSeen[1]).toBe(store.keysSeen[0]);
   });
 
-  it('does not succeed when no order has a known outcome', async () => {
+  it('reports a failed run when no order has a known outcome', async () => {
     store.faults.push(error(500), error(500));
 
     expect((await shop({ requests: 2 })).ok).toBe(false);
   });
 
-  it('stops reading orders back from a store that stays down, without calling them lost', async () => {
+  it('stops verifying orders when order lookups keep failing, and does not report those orders as lost', async () => {
     store.readsOrders = false;
 
     const report = await shop({ requests: 5 });
@@ -158,7 +158,7 @@ describe('runFleet with another implementation of the assignment', () => {
     expect(reportText(report)).toContain('0 of 5 orders match their records; the others could not be verified');
   });
 
-  it('works with a store that fails on an unknown toy', async () => {
+  it('succeeds against a store that drops the connection when an unknown toy is requested', async () => {
     store.unknownToy = { kind: 'break_connection' };
 
     expect(await shop({ requests: 2 })).toMatchObject({ ok: true, runs: [{ orders: { placed: 2 } }] });
@@ -167,12 +167,12 @@ describe('runFleet with another implementation of the assignment', () => {
   it.each([
     [undefined, /name its toys with --toys/],
     [['tux'], /none of the toys tux/],
-  ])('explains what to change when the toys are %j', async (toys, message) => {
+  ])('throws an error that explains what to change when it finds no toy with the toys option %j', async (toys, message) => {
     await expect(shop({ toys })).rejects.toThrow(message);
   });
 });
 
-describe('runFleet with a store whose requests fail', () => {
+describe('runFleet (the load-testing client) against a store whose requests fail', () => {
   const raw = (status: number, body: string | Buffer): PeerAnswer => ({
     kind: 'answer',
     status,
@@ -195,7 +195,7 @@ describe('runFleet with a store whose requests fail', () => {
     ['escape sequences', raw(500, 'a\u001b[2J\u009b\u202e red text'), 'status 500: a\\u001b[2J\\u009b\\u202e red text'],
     ['a closed connection', { kind: 'break_connection' }, 'the connection closed without a complete response'],
     ['half a response', { kind: 'break_answer' }, 'the connection closed without a complete response'],
-  ])('fails the store and shows the response once when every order receives %s', async (_, fault, shown) => {
+  ])('reports a failed run and shows the response only once when every order receives %s', async (_, fault, shown) => {
     failOrders(() => fault);
     const announced: unknown[] = [];
 
@@ -222,7 +222,7 @@ describe('runFleet with a store whose requests fail', () => {
     ]);
   });
 
-  it('escapes text from the store in the terminal and on the page', async () => {
+  it('escapes text from the store’s responses in the terminal report and in the HTML report', async () => {
     store.faults.push(raw(500, '<script>alert(1)</script>'));
     store.afterOrder = () => store.orders.forEach((order) => (order.name = `\u001b[2J${'x'.repeat(100_000)}`));
 
@@ -233,7 +233,7 @@ describe('runFleet with a store whose requests fail', () => {
     expect(reportText(report)).not.toMatch(/(?!\n)\p{Cc}|x{1000}/u);
   });
 
-  it.each([500, 400])('lists an occasional %i without failing the store', async (status) => {
+  it.each([500, 400])('lists a single response with status %i in the report without failing the run', async (status) => {
     let orders = 0;
     respond = (call) => (call.method === 'POST' && (orders += 1) === 2 ? error(status) : store.answer(call));
 
@@ -251,7 +251,7 @@ describe('runFleet with a store whose requests fail', () => {
     ]);
   });
 
-  it('shows the response when no toy can be read at the start', async () => {
+  it('throws an error that quotes the store’s response when no toy can be read at the start', async () => {
     respond = ({ path }) => (path === '/products/Tux' ? raw(500, 'no such table') : error(404));
 
     await expect(shop({ toys: ['Tux', 'Fox'] })).rejects.toThrow('GET /products/Tux\n  status 500: no such table');
@@ -268,8 +268,8 @@ describe('runFleet with a store whose requests fail', () => {
   });
 });
 
-describe("runFleet with this project's store", () => {
-  it('detects idempotency keys although a gateway fails the first request, and sends no extra order', async () => {
+describe('runFleet (the load-testing client) against this project’s store', () => {
+  it('detects support for idempotency keys although the first request gets a 502, and sends no extra order', async () => {
     const own = new FakeStore();
     own.faults.push({ kind: 'break_connection' });
     respond = () => {

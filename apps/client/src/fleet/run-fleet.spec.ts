@@ -38,8 +38,8 @@ const rowsOf = (client: number): string[] =>
     .split('\n')
     .slice(1);
 
-describe('runFleet', () => {
-  it('runs every probability with every client and reads each order back', async () => {
+describe('runFleet (the load-testing client)', () => {
+  it('performs one run with all clients for each order probability, and reads each order back', async () => {
     const report = await runFleet({ url, clients: 3, requests: 10, probs: [0, 0.5, 1], seed: 1 });
 
     expect(report).toMatchObject({ ok: true, seed: 1, out: null });
@@ -68,7 +68,7 @@ describe('runFleet', () => {
     expect(store.sessions.size).toBe(4);
   });
 
-  it('assigns the clients to the frontends round-robin', async () => {
+  it('assigns the clients to the frontend URLs round-robin', async () => {
     const second = new LoopbackPeer((call) => store.fake.answer(call));
     try {
       const report = await runFleet({
@@ -86,7 +86,7 @@ describe('runFleet', () => {
     }
   });
 
-  it('writes a row for each acknowledged order into its client’s file', async () => {
+  it('writes a row for each acknowledged order into the CSV file of the client that placed it', async () => {
     await runFleet({ url, clients: 2, requests: 5, probs: [1], seed: 1, out: folder });
 
     const rows = [...rowsOf(1), ...rowsOf(2)];
@@ -110,7 +110,7 @@ describe('runFleet', () => {
     expect(rowsOf(1)).toHaveLength(1);
   });
 
-  it('repeats the same visits and orders for the same seed, with new idempotency keys', async () => {
+  it('requests the same products and orders for the same seed, with new idempotency keys', async () => {
     const options = { url, clients: 1, requests: 20, probs: [0.5], seed: 9 };
     await runFleet(options);
     await runFleet(options);
@@ -122,7 +122,7 @@ describe('runFleet', () => {
     expect(new Set(store.fake.keysSeen).size).toBe(20);
   });
 
-  it('starts a session even if the store is unavailable at the first attempt', async () => {
+  it('retries the initial product list request when the store responds with 503', async () => {
     store.faultyLists = 2;
 
     const report = await runFleet({
@@ -158,7 +158,7 @@ describe('runFleet', () => {
     expect(run?.orders).toMatchObject({ unverified: 0, unresolved: 0 });
   });
 
-  it('reports clearly that the server at the URL is not a store', async () => {
+  it('throws STORE_UNREACHABLE when the server at the URL returns no product list', async () => {
     store.isForeign = true;
 
     await expect(runFleet({ url, clients: 1, requests: 1, probs: [0], seed: 1 })).rejects.toMatchObject({
@@ -167,7 +167,7 @@ describe('runFleet', () => {
     });
   });
 
-  it('reports clearly that the output folder cannot be used', async () => {
+  it('throws RECORDS_UNUSABLE when the output folder cannot be created', async () => {
     const file = join(folder, 'file');
     writeFileSync(file, '');
 
@@ -177,7 +177,7 @@ describe('runFleet', () => {
     });
   });
 
-  it('reports clearly that the store is unreachable', async () => {
+  it('throws STORE_UNREACHABLE with a hint when nothing listens at the URL', async () => {
     await peer.stop();
 
     await expect(runFleet({ url, clients: 1, requests: 1, probs: [0], seed: 1 })).rejects.toMatchObject({

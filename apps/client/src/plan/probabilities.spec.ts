@@ -10,12 +10,12 @@ describe('parseProbabilities', () => {
     ['0.1..0.3:0.1', [0.1, 0.2, 0.3]],
     ['0..1:0.3', [0, 0.3, 0.6, 0.9]],
     ['0.5..0.5:1', [0.5]],
-  ])('parses %s', (text, probs) => {
+  ])('parses the probability or range %s', (text, probs) => {
     expect(parseProbabilities(text)).toEqual(probs);
   });
 
   it.each(['', '2', '-0.1', '0..2:0.5', '1..0:0.2', '0..1:0', '0..1', '0..1:0.000001', 'x', '1e-1', '0.2,0.4'])(
-    'rejects %j',
+    'returns undefined for the invalid input %j',
     (text) => {
       expect(parseProbabilities(text)).toBeUndefined();
     },

@@ -6,7 +6,7 @@ import { type PlanOptions, planSession as visitsOf, type Visit } from './session
 const products = ['tux', 'lego', 'barbie', 'uno'];
 const planSession = (prng: Prng, options: PlanOptions): readonly Visit[] => [...visitsOf(prng, options)];
 
-describe('planSession', () => {
+describe('planSession (generates the product visits and orders of a simulated shopper)', () => {
   it('generates the same plan for the same seed, and a different plan for a different seed', () => {
     const options = { requests: 50, prob: 0.5, products };
 
@@ -41,14 +41,14 @@ describe('planSession', () => {
     ]);
   });
 
-  it('visits the same products whatever the probability', () => {
+  it('plans visits to the same products whatever the order probability', () => {
     const visited = (prob: number) =>
       planSession(new Prng(3), { requests: 20, prob, products }).map(({ product }) => product);
 
     expect(visited(0)).toEqual(visited(1));
   });
 
-  it('distributes visits over all products, and orders over all positions', () => {
+  it('spreads visits evenly over the products, and orders evenly over the session', () => {
     const plan = planSession(new Prng(1), { requests: 4000, prob: 0.5, products });
     const firstHalf = plan.slice(0, 2000).filter(({ order }) => order !== undefined).length;
 
@@ -57,7 +57,7 @@ describe('planSession', () => {
     expect(firstHalf).toBeLessThan(1100);
   });
 
-  it('gives clients and runs of one seed different plans', () => {
+  it('generates different plans for different clients and runs that share a seed', () => {
     const options = { requests: 20, prob: 0.5, products };
     const plans = [Prng.forPart(1, 0, 1), Prng.forPart(1, 0, 2), Prng.forPart(1, 1, 1), Prng.forPart(2, 0, 1)].map(
       (prng) => JSON.stringify(planSession(prng, options)),

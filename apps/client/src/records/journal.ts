@@ -1,6 +1,5 @@
 import type { IntendedOrder } from './order-records.js';
 
-/** One line of a client's journal. */
 export type JournalLine =
   | ({
       readonly kind: 'intended';

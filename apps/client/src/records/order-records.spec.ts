@@ -25,8 +25,8 @@ const second = { key: 'k2', name: 'lego', quantity: 1 };
 describe.each<[string, () => Promise<OrderRecords>]>([
   ['files', openFiles],
   ['memory', () => Promise.resolve(new MemoryOrderRecords())],
-])('order records in %s', (_, open) => {
-  it('keep an order pending until it is acknowledged or given up', async () => {
+])('the client’s order records, stored in %s', (_, open) => {
+  it('list an order as pending until it is acknowledged or abandoned', async () => {
     const records = await open();
     await records.intend(first);
     await records.intend(second);
@@ -56,7 +56,7 @@ describe('FileOrderRecords', () => {
     ['Lego® car (red), 3+', '"Lego® car (red), 3+"'],
     ['"big" bear', '"""big"" bear"'],
     ['=1+1', "'=1+1"],
-  ])('writes the name %j so that a spreadsheet shows it as text', async (name, cell) => {
+  ])('writes the product name %j so that a spreadsheet shows it as text', async (name, cell) => {
     const records = await openFiles();
     await records.acknowledge({ ...first, name, number: 7 });
     await records.close();
@@ -82,7 +82,7 @@ describe('FileOrderRecords', () => {
     await records.close();
   });
 
-  it('treats an order in the CSV as settled even if the journal has it as pending', async () => {
+  it('treats an order in the CSV as acknowledged even if the journal file still lists it as pending', async () => {
     const crashed = await openFiles();
     await crashed.intend(first);
     await crashed.close();
@@ -139,7 +139,7 @@ describe('FileOrderRecords', () => {
     await records.close();
   });
 
-  it('ignores pending orders that were meant for another store', async () => {
+  it('ignores pending orders that were recorded for another store URL', async () => {
     const other = await openFiles('http://127.0.0.1:9000');
     await other.intend(first);
     await other.close();

@@ -54,7 +54,7 @@ export function reportText(report: FleetReport): string {
   const { runs, failedRequests = [] } = report;
   const problems = [
     ...runs.flatMap(({ mismatches }) => mismatches.map(({ client, detail }) => `  ${client}: ${detail}`)),
-    // The failed requests include the invalid responses, in groups.
+    // `failedRequests` already includes the invalid responses, so they are listed here only if it is empty.
     ...(failedRequests.length > 0 ? [] : runs.flatMap(invalidResponseLines)),
   ];
   const failures = failedRequests.map((failure) =>

@@ -66,7 +66,7 @@ describe('LatencyRecorder', () => {
     }
   });
 
-  it('has no percentiles without a request', () => {
+  it('returns null percentiles when no sample was recorded', () => {
     expect(new LatencyRecorder().summary()).toEqual({ count: 0, p50Ms: null, p95Ms: null, p99Ms: null, maxMs: null });
   });
 
@@ -105,7 +105,7 @@ describe('isRunOk', () => {
     ['every order failed', { placed: 0, refused: 0, failed: 5 }, false],
     ['every product query failed', { placed: 0, refused: 0, unseen: 5, failedQueries: 20 }, false],
     ['an order was left unverified', { unverified: 1 }, false],
-  ])('when %s: %#', (_, over, ok) => {
+  ])('returns the expected verdict for a load test run in which %s (case %#)', (_, over, ok) => {
     expect(isRunOk(run(session(over)))).toBe(ok);
   });
 });
@@ -122,7 +122,7 @@ const report = (run: RunReport, over: Partial<FleetReport> = {}): FleetReport =>
 });
 
 describe('reportText', () => {
-  it('reports that all orders match, with the seed that repeats the run', () => {
+  it('reports that all orders match the client’s records, and prints the seed that reproduces the run', () => {
     expect(reportText(report(run(session())))).toMatch(/All 4 orders match their records\. Seed 42\./);
   });
 
@@ -135,7 +135,7 @@ describe('reportText', () => {
     );
   });
 
-  it('names each order that does not match', () => {
+  it('names each order that does not match the client’s records', () => {
     const text = reportText(report(run(session({ mismatches: [lost] })), { out: '/tmp/o' }));
 
     expect(text).toMatch(/client-1: order 3 \(1 tux\)[^]*NOT all orders match[^]*Records: \/tmp\/o/);

@@ -14,7 +14,6 @@ export interface Retryable {
   readonly detail: string;
 }
 
-/** The result of one attempt to place an order. */
 export type OrderAttempt =
   | { readonly kind: 'placed'; readonly orderNumber: number; readonly cost?: number | undefined }
   /** The store rejected the order. A retry with the same key would get the same response. */
@@ -23,7 +22,6 @@ export type OrderAttempt =
   | { readonly kind: 'wrong'; readonly detail: string }
   | Retryable;
 
-/** Classifies a response to `POST /orders`. */
 export function classifyOrderResponse(response: OrderOutcome): OrderAttempt {
   switch (response.kind) {
     case 'placed':

@@ -7,16 +7,16 @@ const brokenConnection: OrderAttempt = { kind: 'retryable', definite: false, det
 const fresh = { retries: 0, mayBePlaced: false };
 const spent = { retries: 3, mayBePlaced: false };
 
-describe('decideAfterAttempt', () => {
+describe('decideAfterAttempt (the client’s retry policy for orders)', () => {
   it.each<[string, OrderAttempt]>([
     ['placed', { kind: 'placed', orderNumber: 7 }],
     ['refused', { kind: 'refused', reason: 'insufficient_stock', detail: 'only 1 left' }],
     ['wrong', { kind: 'wrong', detail: 'status 400' }],
-  ])('is done when the order is %s', (_, attempt) => {
+  ])('does not retry when the result of the attempt is "%s"', (_, attempt) => {
     expect(decideAfterAttempt(attempt, fresh, retryPolicyDefault)).toEqual({ kind: 'done', outcome: attempt });
   });
 
-  it('retries after two seconds while one of its three retries is left', () => {
+  it('retries after two seconds until three retries have been made', () => {
     for (const retries of [0, 1, 2]) {
       expect(decideAfterAttempt(unavailable, { retries, mayBePlaced: false }, retryPolicyDefault)).toEqual({
         kind: 'retry',
@@ -26,20 +26,20 @@ describe('decideAfterAttempt', () => {
     }
   });
 
-  it('gives up as failed when every attempt certainly placed nothing', () => {
+  it('reports the order as failed when the retries are used up and no attempt can have placed it', () => {
     expect(decideAfterAttempt(unavailable, spent, retryPolicyDefault)).toEqual({
       kind: 'done',
       outcome: { kind: 'failed', detail: 'no leader' },
     });
   });
 
-  it('gives up as unresolved when the last attempt was interrupted', () => {
+  it('reports the order as unresolved when the connection broke during the last retry', () => {
     expect(decideAfterAttempt(brokenConnection, spent, retryPolicyDefault)).toMatchObject({
       outcome: { kind: 'unresolved' },
     });
   });
 
-  it('stays unresolved when an earlier attempt may have placed the order and later ones certainly did not', () => {
+  it('reports the order as unresolved when an earlier attempt may have placed it and later ones did not', () => {
     const next = decideAfterAttempt(brokenConnection, fresh, retryPolicyDefault);
 
     expect(next).toMatchObject({ kind: 'retry', mayBePlaced: true });

@@ -59,7 +59,7 @@ const stopsAt = (stop: AbortController, product: string): Visit => ({
   order: { quantity: 1 },
 });
 
-describe('runSession', () => {
+describe('runSession (one simulated shopper)', () => {
   it('queries each product, places the planned orders and reads them back', async () => {
     const store = new FakeStore();
 
@@ -81,7 +81,7 @@ describe('runSession', () => {
     [77.97, []],
     [undefined, []],
     [77.98, ['order 0 was acknowledged with a cost of 77.97, but the store reports 77.98']],
-  ])('records the acknowledged cost and checks it against a stored cost of %s', async (stored, details) => {
+  ])('records the acknowledged cost of an order, and checks it against the cost %s that is read back', async (stored, details) => {
     const store = new FakeStore();
     store.priceCents = 2_599;
     const respond: FakeStore['answer'] = (call) => {
@@ -96,7 +96,7 @@ describe('runSession', () => {
     expect(report.mismatches.map(({ detail }) => detail)).toEqual(details);
   });
 
-  it('orders nothing after a 404', async () => {
+  it('does not order a product whose query returned 404', async () => {
     const store = new FakeStore();
 
     const { report } = await shop(store, [buy('ghost')]);
@@ -128,7 +128,7 @@ describe('runSession', () => {
   it.each<[string, PeerAnswer]>([
     ['a refused connection', { kind: 'refuse_connection' }],
     ['a broken connection', { kind: 'break_connection' }],
-    ['silence', { kind: 'stay_silent' }],
+    ['a timeout', { kind: 'stay_silent' }],
     ['503', problem(503, 'no-leader')],
     ['504', problem(504, 'outcome-unknown')],
     ['502', { kind: 'answer', status: 502 }],
@@ -145,7 +145,7 @@ describe('runSession', () => {
     expect(latencies.order).toEqual([4000]);
   });
 
-  it('counts an order as failed when four attempts certainly placed nothing', async () => {
+  it('counts an order as failed when all four attempts get 503', async () => {
     const store = new FakeStore();
     store.faults.push(...Array.from({ length: 4 }, () => problem(503, 'no-leader')));
 
@@ -155,7 +155,7 @@ describe('runSession', () => {
     expect(records.pending()).toEqual([]);
   });
 
-  it('keeps an order without an outcome pending and settles it at the start of the next run', async () => {
+  it('leaves an order with an unknown outcome pending, and resolves it at the start of the next run', async () => {
     const store = new FakeStore();
     store.faults.push(...Array.from({ length: 4 }, (): PeerAnswer => ({ kind: 'break_connection' })));
 
@@ -170,7 +170,7 @@ describe('runSession', () => {
     expect(second.records.pending()).toEqual([]);
   });
 
-  it('keeps an order of an earlier run pending when every retry is rejected, because that run may have placed it', async () => {
+  it('leaves an earlier run’s order pending when every retry gets 503, because that run may have placed it', async () => {
     const store = new FakeStore();
     store.faults.push(...Array.from({ length: 4 }, () => problem(503, 'no-leader')));
     const records = new MemoryOrderRecords();
@@ -221,7 +221,7 @@ describe('runSession', () => {
     );
   });
 
-  it('reports a response that a correct store would not send', async () => {
+  it('reports a 422 key-reused response to a new order as an invalid response', async () => {
     const store = new FakeStore();
     store.faults.push(problem(422, 'key-reused'));
 
@@ -230,7 +230,7 @@ describe('runSession', () => {
     expect(report).toMatchObject({ placed: 0, wrongAnswers: [expect.stringContaining('key-reused')] });
   });
 
-  it('starts no further visit after the stop signal, and still verifies its orders', async () => {
+  it('queries no further product after the stop signal, and still verifies its orders', async () => {
     const stop = new AbortController();
     const store = new FakeStore();
 
@@ -243,7 +243,7 @@ describe('runSession', () => {
     expect(store.orders).toHaveLength(1);
   });
 
-  it('keeps the order in flight pending and reports unverified orders when it has to give up', async () => {
+  it('leaves the order in flight pending and reports unverified orders after the giveUp signal', async () => {
     const [stop, giveUp] = [new AbortController(), new AbortController()];
     const store = new FakeStore();
     const respond: FakeStore['answer'] = (call) => {
@@ -266,7 +266,7 @@ describe('runSession', () => {
     expect(clock.sleeps).toEqual([]);
   });
 
-  it('pauses after each visit', async () => {
+  it('pauses for pauseMs after each product visit', async () => {
     const clock = new FakeClock();
     const store = new StoreClient(new MemoryTransport(new FakeStore().answer));
     const observer = { queried: () => undefined, ordered: () => undefined, visited: () => undefined };

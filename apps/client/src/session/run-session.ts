@@ -25,7 +25,6 @@ export interface SessionObserver {
   visited(): void;
 }
 
-/** The options of every call to the store. */
 interface CallOptions {
   readonly deadlineMs: number;
   readonly signal?: AbortSignal;

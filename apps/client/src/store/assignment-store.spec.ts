@@ -10,7 +10,7 @@ function storeResponding(...responses: PeerAnswer[]): { store: AssignmentStore; 
   return { store: new AssignmentStore(transport), transport };
 }
 
-describe('AssignmentStore', () => {
+describe('AssignmentStore (client for third-party implementations of the store API)', () => {
   it.each<[number, unknown, object]>([
     [200, { data: { order_number: 7 } }, { kind: 'placed', orderNumber: 7 }],
     [201, { order_number: '7' }, { kind: 'placed', orderNumber: 7 }],
@@ -25,7 +25,7 @@ describe('AssignmentStore', () => {
     [503, { error: { code: 503, message: 'no leader' } }, { kind: 'outcome_unknown' }],
     [408, undefined, { kind: 'outcome_unknown' }],
     [429, undefined, { kind: 'overloaded' }],
-  ])('reads the response %i %j to an order', async (status, body, expected) => {
+  ])('maps status %i with the body %j to the expected order result', async (status, body, expected) => {
     expect(await storeResponding(json(status, body)).store.placeOrder(order)).toMatchObject(expected);
   });
 
@@ -35,24 +35,24 @@ describe('AssignmentStore', () => {
     [200, { data: { stock: -3 } }, { product: { quantity: -3 } }],
     [200, { error: { code: 404, message: 'not found' } }, { kind: 'absent' }],
     [500, undefined, { kind: 'unavailable' }],
-  ])('reads the response %i %j to a product query', async (status, body, expected) => {
+  ])('maps status %i with the body %j to the expected product result', async (status, body, expected) => {
     expect(await storeResponding(json(status, body)).store.product('Tux')).toMatchObject(expected);
   });
 
-  it('names the missing field and quotes the response', async () => {
+  it('throws an error that names the missing field and quotes the response when order_number is missing', async () => {
     const { store } = storeResponding(json(200, { data: { ok: true } }));
 
     await expect(store.placeOrder(order)).rejects.toThrow(/"order_number", received: \{"data":\{"ok":true/);
   });
 
-  it('accepts an order that is returned with strings, in lower case and without its number', async () => {
+  it('accepts a looked-up order that has a string quantity, a lower-case name and no order number', async () => {
     const { store } = storeResponding(json(200, { order_number: 7 }), json(200, { name: 'tux', quantity: '2' }));
     await store.placeOrder(order);
 
     expect(await store.order(7)).toEqual({ kind: 'order', order: { number: 7, name: 'Tux', quantity: 2 } });
   });
 
-  it('repeats a query on a broken connection immediately, and stops reusing connections', async () => {
+  it('retries a product query immediately after a broken connection, and stops reusing connections', async () => {
     const { store, transport } = storeResponding({ kind: 'break_connection' }, json(200, { quantity: 1 }), {
       kind: 'break_connection',
     });

@@ -17,7 +17,10 @@ interface Demand {
  */
 export class FailureWatch {
   private readonly failures: FailureLog;
-  /** Also has the rejections that concurrent orders could explain, for a run in which none of these was placed. */
+  /**
+   * Reported instead of `failures` if no order was placed. It also contains the rejections that concurrent sales could
+   * have explained.
+   */
   private readonly failuresWithoutSales = new FailureLog();
   private readonly demands = new Map<string, Demand>();
 

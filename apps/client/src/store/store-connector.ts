@@ -24,7 +24,6 @@ export interface ConnectorOptions {
   readonly stop: AbortSignal;
 }
 
-/** One client's connection to the store. */
 export interface StoreConnection {
   /**
    * Identifies the store and returns the toys to shop for, or undefined if the run was interrupted first. With `failFast`,
@@ -44,7 +43,10 @@ interface Link {
   readonly store: () => ShopperApi;
 }
 
-/** A toy was unavailable. It keeps the response, because the requests for other toys follow it. */
+/**
+ * The store reported a toy as unavailable. The error carries that response, because the transport remembers only the
+ * last one and other toys are requested afterwards.
+ */
 class UnavailableError extends Error {
   constructor(
     detail: string,

@@ -16,7 +16,6 @@ export interface ModelOptions {
   readonly clients: number;
   readonly visits: number;
   readonly toys: number;
-  /** The initial stock of each toy. */
   readonly stock: number;
   /** When a toy is refilled to `level`. `top-up` refills all toys every few seconds, sold out or not. */
   readonly restock: 'never' | 'immediately' | 'periodically' | 'when-low' | 'top-up';

@@ -6,7 +6,7 @@ import { AppModule } from '../src/app.module';
 import { Product } from '../src/products/product.entity';
 
 // These tests use the database that DATABASE_URL names, and they run with the cache enabled.
-describe('the API', () => {
+describe('the cached API', () => {
   let app: INestApplication;
 
   beforeAll(async () => {

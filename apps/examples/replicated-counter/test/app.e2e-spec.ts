@@ -4,7 +4,7 @@ import { LeaderTestingModule } from '@quorumkit/leader/testing';
 import request from 'supertest';
 import { AppModule } from '../src/app.module';
 
-describe('counter', () => {
+describe('the counter API', () => {
   let app: INestApplication;
 
   beforeEach(async () => {
@@ -20,7 +20,7 @@ describe('counter', () => {
   const add = (amount: number, key: string) =>
     request(app.getHttpServer()).post('/counter').set('Idempotency-Key', key).send({ amount });
 
-  it('counts a repeated key once', async () => {
+  it('adds the amount only once when an Idempotency-Key is repeated', async () => {
     await add(5, 'first').expect(201, { total: 5, replayed: false });
     await add(2, 'second').expect(201, { total: 7, replayed: false });
 
@@ -29,11 +29,11 @@ describe('counter', () => {
     await request(app.getHttpServer()).get('/counter').expect(200, { total: 7 });
   });
 
-  it('rejects an addition without a key', async () => {
+  it('responds with 400 to an addition without an Idempotency-Key', async () => {
     await request(app.getHttpServer()).post('/counter').send({ amount: 1 }).expect(400);
   });
 
-  it('rejects an addition that overflows, and keeps the total', async () => {
+  it('responds with 422 to an addition that would overflow, and leaves the total unchanged', async () => {
     await add(5, 'first').expect(201);
 
     await add(Number.MAX_SAFE_INTEGER, 'second').expect(422);

@@ -6,7 +6,7 @@ import { LeaderTestingModule } from '@quorumkit/leader/testing';
 import request from 'supertest';
 import { AppModule } from '../src/app.module';
 
-describe('reports', () => {
+describe('the report job', () => {
   let app: INestApplication;
 
   beforeEach(async () => {
@@ -19,7 +19,7 @@ describe('reports', () => {
 
   afterEach(() => app.close());
 
-  it('runs the job on schedule and lists the run', async () => {
+  it('runs on schedule and is listed by GET /reports/runs', async () => {
     const jobs = app.get(LeaderJobs);
     while (!(await jobs.list({ name: 'report' }))[0]?.last) await sleep(100);
 

@@ -5,14 +5,14 @@ import { CatalogReader } from '../catalog/catalog-reader.js';
 import { publicApp } from '../testing/public-app.js';
 import { cacheProblem } from './cache-problem.js';
 
-describe('an error of the cache', () => {
-  it('becomes a 503 with a retry delay when too many loads are in flight', () => {
+describe('cacheProblem (maps cache errors to HTTP error responses)', () => {
+  it('returns a 503 with a retry delay when too many cache loads are in flight', () => {
     const rejection = new ServiceUnavailableException('x', { cause: new CacheOverloadedError('tux' as never, 1) });
 
     expect(cacheProblem(rejection)).toMatchObject({ code: 'unavailable', status: 503, extra: { retryAfterMs: 1000 } });
   });
 
-  it('becomes a 503 with a retry delay when a load times out', async () => {
+  it('makes a product request respond with 503 and Retry-After when the cache load times out', async () => {
     const application = await publicApp();
     application.get(CatalogReader).product = () => new Promise(() => undefined);
 
@@ -22,7 +22,7 @@ describe('an error of the cache', () => {
   }, 60_000);
 
   it.each([new NotFoundException(), new ServiceUnavailableException(), new GatewayTimeoutException(), new TypeError()])(
-    'is not an error of the application: %s',
+    'returns undefined for an error that did not come from the cache: %s',
     (error) => {
       expect(cacheProblem(error)).toBeUndefined();
     },

@@ -26,7 +26,7 @@ const fillTimeoutMs = 1800;
     CacheModule.registerAsync({
       isGlobal: true,
       inject: [CoherentCache],
-      // These values have their own slots, so that they never evict a cached product.
+      // Values that are stored through `CACHE_MANAGER` have their own slots, so that they never evict a cached product.
       useFactory: (cache: CoherentCache) => coherentCacheManagerOptions(cache, { scope: 'private' }),
     }),
   ],

@@ -41,7 +41,7 @@ function readerOver(...reactions: (StockResult | Error)[]) {
   };
 }
 
-describe('reading the catalog', () => {
+describe('CatalogReader', () => {
   it('returns the catalog’s response', async () => {
     await expect(readerOver(stock).answer).resolves.toEqual(stock);
   });
@@ -54,14 +54,14 @@ describe('reading the catalog', () => {
     { circumstance: 'refuses connections', reactions: [refused], requestCount: 1 },
     { circumstance: 'breaks every connection', reactions: [broken, broken], requestCount: 2 },
     { circumstance: 'does not respond in time', reactions: [timedOut], requestCount: 1 },
-  ])('is unavailable when the catalog $circumstance', async ({ reactions, requestCount }) => {
+  ])('returns the result "unavailable" when the catalog $circumstance', async ({ reactions, requestCount }) => {
     const reader = readerOver(...reactions);
 
     await expect(reader.answer).resolves.toMatchObject({ kind: 'unavailable' });
     expect(reader.requestCount()).toBe(requestCount);
   });
 
-  it('does not report an internal error as an unavailable catalog', async () => {
+  it('throws when the catalog responds with 500, instead of returning the result "unavailable"', async () => {
     await expect(readerOver(serverError).answer).rejects.toBe(serverError);
   });
 });

@@ -22,7 +22,7 @@ class GatedWork {
 
 const turns = async (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-describe('NextFlight', () => {
+describe('NextFlight (shares one read among concurrent callers)', () => {
   it('never gives a caller the result of a read that began before its call', async () => {
     const work = new GatedWork();
     const flights = new NextFlight(work.start);
@@ -52,7 +52,7 @@ describe('NextFlight', () => {
     expect(work.started).toBe(2);
   });
 
-  it('keeps working after a failed read', async () => {
+  it('serves waiting and later callers after a read has failed', async () => {
     const work = new GatedWork();
     const flights = new NextFlight(work.start);
     const first = flights.run();

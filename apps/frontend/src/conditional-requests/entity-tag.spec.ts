@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { entityTag } from './entity-tag.js';
 
-describe('an entity tag', () => {
+describe('entityTag', () => {
   const version = { epoch: 4, sequence: 17 };
 
-  it('is the same for the same contents of the same version, and for no others', () => {
+  it('returns the same ETag only when both the contents and the catalog version are the same', () => {
     const tag = entityTag(version, '[1]');
 
     expect(tag).toMatch(/^"4\.17-[\w-]{12}"$/);

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { ConfigError } from '@toystore/service';
 import { readFrontendConfig } from './frontend.config.js';
 
-describe('the frontend’s configuration', () => {
+describe('readFrontendConfig', () => {
   it('defaults to a store on the local machine', () => {
     expect(readFrontendConfig({})).toMatchObject({
       nodeId: 'frontend-1',
@@ -22,7 +22,7 @@ describe('the frontend’s configuration', () => {
     expect(readFrontendConfig({}, '/home').dataDir).toBe(join('/home/data/var/frontend-1'));
   });
 
-  it('lists all problems in one error', () => {
+  it('lists all invalid environment variables in one error', () => {
     const read = () =>
       readFrontendConfig({
         PORT: 'http',
@@ -38,7 +38,7 @@ describe('the frontend’s configuration', () => {
     );
   });
 
-  it('rejects the public port as the port of the internal routes', () => {
+  it('rejects an INTERNAL_PORT that equals the public PORT', () => {
     expect(() => readFrontendConfig({ PORT: '9000', INTERNAL_PORT: '9000' })).toThrow(/INTERNAL_PORT=9000/);
   });
 });

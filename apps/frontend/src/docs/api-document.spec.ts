@@ -113,12 +113,12 @@ const exchanges: Exchange[] = [
   { answer: 'GET /metrics 200' },
 ];
 
-describe('the API document', () => {
-  it('is an OpenAPI document', async () => {
+describe('the frontend’s OpenAPI document', () => {
+  it('is valid according to the OpenAPI schema', async () => {
     expect(await new Validator().validate(structuredClone(document) as never)).toEqual({ valid: true });
   });
 
-  it.each(exchanges)('describes the response $answer', async (exchange) => {
+  it.each(exchanges)('matches the actual response for $answer', async (exchange) => {
     const [method = '', path = '', status] = exchange.answer.split(' ');
     group.play(exchange.script ?? {});
     group.isFull = exchange.isFull ?? false;
@@ -145,7 +145,7 @@ describe('the API document', () => {
     expect(new Set(exchanges.map(({ answer }) => answer))).toEqual(new Set(api.answers()));
   });
 
-  it('still has every route, parameter and field that clients were written against', () => {
+  it('still has every route, parameter and field of the released API', () => {
     const released = readFileSync(new URL('testing/released-api.txt', import.meta.url), 'utf8')
       .trim()
       .split('\n');
@@ -153,7 +153,7 @@ describe('the API document', () => {
     expect(api.facts()).toEqual(expect.arrayContaining(released));
   });
 
-  describe('allows the requests that the store accepts, and no others', () => {
+  describe('compared with the frontend’s request validation', () => {
     const send = async (url: string, request: { body?: unknown; headers?: Record<string, string> } = {}) => {
       group.play({ placements: [placed], lookups: [{ kind: 'absent' }] });
       group.isFull = false;
@@ -185,7 +185,7 @@ describe('the API document', () => {
       [{ name: 'tux ', quantity: 1 }, false],
       [{ name: 'a\nb', quantity: 1 }, false],
       [[], false],
-    ])('an order of %j', async (body, isTaken) => {
+    ])('agrees on whether the order body %j is valid', async (body, isTaken) => {
       expect(await send('/orders', { body })).toBe(isTaken ? 'taken' : 400);
       expect(api.objectionsTo('POST /orders', { body }).length === 0).toBe(isTaken);
     });
@@ -202,7 +202,7 @@ describe('the API document', () => {
       ['""', false],
       ['"  "', false],
       ["''", false],
-    ])('an order under the key %s', async (key, isTaken) => {
+    ])('agrees on whether the Idempotency-Key %s is valid', async (key, isTaken) => {
       const body = { name: 'tux', quantity: 3 };
 
       expect(await send('/orders', { body, headers: { 'idempotency-key': key } })).toBe(isTaken ? 'taken' : 400);
@@ -216,7 +216,7 @@ describe('the API document', () => {
       [-1, false],
       [1.5, false],
       ['zero', false],
-    ])('a query for the order %s', async (number, isTaken) => {
+    ])('agrees on whether the order number %s is valid in GET /orders/{number}', async (number, isTaken) => {
       expect(await send(`/orders/${number}`)).toBe(isTaken ? 'taken' : 404);
       expect(api.objectionsTo('GET /orders/{number}', { path: { number } }).length === 0).toBe(isTaken);
     });

@@ -6,7 +6,7 @@ import { problemTypes } from '@toystore/contracts';
 const internal = ['unauthenticated', 'forbidden', 'conflict', 'stale-fence', 'not-leader', 'not-implemented'];
 
 describe('the list of errors in docs/store/api.md', () => {
-  it('lists every problem that a client can receive, with its status', () => {
+  it('lists every error type that a client can receive, with its HTTP status', () => {
     const page = readFileSync(new URL('../../../../docs/store/api.md', import.meta.url), 'utf8');
     const rows = [...page.matchAll(/^- (\d{3}) `([a-z-]+)`/gm)].map(([, status, type]) => [type, Number(status)]);
 

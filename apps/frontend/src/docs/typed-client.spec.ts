@@ -14,11 +14,11 @@ const good = `${order}
   return quantity;`;
 
 const bad = [
-  ['a number as text', `await call('GET /orders/{number}', { path: { number: '0' } });`, /'string' is not assignable/],
-  ['a quantity as text', `await call('POST /orders', { body: { name: 'tux', quantity: '3' } });`, /not assignable/],
-  ['no quantity', `await call('POST /orders', { body: { name: 'tux' } });`, /'quantity' is missing/],
+  ['a string as the order number', `await call('GET /orders/{number}', { path: { number: '0' } });`, /'string' is not assignable/],
+  ['a string as the quantity', `await call('POST /orders', { body: { name: 'tux', quantity: '3' } });`, /not assignable/],
+  ['an order without a quantity', `await call('POST /orders', { body: { name: 'tux' } });`, /'quantity' is missing/],
   [
-    'a price',
+    'an order with a price field',
     `await call('POST /orders', { body: { name: 'tux', quantity: 3, price: 1 } });`,
     /'price' does not exist/,
   ],
@@ -69,18 +69,18 @@ async function compilerErrorsOf(programs: readonly string[]): Promise<readonly s
   }
 }
 
-describe('a client that is typed from the API document', () => {
+describe('a TypeScript client whose types are derived from the OpenAPI document', () => {
   let complaints: readonly string[];
   beforeAll(async () => {
     complaints = await compilerErrorsOf([good, ...bad.map(([, program]) => program)]);
   }, 120_000);
 
-  it('looks up an order by the number that the store returned', () => {
+  it('compiles when it looks up an order by the number that POST /orders returned', () => {
     expect(complaints[0]).toBe('');
   });
 
   it.each(bad.map(([what, , complaint], offset) => ({ what, complaint, number: offset + 1 })))(
-    'does not compile with $what',
+    'does not compile when the code uses $what',
     ({ complaint, number }) => {
       expect(complaints[number]).toMatch(complaint);
     },

@@ -49,11 +49,11 @@ function signed(
   return catalog.sign({ method: 'DELETE', path, receiver, body: Buffer.alloc(0) });
 }
 
-describe('the catalog’s DELETE', () => {
+describe('a cache invalidation request (DELETE) from the catalog to the frontend', () => {
   it.each([
     ['HTTP', injectSigned],
     ['a stream', callOnStream],
-  ])('passes guards and interceptors, drops the toy and is logged, over %s', async (_transport, send) => {
+  ])('passes guards and interceptors, evicts the toy and is logged when it is sent over %s', async (_transport, send) => {
     const response = await send(internal, {
       method: 'DELETE',
       url: sale,
@@ -67,7 +67,7 @@ describe('the catalog’s DELETE', () => {
     expect(JSON.parse(lines.at(-1) ?? '')).toMatchObject({ level: 'debug', session: 's1', path: sale, status: 204 });
   });
 
-  it('does not exist on the public port', async () => {
+  it('gets 404 and evicts nothing on the public port', async () => {
     const response = await shop.inject({ method: 'DELETE', url: sale, headers: { ...capability, ...signed(sale) } });
 
     expect([response.statusCode, cache.get('products/tux')]).toEqual([404, 10]);
@@ -76,11 +76,11 @@ describe('the catalog’s DELETE', () => {
   it.each<[string, () => Record<string, string>]>([
     ['is not signed', () => ({})],
     ['is signed for another frontend', () => signed(sale, { receiver: 'frontend-2' })],
-    ['is signed for another version', () => signed('/cache/products/tux?epoch=1&sequence=5')],
-    ['is signed by a stranger', () => signed(sale, { secret: 'x'.repeat(40) })],
-    ['was signed long ago', () => signed(sale, { clockMs: () => Date.now() - 60_000 })],
-    ['has the capability of another process', () => ({ ...signed(sale), 'cache-capability': 'x' })],
-  ])('is rejected when it %s', async (_what, headers) => {
+    ['is signed for a different catalog version', () => signed('/cache/products/tux?epoch=1&sequence=5')],
+    ['is signed with a different secret', () => signed(sale, { secret: 'x'.repeat(40) })],
+    ['was signed a minute ago', () => signed(sale, { clockMs: () => Date.now() - 60_000 })],
+    ['has a wrong Cache-Capability token', () => ({ ...signed(sale), 'cache-capability': 'x' })],
+  ])('is rejected with 401 when it %s', async (_what, headers) => {
     const response = await internal.inject({ method: 'DELETE', url: sale, headers: { ...capability, ...headers() } });
 
     expect(response.statusCode).toBe(401);
@@ -89,7 +89,7 @@ describe('the catalog’s DELETE', () => {
     expect(cache.get('products/tux')).toBe(10);
   });
 
-  it('is rejected when it is replayed', async () => {
+  it('is rejected with 401 the second time when the same signed request is replayed', async () => {
     const request = { method: 'DELETE', url: sale, headers: { ...capability, ...signed(sale) } } as const;
 
     const statuses = [(await internal.inject(request)).statusCode, (await internal.inject(request)).statusCode];

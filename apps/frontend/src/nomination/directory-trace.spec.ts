@@ -4,8 +4,8 @@ import { traceTo } from './directory-trace.js';
 
 const leader = { id: 'order-3', url: 'http://order-3', term: 7 };
 
-describe('the log of elections', () => {
-  it('logs a doubted leader once, however many requests fail, until a leader is adopted again', () => {
+describe('the frontend’s logging of leader discovery (traceTo)', () => {
+  it('logs a suspected leader failure only once, however many requests fail, until a leader is found again', () => {
     const lines: string[] = [];
     const trace = traceTo(
       createJsonLogger({

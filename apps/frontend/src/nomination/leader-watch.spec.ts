@@ -42,7 +42,7 @@ async function watch({
   return { application, known, did, lines, leaderWatch: application.get(LeaderWatch) };
 }
 
-describe('the leader watch', () => {
+describe('LeaderWatch', () => {
   it('starts leader discovery at startup, and stops it at shutdown', async () => {
     const { application, did } = await watch();
     expect(did).toEqual(['start']);
@@ -52,7 +52,7 @@ describe('the leader watch', () => {
     expect(did).toEqual(['start', 'close']);
   });
 
-  it('runs as a scheduled job with the default interval too, and stops at shutdown', async () => {
+  it('registers its heartbeat with Nest’s scheduler at the default interval, and removes it at shutdown', async () => {
     const { application } = await watch({ heartbeatIntervalMs: 3000 });
     const scheduler = application.get(SchedulerRegistry);
     expect(scheduler.getIntervals()).toEqual([heartbeatName]);
@@ -62,7 +62,7 @@ describe('the leader watch', () => {
     expect(scheduler.getIntervals()).toEqual([]);
   });
 
-  it('runs heartbeats in Nest’s scheduler, one at a time', async () => {
+  it('starts no heartbeat while the previous heartbeat is still running', async () => {
     let beats = 0;
     let response: () => void = () => undefined;
     const secondBeat = new Promise<void>((resolve) => {
@@ -91,7 +91,7 @@ describe('the leader watch', () => {
     await application.close();
   });
 
-  it('remembers that it has found a leader, even after that leader is lost', async () => {
+  it('keeps hasFoundLeader true after the leader that it found is lost', async () => {
     const { application, known, leaderWatch, lines } = await watch();
     expect(leaderWatch.hasFoundLeader).toBe(false);
 

@@ -5,7 +5,7 @@ process.env['LAB_PAGE'] = 'off';
 const { publicApp } = await import('../testing/public-app.js');
 afterAll(() => void delete process.env['LAB_PAGE']);
 
-it('has no lab page when LAB_PAGE is off', async () => {
+it('the frontend responds with 404 to the /lab dashboard routes when LAB_PAGE is off', async () => {
   const application = await publicApp();
 
   for (const url of ['/lab', '/lab/cluster', '/lab/explain/tux', '/lab/files/main.js', '/lab/play', '/lab/rules'])

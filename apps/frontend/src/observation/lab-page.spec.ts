@@ -14,8 +14,8 @@ async function start(options: Parameters<typeof publicApp>[0] = {}): Promise<Nes
   return application;
 }
 
-describe('the lab page', () => {
-  it('is served with its files, under the content security policy of all pages', async () => {
+describe('the frontend’s /lab routes (cluster dashboard)', () => {
+  it('serve the page and its scripts with a content security policy, and no files outside its folder', async () => {
     const application = await start();
     const page = await application.inject('/lab');
 
@@ -26,7 +26,7 @@ describe('the lab page', () => {
     expect((await application.inject('/lab/files/..%2f..%2fpackage.json')).statusCode).toBe(404);
   });
 
-  it('receives the cluster status in a response that must not be cached', async () => {
+  it('return the cluster status with Cache-Control: no-store', async () => {
     const member = { id: 'order-1', url: 'http://127.0.0.1:8091', priority: 1, kind: 'voter' as const };
     const application = await start({ members: [{ member, reply: { kind: 'silent', why: 'timeout' } }] });
 
@@ -43,7 +43,7 @@ describe('the lab page', () => {
     });
   });
 
-  it('receives an explanation of how the requests for a toy were served', async () => {
+  it('explain whether the requests for a toy were served from the cache', async () => {
     const application = await start({
       catalog: new MemoryCatalog().set('toy car', { priceCents: 100, quantity: 3 }),
     });
@@ -58,7 +58,7 @@ describe('the lab page', () => {
     });
   });
 
-  it('receives no member address from either of its routes', async () => {
+  it('reveal no replica address in the cluster status or the cache explanation', async () => {
     const member = { id: 'order-1', url: 'http://10.1.2.3:8091', priority: 1, kind: 'voter' as const };
     const reply = { kind: 'gone' as const, why: 'connect ECONNREFUSED 10.1.2.3:8091' };
     const application = await start({ members: [{ member, reply }] });
@@ -68,14 +68,14 @@ describe('the lab page', () => {
       expect((await application.inject(url)).body).not.toMatch(/10\.1\.2\.3|127\.0\.0\.1|http|:\d{4}/);
   });
 
-  it('receives 404 for an invalid toy name', async () => {
+  it('respond with 404 when a cache explanation is requested for an invalid toy name', async () => {
     const response = await (await start()).inject('/lab/explain/%20');
 
     expect(response.statusCode).toBe(404);
     expect(response.json()).toMatchObject({ type: expect.stringContaining('unknown-product') });
   });
 
-  it.each(['POST', 'PUT', 'DELETE'] as const)('accepts no request that could change state: %s', async (method) => {
+  it.each(['POST', 'PUT', 'DELETE'] as const)('respond with 405 to the state-changing method %s', async (method) => {
     const application = await start();
 
     for (const url of ['/lab', '/lab/cluster', '/lab/explain/tux'])

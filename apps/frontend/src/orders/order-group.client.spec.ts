@@ -72,7 +72,7 @@ describe('OrderGroupClient', () => {
     expect([replica.connections, receivers]).toEqual([1, ['order-4', 'order-4']]);
   });
 
-  it('reaches a leader at its new address', async () => {
+  it('reaches a leader whose address has changed', async () => {
     const { directory, group } = setUp();
     const [before, after] = [await startReplica('old'), await startReplica('new')];
 
@@ -83,14 +83,14 @@ describe('OrderGroupClient', () => {
     expect([first, await callLeader(group)]).toEqual(['old', 'new']);
   });
 
-  it('returns the addresses of the current members', () => {
+  it('returns the URL of a current group member, and undefined for any other id', () => {
     const { directory, group } = setUp();
     directory.known = [{ id: 'order-4', url: 'http://order-4', priority: 4, kind: 'voter' }];
 
     expect([group.urlOf('order-4'), group.urlOf('order-1')]).toEqual(['http://order-4', undefined]);
   });
 
-  it('closes the connections to the least recently used replicas', async () => {
+  it('closes the connection to the least recently used replica after many other replicas were called', async () => {
     const { directory, group } = setUp();
     const first = await startReplica('first');
     directory.leader = { id: 'order-1', url: first.url, term: 1 };

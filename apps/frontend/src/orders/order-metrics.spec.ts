@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { Registry } from 'prom-client';
 import { OrderMetrics } from './order-metrics.js';
 
-it('exports every order outcome from startup, so that the first rejection shows as an increase', async () => {
+it('OrderMetrics exports each order outcome as 0 at startup, so that the first rejection shows as an increase', async () => {
   const registry = new Registry();
   const metrics = new OrderMetrics(registry);
   const counts = async (): Promise<string[]> =>

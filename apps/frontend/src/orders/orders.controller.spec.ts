@@ -50,14 +50,14 @@ describe('POST /orders', () => {
     expect(group.placements[0]?.key).toBe(response.headers['idempotency-key']);
   });
 
-  it('returns the catalog version of the sale, for read-your-writes', async () => {
+  it('returns the catalog version of the sale in Min-Catalog-Seq, for read-your-writes', async () => {
     const response = await post([{ kind: 'placed', orderNumber: 5, replayed: false, version: '3;41' }]);
 
     expect(response.headers['min-catalog-seq']).toBe('3;41');
     expect(response.json()).toEqual({ data: { order_number: 5 } });
   });
 
-  it('marks a replayed response', async () => {
+  it('sets the Idempotency-Replayed header when the order was already placed with the same key', async () => {
     const response = await post([{ kind: 'placed', orderNumber: 5, replayed: true }], {
       headers: { 'idempotency-key': 'mine' },
     });
@@ -110,22 +110,22 @@ describe('POST /orders', () => {
   it.each<[string, unknown]>([
     ['quantity 0', { name: 'fox', quantity: 0 }],
     ['quantity above the limit', { name: 'fox', quantity: 100_001 }],
-    ['a quantity in words', { name: 'fox', quantity: '3' }],
-    ['a fraction', { name: 'fox', quantity: 1.5 }],
+    ['a string as the quantity', { name: 'fox', quantity: '3' }],
+    ['a fractional quantity', { name: 'fox', quantity: 1.5 }],
     ['an illegal name', { name: ' fox', quantity: 1 }],
     ['a missing name', { quantity: 1 }],
     ['an unknown property', { name: 'fox', quantity: 1, price: 0 }],
-    ['a list', []],
+    ['an array instead of an object', []],
     ['__proto__', '{"name":"fox","quantity":1,"__proto__":{}}'],
-    ['no JSON', '{"name":'],
-  ])('rejects %s without calling the order group', async (_what, body) => {
+    ['malformed JSON', '{"name":'],
+  ])('responds with 400 to a body with %s, without calling the order service', async (_what, body) => {
     const response = await post([], { body });
 
     expect(response.statusCode).toBe(400);
     expect(group.placements).toEqual([]);
   });
 
-  it('forwards a quoted key unchanged, because only the order group knows its earlier spelling', async () => {
+  it('forwards a quoted Idempotency-Key to the order service without removing the quotes', async () => {
     const response = await post([{ kind: 'placed', orderNumber: 0, replayed: false }], {
       headers: { 'idempotency-key': '"my key"' },
     });
@@ -134,7 +134,7 @@ describe('POST /orders', () => {
     expect(group.placements).toMatchObject([{ key: '"my key"' }]);
   });
 
-  it.each([[''], ['""'], ['"  "'], ["''"], ['two words'], ['x'.repeat(256)]])('rejects the key %j', async (key) => {
+  it.each([[''], ['""'], ['"  "'], ["''"], ['two words'], ['x'.repeat(256)]])('responds with 400 to the invalid Idempotency-Key %j', async (key) => {
     const response = await post([], { headers: { 'idempotency-key': key } });
 
     expect(response.statusCode).toBe(400);
@@ -144,7 +144,7 @@ describe('POST /orders', () => {
 });
 
 describe('GET /metrics', () => {
-  it('counts orders by outcome, and retried attempts', async () => {
+  it('counts orders by outcome, and counts retried attempts', async () => {
     const sample = async (line: RegExp) => Number(line.exec((await application.inject('/metrics')).body)?.[1] ?? 0);
     const soldOut = () => sample(/^toystore_frontend_order_seconds_count\{outcome="insufficient_stock"\} (\d+)$/m);
     const repetitions = () => sample(/^toystore_frontend_order_repetitions_total (\d+)$/m);

@@ -18,8 +18,8 @@ beforeAll(async () => {
 afterAll(() => application.close());
 
 /**
- * Counts lookups in the cache's slots. The lookup after the catalog's response is part of storing, which must not
- * replace a newer entry.
+ * Requests a product and counts the lookups in the cache's slots. The lookup after the catalog's response is counted
+ * separately, because it only prevents the response from replacing a newer entry.
  */
 async function query(name: string) {
   const slots = application.get(CoherentCache).runtime.state.values;
@@ -38,7 +38,7 @@ async function query(name: string) {
 }
 
 describe('a product request', () => {
-  it('makes one cache lookup for an uncached product, and one for a suggestion', async () => {
+  it('looks up the product once and a name suggestion once in the cache when the product is not cached', async () => {
     expect(await query('tux')).toEqual({
       lookUps: 1,
       whenStoring: 1,

@@ -60,7 +60,7 @@ async function request(path: string, headers: Record<string, string> = {}) {
   return { message, body };
 }
 
-describe('the fast path for cache hits', () => {
+describe('the fast path that serves cache hits without going through Nest', () => {
   it('serves a cached toy, and writes a line to the request log', async () => {
     await start();
     lines.length = 0;
@@ -103,7 +103,7 @@ describe('the fast path for cache hits', () => {
     expect([message.statusCode, fastHits, lines]).toEqual([304, 1, []]);
   });
 
-  it('passes every other request to Nest', async () => {
+  it('leaves every request that is not for a cached toy to Nest', async () => {
     await start();
 
     for (const path of [
@@ -121,7 +121,7 @@ describe('the fast path for cache hits', () => {
   });
 });
 
-describe('a cached toy goes through Nest when the fast path would skip something', () => {
+describe('a request for a cached toy', () => {
   const deny = (_request: unknown, response: { statusCode: number; end(): void }) => {
     response.statusCode = 403;
     response.end();
@@ -142,7 +142,7 @@ describe('a cached toy goes through Nest when the fast path would skip something
           .addHook('preHandler', async (_request, reply) => reply.code(403).send()),
       { statusCode: 403 },
     ],
-  ])('%s', async (_what, configure, expected) => {
+  ])('is served through Nest instead of the fast path when the application has %s', async (_what, configure, expected) => {
     await start({ configure });
 
     const { message } = await request('/products/tux');
@@ -152,7 +152,7 @@ describe('a cached toy goes through Nest when the fast path would skip something
     expect(lines.join('')).toContain('Cached products are served through Nest');
   });
 
-  it('is still a hit behind the guard, interceptor and middleware of a module', async () => {
+  it('is still a cache hit after passing the guard, interceptor and middleware that a module registers', async () => {
     const probe = new PipelineProbe();
     await start({ builder: Test.createTestingModule({ imports: [probe.around(AppModule)] }) });
 

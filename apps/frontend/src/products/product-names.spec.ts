@@ -30,7 +30,7 @@ afterAll(async () => {
   await internal.close();
 });
 
-describe('a toy with a realistic name', () => {
+describe('a toy whose name has special characters', () => {
   it.each([
     'Lego® car (red), 3+',
     'AT&T phone',
@@ -44,7 +44,7 @@ describe('a toy with a realistic name', () => {
     '👨‍👩‍👧 ❤️',
     '=1+1',
     '人'.repeat(64),
-  ])('is found, cached and invalidated under %j', async (name) => {
+  ])('is found, cached and invalidated under the name %j', async (name) => {
     const get = () => application.inject(productPath(name));
     catalog.set(name, { priceCents: 100, quantity: 2 });
     const first = await get();
@@ -64,20 +64,20 @@ describe('a toy with a realistic name', () => {
   });
 });
 
-describe('a name that is similar to a toy’s name', () => {
+describe('a request for an unknown toy whose name differs from an existing one only in letter case', () => {
   const didYouMean = {
     type: 'urn:toystore:problem:unknown-product',
     detail: "There is no 'Tux'; did you mean 'tux'?",
   };
 
-  it('gets a response that suggests the existing toy', async () => {
+  it('gets a 404 from GET /products/:name that suggests the existing toy', async () => {
     const response = await application.inject('/products/Tux');
 
     expect(response.statusCode).toBe(404);
     expect(response.json()).toMatchObject(didYouMean);
   });
 
-  it('gets the same suggestion in an order', async () => {
+  it('gets a 404 from POST /orders that suggests the existing toy', async () => {
     group.play({ placements: [{ kind: 'unknown_product', detail: "There is no product 'Tux'." }] });
 
     const response = await application.inject({
@@ -91,7 +91,7 @@ describe('a name that is similar to a toy’s name', () => {
     expect(response.headers['idempotency-key']).toBeDefined();
   });
 
-  it('still gets the order’s response when the catalog fails to provide a suggestion', async () => {
+  it('gets the plain unknown-product error from POST /orders when the lookup of a suggestion fails', async () => {
     group.play({ placements: [{ kind: 'unknown_product', detail: "There is no product 'Tux'." }] });
     application.get(CoherentCache).clear();
     catalog.failure = new UnexpectedAnswerError(

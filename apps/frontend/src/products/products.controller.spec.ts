@@ -22,7 +22,7 @@ afterEach(() => application.close());
 const target = { method: 'GET', path: '/products', receiver: 'catalog' };
 
 describe('GET /products', () => {
-  it('lists the toys in the catalog’s order, prices in decimals', async () => {
+  it('lists the toys in the catalog’s order, with prices as decimal numbers', async () => {
     const response = await application.inject('/products');
 
     expect(response.statusCode).toBe(200);
@@ -39,7 +39,7 @@ describe('GET /products', () => {
     for (const header of ['link', 'vary', 'content-encoding']) expect(response.headers).not.toHaveProperty(header);
   });
 
-  it('responds with 304 until something changes', async () => {
+  it('responds with 304 to a matching If-None-Match until the stock changes', async () => {
     const { headers } = await application.inject('/products');
     const get = () => application.inject({ url: '/products', headers: { 'if-none-match': String(headers.etag) } });
 
@@ -49,7 +49,7 @@ describe('GET /products', () => {
   });
 });
 
-describe('GET /products of a large shop', () => {
+describe('GET /products with 2,001 toys', () => {
   beforeEach(() => {
     for (let number = 3; number <= 2001; number++) catalog.set(`toy ${number}`, { priceCents: 100, quantity: 1 });
   });
@@ -84,13 +84,13 @@ describe('GET /products of a large shop', () => {
     ['/toys', '</toys/products?page=2>; rel="next"'],
     ['/a>; rel="prev", <b', '</products?page=2>; rel="next"'],
     ['https://elsewhere.example', '</products?page=2>; rel="next"'],
-  ])('links to the next page by its public URL behind a proxy that sends %j', async (prefix, link) => {
+  ])('builds the link to the next page from X-Forwarded-Prefix only if that is a valid path: %j', async (prefix, link) => {
     const headers = { 'x-forwarded-prefix': prefix };
 
     expect((await application.inject({ url: '/products?page=1', headers })).headers.link).toBe(link);
   });
 
-  it.each(['0', '11', '1.5', '-1', 'two', '', '1&page=2'])('has no page %j', async (page) => {
+  it.each(['0', '11', '1.5', '-1', 'two', '', '1&page=2'])('responds with 400 to the invalid page number %j', async (page) => {
     const response = await application.inject(`/products?page=${page}`);
 
     expect(response.statusCode).toBe(400);
@@ -100,7 +100,7 @@ describe('GET /products of a large shop', () => {
   it.each([
     ['gzip', gunzipSync],
     ['br', brotliDecompressSync],
-  ])('is compressed for a client that accepts %s, with a separate ETag', async (encoding, decompress) => {
+  ])('compresses the response for a client that accepts %s, and gives it a weak ETag', async (encoding, decompress) => {
     const plain = await application.inject('/products');
     const headers = { 'accept-encoding': encoding };
     const small = await application.inject({ url: '/products', headers });
@@ -136,7 +136,7 @@ describe('GET /products/:name', () => {
     expect(response.json<{ detail: string }>().detail).toMatch(/ \/products\/ball%2Fbig%20bat\..*proxy_pass/);
   });
 
-  it('reflects every change that was made before the request', async () => {
+  it('returns the new stock when the stock changed before the request', async () => {
     await application.inject('/products/fox');
     catalog.set('fox', { priceCents: 2999, quantity: 3 });
 
@@ -190,20 +190,20 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
     expect(catalog.requestCount).toBe(1);
   });
 
-  it('calls the catalog once for 100 concurrent requests', async () => {
+  it('calls the catalog once for 100 concurrent requests for the same toy', async () => {
     const responses = await Promise.all(Array.from({ length: 100 }, () => get('fox')));
 
     expect(new Set(responses.map(({ statusCode }) => statusCode))).toEqual(new Set([200]));
     expect(catalog.requestCount).toBe(1);
   });
 
-  it('uses one cache entry for every spelling of the name and every query string', async () => {
+  it('uses the same cache entry for a percent-encoded name with a query string', async () => {
     await get('tux');
 
     expect((await get('%74ux?a=1')).headers['cache-status']).toContain('hit');
   });
 
-  it('caches seven toys, and unknown names evict none of them', async () => {
+  it('caches the seven most recently requested toys, and requests for unknown names evict none of them', async () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
     for (const name of names) catalog.set(name, { priceCents: 100, quantity: 1 });
     for (const name of names) await get(name);
@@ -217,7 +217,7 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
     );
   });
 
-  it('shows shoppers their own orders even if no invalidation has come yet', async () => {
+  it('reloads a cached toy that is older than the request’s Min-Catalog-Seq, even before an invalidation arrives', async () => {
     await get('fox');
     catalog.set('fox', { priceCents: 2999, quantity: 1 });
     const own = `${catalog.epoch};${catalog.sequence}`;
@@ -230,7 +230,7 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
     expect((await get('fox', { 'min-catalog-seq': own })).headers['cache-status']).toContain('; hit;');
   });
 
-  it('caches a suggestion through cache-manager without evicting a toy, until an import', async () => {
+  it('caches a "did you mean" suggestion without evicting a toy, until all products are invalidated', async () => {
     const cache = application.get(CoherentCache);
     const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
     for (const name of names) catalog.set(name, { priceCents: 100, quantity: 1 });
@@ -250,7 +250,7 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
     expect((await get('TUX')).statusCode).toBe(200);
   });
 
-  it('does not serve a cached suggestion to a client that has seen a newer version', async () => {
+  it('does not serve a cached "did you mean" suggestion when the request has a newer Min-Catalog-Seq', async () => {
     await get('TUX');
     catalog.set('TUX', { priceCents: 100, quantity: 1 });
 
@@ -259,13 +259,13 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
     expect(response.statusCode).toBe(200);
   });
 
-  it('repeats an invalid name as text', async () => {
+  it('quotes an invalid name literally in the error message, even if it looks like a template placeholder', async () => {
     expect((await get('%20$target')).json().detail).toBe("There is no product ' $target'.");
   });
 });
 
-describe.each(['/products', '/products/tux'])('GET %s without a catalog', (url) => {
-  it('responds with 503 and Retry-After, and recovers when the catalog is back', async () => {
+describe.each(['/products', '/products/tux'])('GET %s when the catalog fails', (url) => {
+  it('responds with 503 and Retry-After while the catalog is unreachable, and with 200 once it is back', async () => {
     catalog.failure = new ConnectionFailedError(target, { definite: true, cause: new Error('ECONNREFUSED') });
     const response = await application.inject(url);
     catalog.failure = undefined;

@@ -43,44 +43,44 @@ async function get(application: NestFastifyApplication, line: string, headers: r
 
 const host = 'Host: toys.example';
 
-describe('the response for a toy is the same with and without the cache', () => {
+describe('a product request to a frontend with a warm cache and to a frontend without a cache', () => {
   it.each<{ what: string; line?: string; headers?: string[]; status: number; isHit: boolean }>([
-    { what: 'to a plain request', status: 200, isHit: true },
+    { what: 'for a plain GET', status: 200, isHit: true },
     { what: 'with a query', line: 'GET /products/tux?a=/ HTTP/1.1', status: 200, isHit: true },
     { what: 'with a slash at the end', line: 'GET /products/tux/ HTTP/1.1', status: 200, isHit: true },
     { what: 'with a slash before the query', line: 'GET /products/tux/?a HTTP/1.1', status: 200, isHit: true },
     { what: 'with two slashes', line: 'GET /products/tux// HTTP/1.1', status: 404, isHit: false },
     { what: 'with an encoded slash', line: 'GET /products/tux%2F HTTP/1.1', status: 404, isHit: false },
-    { what: 'whose name ends in a slash', line: 'GET /products/ball%2F HTTP/1.1', status: 200, isHit: true },
+    { what: 'for a toy whose name ends in a slash', line: 'GET /products/ball%2F HTTP/1.1', status: 200, isHit: true },
     {
-      what: 'whose name ends in a slash, and one more',
+      what: 'for a name that ends in a slash, plus a trailing slash',
       line: 'GET /products/ball%2F/ HTTP/1.1',
       status: 200,
       isHit: true,
     },
-    { what: 'without the slash of its name', line: 'GET /products/ball HTTP/1.1', status: 404, isHit: false },
-    { what: 'in another spelling', line: 'GET /products/%74ux HTTP/1.1', status: 200, isHit: true },
+    { what: 'when the final slash of the name is omitted', line: 'GET /products/ball HTTP/1.1', status: 404, isHit: false },
+    { what: 'with a percent-encoded letter in the name', line: 'GET /products/%74ux HTTP/1.1', status: 200, isHit: true },
     { what: 'with a bad percent sign', line: 'GET /products/tux% HTTP/1.1', status: 400, isHit: false },
-    { what: 'at an absolute address', line: 'GET http://b/products/tux HTTP/1.1', status: 200, isHit: true },
-    { what: 'at the address of a user', line: 'GET http://a@b/products/tux HTTP/1.1', status: 400, isHit: false },
-    { what: 'to HEAD', line: 'HEAD /products/tux HTTP/1.1', status: 200, isHit: false },
-    { what: 'to HTTP/1.0', line: 'GET /products/tux HTTP/1.0', headers: [], status: 200, isHit: true },
+    { what: 'with an absolute URL as the target', line: 'GET http://b/products/tux HTTP/1.1', status: 200, isHit: true },
+    { what: 'with a user name in an absolute URL', line: 'GET http://a@b/products/tux HTTP/1.1', status: 400, isHit: false },
+    { what: 'for HEAD', line: 'HEAD /products/tux HTTP/1.1', status: 200, isHit: false },
+    { what: 'over HTTP/1.0', line: 'GET /products/tux HTTP/1.0', headers: [], status: 200, isHit: true },
     { what: 'without Host', headers: [], status: 400, isHit: false },
     { what: 'with two Hosts', headers: [host, host], status: 400, isHit: false },
-    { what: 'with a Host that is none', headers: ['Host: a b'], status: 400, isHit: false },
+    { what: 'with an invalid Host header', headers: ['Host: a b'], status: 400, isHit: false },
     { what: 'with two Session-IDs', headers: [host, 'Session-ID: a', 'Session-ID: b'], status: 200, isHit: true },
     { what: 'with a long Session-ID', headers: [host, `Session-ID: ${'a'.repeat(200)}`], status: 200, isHit: true },
     { what: 'with an empty body', headers: [host, 'Content-Length: 0'], status: 200, isHit: true },
-    { what: 'to who holds any', headers: [host, 'If-None-Match: *'], status: 304, isHit: true },
+    { what: 'with a wildcard If-None-Match', headers: [host, 'If-None-Match: *'], status: 304, isHit: true },
     {
-      what: 'to who holds others',
+      what: 'with non-matching If-None-Match headers',
       headers: [host, 'If-None-Match: "a"', 'If-None-Match: "b"'],
       status: 200,
       isHit: true,
     },
-    { what: 'with another expectation', headers: [host, 'Expect: more'], status: 417, isHit: false },
+    { what: 'with an unsupported Expect header', headers: [host, 'Expect: more'], status: 417, isHit: false },
     { what: 'with too many headers', headers: [host, ...Array<string>(100).fill('A: b')], status: 431, isHit: false },
-  ])('$what', async ({ line = 'GET /products/tux HTTP/1.1', headers = [host], status, isHit }) => {
+  ])('gets the same status, headers and body $what', async ({ line = 'GET /products/tux HTTP/1.1', headers = [host], status, isHit }) => {
     const hitsBefore = warmHits;
 
     const fromCache = await get(warm, line, headers);

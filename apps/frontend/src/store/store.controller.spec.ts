@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { readFrontendConfig } from '../config/frontend.config.js';
 import { publicApp } from '../testing/public-app.js';
 
-describe('the currency', () => {
+describe('the CURRENCY setting', () => {
   it('is reported by GET /store and in the OpenAPI document', async () => {
     const application = await publicApp({ env: { CURRENCY: 'EUR' } });
 
@@ -14,7 +14,7 @@ describe('the currency', () => {
     expect(document.body).toContain('Prices and costs are in EUR.');
   });
 
-  it.each(['eur', 'EURO', '€', 'ABC', 'EUR"'])('cannot be %j', (code) => {
+  it.each(['eur', 'EURO', '€', 'ABC', 'EUR"'])('is rejected when it is %j, which is not an ISO 4217 code', (code) => {
     expect(() => readFrontendConfig({ CURRENCY: code })).toThrow(/CURRENCY.*ISO 4217/);
   });
 });

@@ -10,12 +10,12 @@ async function open({ isObserved = true, currency = 'USD', headers = {} }): Prom
 }
 
 describe('the storefront', () => {
-  it('links to the lab page only if that page is enabled', async () => {
+  it('links to the /lab dashboard only if the dashboard is enabled', async () => {
     expect((await open({ isObserved: true })).body).toContain('href="lab"');
     expect((await open({ isObserved: false })).body).not.toContain('href="lab"');
   });
 
-  it('replaces the copy in a browser’s cache when the currency has changed', async () => {
+  it('is sent again despite If-None-Match when the store’s currency has changed', async () => {
     const cached = await open({ currency: 'USD' });
 
     const response = await open({ currency: 'EUR', headers: { 'if-none-match': cached.headers.etag } });

@@ -8,7 +8,6 @@ interface StorefrontOptions {
   readonly currency: string;
 }
 
-/** Reads the shop's page. */
 export function readStorefront({ isObserved, currency }: StorefrontOptions): Promise<Page> {
   const edit = (markup: string): string => {
     const priced = markup.replace('data-currency="USD"', `data-currency="${currency}"`);

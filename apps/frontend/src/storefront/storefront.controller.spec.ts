@@ -20,7 +20,7 @@ describe('the storefront page', () => {
     expect(response.body).toContain('Toy Store');
   });
 
-  it('is not sent again for a matching If-None-Match', async () => {
+  it('responds with 304 when its script is requested with a matching If-None-Match', async () => {
     const { headers } = await application.inject('/storefront/main.js');
     const response = await application.inject({
       url: '/storefront/main.js',
@@ -32,14 +32,14 @@ describe('the storefront page', () => {
   });
 
   it.each(['/storefront/other.js', '/storefront/..%2f..%2fpackage.json', '/storefront/__proto__'])(
-    'serves no other file: %s',
+    'responds with 404 for a file that is not one of its assets: %s',
     async (url) => {
       expect((await application.inject(url)).statusCode).toBe(404);
     },
   );
 });
 
-describe('the API page', () => {
+describe('the API documentation at /docs', () => {
   it('describes every public route with its error responses', async () => {
     const document = (await application.inject('/docs/openapi.json')).json<{
       paths: Record<string, Record<string, { responses: object }>>;
@@ -70,14 +70,14 @@ describe('the API page', () => {
     );
   });
 
-  it('comes with its own copy of the user interface', async () => {
+  it('serves Swagger UI from its own copy of the assets, and no other file of that package', async () => {
     expect((await application.inject('/docs')).headers['content-type']).toBe('text/html; charset=utf-8');
     expect((await application.inject('/docs/swagger-ui-bundle.js')).statusCode).toBe(200);
     expect((await application.inject('/docs/package.json')).statusCode).toBe(404);
   });
 });
 
-describe('the public port', () => {
+describe('the frontend’s public port', () => {
   it.each([
     ['DELETE', '/cache/products/fox'],
     ['POST', '/debits'],
@@ -87,7 +87,7 @@ describe('the public port', () => {
     ['POST', '/raft/orders/messages'],
     ['GET', '/audit'],
     ['GET', '/cache/explain/products/fox'],
-  ] as const)('serves no internal route: %s %s', async (method, url) => {
+  ] as const)('responds with 404 to the internal route %s %s', async (method, url) => {
     expect((await application.inject({ method, url })).statusCode).toBe(404);
   });
 });

@@ -5,7 +5,6 @@ import type { Page } from '@toystore/service/pages';
 
 export const STOREFRONT = Symbol.for('@toystore/frontend:storefront');
 
-/** Serves the shop's web page and its static files. */
 @ApiExcludeController()
 @Controller()
 export class StorefrontController {

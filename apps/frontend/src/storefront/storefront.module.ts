@@ -3,7 +3,6 @@ import { type FrontendConfig, frontendConfig } from '../config/frontend.config.j
 import { readStorefront } from './storefront-page.js';
 import { STOREFRONT, StorefrontController } from './storefront.controller.js';
 
-/** The shop's web page. */
 @Module({
   controllers: [StorefrontController],
   providers: [

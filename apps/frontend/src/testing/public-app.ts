@@ -28,7 +28,6 @@ export class MemoryCatalog {
   sequence = 0;
   /** If set, every request fails with this error. */
   failure: Error | undefined;
-  /** The number of requests received so far. */
   requestCount = 0;
 
   set(name: string, stock: { priceCents: number; quantity: number }): this {
@@ -74,7 +73,6 @@ interface PublicAppOptions {
   /** What the order replicas report to the lab page. */
   readonly members?: readonly MemberReport[];
   readonly logger?: JsonLogger;
-  /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>;
   /** The testing module to build on. By default it imports only the real `AppModule`. */
   readonly builder?: TestingModuleBuilder;

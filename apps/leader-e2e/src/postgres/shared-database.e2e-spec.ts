@@ -64,7 +64,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
   const dropTables = (schema: string): Promise<unknown> =>
     admin.query(`DROP TABLE ${schema}.quorumkit_log, ${schema}.quorumkit_snapshots, ${schema}.quorumkit_barriers`);
   const remedyIn = (message = ''): string => message.replace(/^.* run: /s, '');
-  /** What the previous release leaves in the database. */
+  /** Puts the database into the state in which the previous release leaves it. */
   async function startAsPreviousRelease(): Promise<void> {
     const log = await opened('jobs', engineOf({ schema: 'public' }));
     await appendFirst(log);
@@ -103,7 +103,8 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
     });
 
     it('creates a single log when several instances start concurrently', async () => {
-      // An instance that waits more than a second for the others fails, and tries again as members do.
+      // An `open` that waits more than a second for the others fails with a lock timeout. The test retries it, as a
+      // member would.
       const together = [1, 2, 3, 4].map(() => engineOf().open('jobs'));
       logs.push(...together);
       const failures = await Promise.all(together.map((log) => log.open().catch((error: Error) => error.message)));

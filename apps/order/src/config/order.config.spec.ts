@@ -4,7 +4,7 @@ import { defaultsOf, documentedDefaults } from '@toystore/service/testing';
 import { readOrderConfig, schema } from './order.config.js';
 
 describe('readOrderConfig', () => {
-  it('gives a replica of the local store its own port and folder', () => {
+  it('derives a default port and data folder from NODE_ID', () => {
     const config = readOrderConfig({ NODE_ID: 'order-2' });
 
     expect(config).toMatchObject({
@@ -25,7 +25,7 @@ describe('readOrderConfig', () => {
     });
   });
 
-  it('uses the values that are set', () => {
+  it('prefers the environment variables that are set to the defaults', () => {
     const config = readOrderConfig({
       NODE_ID: 'b',
       PORT: '9002',
@@ -43,7 +43,7 @@ describe('readOrderConfig', () => {
     expect(config.takeoverStableMs).toBe(0);
   });
 
-  it('lists all problems in one error', () => {
+  it('lists all invalid environment variables in one error', () => {
     const read = () =>
       readOrderConfig({ PORT: '-1', MEMBERS: 'order-1', CATALOG_URL: 'nowhere', DEBIT_TIMEOUT_MS: '1' });
 
@@ -54,19 +54,19 @@ describe('readOrderConfig', () => {
     [undefined, false],
     ['0', false],
     ['1', true],
-  ])('with FAULT_INJECTION=%s fault injection is on: %s', (value, faultInjection) => {
+  ])('with FAULT_INJECTION=%s sets faultInjection to %s', (value, faultInjection) => {
     expect(readOrderConfig(value === undefined ? {} : { FAULT_INJECTION: value })).toMatchObject({ faultInjection });
   });
 
-  it('rejects any other value of FAULT_INJECTION', () => {
+  it('rejects a FAULT_INJECTION value that is not a boolean', () => {
     expect(() => readOrderConfig({ FAULT_INJECTION: 'maybe' })).toThrow(/FAULT_INJECTION=maybe/);
   });
 
-  it('rejects an id that is not a member', () => {
+  it('rejects a NODE_ID that is not in MEMBERS', () => {
     expect(() => readOrderConfig({ NODE_ID: 'order-9' })).toThrow(/NODE_ID=order-9.*order-1, order-2, order-3/);
   });
 
-  it('is documented with every variable and its default', () => {
+  it('has exactly the environment variables and defaults that the documentation lists', () => {
     expect(documentedDefaults('Order replica')).toEqual(defaultsOf(schema, readOrderConfig({})));
   });
 });

@@ -40,7 +40,7 @@ class Ports {
   } as unknown as LogStore;
 }
 
-describe('kill points', () => {
+describe('kill points (fault injection that kills an order replica at a named step)', () => {
   let died: string[];
   let onDeath: () => void;
   let board: FaultBoard;
@@ -73,7 +73,7 @@ describe('kill points', () => {
   });
   const arm = (at: KillPoint, hit = 1): void => void board.arm({ kind: 'kill', at, hit });
 
-  it('before-send: kills the process once the entry is durable locally, and sends nothing before that', async () => {
+  it('before-send kills the process once a log entry is durable locally, before any follower is sent the entry', async () => {
     arm('before-send', 2);
     void store.append(batch(entry(1)));
     transport.send(append(entry(1)));
@@ -88,7 +88,7 @@ describe('kill points', () => {
     expect(died).toEqual([expect.stringContaining('entry 2 is durable here and was not sent to any follower')]);
   });
 
-  it('before-send: ignores entries without commands, entries of other terms and retransmissions', () => {
+  it('before-send does not count no-op entries, entries of other terms or retransmissions', () => {
     transport.send(append(entry(1, 1, 'noop'), entry(2, 0)));
     transport.send(append(entry(3)));
     transport.send(append(entry(3)));
@@ -97,7 +97,7 @@ describe('kill points', () => {
     expect(ports.sent).toHaveLength(3);
   });
 
-  it('before-commit: kills the process at the first response that forms a majority, before the leader processes it', () => {
+  it('before-commit kills the process when a response forms a majority, before the leader processes it', () => {
     arm('before-commit');
     transport.send(append(entry(5)));
     ports.receiver?.message('b' as never, matched(4));
@@ -110,7 +110,7 @@ describe('kill points', () => {
     expect(board.report().passages).toContainEqual({ point: 'before-commit', count: 1 });
   });
 
-  it('forward the other methods of the ports, including optional ones', () => {
+  it('wrap the peer transport without hiding its optional methods', () => {
     transport.ignore?.('b' as never, 1);
 
     expect(ports.ignored).toBe(1);
@@ -119,7 +119,7 @@ describe('kill points', () => {
   it.each([
     ['after-intent-commit', 0],
     ['after-debit-answer', 1],
-  ] as const)('%s: kills the process after %i calls to the catalog', async (at, calls) => {
+  ] as const)('%s kills the process after %i debit calls to the catalog', async (at, calls) => {
     const catalog = new MemoryTransport(() => ({ kind: 'answer', status: 200, json: {} }));
     const seen: number[] = [];
     const wrapped = withDebitKillPoints(catalog, board);

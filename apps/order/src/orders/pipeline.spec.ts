@@ -26,9 +26,9 @@ UsePipes(onController.pipe)(OrdersController);
 
 describe.each([
   ['over HTTP', async (key: string) => (await injectSigned(replica.app, order(key))).statusCode],
-  ['on a stream', async (key: string) => (await callOnStream(replica.app, order(key))).status],
-])('an order %s', (_transport, place) => {
-  it('passes the global and the controller’s enhancers, and a guard and a filter can reject it', async () => {
+  ['over a persistent stream', async (key: string) => (await callOnStream(replica.app, order(key))).status],
+])('an order request sent to a replica %s', (_transport, place) => {
+  it('passes the global and controller-level guards, interceptors and pipes, and a guard can reject it', async () => {
     const probe = new PipelineProbe();
     const catalog = new FakeCatalog({ tux: 10 });
     replica = await OrderApp.start(catalog, {}, Test.createTestingModule({ imports: [probe.around(AppModule)] }));
@@ -45,7 +45,7 @@ describe.each([
   });
 });
 
-it('rejects an unsigned order over HTTP', async () => {
+it('an order replica responds with 401 to an unsigned order request over HTTP', async () => {
   replica = await OrderApp.start(new FakeCatalog({ tux: 10 }));
 
   expect((await replica.app.inject(order('a'))).statusCode).toBe(401);

@@ -31,7 +31,7 @@ describe('OrdersFile', () => {
     expect(await follow([ordersCsvHeader, ...rows])).toBe(whole);
   });
 
-  it('resumes where it stopped', async () => {
+  it('appends only the missing rows when an existing file is reopened', async () => {
     await follow([ordersCsvHeader, ...rows.slice(0, 1)]);
 
     expect(await follow([ordersCsvHeader, ...rows])).toBe(whole);

@@ -38,8 +38,8 @@ function replica() {
   return { machine, projection, order };
 }
 
-describe('OrdersProjection', () => {
-  it('has written every order when the replica has stopped', async () => {
+describe('OrdersProjection (writes orders.csv)', () => {
+  it('has written every order to the file when shutdown completes', async () => {
     const { projection, order } = replica();
     order('tux');
     projection.onApplicationBootstrap();
@@ -50,7 +50,7 @@ describe('OrdersProjection', () => {
     expect(await readFile(path, 'utf8')).toBe('\ufeffnumber,name,quantity\n0,tux,1\n1,fox,1\n');
   });
 
-  it('writes names as text, also those that a spreadsheet would calculate or split', async () => {
+  it('escapes product names that a spreadsheet would treat as a formula or split into columns', async () => {
     const { projection, order } = replica();
     for (const name of ['=1+1', '@x', 'car (red), 3+', '"big" bear', "O'Neill's bear", 'a;b']) order(name);
     projection.onApplicationBootstrap();
@@ -67,7 +67,7 @@ describe('OrdersProjection', () => {
     ]);
   });
 
-  it('adds the cost column with the first cost, and leaves it empty for earlier orders', async () => {
+  it('adds the cost column with the first order that has a cost, and leaves it empty for earlier orders', async () => {
     await writeFile(path, 'number,name,quantity\n0,tux,1\n');
     const { machine, projection, order } = replica();
     order('tux');
@@ -86,7 +86,7 @@ describe('OrdersProjection', () => {
     );
   });
 
-  it('rewrites the file of an earlier release with a byte-order mark, although its marks match', async () => {
+  it('adds a byte-order mark to the file of an earlier release, even if its saved checkpoints match', async () => {
     const earlier = 'number,name,quantity\n0,Teddybär,1\n';
     await writeFile(path, earlier);
     await writeMarks(path, [{ orders: 1, bytes: Buffer.byteLength(earlier) }]);
@@ -129,7 +129,7 @@ describe('OrdersProjection', () => {
     expect(await readFile(path, 'utf8')).toBe('\ufeffnumber,name,quantity\n0,tux,1\n');
   });
 
-  it('compares only the end of a long file after a restart, and all of it when the log differs', async () => {
+  it('checks only the end of a long file after a restart, and rewrites the whole file if it differs from the log', async () => {
     const count = 12_000;
     const first = replica();
     for (let number = 0; number < count; number++) first.order(`toy ${number % 3}`);

@@ -23,16 +23,16 @@ const header = 'number,name,quantity\n';
 const rows = ['0,tux,1\n', '1,fox,2\n', '2,café,3\n'];
 const whole = header + rows.join('');
 
-describe('ProjectedFile', () => {
+describe('ProjectedFile (keeps a file in line with rows derived from the log)', () => {
   it.each([
     ['missing', '', Buffer.byteLength(whole)],
     ['complete', whole, 0],
-    ['behind', header + rows[0], Buffer.byteLength('1,fox,2\n2,café,3\n')],
+    ['missing its last rows', header + rows[0], Buffer.byteLength('1,fox,2\n2,café,3\n')],
     ['torn in the middle of a row', `${header}${rows[0]}1,f`, Buffer.byteLength('1,fox,2\n2,café,3\n')],
     ['torn in the middle of a character', Buffer.from(whole).subarray(0, -5).toString('latin1'), undefined],
-    ['of another history', `${header}0,tux,9\n1,fox,2\n2,café,3\n`, Buffer.byteLength(rows.join(''))],
+    ['derived from a different log', `${header}0,tux,9\n1,fox,2\n2,café,3\n`, Buffer.byteLength(rows.join(''))],
     ['filled with zeros by a crash', `${header}${rows[0]}\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0`, undefined],
-    ['something else altogether', 'hello', Buffer.byteLength(whole)],
+    ['unrelated text', 'hello', Buffer.byteLength(whole)],
   ])('produces the correct content from a file that is %s', (_what, found, written) => {
     const result = follow(found, [header, ...rows]);
 
@@ -40,13 +40,13 @@ describe('ProjectedFile', () => {
     if (written !== undefined) expect(result.written).toBe(written);
   });
 
-  it('keeps rows that are ahead of the log until the log reaches them', () => {
+  it('leaves rows in the file untouched when the log has not yet been replayed up to them', () => {
     const result = follow(whole, [header, '0,tux,1\n']);
 
     expect(result).toEqual({ content: whole, written: 0 });
   });
 
-  it('ends with the correct content for any initial content and any split of the texts', () => {
+  it('produces the correct content for any initial content and any chunking of the input', () => {
     const chunks = fc.array(fc.string({ minLength: 1, maxLength: 6 }), { maxLength: 8 });
     fc.assert(
       fc.property(chunks, chunks, fc.nat(60), (texts, garbage, prefixLength) => {

@@ -36,8 +36,8 @@ function entries(from: number, to: number, term: number): { index: number; term:
   return Array.from({ length: to - from + 1 }, (_, offset) => ({ index: from + offset, term }));
 }
 
-describe('the message trace of a replica', () => {
-  it('contains the end of its log, also after a truncation', async () => {
+describe('the MessageTracer of an order replica', () => {
+  it('reports the last entries of the replica’s log, also after the log was truncated', async () => {
     const { tracer, log } = recorded();
     await log.open();
     await log.append({ truncateFrom: 5, entries: entries(5, 6, 2) } as unknown as Batch);
@@ -48,7 +48,7 @@ describe('the message trace of a replica', () => {
     expect(tracer.trace(undefined).entries).toEqual(entries(49, 60, 3));
   });
 
-  it('records sent and received messages only while a client polls it, and delays no message', () => {
+  it('records sent and received Raft messages only while a client is polling, and delays no message', () => {
     const { tracer, send, receive, at, sent, received } = recorded();
     send({ kind: 'heartbeatRequest', requestId: 1, term: 4, commitIndex: 9 });
     expect(tracer.trace(0)).toMatchObject({ commitIndex: 9, notes: [] });

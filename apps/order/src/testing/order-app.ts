@@ -73,7 +73,6 @@ export class OrderApp {
     return { status: statusCode, body: json<Record<string, unknown>>() };
   }
 
-  /** Sends a signed request. */
   call(request: InjectedCall) {
     return injectSigned(this.app, request);
   }

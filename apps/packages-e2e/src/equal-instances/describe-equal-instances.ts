@@ -39,11 +39,11 @@ export function describeEqualInstances(orms: () => string): void {
     await compile(application, { skipLibCheck: true });
   });
 
-  it('show each write on all three instances, also after their leader is killed', async () => {
+  it('all three instances return the new value after each write, also after their leader is killed', async () => {
     await expectThreeToShowEachChange(application, 'dist/instances.js');
   });
 
-  it('reach a leader whose advertised port is served by another process', async () => {
+  it('a write reaches all instances even if the leader’s advertised port is served by another process', async () => {
     const PORT = `${await freePort()}`;
     const sharing = await Shop.open(application, 'dist/instances.js');
     try {
@@ -58,7 +58,7 @@ export function describeEqualInstances(orms: () => string): void {
     }
   });
 
-  describe('after a transaction', () => {
+  describe('cached reads on three instances after a price update', () => {
     let price = 10;
     beforeAll(async () => {
       shop = await Shop.open(application, 'dist/transactions.js');
@@ -66,14 +66,14 @@ export function describeEqualInstances(orms: () => string): void {
     });
     afterAll(() => shop.close());
 
-    describe.each(['TypeORM', 'Prisma', 'Drizzle', 'pg'])('of %s', (client) => {
+    describe.each(['TypeORM', 'Prisma', 'Drizzle', 'pg'])('in a %s transaction', (client) => {
       it.each([
         ...(client === 'pg' ? [] : [['is as in the manual', 'new', 200] as const]),
         ['commits', 'new', 200],
         ['rolls back', 'old', 409],
         ['throws after its commit', 'new', 409],
         ['has a change inside', 'new', 200],
-      ])('that %s show the %s price', async (manner, shown, status) => {
+      ])('when the transaction %s, every instance returns the %s price', async (manner, shown, status) => {
         await shop.untilAllCache();
         const before = await shop.prices();
         price += 1;
@@ -86,7 +86,7 @@ export function describeEqualInstances(orms: () => string): void {
     });
   });
 
-  describe('show a write that bypassed the cache', () => {
+  describe('after a database write from outside the application’s instances', () => {
     afterEach(() => shop.close());
 
     async function threeThatCache(settingsOfTheLast = {}): Promise<void> {
@@ -96,7 +96,7 @@ export function describeEqualInstances(orms: () => string): void {
     }
     const untilAllShow = (price: number) => untilTrue(async () => String(await shop.prices()) === String(price));
 
-    it('once a DELETE request to one instance has succeeded', async () => {
+    it('every instance returns the new value once a cache DELETE request to one instance has succeeded', async () => {
       const INTERNAL_PORT = `${await freePort()}`;
       const internal = `http://127.0.0.1:${INTERNAL_PORT}/cache`;
       await threeThatCache({ INTERNAL_PORT });
@@ -109,7 +109,7 @@ export function describeEqualInstances(orms: () => string): void {
       expect(await shop.prices()).toEqual([12]);
     });
 
-    it('when a separate script made it through mutate', async () => {
+    it('every instance returns the new value when a separate script wrote it through mutate()', async () => {
       await threeThatCache();
 
       await shop.run({ LEADER_OBSERVER: 'true', PRICE: '12' }).printed('the price is changed');
@@ -117,7 +117,7 @@ export function describeEqualInstances(orms: () => string): void {
       expect(await shop.prices()).toEqual([12]);
     });
 
-    it('after a trigger has sent a notification, also under the next leader', async () => {
+    it('every instance returns the new value after a trigger’s NOTIFY, also after a leader change', async () => {
       await threeThatCache();
       await shop.query(trigger);
 
@@ -130,7 +130,7 @@ export function describeEqualInstances(orms: () => string): void {
       await untilAllShow(14);
     });
 
-    it('after a notification whose payload is not a key', async () => {
+    it('every instance returns the new value after a NOTIFY whose payload is not a cache key', async () => {
       await threeThatCache();
 
       await shop.query('update toys set price = 12; notify cache');

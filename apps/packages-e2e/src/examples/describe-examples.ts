@@ -30,11 +30,11 @@ export function describeExamples(installed: () => Installed): void {
   });
   afterEach(() => killAll(instances));
 
-  it('scheduled-jobs and replicated-counter pass their own tests', async () => {
+  it('the scheduled-jobs and replicated-counter examples pass their own tests', async () => {
     await Promise.all([jobs, counter].map((folder) => run(folder, 'npm', 'test')));
   });
 
-  it('scheduled-jobs runs each due time once, before and after the leader is killed', async () => {
+  it('the scheduled-jobs example runs its job once per scheduled time, before and after the leader is killed', async () => {
     instances = await startThree(jobs);
     const programs = instances.map(({ program }) => program);
     let runs: readonly Run[] = [];
@@ -61,7 +61,7 @@ export function describeExamples(installed: () => Installed): void {
     expect(all).toEqual([...new Set(all)]);
   });
 
-  it('replicated-counter survives a kill of the leader, and counts a retried key once', async () => {
+  it('the replicated-counter example keeps its total when the leader is killed, and counts a retried key once', async () => {
     instances = await startThree(counter);
     /** Retries with the same key until the request succeeds, as the README tells clients to. */
     const send = async (instance: number, init?: RequestInit): Promise<unknown> => {
@@ -85,7 +85,7 @@ export function describeExamples(installed: () => Installed): void {
     expect([await send(0), await send(1)]).toEqual([{ total: 7 }, { total: 7 }]);
   });
 
-  (hasPostgres ? describe : describe.skip)('cached-api', () => {
+  (hasPostgres ? describe : describe.skip)('the cached-api example', () => {
     describeCachedApi(() => api);
   });
 }
@@ -120,7 +120,7 @@ function describeCachedApi(folder: () => string): void {
   const untilHit = (path: string, user?: string): Promise<void> =>
     untilTrue(async () => /; hit/.test((await get(path, user)).headers.get('cache-status') ?? ''));
 
-  it('serves a hit, and then a fresh response after a write by another client', async () => {
+  it('serves a cache hit, and then a fresh response after another database client has written', async () => {
     await untilHit('/products');
     expect(await read('/products/stock')).toEqual({ total: 15 });
 
@@ -130,7 +130,7 @@ function describeCachedApi(folder: () => string): void {
     expect(await read('/products/stock')).toEqual({ total: 14 });
   });
 
-  it('caches the guarded route for each user, and rejects a revoked token', async () => {
+  it('caches an authenticated route separately for each user, and rejects a revoked token', async () => {
     await untilHit('/orders', 'alice');
 
     expect(await read('/orders', 'alice')).toEqual([{ id: 1, userId: 1, status: 'paid' }]);
@@ -140,7 +140,7 @@ function describeCachedApi(folder: () => string): void {
     expect((await get('/orders', 'alice')).status).toBe(401);
   });
 
-  it('passes its own tests', async () => {
+  it('passes the tests that ship with it', async () => {
     // The variable overrides a DATABASE_URL that the developer may have set for another database.
     await run(folder(), 'env', `DATABASE_URL=${database.url}`, 'npm', 'test');
   });

@@ -66,7 +66,6 @@ export async function startThree(folder: string): Promise<Instance[]> {
   });
 }
 
-/** Kills the instances that are still running. */
 export async function killAll(instances: Instance[]): Promise<void> {
   await Promise.all(instances.splice(0).map(({ program }) => program.end('SIGKILL')));
 }

@@ -47,13 +47,14 @@ export function describeBlog(trial: () => Trial): void {
       }
     });
 
-  test('explains exactly the tables that a route and its guard read', async ({ blog, writes }) => {
+  test('the cache lists as an entry’s dependencies exactly the tables that the route and its guard read', async ({ blog, writes }) => {
     const [url = ''] = blog.cached;
     await writes.toAllRows('articles');
     await writes.toAllRows('categories');
     const explained: Record<string, unknown> = {};
 
-    // One at a time: concurrent requests may have to depend on more tables than they read.
+    // Request one path at a time, because the entries of concurrent requests may have to depend on more tables than
+    // they read.
     for (const [path, key] of [
       ['/articles', 'articles/index'],
       ['/articles/1', 'articles/1'],
@@ -70,7 +71,7 @@ export function describeBlog(trial: () => Trial): void {
     });
   });
 
-  test('serves hits after a write to a table that they did not read', async ({ blog, writes }) => {
+  test('cached routes still serve hits after a write to a table that they did not read', async ({ blog, writes }) => {
     const [url = ''] = blog.cached;
     const hitsAfter = async (write: Promise<unknown>): Promise<string> => {
       await write;
@@ -89,7 +90,7 @@ export function describeBlog(trial: () => Trial): void {
     });
   });
 
-  test('matches the uncached instance after random writes', async ({ comparison, writes }) => {
+  test('cached responses equal those of an uncached instance after random writes', async ({ comparison, writes }) => {
     const hitsBefore = comparison.hits;
 
     await writes.runEachKind();
@@ -97,7 +98,7 @@ export function describeBlog(trial: () => Trial): void {
     expect(comparison.hits).toBeGreaterThan(hitsBefore);
   });
 
-  test('matches it when request headers select the response', async ({ comparison, writes, random }) => {
+  test('cached responses equal uncached ones when the response depends on request headers', async ({ comparison, writes, random }) => {
     await comparison.using(headerProbes(random), async () => {
       await comparison.untilAllHit('requests with different headers');
 
@@ -111,7 +112,7 @@ export function describeBlog(trial: () => Trial): void {
     'two URLs of a route': { starter: '/digests/1', joiner: '/digests/2' },
     'an uncached and a cached route': { starter: '/digests/uncached', joiner: '/digests/latest' },
   })) {
-    test(`matches it after ${title} shared an in-flight promise`, async ({ blog, comparison, writes }) => {
+    test(`cached responses equal uncached ones after ${title} shared an in-flight promise`, async ({ blog, comparison, writes }) => {
       await comparison.using([{ path: sharers.joiner }], async () => {
         // The promise reads the categories before the second request arrives, and the authors after that.
         for (const table of ['categories', 'authors'] as const) {
@@ -124,7 +125,7 @@ export function describeBlog(trial: () => Trial): void {
       });
     });
 
-    test(`matches it after ${title} shared a promise that predates a write`, async ({ blog, comparison, writes }) => {
+    test(`cached responses equal uncached ones after ${title} shared a promise created before a write`, async ({ blog, comparison, writes }) => {
       await comparison.using([{ path: sharers.joiner }], async () => {
         await writes.toAllRows('articles');
 
@@ -139,7 +140,7 @@ export function describeBlog(trial: () => Trial): void {
     });
   }
 
-  test('matches it after loads that shared a batch and an exhausted pool', async ({ blog, comparison, writes }) => {
+  test('cached responses equal uncached ones after concurrent loads shared a batch and exhausted the connection pool', async ({ blog, comparison, writes }) => {
     for (const table of tables) {
       await writes.toAllRows('articles');
       await writes.toAllRows('categories');
@@ -152,13 +153,13 @@ export function describeBlog(trial: () => Trial): void {
     }
   });
 
-  test('reflects each acknowledged write in concurrent reads', async ({ traffic }) => {
+  test('concurrent reads through the cache reflect every acknowledged write', async ({ traffic }) => {
     await traffic.run(10);
 
     expect(traffic.hits).toBeGreaterThan(0);
   });
 
-  test('is never stale while an instance is killed and restarted', async ({ blog, comparison, traffic }) => {
+  test('the cache serves no stale response while an instance is killed and restarted', async ({ blog, comparison, traffic }) => {
     const [, victim = ''] = blog.cached;
 
     await traffic.runDuring(async () => {
@@ -171,7 +172,7 @@ export function describeBlog(trial: () => Trial): void {
     await comparison.untilAllHit('the restart of an instance');
   });
 
-  test('serves no hit while the database is down, and caches again after it', async (trial) => {
+  test('the cache serves no hit while the database is down, and caches again once the database is back', async (trial) => {
     const { blog, comparison, writes, traffic } = trial;
     const urls = [...blog.cached, blog.uncached].flatMap((url) => paths.map((path) => url + path));
 

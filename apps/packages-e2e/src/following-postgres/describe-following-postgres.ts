@@ -13,13 +13,13 @@ import { describeBlog, type Trial, useBlog } from './describe-blog.js';
 export interface Installed {
   readonly folder: string;
   readonly libraries: readonly string[];
-  /** Where `installOrms` has installed. */
+  /** The folder into which `installOrms` has installed the packages. */
   readonly orms: string;
 }
 
 /** The application of `fixtures/blog` with `followPostgres`, on `pg`, TypeORM and MikroORM 7. */
 export function describeFollowingPostgres(installed: () => Installed): void {
-  describe('in NestJS 12 with ES modules', () => {
+  describe('the test blog application in NestJS 12 with ES modules', () => {
     const application = (): string => join(installed().orms, 'blog');
     beforeAll(() => buildOnNest12(application()));
 
@@ -28,11 +28,11 @@ export function describeFollowingPostgres(installed: () => Installed): void {
       TypeORM: { store: 'typeorm', platform: 'Express', role: 'an ordinary role' },
     });
 
-    describe('with a planted stale cache', () => {
+    describe('with a cache that is deliberately configured to ignore writes to one table', () => {
       const stack: Stack = { store: 'pg', platform: 'Fastify', role: 'a superuser', ttlMs: 600_000 };
       const trial = useBlog(application, stack, { ignoreTables: ['authors'] });
 
-      it('fails the comparison and the check of concurrent reads', async () => {
+      it('is detected as stale both by the comparison with an uncached instance and by the check of concurrent reads', async () => {
         const { blog, comparison, writes, traffic } = trial();
         await blog.outside.query(
           "insert into authors select id, 'authors:' || id || ':0' from generate_series(1, 3) id",
@@ -48,7 +48,7 @@ export function describeFollowingPostgres(installed: () => Installed): void {
     });
   });
 
-  describe('in NestJS 11 with CommonJS, without @quorumkit/leader', () => {
+  describe('an application in NestJS 11 with CommonJS, without @quorumkit/leader', () => {
     const application = (): string => join(installed().folder, 'cache-alone');
     beforeAll(() => installNest11(application(), installed().libraries));
     const has = (path: string): boolean => existsSync(join(application(), 'node_modules', path));
@@ -58,20 +58,20 @@ export function describeFollowingPostgres(installed: () => Installed): void {
       return run(application(), process.execPath, '-e', script);
     };
 
-    it('loads the main entry point without pg', async () => {
+    it('loads @quorumkit/cache although pg is not installed', async () => {
       expect(has('pg')).toBe(false);
       expect(await typesOf('@quorumkit/cache', 'CoherentCacheModule')).toBe('function function\n');
     });
 
-    describe('and with ORMs', () => {
+    describe('with ORMs installed', () => {
       beforeAll(() => buildOnNest11(application()));
 
-      it.each(['followPostgres', 'installSql', 'uninstallSql'])('exports %s to both module systems', async (name) => {
+      it.each(['followPostgres', 'installSql', 'uninstallSql'])('can load %s from @quorumkit/cache/postgres with both require and import', async (name) => {
         expect(has('@quorumkit/leader')).toBe(false);
         expect(await typesOf('@quorumkit/cache/postgres', name)).toBe('function function\n');
       });
 
-      it('has a second copy of pg, which MikroORM 7 imports', () => {
+      it('has a second copy of pg nested under MikroORM 7, as the tests with MikroORM 7 require', () => {
         expect([has('pg'), has('@mikro-orm/postgresql/node_modules/pg')]).toEqual([true, true]);
       });
 
@@ -151,7 +151,7 @@ function describeStacks(application: () => string, stacks: Readonly<Record<strin
 }
 
 function describeSchemaSynchronization(trial: () => Trial): void {
-  it('recovers from a schema synchronization that drops the triggers', async () => {
+  it('the cache reinstalls its triggers after the ORM’s schema synchronization has dropped them', async () => {
     const { blog, comparison, writes } = trial();
     const triggerIds = async (): Promise<number[]> => {
       const query = "select oid from pg_trigger where tgname = 'quorumkit_cache' and tgrelid = any($1::regclass[])";

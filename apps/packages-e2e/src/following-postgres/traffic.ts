@@ -37,7 +37,7 @@ export class Traffic {
     const traffic = this.forEach(tables, async (table, random) => {
       while (!isOver) {
         await this.writeThenRead(table, random, { isFaulty: true });
-        // Leaves the processor to whatever is restarting.
+        // The pause leaves CPU time for the process that is restarting.
         await sleep(100);
       }
     });
@@ -54,7 +54,8 @@ export class Traffic {
       if (!isFaulty) throw error;
     };
     const row = this.writes.newRow(table);
-    // A write of a killed instance could commit after the next one, so faults use writes from outside.
+    // An ORM write of a killed instance could commit after the next write, so during a fault all writes use the
+    // external database client.
     const write =
       isFaulty || random.chance(0.5) ? this.writes.fromOutside(table, row) : this.writes.throughOrm(table, row);
     await write.then(() => {
@@ -85,7 +86,10 @@ function versionsIn(text: string): (readonly [key: string, version: number])[] {
   return [...text.matchAll(/(\w+:\d+):(\d+)/g)].map(([, key = '', version]) => [key, Number(version)]);
 }
 
-/** Unlike `Promise.all`, it leaves nothing running into the next test. */
+/**
+ * Waits for all tasks and then throws the first error. Unlike `Promise.all`, it leaves no task running into the next
+ * test.
+ */
 async function allSettledOrThrow(tasks: readonly Promise<unknown>[]): Promise<void> {
   for (const result of await Promise.allSettled(tasks)) if (result.status === 'rejected') throw result.reason;
 }

@@ -13,7 +13,7 @@ export interface Row {
 
 const idsOf = (table: Table): readonly number[] => (table === 'sites' ? [1] : [1, 2, 3]);
 
-/** Seeded writes through the ORM and from outside. */
+/** Makes seeded random writes, through the ORM and through a database client outside the application. */
 export class Writes {
   private version = 0;
 
@@ -97,7 +97,10 @@ export class Writes {
     expect(views).toEqual({ inside: before.map((old) => (old.id === row.id ? row : old)), outside: before });
   }
 
-  /** A transaction ends after the caches have seen a later one commit. */
+  /**
+   * Keeps a transaction open until the caches have seen a later transaction commit, and then commits it or rolls it
+   * back.
+   */
   private async overtaken(table: Table, outcome: 'commit' | 'rollback'): Promise<void> {
     const { id, name } = this.newRow(table);
     const earlier = await this.blog.outside.connect();

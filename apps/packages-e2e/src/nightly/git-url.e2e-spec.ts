@@ -34,8 +34,8 @@ async function commitCheckout(repository: string): Promise<void> {
   await run(repository, 'git', ...author, 'commit', '--quiet', '--message', 'checkout');
 }
 
-describe('a git URL of this repository', () => {
-  it('starts the whole store in an empty folder, and suggests commands that work there', async () => {
+describe('the package installed from a git URL of this repository', () => {
+  it('starts the whole store with npx in an empty folder, and prints commands that work there', async () => {
     const shop = join(folder, 'empty');
     await mkdir(shop);
     const port = await findFreeBasePort();
@@ -64,7 +64,7 @@ describe('a git URL of this repository', () => {
     }
   });
 
-  it('gives an application the libraries, as ES modules and as CommonJS', async () => {
+  it('lets an application load the libraries as ES modules and as CommonJS', async () => {
     const command = await run(
       folder,
       'npx',

@@ -23,7 +23,7 @@ const isRoot = process.getuid?.() === 0;
 
 if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here. Debian: apt-get install prometheus.');
 
-(hasPrometheus ? describe : describe.skip)('alerts on a store', () => {
+(hasPrometheus ? describe : describe.skip)('Prometheus monitoring of a running store', () => {
   let sut: StoreUnderTest;
   let prometheus: Prometheus;
   let shoppers: Shoppers;
@@ -42,7 +42,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
     await sut?.stop();
   }, 60_000);
 
-  it('do not fire during a rolling restart of all processes', async () => {
+  it('fires no alert during a rolling restart of all processes', async () => {
     const watching = await Prometheus.watch({ port: place.port, timesFaster: strict });
     try {
       await until('Prometheus scrapes all five processes', async () => (await watching.query('up == 1')).length === 5);
@@ -118,7 +118,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
   ];
 
   it.each(cases)(
-    '$alert fires when $when, and clears after the runbook is followed',
+    'fires $alert when $when, and clears it after the runbook is followed',
     async ({ alert, also = [], inject, repair }) => {
       await until('no alert is pending or firing', async () => (await prometheus.alerts()).length === 0);
 
@@ -132,7 +132,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
     300_000,
   );
 
-  it('ToystoreManyLeaderChanges fires when one leader after another is paused', async () => {
+  it('fires ToystoreManyLeaderChanges when one leader after another is paused', async () => {
     await until('no alert is pending or firing', async () => (await prometheus.alerts()).length === 0);
     const deadlineMs = performance.now() + 120_000;
 
@@ -148,7 +148,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
   }, 300_000);
 
   (isRoot ? it : it.skip)(
-    'ToystoreStorageNearlyFull fires before a disk is full',
+    'fires ToystoreStorageNearlyFull before a disk is full',
     async () => {
       const folder = join(sut.dataDir, 'order-1');
       await sut.store.kill('order-1');
@@ -176,7 +176,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
     300_000,
   );
 
-  it('provide data for every panel of the dashboard', async () => {
+  it('has data for every panel of the dashboard', async () => {
     const { panels } = JSON.parse(await readFile(join(monitoringFolder, 'dashboard.json'), 'utf8')) as {
       panels: { title: string; targets: { expr: string }[] }[];
     };
@@ -191,8 +191,8 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
   }, 120_000);
 });
 
-(hasPrometheus && hasEtcd ? describe : describe.skip)('alerts on a store whose log is on etcd', () => {
-  it("ToystoreLogServerAway fires when etcd is down, and the runbook's commands work", async () => {
+(hasPrometheus && hasEtcd ? describe : describe.skip)('Prometheus monitoring of a store whose log is on etcd', () => {
+  it('fires ToystoreLogServerAway when etcd is down, and the runbook’s commands for that alert work', async () => {
     const etcd = await startEtcd();
     const sut = await startStoreUnderTest({ env: { ENGINE: etcd.url, ...orderDeadline } });
     const place = { ...placeOf(sut), etcdPort: Number(new URL(etcd.url).port) };

@@ -23,7 +23,7 @@ class AppModule {}
 const current: Build = { ...cache, ...postgres };
 const run = promisify(execFile);
 
-(hasPostgres ? describe : describe.skip)('the change log of the cache, with instances of f488cf2', () => {
+(hasPostgres ? describe : describe.skip)('the cache’s change log in PostgreSQL, shared with instances of the earlier release f488cf2', () => {
   const apps: INestApplicationContext[] = [];
   let release: EarlierRelease;
   let earlier: Build;
@@ -89,7 +89,7 @@ const run = promisify(execFile);
     return (results[1]?.rows[0] as { readonly count: string }).count === '1';
   };
 
-  it('is upgraded once, and only with install, while both releases keep following it', async () => {
+  it('is upgraded only by a current instance with install: true, and both releases keep seeing writes', async () => {
     const readers = [await start(earlier), await start(current, { install: false })];
     await expectToFollow(readers, 2);
     expect(await logsWriteOfNoRows()).toBe(true);
@@ -102,7 +102,7 @@ const run = promisify(execFile);
     expect([await logsWriteOfNoRows(), await valueOf(definitions)]).toEqual([false, upgraded]);
   }, 60_000);
 
-  it('keeps working, and is upgraded again, after a migration of f488cf2', async () => {
+  it('keeps invalidating entries, and is upgraded again, after the earlier release’s install SQL has run', async () => {
     const readers = [await start(current), await start(earlier)];
 
     await pool.query(earlier.installSql({ tables: 'all' }));
@@ -113,7 +113,7 @@ const run = promisify(execFile);
   }, 60_000);
 
   it.each([true, false])(
-    'recovers from a restore that f488cf2 has made fail, with install: %s',
+    'is repaired at startup when a failed restore has left a duplicate row in last_trim (install: %s)',
     async (install) => {
       psql(
         server,
@@ -132,10 +132,11 @@ const run = promisify(execFile);
   );
 
   it.each([true, false])(
-    'can be replaced by a dump of f488cf2 under a running instance, with install: %s',
+    'keeps invalidating entries after an earlier release’s dump is restored under a running instance (install: %s)',
     async (install) => {
       const dump = join(server.folder, 'dump');
-      // The check makes loading the data outlast two checks of the catalog.
+      // The CHECK constraint slows the restore down, so that it spans two of the cache's periodic checks of the system
+      // catalog.
       const slow = `check (current_setting('application_name') = 'psql' or pg_sleep(2.2) is not null)`;
       psql(server, `alter table toys add ${slow}; ${earlier.installSql({ tables: 'all' })}`);
       psql(server, 'select quorumkit_cache.trim_log()');

@@ -10,7 +10,7 @@ const engines: readonly [string, boolean, (() => Promise<TestServer>) | undefine
 ];
 
 for (const [place, isInstalled, startServer] of engines) {
-  (isInstalled ? describe : describe.skip)(`a group of the previous release, with its log on ${place}`, () => {
+  (isInstalled ? describe : describe.skip)(`a replica group that runs the previous release, with its log on ${place}`, () => {
     let server: TestServer | undefined;
     let group: UpgradedGroup | undefined;
     afterEach(async () => {

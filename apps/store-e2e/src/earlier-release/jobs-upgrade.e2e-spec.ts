@@ -121,8 +121,8 @@ async function nextSnapshot({ url }: TestServer): Promise<void> {
 }
 
 for (const [place, isInstalled, startServer] of engines) {
-  (isInstalled ? describe : describe.skip)(`jobs of a group with its log on ${place}`, () => {
-    it('run alongside members of the previous release, and keep their schedules through a rollback', async () => {
+  (isInstalled ? describe : describe.skip)(`scheduled jobs of a replica group with its log on ${place}`, () => {
+    it('run while the group mixes the current and the previous release, and keep their schedules through a rollback', async () => {
       server = await startServer?.();
       const [first, second, old] = await startGroup(previousRelease, names);
       await runsTheJob(old);
@@ -140,7 +140,8 @@ for (const [place, isInstalled, startServer] of engines) {
       await sendUnder(first, first, '/schedule/user-7');
       await sendUnder(first, first, '/jobs/digest/history', /"outcome":"done"/);
       await sendUnder(first, old, '/schedule/to-new-leader');
-      // On a server, this request stays in the request log, and the one that undoes it is not there.
+      // If a server stores the log, this request stays in the request log. The `/unschedule` request below, which
+      // undoes it, is not in that log.
       await sendUnder(first, second, '/schedule/withdrawn');
       expect(await schedulesUnder(first)).toContain('withdrawn');
       await sendUnder(first, old, '/unschedule/withdrawn');
@@ -176,8 +177,8 @@ for (const [place, isInstalled, startServer] of engines) {
   });
 }
 
-describe('a leader of 0bb942a', () => {
-  it('accepts no new schedule, and keeps the existing ones', async () => {
+describe('a group whose leader runs the earlier release 0bb942a', () => {
+  it('rejects a new job schedule with 409, and keeps the existing schedules', async () => {
     const [tested, , old] = await startGroup(release0bb942a, names.slice(1));
     await sendUnder(tested, tested, '/schedule/user-7');
 

@@ -104,7 +104,8 @@ export class ApiServer {
       'kube-controller-manager',
       `--kubeconfig=${join(this.folder, 'kubeconfig')}`,
       '--controllers=statefulset,disruption,serviceaccount',
-      // The default of this gate depends on the release. The manual describes a cluster without it.
+      // The default of this feature gate depends on the Kubernetes release. The manual describes a cluster in which it
+      // is off.
       '--feature-gates=MaxUnavailableStatefulSet=false',
       '--leader-elect=false',
       '--secure-port=0',

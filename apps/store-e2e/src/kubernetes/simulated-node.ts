@@ -29,7 +29,10 @@ export interface Deletion {
   readonly othersReady: number;
 }
 
-/** So long ago that `minReadySeconds` has no effect, as in an update of `Parallel` pods before Kubernetes 1.34. */
+/**
+ * The pods report that they became ready so long ago that `minReadySeconds` has no effect, as in an update of
+ * `Parallel` pods before Kubernetes 1.34.
+ */
 const lastTransitionTime = '2020-01-01T00:00:00Z';
 const stepSeconds = 5;
 
@@ -78,7 +81,8 @@ export class SimulatedNode {
       return false;
     }
     if (deletionTimestamp !== undefined) {
-      // A budget that missed the termination would count the next pod of this name as evicted, for two minutes.
+      // Wait until the disruption budget has seen the termination. Otherwise it would count the next pod of this name
+      // as evicted, for two minutes.
       const budgets = await this.list<Budget>('apis/policy/v1', 'poddisruptionbudgets');
       if (budgets.some(({ status }) => status.disruptedPods?.[name] !== undefined)) return false;
       const others = pods.filter((other) => other !== pod && other.metadata.labels['app'] === labels['app']);

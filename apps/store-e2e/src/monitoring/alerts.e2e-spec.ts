@@ -28,14 +28,14 @@ const alertsThatLinkedToOldPage = [
 
 if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here. Debian: apt-get install prometheus.');
 
-(hasPrometheus ? describe : describe.skip)('the files for Prometheus', () => {
-  it.each(['prometheus.yml', 'prometheus-three-machines.yml'])('%s is valid, with its alerts', async (file) => {
+(hasPrometheus ? describe : describe.skip)('the Prometheus configuration and alert rules', () => {
+  it.each(['prometheus.yml', 'prometheus-three-machines.yml'])('%s and its alert rules pass promtool check config', async (file) => {
     const { stdout } = await run('promtool', ['check', 'config', join(monitoringFolder, file)]);
 
     expect(stdout).toMatch(/SUCCESS: \d+ rules found/);
   });
 
-  it('raise alerts when an operator has to act, and not earlier', async () => {
+  it('the alert rules fire only when an operator has to act, as the cases in alerts.test.yml specify', async () => {
     const tests = fileURLToPath(new URL('./alerts.test.yml', import.meta.url));
 
     await expect(run('promtool', ['test', 'rules', tests])).resolves.toMatchObject({ stderr: '' });
@@ -48,7 +48,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
   });
 
   it.each(['alerts.yml', 'job-alerts.yml', 'dashboard.json'])(
-    '%s names the labels that it keeps, because targets may have any others',
+    '%s aggregates only by explicitly listed labels, because scrape targets may have extra labels',
     async (file) => {
       // `ignoring (name)` matches two series of the same target, so it is independent of that target's labels.
       expect(await read(file)).not.toMatch(/\bwithout \(|\bignoring \((?!name\))/);

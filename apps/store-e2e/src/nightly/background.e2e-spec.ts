@@ -9,7 +9,7 @@ const leaseMs = 10_000;
 const renewGuardMs = 250;
 const stock = 1_000;
 
-describe('while the catalog acknowledges sales in the background', () => {
+describe('a store with INVALIDATION_MODE=background (sales do not wait for cache invalidation)', () => {
   let sut: StoreUnderTest;
   let transports: UndiciTransport[] = [];
   let shops: StoreClient[] = [];
@@ -62,7 +62,7 @@ describe('while the catalog acknowledges sales in the background', () => {
     return counted && { pid: counted.pid, waits: counted.waits };
   }
 
-  it('a sale waits for no cache: reads with its version are never stale, and other reads are stale for at most one lease', async () => {
+  it('serves fresh stock to reads that send the sale’s version, and stale stock to others for at most one lease', async () => {
     const [first, partitioned, undelivered] = shops as [StoreClient, StoreClient, StoreClient];
     await cachedEverywhere('tux');
     const waitsBefore = await waitsCounted();
@@ -99,7 +99,7 @@ describe('while the catalog acknowledges sales in the background', () => {
     expect((await sut.store.verify({ acknowledged })).violations).toEqual([]);
   }, 240_000);
 
-  it("buyers always see their own purchases, while other clients' reads keep filling the caches", async () => {
+  it('always shows buyers the stock after their own purchase, while other clients’ reads keep filling the caches', async () => {
     await cachedEverywhere('lego');
     await sut.store.cut('catalog', 'frontend-3', { oneWay: true, refuse: true });
     const others = new AbortController();

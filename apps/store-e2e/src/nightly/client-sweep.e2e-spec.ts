@@ -7,7 +7,7 @@ import { startStoreUnderTest, type StoreUnderTest } from '../store-under-test.js
 
 const client = fileURLToPath(new URL('../../../client/dist/main.js', import.meta.url));
 
-describe('the client sweep (5 clients × 20 requests, p from 0 to 1)', () => {
+describe('the load-testing client with 5 clients × 20 requests and order probabilities from 0 to 1', () => {
   let sut: StoreUnderTest;
   beforeAll(async () => {
     sut = await startStoreUnderTest();
@@ -50,7 +50,7 @@ describe('the client sweep (5 clients × 20 requests, p from 0 to 1)', () => {
     expect((await sut.store.verify()).violations).toEqual([]);
   }, 240_000);
 
-  it('verifies every order and exits 0 when the leader is killed in the middle', async () => {
+  it('verifies every order and exits 0 when the order leader is killed during the run', async () => {
     const { code, output } = await sweep(2, async () => {
       await sleep(300);
       const { name } = await sut.store.kill('leader');

@@ -19,7 +19,7 @@ if (!hasCompose) console.warn('NO COMPOSE: its files are not tested here. conda-
       'docs/three-machines/compose.yaml',
       new Manual().file('/etc/toystore/compose.yaml').replaceAll(/^ +env_file: .*\n/gm, ''),
     ],
-  ])('builds the image of %s once, and does not look for it in a registry', (_, input) => {
+  ])('builds the image for the compose file in %s only once, and never pulls it from a registry', (_, input) => {
     // Resolving a file needs no container engine.
     const env = { PATH: process.env['PATH'], DOCKER_HOST: 'unix:///dev/null', MACHINE: '1', ADDRESS: '10.0.0.1' };
 

@@ -18,7 +18,7 @@ if (!isPossible)
     'NO CONTAINERS: the image is not tested here. That takes root, iproute2, podman, runc and docker-compose.',
   );
 
-(isPossible ? describe : describe.skip)('the image', () => {
+(isPossible ? describe : describe.skip)('the store’s container image', () => {
   let folder: string;
   let network: MachineNetwork;
   let engine: ContainerEngine;

@@ -9,7 +9,7 @@ import { labMain } from '../lab-up.js';
 import { startStoreUnderTest } from '../store-under-test.js';
 
 /** `npm run demo` runs the guided tour automatically, on a temporary store. */
-describe('the demo', () => {
+describe('npm run demo', () => {
   let folder: string;
   beforeEach(async () => void (folder = await mkdtemp(join(tmpdir(), 'toystore-demo-test-'))));
   afterEach(() => rm(folder, { recursive: true, force: true }));
@@ -31,7 +31,7 @@ describe('the demo', () => {
     return { exitCode, output };
   };
 
-  it('runs every step of the guided tour, and every guarantee holds', async () => {
+  it('runs every step of the guided tour, and reports that every guarantee held', async () => {
     const { exitCode, output } = await runDemo();
 
     expect([...output.matchAll(/^(\d\. .*)\n.*\n {3}(.)/gm)].map(([, title, mark]) => `${mark} ${title}`)).toEqual([
@@ -47,7 +47,7 @@ describe('the demo', () => {
   }, 600_000);
 
   it.each(['Starting a store', '2. Kill the leader'])(
-    'exits on the first Ctrl-C after “%s”, reports no violation, and leaves no files behind',
+    'exits on a Ctrl-C after it has printed “%s”, reports no violation, and leaves no files behind',
     async (text) => {
       const { exitCode, output } = await runDemo(text);
 
@@ -58,8 +58,8 @@ describe('the demo', () => {
   );
 });
 
-describe('the guided tour', () => {
-  it('works in a store with a custom toy list that is sold out', async () => {
+describe('the guided tour of the /lab dashboard', () => {
+  it('completes its purchase and cache steps in a store whose only toy is a custom one that is sold out', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'toystore-tour-test-'));
     const list = join(folder, 'toys.csv');
     await writeFile(list, 'name,quantity,price\nzebra,1,2.5\n');

@@ -26,7 +26,7 @@ interface Figures {
   readonly stores: readonly { readonly verify: { readonly replicas: readonly { readonly hash: string }[] } }[];
 }
 
-(hasBrowser ? describe : describe.skip)('the report of an evaluation', () => {
+(hasBrowser ? describe : describe.skip)('the HTML report of the simulate evaluate command', () => {
   let folder: string;
   let figures: Figures;
   let output = '';
@@ -90,7 +90,7 @@ interface Figures {
     }
   });
 
-  it('lists every kill, including that of the leader', async () => {
+  it('lists every process that was killed during the run, including the leader', async () => {
     const rows = await page.locator('tr', { hasText: /the leader|a follower/ }).allInnerTexts();
 
     const { kills } = figures.disturbed;
@@ -98,7 +98,7 @@ interface Figures {
     expect(rows.map((row) => row.split('\t')[0])).toEqual(kills.map(({ name }) => name));
   });
 
-  it('shows the names of toys as text', async () => {
+  it('escapes HTML markup in toy names', async () => {
     expect(figures.disturbed.sightings.flatMap(({ held }) => held)).toEqual(expect.arrayContaining(toys));
     const names = await page.locator('svg.narrow text title').allTextContents();
 

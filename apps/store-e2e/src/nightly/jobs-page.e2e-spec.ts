@@ -29,7 +29,7 @@ class Reports {
 
 // Browsers treat only the first host as trustworthy, and send `Sec-Fetch-Site` only to it.
 (hasBrowser ? describe : describe.skip).each(['127.0.0.1', 'shop.test'])(
-  'the jobs page at %s, behind a proxy that changes path and host',
+  'the jobs admin page at %s, behind a proxy that changes path and host',
   (host) => {
     let browser: Browser;
     let app: INestApplication;
@@ -79,7 +79,7 @@ class Reports {
       await app.close();
     });
 
-    it('pauses, resumes, runs and opens the history by keyboard, and keeps the focus', async () => {
+    it('lets the user pause, resume and run a job and open its history by keyboard, without losing the focus', async () => {
       await button('Pause: report').press('Enter');
       await shown('Paused report.');
       await button('Resume: report').waitFor();
@@ -94,7 +94,7 @@ class Reports {
       expect(await page.title()).toBe('report · Jobs');
     });
 
-    it('finds one schedule among many, cancels its run, runs the row again, and removes the schedule', async () => {
+    it('lets the user find one of 251 schedules, cancel its run, repeat that run, and remove the schedule', async () => {
       const jobs = app.get(LeaderJobs);
       const ids = [...Array.from({ length: 250 }, (_, offset) => `tenant-${offset}`), '<img src=z>&id=7'];
       await Promise.all(ids.map((id) => jobs.schedule('sync', { id, cron: '0 3 29 2 *', data: '<img src=d>' })));
@@ -122,7 +122,7 @@ class Reports {
       expect(await jobs.list({ name: 'sync' })).toHaveLength(251);
     });
 
-    it('shows a failure without a reload, as plain text that fits a phone screen', async () => {
+    it('shows a job’s error without a reload, as plain text that fits a phone screen', async () => {
       await app.get(LeaderJobs).run(oddName);
 
       await shown('<img src=y>');
@@ -130,7 +130,7 @@ class Reports {
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
     });
 
-    it('warns that it is out of date, and runs a job once when the button is pressed again after a lost response', async () => {
+    it('warns of stale data after a lost response, and runs the job only once when Run now is pressed again', async () => {
       dropsResponses = true;
       await button('Run now: report').click();
       await shown('Not confirmed');

@@ -78,7 +78,7 @@ if (!isPossible)
     ['members', 3],
     ['postgres', 2],
   ])(
-    'runs an application with %s.yaml, whose pods all forward to one leader',
+    'runs the example application of %s.yaml, whose pods all forward requests to the same leader',
     async (manifest, size) => {
       const database = manifest === 'postgres' ? await startPostgres() : undefined;
       const cluster = await LoopbackCluster.start(await objectsOf(manifest), {
@@ -132,7 +132,7 @@ if (!isPossible)
     }, 120_000);
 
     it.each(['order', 'catalog', 'app'])(
-      'replaces the next pod of %s only when DNS has the address of the last, even if minReadySeconds is ignored',
+      'in a rolling update of %s, waits longer than the DNS TTL between pods, even if minReadySeconds is ignored',
       async (name) => {
         await changeTemplate(name);
         await node.runUntilUpdated();
@@ -145,7 +145,7 @@ if (!isPossible)
       },
     );
 
-    it('lets a drain evict the next pod only when DNS has the address of the last', async () => {
+    it('rejects the eviction of a second pod until the DNS TTL has passed since the first pod was replaced', async () => {
       await evict('catalog-2');
       await node.advance(0);
       await node.advance(dnsSeconds);
@@ -153,7 +153,7 @@ if (!isPossible)
       await expect(evict('catalog-1')).rejects.toThrow('disruption budget');
     });
 
-    it('deletes a pod while another is down, unless the check before the update has stopped it', async () => {
+    it('deletes a pod in a rolling update although another is down, a state that the documented pre-check detects', async () => {
       const check = `${/^kubectl wait .*(?= &&$)/m.exec(storeBlock('update'))?.[0]} --timeout=0`;
       await server.run(check);
       node.failing.add('order-0');
@@ -165,7 +165,7 @@ if (!isPossible)
       expect(node.deletions).toMatchObject([{ pod: 'order-2', othersReady: 1 }]);
     });
 
-    it('keeps the majority in an update by eviction, although a pod is down', async () => {
+    it('keeps a majority of pods ready when pods are updated by eviction while one pod is down', async () => {
       const [patch = '', loop = ''] = [/^kubectl patch .*/m, /^for pod in .*?^done/ms].map(
         (pattern) => pattern.exec(storeBlock('eviction'))?.[0],
       );
@@ -178,7 +178,7 @@ if (!isPossible)
       await expect(evict('order-2')).rejects.toThrow('disruption budget');
       node.failing.clear();
       await Promise.all([
-        // The loop retries for ever, so it gives up here once the test has stopped the server.
+        // The documented loop retries forever, so this version exits once the test has stopped the API server.
         server.run(
           `NAMESPACE=${server.namespace}; ${loop.replace('sleep 2', '[ -f "$KUBECONFIG" ] || exit 1; sleep 0.2')}`,
         ),

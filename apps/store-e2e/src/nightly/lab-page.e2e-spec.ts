@@ -6,7 +6,7 @@ import { startStoreUnderTest, type StoreUnderTest, until } from '../store-under-
 /** The timeout is long enough that only a broken store triggers it, not a slow machine. */
 const timeoutMs = 60_000;
 
-(hasBrowser ? describe : describe.skip)('the lab page', () => {
+(hasBrowser ? describe : describe.skip)('the /lab dashboard in a browser', () => {
   let sut: StoreUnderTest;
   let browser: Browser;
   let page: Page;
@@ -51,7 +51,7 @@ const timeoutMs = 60_000;
       return (await slot(toy).count()) > 0;
     });
 
-  it('kills the leader, and shows it going down, a new election, and the old leader rejoining after a restart', async () => {
+  it('kills the leader on a click, then shows it as down, shows a new leader, and shows it rejoin after a restart', async () => {
     await page.getByText(/^order-\d leads in term \d+$/).waitFor();
     // Read the name from the card itself, because on a busy machine the leader may change between reading two elements.
     const card = page.locator('#replicas [data-member]').filter({ has: page.getByText('leader', { exact: true }) });
@@ -75,7 +75,7 @@ const timeoutMs = 60_000;
       .waitFor();
   }, 300_000);
 
-  it('removes the token from the URL, and offers commands only to a page that has the token', async () => {
+  it('removes the access token from the URL, and shows the kill and pause buttons only to a visitor with the token', async () => {
     expect(page.url()).toBe(`${sut.store.url}/lab`);
     await page.reload();
     await page.getByRole('button', { name: 'Pause order-1' }).waitFor();
@@ -100,7 +100,7 @@ const timeoutMs = 60_000;
     await happened(/^order-1 is back/);
   }, 300_000);
 
-  it('shows why a request is a miss and then a hit, and that a sale invalidates it', async () => {
+  it('explains a cache miss and then a cache hit for a toy, and shows that a sale invalidates the entry', async () => {
     await page.locator('#toy option', { hasText: 'whale' }).waitFor({ state: 'attached' });
     await page.getByLabel('Toy', { exact: true }).selectOption('whale');
     await page.getByText(/A request would be a miss\. Nothing is cached/).waitFor();
@@ -123,7 +123,7 @@ const timeoutMs = 60_000;
     await page.getByText(/98 × whale\./).waitFor();
   }, 300_000);
 
-  it('keeps the focus on a cache slot while other slots are reordered', async () => {
+  it('keeps the keyboard focus on a cache entry while other entries are reordered', async () => {
     let focused: string | undefined;
     // If the test machine stalls, the cache may lose its lease and all its entries. In that case, try again.
     await until('tux is requested again and moves to the end', async () => {
@@ -144,7 +144,7 @@ const timeoutMs = 60_000;
     expect(focused).toMatch(/^lego, version/);
   }, 300_000);
 
-  it('keeps its buttons and shortcuts working after a link with a different token is opened', async () => {
+  it('keeps its buttons and shortcuts working after a link with a different access token is opened', async () => {
     await page.goto(`${sut.store.url}/lab#lab=1,${'a'.repeat(32)}`);
     await page.getByRole('button', { name: 'Pause order-1' }).waitFor();
 
@@ -158,7 +158,7 @@ const timeoutMs = 60_000;
     );
   }, 120_000);
 
-  it('shows that the cache is bypassed without its lease, and reports when the catalog is back', async () => {
+  it('shows that the cache is bypassed while the catalog is down, and reports when the catalog is back', async () => {
     await sut.store.kill('catalog');
     await page.locator('#catalog').getByText('down', { exact: true }).waitFor();
     await happened(/^The cache has lost its lease/);
@@ -170,7 +170,7 @@ const timeoutMs = 60_000;
     await happened('The cache has a lease again.');
   }, 300_000);
 
-  it('runs the tour by keyboard alone: the store performs each step, and the page shows it', async () => {
+  it('runs the guided tour by keyboard alone, and shows the result of each step that the store performs', async () => {
     const focused = () => page.evaluate('document.activeElement.textContent') as Promise<string>;
     const tourStep = page.locator('#tour-steps > li');
     /** Runs the focused step, asserts that its guarantee held, and resolves to its result text. */

@@ -70,7 +70,7 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
   function saveByRename(content: string): void {
     output = '';
     writeFileSync(`${source}.new`, content);
-    // Like a file that was saved during a build, it is older than the build's output.
+    // Backdate the file, so that it is older than the build's output, like a file that was saved during a build.
     utimesSync(`${source}.new`, 1000, 1000);
     renameSync(`${source}.new`, source);
   }
@@ -88,7 +88,7 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
     rmSync(copy, { recursive: true, force: true });
   });
 
-  it('opens the store on the port from .env.local, with readable logs', async () => {
+  it('starts the store on the port from .env.local, with human-readable logs instead of JSON', async () => {
     const { graph, tasks: plan } = await taskGraph('serve frontend');
     port = await findFreeBasePort();
     copyCheckout(copy);
@@ -112,7 +112,7 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
     expect(output).not.toContain('{"time"');
   });
 
-  it('keeps serving after a compile error, and restarts the frontend when the fix is saved by a rename', async () => {
+  it('keeps serving after a compile error, and restarts the frontend when the fix is saved by an atomic rename', async () => {
     const original = readFileSync(source, 'utf8');
 
     saveByRename(`${original}export const broken: number = '';\n`);

@@ -10,10 +10,10 @@ afterEach(stopUpgradedStore, 60_000);
 
 const replicas = ['order-1', 'order-2', 'order-3'];
 
-describe('a store of the first release', () => {
+describe('a store that runs the first release', () => {
   const processes = ['order-1', 'catalog', 'order-3', 'order-2'] as const;
 
-  it('makes a new replica report how to upgrade instead of joining, keeps selling, and is upgraded once it is stopped', async () => {
+  it('keeps selling while one upgraded replica logs why it cannot join, and upgrades once the old processes stop', async () => {
     const store = await UpgradedStore.start(1, processes);
     const log = (): Promise<string> => readFile(join(store.under.dataDir, 'order-1', 'service.log'), 'utf8');
 
@@ -34,7 +34,7 @@ describe('a store of the first release', () => {
     await store.expectEveryOrderOnce();
   }, 360_000);
 
-  it('settles an order after the upgrade that was left pending while its catalog was down', async () => {
+  it('completes, after the upgrade, an order that was left pending while the old catalog was down', async () => {
     const store = await UpgradedStore.start(1, processes);
     const { store: lab, rawShop } = store.under;
     const order = { name: 'fox', quantity: 2, key: 'left-open' };
@@ -55,7 +55,7 @@ describe('a store of the first release', () => {
   }, 360_000);
 });
 
-describe('a store of 0bb942a', () => {
+describe('a store that runs the earlier release 0bb942a', () => {
   it('makes a new replica report how to upgrade, and records costs once it is stopped and upgraded', async () => {
     const store = await UpgradedStore.start(release0bb942a, allProcesses);
     const log = (): Promise<string> => readFile(join(store.under.dataDir, 'order-1', 'service.log'), 'utf8');
@@ -79,8 +79,8 @@ describe('a store of 0bb942a', () => {
   }, 360_000);
 });
 
-describe('a store with costs', () => {
-  it('is rolled back through snapshots with open sales, and is upgraded again', async () => {
+describe('a store that records order costs, rolled back to the release 0bb942a that has no costs', () => {
+  it('keeps every order through a rollback and a second upgrade when its snapshots contain unfinished sales', async () => {
     const store = await UpgradedStore.start(release0bb942a, []);
     const { store: lab } = store.under;
     const [first, open, old, last] = ['first', 'still-open', 'old', 'last'].map((key) => ({
@@ -90,7 +90,8 @@ describe('a store with costs', () => {
     })) as [OrderRequest, OrderRequest, OrderRequest, OrderRequest];
     await store.place(first);
     await store.orderUntilSnapshots(replicas, '"prices"');
-    // The catalog keeps the last sale open until the next batch. Price changes of other toys fill its log meanwhile.
+    // The catalog stores the last sale as unrecorded (open) until the next batch. Meanwhile, price changes of other
+    // toys fill its log until it takes a snapshot.
     await store.place(open);
     const others = Array.from({ length: 4_000 }, (_, count) => `${'toy '.repeat(12)}${count}`);
     let price = 0;
@@ -111,13 +112,14 @@ describe('a store with costs', () => {
 
     const replays = await Promise.all([first, open, old, last].map((order) => store.send(order)));
     const costs = replays.map(({ cost }) => cost);
-    // An earlier cost is gone if 0bb942a has taken a snapshot since. It never follows the new price.
+    // The cost of an earlier order is lost if release 0bb942a has taken a snapshot since. It must never be recomputed
+    // from the new price.
     for (const cost of costs.slice(0, 2)) expect([29.97, undefined]).toContain(cost);
     expect(costs.slice(2)).toEqual([undefined, 3.3]);
     await store.expectEveryOrderOnce({ wasRolledBack: true });
   }, 600_000);
 
-  it('verifies after one replica has lost its costs in a snapshot of 0bb942a', async () => {
+  it('still passes verification after a rolled-back replica has dropped the costs from its snapshot', async () => {
     const store = await UpgradedStore.start(release0bb942a, []);
     const csv = (name: string): Promise<string> => readFile(join(store.under.dataDir, name, 'orders.csv'), 'utf8');
     await store.place({ name: 'tux', quantity: 3, key: 'first' });

@@ -18,7 +18,7 @@ if (!hasPostgres || !hasEtcd)
     'NO PostgreSQL or etcd: the commands of docs/store/deploy.md do not run. Debian: postgresql, etcd-server.',
   );
 
-(hasPostgres && hasEtcd ? describe : describe.skip)('the pages for operators', () => {
+(hasPostgres && hasEtcd ? describe : describe.skip)('the operations manuals in docs/', () => {
   let folder: string;
   let servers: readonly TestServer[] = [];
   let store: (RunningLab & { readonly dataDir: string }) | undefined;
@@ -90,7 +90,7 @@ if (!hasPostgres || !hasEtcd)
     ['store/catalog.md', ['corrections']],
     ['upgrading.md', ['upgrade', 'rollback']],
   ])(
-    '%s: has commands that work when they are pasted one after the other',
+    'the shell commands in %s work when they are run in the documented order',
     async (page, names) => {
       const lines = names.flatMap((name) => linesOf(page, name));
       const outputs: string[] = [];

@@ -24,7 +24,7 @@ const foreign = writeRecording({
   ],
 });
 
-(hasBrowser ? describe : describe.skip)('the player', () => {
+(hasBrowser ? describe : describe.skip)('the browser player for simulator recordings', () => {
   let server: ChildProcess;
   let ended: Promise<unknown>;
   let url: string;
@@ -76,7 +76,7 @@ const foreign = writeRecording({
   it.each([
     [360, 'dark'],
     [1280, 'light'],
-  ] as const)('removes a rule by keyboard alone, at %d px in %s mode', async (width, colorScheme) => {
+  ] as const)('compares runs with and without a Raft safety rule by keyboard alone, at %d px in %s mode', async (width, colorScheme) => {
     await page.setViewportSize({ width, height: 800 });
     await page.emulateMedia({ colorScheme });
     await page.goto(url);
@@ -105,7 +105,7 @@ const foreign = writeRecording({
       Promise.all([0, 1].map((side) => page.locator('.run').nth(side).locator(selector).allTextContents()));
   };
 
-  it('shows in aligned logs that only the run without the rule of figure 8 loses a committed write', async () => {
+  it('shows in aligned logs that a committed write is lost only without the commit rule of Raft’s Figure 8', async () => {
     const halves = await openLesson('old-term-commit');
 
     await press('b');
@@ -121,7 +121,7 @@ const foreign = writeRecording({
     }
   });
 
-  it('shows the client of a read, and its quorum round as labelled arrows', async () => {
+  it('shows the client of a read request, and draws the leader’s quorum check as labelled arrows', async () => {
     const halves = await openLesson('read-without-quorum');
 
     await press('End');
@@ -139,14 +139,14 @@ const foreign = writeRecording({
     ]);
   });
 
-  it('lists the rules when the URL names an unknown rule', async () => {
+  it('lists the available safety rules when the URL names an unknown rule', async () => {
     await page.goto(`${url}#rule=nonsense`);
 
     await page.getByText('There is no rule “nonsense” here.').waitFor();
     expect(await page.locator('.rule-list a:visible').count()).toBeGreaterThanOrEqual(12);
   });
 
-  it("plays a student's recording up to the violation and back, and escapes markup in it", async () => {
+  it('plays a third-party recording up to its violation, steps backwards, and escapes HTML in the recording', async () => {
     const badge = page.locator('[data-member="n1"] .badge');
     await open(foreign);
 
@@ -175,7 +175,7 @@ const foreign = writeRecording({
     expect(await page.locator('#player').isVisible()).toBe(isPlayed);
   });
 
-  it("removes a rule from a running store's lab page, but only for visitors who have its token", async () => {
+  it('simulates a run without a safety rule from a store’s /lab dashboard only for visitors with the access token', async () => {
     const sut = await startStoreUnderTest();
     try {
       await page.goto(`${sut.store.url}/lab/rules`);

@@ -118,7 +118,7 @@ if (!isPossible)
     expect(output.trim().split('\n')).toEqual(addresses.map(() => '200'));
   });
 
-  it('reports its leaders to `lab status` on another machine', async () => {
+  it('reports its order and catalog leaders to `lab status` run on another machine', async () => {
     const output = await runAtSwitch(lab, 'status', '--env', join(folder, 'store.env'), '--json');
 
     const report = JSON.parse(output) as StatusReport;
@@ -185,7 +185,7 @@ if (!isPossible)
     240_000,
   );
 
-  it('has neither lost nor duplicated an order once the network is repaired', async () => {
+  it('has neither lost nor duplicated an order after the network failures are repaired', async () => {
     const orders = (await readdir(folder, { recursive: true })).filter((file) => /client-\d+\.csv$/.test(file));
     const files = orders.map((file) => join(folder, file));
 

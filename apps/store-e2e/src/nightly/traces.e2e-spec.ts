@@ -88,7 +88,7 @@ const traceOf = (spanId: string): Span[] => spans.filter(({ traceId }) => traceI
 
 // The test repeats orders until one produces the expected trace. Streams open only on first use, and a frontend whose
 // lease expired during a stall receives no DELETE.
-it('an order is one trace through frontend, order, catalog and back, over streams', async () => {
+it('an order produces a single OpenTelemetry trace across the frontend, the order service and the catalog', async () => {
   const orders: string[] = [];
   const streamedIn = (spanId: string): Span[] =>
     traceOf(spanId).filter(({ attributes }) =>
@@ -103,7 +103,7 @@ it('an order is one trace through frontend, order, catalog and back, over stream
   expect(spans.filter(({ name }) => /\/(leader|raft|subscribers|health)/.test(name))).toEqual([]);
 });
 
-it('each order of a batch has its own trace, which leads to the work that they share', async () => {
+it('each order in a batch has its own OpenTelemetry trace, which links to the spans that the batch shares', async () => {
   const rounds: string[][] = [];
   const sharesSale = (spanId: string): boolean =>
     traceOf(spanId).some(({ name, links }) => name === 'order sell' && links.length === 1);

@@ -14,7 +14,7 @@ async function order(shop: StoreClient, name: string, key: string): Promise<numb
 }
 
 describe('a purchase that spans two stores', () => {
-  it('is placed once in each store, although a leader is killed and every purchase is sent again', async () => {
+  it('is placed once in each store, although a leader is killed and every purchase is retried with the same key', async () => {
     const stores = await Promise.all(['tux', 'fox'].map(async (toy) => ({ toy, ...(await startStoreUnderTest()) })));
     try {
       const purchases = Array.from({ length: 40 }, (_, number) => `purchase-${number}`);

@@ -79,7 +79,7 @@ const services = ['catalog', 'order-1', 'order-2', 'order-3', 'frontend'];
     expect(await order('fox', 1)).toMatchObject({ data: { order_number: 1 } });
   });
 
-  it('restarts the replica with the printed command, although its pid is in use again', async () => {
+  it('restarts the killed replica with the printed command, although another process now has its old pid', async () => {
     const { pid: labPid } = JSON.parse(readFileSync(wine.onDriveC(folder, 'lab.json'), 'utf8')) as { pid: number };
     setLockPid(killed, labPid);
     const listenCount = (): number => logOf(killed).split('"message":"listening"').length;
@@ -91,7 +91,7 @@ const services = ['catalog', 'order-1', 'order-2', 'order-3', 'frontend'];
     expect(await lab('verify --wait 120000 --json')).toMatch(/"ok": ?true/);
   });
 
-  it('does not give the folder of a running replica to another process, whatever pid the lock names', async () => {
+  it('does not let another process lock a running replica’s data folder, even if the lock file names a dead pid', async () => {
     setLockPid(killed, 999_996);
     const store = 'file:///C:/store/libs/leader/dist/log-store';
     const script = `
@@ -105,12 +105,12 @@ const services = ['catalog', 'order-1', 'order-2', 'order-3', 'frontend'];
     expect(output).toContain('process 999996 has held its lock');
   });
 
-  it('exports the store', async () => {
+  it('exports the store’s data to a file with `lab export`', async () => {
     expect(await lab('export C:\\backup.toystore')).toMatch(/\b2 orders/);
     expect(readFileSync(wine.onDriveC('backup.toystore'), 'utf8')).toContain('"sha256"');
   });
 
-  it('reports that a process cannot be paused', async () => {
+  it('fails `lab pause` with a message that processes cannot be paused on Windows', async () => {
     const { code, output } = await wine.type(`npm.cmd run lab -- pause leader ${dataDir}`).ended;
 
     expect(output).toContain('cannot be paused or resumed on Windows');

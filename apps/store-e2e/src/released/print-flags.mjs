@@ -1,4 +1,5 @@
-// Loaded with `node --import` before a tool: instead of reading its command line the tool prints what it could hold.
+// Loaded with `node --import` before a tool. The tool then prints its commands and flags as JSON, instead of parsing
+// its command line.
 import { Command } from 'commander';
 
 function flagsOf(command, path) {

@@ -43,19 +43,19 @@ function run(tool: string, args: readonly string[], nodeArguments: readonly stri
   });
 }
 
-describe('what earlier releases offered', () => {
-  it.each(Object.entries(listed<string[]>('exports.json')))('is still exported by %s', (entry, names) => {
+describe('backward compatibility with earlier releases', () => {
+  it.each(Object.entries(listed<string[]>('exports.json')))('%s still exports every value that it has exported in a release', (entry, names) => {
     const values = exportsOf(entryFile(entry)).filter(({ isValue }) => isValue);
 
     expect(values.map(({ name }) => name)).toEqual(expect.arrayContaining(names));
   });
 
-  it.each(Object.entries(listed<string[]>('types.json')))('is still exported by %s as a type', (entry, names) => {
+  it.each(Object.entries(listed<string[]>('types.json')))('%s still exports every type that it has exported in a release', (entry, names) => {
     expect(exportsOf(entryFile(entry)).map(({ name }) => name)).toEqual(expect.arrayContaining(names));
   });
 
   it.each(Object.entries(listed<Record<string, string[]>>('flags.json')))(
-    'is still taken by the command line of %s',
+    'the %s CLI still accepts every command and flag that it has accepted in a release',
     async (tool, commands) => {
       const { stdout } = await run(tool, [], ['--import', printFlags]);
 
@@ -65,8 +65,8 @@ describe('what earlier releases offered', () => {
   );
 });
 
-describe('a wrong command line', () => {
-  it.each(['lab', 'chaos', 'simulate', 'bench'])('ends %s with 2', async (tool) => {
+describe('an unknown command-line flag', () => {
+  it.each(['lab', 'chaos', 'simulate', 'bench'])('makes the %s CLI exit with code 2', async (tool) => {
     expect(await run(tool, ['--no-such-flag'])).toMatchObject({ code: 2 });
   });
 });

@@ -1,3 +1,3 @@
-// The frontend needs these, and the package has no supported equivalent. They have their own entry point, so that an
-// order replica does not load the cache.
+// The frontend needs these internal exports, for which `@quorumkit/cache` has no public equivalent. They have their own
+// entry point, so that an order replica does not load the cache.
 export { formatVersion, variantOf } from '@quorumkit/cache/internal';

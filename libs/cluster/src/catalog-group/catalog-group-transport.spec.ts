@@ -54,21 +54,21 @@ describe('CatalogGroupTransport', () => {
     ['reports another leader', 421],
     ['is dead', refused],
     ['crashes before it responds, because a debit is safe to retry', broken],
-  ])('retries on the next leader when the first %s', async (_, first) => {
+  ])('retries a call on the next catalog leader when the first one %s', async (_, first) => {
     const { transport, called } = group([first, 200]);
 
     expect((await transport.request(call)).status).toBe(200);
     expect(called).toEqual(['catalog-1 /debits', 'catalog-2 /debits']);
   });
 
-  it.each([200, 404, 412, 503])('returns any other response, such as %i', async (status) => {
+  it.each([200, 404, 412, 503])('returns a response with status %i to the caller without retrying', async (status) => {
     const { transport, called } = group([status, 200]);
 
     expect((await transport.request(call)).status).toBe(status);
     expect(called).toHaveLength(1);
   });
 
-  it('fails with a deadline error, having sent nothing, when no leader is found in time', async () => {
+  it('rejects with a deadline error marked as definitely not executed when no leader is found in time', async () => {
     const { transport } = group([421, refused]);
 
     await expect(transport.request(call)).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED', definite: true });

@@ -24,21 +24,21 @@ function engineIn(files: Record<string, string>, engine?: string, storeName?: st
   );
 }
 
-describe('engineOfMember', () => {
+describe('engineOfMember (chooses where a replica stores its log)', () => {
   it.each<[string, Record<string, string>]>([
     ['is empty', {}],
     ['has a local log', localLog],
     ['has lost its local log', { ...orders, 'orders.identity': '{}' }],
-    ['has never reached its server', { 'orders.csv': 'number,name\r\n' }],
-  ])('uses the local disk without ENGINE if the folder %s', async (_, files) => {
+    ['has only an orders.csv without rows', { 'orders.csv': 'number,name\r\n' }],
+  ])('uses the local disk when ENGINE is unset and the data folder %s', async (_, files) => {
     expect(await engineIn(files)).toBeUndefined();
   });
 
   it.each<[string, Record<string, string>, string | undefined]>([
     ['is empty', {}, undefined],
-    ['has used a server', orders, undefined],
+    ['has orders but no local log', orders, undefined],
     ['has the name that STORE_NAME sets', { ...orders, ...labName }, 'store-1'],
-  ])('uses the server if the folder %s', async (_, files, name) => {
+  ])('uses the database server when ENGINE is set and the data folder %s', async (_, files, name) => {
     expect(await engineIn(files, server, name)).toMatchObject({ kind: 'sharedLog' });
   });
 
@@ -47,7 +47,7 @@ describe('engineOfMember', () => {
     ['orders from a server without ENGINE', orders, undefined, /ENGINE is not set.*unchanged/],
     ['a store name without ENGINE', labName, undefined, /Set ENGINE and STORE_NAME=store-1/],
     ['a store name without STORE_NAME', { ...orders, ...labName }, server, /Set STORE_NAME=store-1/],
-  ])('rejects a folder that has %s', async (_, files, engine, message) => {
+  ])('throws when the data folder has %s', async (_, files, engine, message) => {
     await expect(engineIn(files, engine)).rejects.toThrow(message);
   });
 });

@@ -15,18 +15,18 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-describe('the etcd connection settings', () => {
+describe('etcdArgumentsOf', () => {
   it.each([
     ['etcd://db', {}, undefined],
     ['etcd://ada:p%2Fw@db', {}, { username: 'ada', password: 'p/w' }],
     ['etcd://ada:100%@db', {}, { username: 'ada', password: '100%' }],
     ['etcd://ada:old@db', { enginePassword: 'new' }, { username: 'ada', password: 'new' }],
     ['etcd://db', { engineUser: 'ada', enginePassword: 'p/w' }, { username: 'ada', password: 'p/w' }],
-  ])('%s with %j has the credentials %j', (address, access, credentials) => {
+  ])('derives from the URL %s and the settings %j the credentials %j', (address, access, credentials) => {
     expect(etcdArgumentsOf(address, access)).toEqual(['etcd://db', { tls: {}, ...(credentials && { credentials }) }]);
   });
 
-  it('pass on the certificates, and the password file unread so that it can change', () => {
+  it('passes on the certificate paths, and the password file’s path instead of its content so that it can change', () => {
     const files = { engineCaFile: 'ca.pem', engineCertFile: 'app.pem', engineKeyFile: 'app.key' };
 
     expect(etcdArgumentsOf('etcds://app@db1,db2:1', { enginePasswordFile, ...files })).toEqual([
@@ -38,17 +38,17 @@ describe('the etcd connection settings', () => {
     ]);
   });
 
-  it('are rejected with a password and no user', () => {
+  it('throws when a password is set without a user', () => {
     expect(() => etcdArgumentsOf('etcd://db', { enginePassword: 'x' })).toThrow(/ENGINE_USER/);
   });
 
-  it('are rejected with certificates and no TLS', () => {
+  it('throws when certificates are set for a URL without TLS', () => {
     expect(() => etcdArgumentsOf('etcd://db', { engineCaFile: 'ca.pem' })).toThrow(/Use etcds:\/\//);
   });
 });
 
-describe('the PostgreSQL URL', () => {
-  it('is unchanged when there are no other settings', () => {
+describe('postgresUrlOf', () => {
+  it('returns the URL unchanged when no user, password or certificate is set separately', () => {
     expect(postgresUrlOf('postgres://ada:x@db/shop', {})).toBe('postgres://ada:x@db/shop');
   });
 
@@ -61,7 +61,7 @@ describe('the PostgreSQL URL', () => {
     );
   });
 
-  it('contains the other settings as encoded query parameters', () => {
+  it('appends the user, password and CA file to the URL as encoded query parameters', () => {
     const access = { engineUser: 'ada', enginePasswordFile, engineCaFile: '/etc/ca.pem' };
 
     expect(postgresUrlOf('postgres://db1,db2/shop?connect_timeout=3', access)).toBe(
@@ -73,9 +73,9 @@ describe('the PostgreSQL URL', () => {
   });
 });
 
-describe('an address that is neither PostgreSQL nor etcd', () => {
+describe('storeEngine with an ENGINE URL that is neither PostgreSQL nor etcd', () => {
   it.each(['mysql://ada:secret@db/shop', 'db:5432', 'http://ada:secret@db:2379'])(
-    'is rejected without being quoted in the error',
+    'throws an error that does not reveal the password in the URL',
     async (engine) => {
       const rejection = storeEngine({ engine, storeName: 'shop' });
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { Deadlines } from './deadlines.js';
 
 describe('Deadlines', () => {
-  it('fire in order, never early, and not after they are cancelled', async () => {
+  it('runs callbacks in deadline order, never early, and not after they are cancelled', async () => {
     const deadlines = new Deadlines();
     const startedAt = performance.now();
     const fired: [string, number][] = [];
@@ -24,7 +24,7 @@ describe('Deadlines', () => {
     expect(fired[1]?.[1]).toBeGreaterThanOrEqual(90);
   });
 
-  it('can be cancelled and set again at the same instant', async () => {
+  it('still runs a callback after others with the same deadline were added and cancelled', async () => {
     const deadlines = new Deadlines();
     for (let count = 0; count < 10; count++) deadlines.after(40, () => undefined)();
 

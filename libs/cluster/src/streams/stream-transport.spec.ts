@@ -107,7 +107,7 @@ describe('StreamTransport', () => {
     await Promise.all([peer.stop(), byHttp.stop()]);
   });
 
-  it('stops using a stream whose peer may have disappeared without closing it', async () => {
+  it('sends the next call over HTTP and reconnects after a call on the stream has timed out', async () => {
     const byHttp = new LoopbackPeer(() => ({ kind: 'answer', status: 201 }));
     const peer = new StreamingPeer(({ path }) =>
       path === '/lost' ? { kind: 'stay_silent' } : { kind: 'answer', status: 200 },

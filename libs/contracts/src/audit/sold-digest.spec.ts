@@ -5,8 +5,8 @@ import { addToSoldDigest, emptySoldDigest, type Sale } from './sold-digest.js';
 
 const digestOf = (sales: readonly Sale[]): string => sales.reduce(addToSoldDigest, emptySoldDigest);
 
-describe('addToSoldDigest', () => {
-  it('does not depend on the order of the sales', () => {
+describe('addToSoldDigest (checksum of all sales)', () => {
+  it('returns the same digest whatever the order of the sales', () => {
     const sale = fc.record({ intent: fc.nat(), name: fc.string(), quantity: fc.integer({ min: 1, max: 9 }) });
     const scenario = fc
       .array(sale)
@@ -16,7 +16,7 @@ describe('addToSoldDigest', () => {
   });
 
   it.each<[string, Sale]>([
-    ['intent', { intent: 8, name: 'tux', quantity: 3 }],
+    ['debit id', { intent: 8, name: 'tux', quantity: 3 }],
     ['name', { intent: 7, name: 'Tux', quantity: 3 }],
     ['quantity', { intent: 7, name: 'tux', quantity: 4 }],
   ])('distinguishes sales that differ in their %s', (_label, other) => {
@@ -29,7 +29,7 @@ describe('addToSoldDigest', () => {
     expect(digestOf([sale, sale])).not.toBe(digestOf([sale]));
   });
 
-  it('has 16 digits and no collision among 100,000 similar sales', () => {
+  it('returns 16 hex digits, with no collision among 100,000 similar sales', () => {
     const digests = new Set(
       Array.from({ length: 100_000 }, (_, intent) => digestOf([{ intent, name: 'tux', quantity: 1 }])),
     );
@@ -38,7 +38,7 @@ describe('addToSoldDigest', () => {
     expect([...digests].every((digest) => /^[0-9a-f]{16}$/.test(digest))).toBe(true);
   });
 
-  it('stays the same across releases, because logs and snapshots store it', () => {
+  it('returns the same digest as earlier releases, because logs and snapshots store it', () => {
     expect(
       digestOf([
         { intent: 1, name: 'tux', quantity: 3 },

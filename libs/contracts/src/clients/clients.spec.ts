@@ -32,7 +32,7 @@ const playing = (peer: ScriptedPeer | PeerAnswer): MemoryTransport =>
 describe('CatalogClient', () => {
   const batch: DebitBatch = { term: 7, settledThrough: 2, debits: [{ intent: 3, name: 'tux', quantity: 1 }] };
 
-  it('reads a product with its version, whatever characters its name has', async () => {
+  it('percent-encodes special characters in the name when it requests a product', async () => {
     const transport = playing(json({ name: 'a/b é', priceCents: 1, quantity: 2, epoch: 3, sequence: 4 }));
 
     await expect(new CatalogClient(transport).getProduct('a/b é')).resolves.toMatchObject({ kind: 'stock' });
@@ -52,7 +52,7 @@ describe('CatalogClient', () => {
       { kind: 'stock', stock: { name: 'tux', priceCents: 2599, quantity: 2, epoch: 3, sequence: 4 } },
     ],
     [
-      'no product, with the version',
+      'an unknown-product error and the catalog version',
       problem('unknown-product', { extensions: { epoch: 3, sequence: 4 } }),
       { kind: 'absent', epoch: 3, sequence: 4 },
     ],
@@ -61,7 +61,7 @@ describe('CatalogClient', () => {
       problem('unavailable', { headers: { 'retry-after': '2' } }),
       { kind: 'unavailable', detail: 'why', retryAfterMs: 2000 },
     ],
-  ])('maps %s to its result', async (_label, response, expected) => {
+  ])('maps a product response with %s to the matching result', async (_label, response, expected) => {
     await expect(new CatalogClient(playing(response)).getProduct('tux')).resolves.toEqual(expected);
   });
 
@@ -74,31 +74,31 @@ describe('CatalogClient', () => {
     ['a rejected term', problem('stale-fence', { extensions: { term: 9 } }), { kind: 'stale_term', term: 9 }],
     ['a rejected term without the newer term', problem('stale-fence'), { kind: 'stale_term', term: 8 }],
     ['a 503', problem('unavailable'), { kind: 'unavailable', detail: 'why', retryAfterMs: undefined }],
-  ])('maps %s of a batch to its result', async (_label, response, expected) => {
+  ])('maps a debit response with %s to the matching result', async (_label, response, expected) => {
     await expect(new CatalogClient(playing(response)).debit(batch)).resolves.toEqual(expected);
   });
 
   it.each<[string, PeerAnswer]>([
     ['too few results', json({ results: [] })],
-    ['results of other intents', json({ results: [{ intent: 4, outcome: 'sold', costCents: 5 }] })],
+    ['results for other debit ids', json({ results: [{ intent: 4, outcome: 'sold', costCents: 5 }] })],
     ['an unknown outcome', json({ results: [{ intent: 3, outcome: 'eaten', costCents: 5 }] })],
     ['no JSON', { kind: 'answer', status: 200, body: Buffer.from('<html>') }],
     ['a 500', problem('internal')],
-  ])('rejects a response with %s, and reports an unknown outcome', async (_label, response) => {
+  ])('throws an unknown-outcome error for a debit response with %s', async (_label, response) => {
     await expect(new CatalogClient(playing(response)).debit(batch)).rejects.toMatchObject({
       code: 'UNEXPECTED_ANSWER',
       definite: false,
     });
   });
 
-  it('reports a definite failure when its signature is rejected', async () => {
+  it('throws an error marked as definitely not executed when the catalog rejects the signature', async () => {
     await expect(new CatalogClient(playing(problem('unauthenticated'))).debit(batch)).rejects.toMatchObject({
       status: 401,
       definite: true,
     });
   });
 
-  it('reports an unknown outcome when its call is rejected as a replay', async () => {
+  it('throws an unknown-outcome error when the catalog rejects the call as a replay', async () => {
     const response = problem('unauthenticated', { extensions: { reason: 'replayed' } });
 
     await expect(new CatalogClient(playing(response)).debit(batch)).rejects.toMatchObject({
@@ -117,7 +117,7 @@ describe('CatalogClient', () => {
     });
   });
 
-  it('passes on a connection failure', async () => {
+  it('throws ConnectionFailedError when the connection is refused', async () => {
     await expect(new CatalogClient(playing({ kind: 'refuse_connection' })).listProducts()).rejects.toThrow(
       ConnectionFailedError,
     );
@@ -127,7 +127,7 @@ describe('CatalogClient', () => {
 describe('OrderClient', () => {
   const order = { name: 'tux', quantity: 3, key: 'k-1', deadlineMs: 900.7 };
 
-  it('sends body, key and remaining time', async () => {
+  it('sends an order with its body, its Idempotency-Key and the remaining time in Deadline-Ms', async () => {
     const transport = playing(json({ order_number: 0 }));
 
     await new OrderClient(transport, 'order-1').placeOrder(order);
@@ -143,12 +143,12 @@ describe('OrderClient', () => {
   it.each<[string, PeerAnswer, object]>([
     ['a placed order', json({ order_number: 0 }), { kind: 'placed', orderNumber: 0, replayed: false }],
     [
-      'the version of the sale',
+      'a placed order with a Min-Catalog-Seq header',
       json({ order_number: 0 }, { 'min-catalog-seq': '3;41' }),
       { kind: 'placed', orderNumber: 0, replayed: false, version: '3;41' },
     ],
     [
-      'a version that is none',
+      'a malformed Min-Catalog-Seq header',
       json({ order_number: 0 }, { 'min-catalog-seq': 'latest' }),
       { kind: 'placed', orderNumber: 0, replayed: false },
     ],
@@ -176,7 +176,7 @@ describe('OrderClient', () => {
       { kind: 'not_leader', detail: 'why', leader: 'order-3', term: 7 },
     ],
     [
-      'a follower that knows none',
+      'a follower that knows no leader',
       problem('not-leader', { extensions: { leader: null, term: 7 } }),
       { kind: 'not_leader', detail: 'why', leader: undefined, term: 7 },
     ],
@@ -191,11 +191,11 @@ describe('OrderClient', () => {
       { kind: 'overloaded', detail: 'why', retryAfterMs: undefined },
     ],
     ['an unknown outcome', problem('outcome-unknown'), { kind: 'outcome_unknown', detail: 'why' }],
-  ])('maps %s to its result', async (_label, response, expected) => {
+  ])('maps the response to an order to the matching result for %s', async (_label, response, expected) => {
     await expect(new OrderClient(playing(response)).placeOrder(order)).resolves.toEqual(expected);
   });
 
-  it('reports an unknown outcome when the connection breaks during an order', async () => {
+  it('throws an unknown-outcome error when the connection breaks during an order', async () => {
     await expect(new OrderClient(playing({ kind: 'break_connection' })).placeOrder(order)).rejects.toMatchObject({
       definite: false,
     });
@@ -213,7 +213,7 @@ describe('OrderClient', () => {
       problem('not-leader', { extensions: { leader: 'order-2', term: 1 } }),
       { kind: 'not_leader', detail: 'why', leader: 'order-2', term: 1 },
     ],
-  ])('reads %s', async (_label, response, expected) => {
+  ])('maps the response to an order lookup to the matching result for %s', async (_label, response, expected) => {
     await expect(new OrderClient(playing(response)).getOrder(0)).resolves.toEqual(expected);
   });
 
@@ -226,7 +226,7 @@ describe('OrderClient', () => {
 });
 
 describe('StoreClient', () => {
-  it('unwraps responses and sends its session id', async () => {
+  it('unwraps the data field of a response, and sends its Session-ID header', async () => {
     const transport = playing(json({ data: { name: 'tux', price: 25.99, quantity: 1 } }));
 
     const result = await new StoreClient(transport, { sessionId: 's-1' }).product('tux');
@@ -235,7 +235,7 @@ describe('StoreClient', () => {
     expect(transport.calls[0]?.headers).toMatchObject({ 'session-id': 's-1' });
   });
 
-  it('treats a 404 as an absent product, even from a server without problem documents', async () => {
+  it('treats a 404 as an absent product, even if the body is not problem+json', async () => {
     const result = await new StoreClient(playing({ kind: 'answer', status: 404, body: Buffer.from('gone') })).product(
       'tux',
     );
@@ -243,7 +243,7 @@ describe('StoreClient', () => {
     expect(result).toEqual({ kind: 'absent', detail: 'status 404' });
   });
 
-  it('requests a product at the version of its own order', async () => {
+  it('sends the catalog version returned by an order as Min-Catalog-Seq only when it is passed as minVersion', async () => {
     const transport = playing((call) =>
       call.method === 'POST'
         ? json({ data: { order_number: 5 } }, { 'min-catalog-seq': '3;41' })
@@ -266,12 +266,12 @@ describe('StoreClient', () => {
       { kind: 'no_leader', detail: 'why', retryAfterMs: 2000 },
     ],
     [
-      'a leader without its catalog',
+      'a leader that cannot reach the catalog',
       problem('unavailable', { headers: { 'retry-after': '1' } }),
       { kind: 'unavailable', detail: 'why', retryAfterMs: 1000 },
     ],
     ['an unknown outcome', problem('outcome-unknown'), { kind: 'outcome_unknown', detail: 'why' }],
-  ])('maps %s to its result', async (_label, response, expected) => {
+  ])('maps the frontend’s response to an order to the matching result for %s', async (_label, response, expected) => {
     const result = await new StoreClient(playing(response)).placeOrder({
       name: 'tux',
       quantity: 1,
@@ -297,7 +297,7 @@ describe('StoreClient', () => {
     });
   });
 
-  it('reads all products and an order', async () => {
+  it('reads the product list, and reads an order by its number', async () => {
     const products = await new StoreClient(
       playing(json({ data: [{ name: 'tux', price: 1.5, quantity: 0 }] })),
     ).products();

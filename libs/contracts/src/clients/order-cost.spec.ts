@@ -24,7 +24,7 @@ const serving = (respond: (logVersion: string | undefined) => unknown): MemoryTr
   }));
 
 describe('the cost of an order', () => {
-  it('is requested from the store only by a caller that includes it', async () => {
+  it('is requested by StoreClient only when the caller passes the option include=cost', async () => {
     const transport = serving(() => ({ data: { order_number: 7, number: 7, ...content, cost: 77.97 } }));
     const store = new StoreClient(transport);
 
@@ -38,7 +38,7 @@ describe('the cost of an order', () => {
     expect(JSON.parse(String(transport.calls[0]?.body))).toEqual(content);
   });
 
-  it('is always requested from an order replica', async () => {
+  it('is always requested by OrderClient from an order replica', async () => {
     const placing = serving((version) => internalPlacedView({ orderNumber: 7, cost: 77.97 }, version));
     const finding = serving((version) => internalOrderView({ number: 7, ...content, cost: 77.97 }, version));
 
@@ -46,7 +46,7 @@ describe('the cost of an order', () => {
     expect(await new OrderClient(finding).getOrder(7)).toMatchObject({ order: { cost: 77.97 } });
   });
 
-  it('is always requested from the catalog', async () => {
+  it('is always requested by CatalogClient from the catalog', async () => {
     const selling = serving((version) => ({ results: internalSaleViews([sale], version) }));
     const opening = serving((version) => ({ till: 1, first: 1, open: internalSaleViews([sale], version) }));
     const batch = { term: 1, till: 1, first: 1, recordedThrough: 0, orders: [keyed] };
@@ -55,7 +55,7 @@ describe('the cost of an order', () => {
     expect(await new CatalogClient(opening).openSession(1)).toMatchObject({ till: { open: [sale] } });
   });
 
-  it.each([undefined, '3'])('is not sent to a leader with Log-Version %s', (header) => {
+  it.each([undefined, '3'])('is omitted from the catalog’s response to an older order leader that sends Log-Version %s', (header) => {
     expect(internalSaleViews([sale], header)).toStrictEqual([{ ...keyed, outcome: 'sold' }]);
   });
 });

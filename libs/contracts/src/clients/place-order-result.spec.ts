@@ -45,7 +45,7 @@ function responseWith(result: PlaceOrderResult, body: (orderNumber: number) => o
 
 describe('the result of placing an order', () => {
   it.each<PlaceOrderResult>([...Object.values(outcomes), notLeader])(
-    'is read as a replica wrote it: $kind',
+    'survives the round trip from a replica’s HTTP response to OrderClient: $kind',
     async (result) => {
       const response = responseWith(result, (orderNumber) => ({ order_number: orderNumber }));
 
@@ -53,17 +53,17 @@ describe('the result of placing an order', () => {
     },
   );
 
-  it.each<OrderOutcome>(Object.values(outcomes))('is read as the store wrote it: $kind', async (outcome) => {
+  it.each<OrderOutcome>(Object.values(outcomes))('survives the round trip from the frontend’s HTTP response to StoreClient: $kind', async (outcome) => {
     const response = responseWith(outcome, (orderNumber) => ({ data: { order_number: orderNumber } }));
 
     expect(await new StoreClient(new MemoryTransport(() => response)).placeOrder(order)).toEqual(outcome);
   });
 
-  it('has a retry delay for every retryable result, even if the response gives none', () => {
+  it('gets a default retry delay of 1 s when it is "overloaded" and specifies no delay', () => {
     expect(writeRefusal({ kind: 'overloaded', detail })).toEqual({ code: 'overloaded', detail, retryAfterMs: 1_000 });
   });
 
-  it('names no leader where none is known', () => {
+  it('is serialized with a null leader when it is "not_leader" and no leader is known', () => {
     expect(writeRefusal({ ...notLeader, leader: undefined, leaderUrl: undefined }).extensions).toEqual({
       leader: null,
       leaderUrl: null,

@@ -13,12 +13,12 @@ const earlierCatalog = (): CatalogClient =>
     ),
   );
 
-describe('an import into a catalog of an earlier release', () => {
-  it('works without options', async () => {
+describe('CatalogClient.importToys against a catalog of an earlier release', () => {
+  it('imports a toy list when no import options are given', async () => {
     expect(await earlierCatalog().importToys(Buffer.from('list'), { apply: true })).toEqual({ kind: 'report', report });
   });
 
-  it('is rejected with options, which that catalog would ignore', async () => {
+  it('rejects an import with options, because that catalog would ignore them', async () => {
     const listOptions = { only: ['Status=active'] };
 
     const result = await earlierCatalog().importToys(Buffer.from('list'), { apply: true, listOptions });

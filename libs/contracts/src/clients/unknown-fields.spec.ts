@@ -11,21 +11,21 @@ const responding = (json: unknown): MemoryTransport =>
 const order = { number: 7, name: 'tux', quantity: 3 };
 const later = { currency: 'EUR', taxes: [{ rate: 19 }] };
 
-describe('a response with fields of a later release', () => {
-  it('is read by StoreClient without them, at every level', async () => {
+describe('a response with unknown fields from a later release', () => {
+  it('is accepted by StoreClient, which drops the unknown fields at every level', async () => {
     const client = new StoreClient(responding({ data: { ...order, ...later }, ...later }));
 
     expect(await client.order(7)).toEqual({ kind: 'order', order });
   });
 
-  it('is read by OrderClient without them, in lists too', async () => {
+  it('is accepted by OrderClient, which drops the unknown fields of list items too', async () => {
     const page = { orders: [order], commitIndex: 1, appliedIndex: 1, more: false };
     const client = new OrderClient(responding({ ...page, orders: [{ ...order, ...later }] }));
 
     expect(await client.ordersAfter(-1)).toEqual({ kind: 'page', page });
   });
 
-  it('is read by CatalogClient without them', async () => {
+  it('is accepted by CatalogClient, which drops the unknown fields', async () => {
     const stock = { name: 'tux', priceCents: 2_599, quantity: 2, epoch: 3, sequence: 4 };
 
     expect(await new CatalogClient(responding({ ...stock, ...later })).getProduct('tux')).toEqual({

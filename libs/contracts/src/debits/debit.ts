@@ -13,8 +13,8 @@ export const debitOutcomes = ['sold', 'insufficient_stock', 'unknown_product', '
 export type DebitOutcome = (typeof debitOutcomes)[number];
 
 /**
- * One idempotent stock decrement. `intent` is the log index of the order's intent, and identifies the debit
- * permanently.
+ * One idempotent stock decrement for an order that an earlier release logged before its sale. `intent` is the index of
+ * that log entry, and identifies the debit permanently.
  */
 export class Debit {
   @IntegerProperty({ min: 1 })

@@ -19,11 +19,11 @@ describe('parseFault', () => {
     { kind: 'disk-full', bytes: 4_096 },
     { kind: 'sync-error' },
     { kind: 'slow-sync', ms: 200 },
-  ])('parses the request %j', (fault) => {
+  ])('parses the fault injection request %j', (fault) => {
     expect(read(fault)).toEqual(fault);
   });
 
-  it('defaults to the first pass of a kill point, and to a disk that is full immediately', () => {
+  it('defaults a kill fault to hit: 1, and a disk-full fault to bytes: 0', () => {
     expect(read({ kind: 'kill', at: 'after-reply' })).toEqual({ kind: 'kill', at: 'after-reply', hit: 1 });
     expect(read({ kind: 'disk-full' })).toEqual({ kind: 'disk-full', bytes: 0 });
   });
@@ -34,7 +34,7 @@ describe('parseFault', () => {
     [{ kind: 'slow-sync' }, /requires ms/],
     [{ kind: 'disk-full', ms: 5 }, /does not accept ms/],
     [{ kind: 'sync-error', at: 'after-reply', hit: 1 }, /does not accept at or hit/],
-  ])('rejects %j with a reason', (json, why) => {
+  ])('rejects the invalid request %j and gives the reason', (json, why) => {
     expect(read(json)).toEqual({ kind: 'refused', why: expect.stringMatching(why) });
   });
 });

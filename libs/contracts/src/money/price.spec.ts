@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 
 import { parsePriceCents, priceCentsMax, toCents, toDecimal } from './price.js';
 
-describe('prices', () => {
+describe('price conversion', () => {
   it.each([
     ['25.99', 2599],
     ['25.9', 2590],
@@ -13,18 +13,18 @@ describe('prices', () => {
     ['0.29', 29],
     ['1.15', 115],
     ['99999999.99', priceCentsMax],
-  ])('reads %s exactly', (raw, cents) => {
+  ])('parses %s to the exact number of cents', (raw, cents) => {
     expect(parsePriceCents(raw)).toBe(cents);
   });
 
   it.each(['', '-1', '+1', '1.', '.5', '1.234', '01', '1e2', ' 1', '1,5', 'NaN', '99999999999'])(
-    'rejects %j',
+    'rejects the invalid price %j',
     (raw) => {
       expect(parsePriceCents(raw)).toBeUndefined();
     },
   );
 
-  it('formats cents as the decimal number that they were parsed from', () => {
+  it('converts any number of cents to a decimal number and back without loss', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: priceCentsMax }), (cents) => {
         const shown = JSON.stringify(toDecimal(cents));
@@ -35,7 +35,7 @@ describe('prices', () => {
     );
   });
 
-  it.each([[0.001], [-1], [1.005], [Number.NaN], [Number.POSITIVE_INFINITY]])('cannot convert %d to cents', (price) => {
+  it.each([[0.001], [-1], [1.005], [Number.NaN], [Number.POSITIVE_INFINITY]])('returns undefined when converting the invalid price %d to cents', (price) => {
     expect(toCents(price)).toBeUndefined();
   });
 });

@@ -36,7 +36,7 @@ class StoreController {
 @Module({ controllers: [StoreController] })
 class StoreModule {}
 
-describe('describeMessages', () => {
+describe('describeMessages (generates OpenAPI schemas from DTO classes)', () => {
   let schemas: NonNullable<NonNullable<OpenAPIObject['components']>['schemas']>;
 
   beforeAll(async () => {
@@ -75,7 +75,7 @@ describe('describeMessages', () => {
     });
   });
 
-  it('describes arrays and nested messages', () => {
+  it('describes arrays and nested DTOs', () => {
     expect(schemas['ProductList']).toMatchObject({
       properties: { data: { type: 'array', items: { $ref: '#/components/schemas/ProductView' } } },
     });

@@ -39,7 +39,7 @@ describe('parseIdempotencyKey', () => {
   });
 });
 
-describe('an empty key, as a client with an unset variable sends it', () => {
+describe('an empty idempotency key, as sent by a client with an unset variable', () => {
   it.each(['', '""', '"', "''", ' ', '"   "', `"''"`, '"\\"\\""'])(
     'is rejected with a message about empty keys: %j',
     (key) => {
@@ -48,23 +48,23 @@ describe('an empty key, as a client with an unset variable sends it', () => {
     },
   );
 
-  it.each(['a b', 'x'.repeat(256), '"", ""', '"a", "a"', undefined])('is not the reported problem for %j', (key) => {
+  it.each(['a b', 'x'.repeat(256), '"", ""', '"a", "a"', undefined])('is not given as the reason for rejecting %j, which is invalid in another way', (key) => {
     expect(describeKeyProblem(key)).toMatch(/must be sent once, as/);
   });
 });
 
-describe('otherSpellingOf', () => {
+describe('otherSpellingOf (converts an idempotency key between its quoted and unquoted forms)', () => {
   it.each([
     ['k', '"k"'],
     ['a"b', '"a\\"b"'],
     ['a\\b', '"a\\\\b"'],
     ['""', '"\\"\\""'],
-  ])('treats %s and %s as the same key', (bare, quoted) => {
+  ])('converts %s to %s and back', (bare, quoted) => {
     expect(otherSpellingOf(bare)).toBe(quoted);
     expect(otherSpellingOf(quoted)).toBe(bare);
   });
 
-  it.each(['"two words"', '"\\"k\\""'])('has no other spelling for %s', (key) => {
+  it.each(['"two words"', '"\\"k\\""'])('returns undefined for %s, which has no unquoted form', (key) => {
     expect(otherSpellingOf(key)).toBeUndefined();
   });
 

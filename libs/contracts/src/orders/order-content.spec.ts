@@ -5,8 +5,8 @@ import { parseDto } from '../validation/parse-dto.js';
 import { contentOf, KeyedOrder, keyedOrderOf } from './order-content.js';
 import { OrderView } from './order-view.js';
 
-describe('an order', () => {
-  it('has one canonical form in logs, whatever it was parsed from', () => {
+describe('the content of an order', () => {
+  it('is serialized for the log with a fixed set and order of fields (keyedOrderOf)', () => {
     const read = { outcome: 'sold', quantity: 3, name: 'tux', fingerprint: '0123456789abcdef', key: 'k' };
 
     expect(JSON.stringify(keyedOrderOf(read))).toBe(
@@ -14,13 +14,13 @@ describe('an order', () => {
     );
   });
 
-  it('has its content extracted from any message that contains it', () => {
+  it('is extracted from a larger message without the other fields (contentOf)', () => {
     const { value } = parseDto(OrderView, { number: 7, name: 'tux', quantity: 3 }) as { value: OrderView };
 
     expect(contentOf(value)).toStrictEqual({ name: 'tux', quantity: 3 });
   });
 
-  it('may have a name in the log that new orders cannot use', () => {
+  it('may have a product name in a log entry that is invalid in the API, such as one with a leading space', () => {
     const order = { key: 'k', fingerprint: '0123456789abcdef', name: ' tux', quantity: 3 };
 
     expect(parseDto(KeyedOrder, order)).toMatchObject({ ok: true, value: order });

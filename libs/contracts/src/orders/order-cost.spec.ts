@@ -9,13 +9,13 @@ import { internalPlacedView, PlaceOrderBody, publicPlacedView } from './place-or
 const order = { number: 7, name: 'tux', quantity: 3, note: 'for Ada', cost: 77.97 };
 const placed = { orderNumber: 7, cost: 77.97 };
 
-describe('the cost in a public response', () => {
-  it('is absent unless the query requests it', () => {
+describe('the order cost in a public API response', () => {
+  it('is absent unless the query has include=cost', () => {
     expect(JSON.stringify(publicOrderView(order, {}))).toBe('{"number":7,"name":"tux","quantity":3,"note":"for Ada"}');
     expect(JSON.stringify(publicPlacedView(placed, {}))).toBe('{"order_number":7}');
   });
 
-  it.each([77.97, 0, undefined])('is %s on request if the order has that cost', (cost) => {
+  it.each([77.97, 0, undefined])('is %s with include=cost when that is the order’s recorded cost', (cost) => {
     const field = cost === undefined ? {} : { cost };
     const plain = { number: 7, name: 'tux', quantity: 3 };
 
@@ -24,30 +24,30 @@ describe('the cost in a public response', () => {
   });
 });
 
-describe('the cost in an internal response', () => {
+describe('the order cost in a response between services', () => {
   it.each([
     [undefined, undefined],
     ['3', undefined],
     ['latest', undefined],
     ['4', 77.97],
     ['10', 77.97],
-  ])('for a caller with Log-Version %s is %s', (header, cost) => {
+  ])('depends on the caller’s release: Log-Version %s gets the cost %s', (header, cost) => {
     expect([internalOrderView(order, header).cost, internalPlacedView(placed, header).cost]).toEqual([cost, cost]);
   });
 });
 
-describe('a request', () => {
+describe('validation of an order request', () => {
   it.each([
     [{}, true],
     [{ include: 'cost' }, true],
     [{ include: 'price' }, false],
     [{ include: '' }, false],
     [{ include: ['cost', 'cost'] }, false],
-  ])('with the query %j is valid: %s', (query, ok) => {
+  ])('for the query %j returns ok = %s', (query, ok) => {
     expect(parseDto(OrderQuery, query).ok).toBe(ok);
   });
 
-  it('cannot state a cost', () => {
+  it('rejects a body that contains a cost', () => {
     expect(parseDto(PlaceOrderBody, { name: 'tux', quantity: 1, cost: 0 }).ok).toBe(false);
   });
 });

@@ -8,7 +8,7 @@ describe('parseOrderNumber', () => {
     ['7', 7],
     ['1200', 1200],
     ['9007199254740991', Number.MAX_SAFE_INTEGER],
-  ])('reads %s', (raw, number) => {
+  ])('parses %s', (raw, number) => {
     expect(parseOrderNumber(raw)).toBe(number);
   });
 

@@ -4,7 +4,7 @@ import { problemDetails } from './problem-details.js';
 import { type ProblemCode, problemCodeOf, problemTypes, problemTypeUri } from './problem-types.js';
 
 describe('problemDetails', () => {
-  it('has the standard members and the legacy error member', () => {
+  it('returns the standard problem+json fields and the legacy error field', () => {
     expect(problemDetails('unknown-product', "There is no product 'tuxx'.", { instance: '/products/tuxx' })).toEqual({
       type: 'urn:toystore:problem:unknown-product',
       title: 'There is no such product',
@@ -15,7 +15,7 @@ describe('problemDetails', () => {
     });
   });
 
-  it('lets no extension override a standard member', () => {
+  it('does not let an extension field override a standard field', () => {
     const details = problemDetails('not-leader', 'Ask order-3.', {
       extensions: { leader: 'order-3', term: 7, status: 200, type: 'x' },
     });

@@ -24,19 +24,19 @@ describe('text in a spreadsheet cell', () => {
   });
 });
 
-describe('a name in a toy list', () => {
+describe('toSpreadsheetName', () => {
   it.each(['007', '1-2', '3/4', '1e5', '50%', '$5', '(5)', '10:30', '5 pm', 'May 4', '4. März', 'MARCH1', 'true'])(
-    '%j starts with a tab, so that a spreadsheet does not convert it',
+    'prefixes %j with a tab, so that a spreadsheet does not convert it to a number, date or boolean',
     (name) => {
       expect(toSpreadsheetName(name)).toBe(`\t${name}`);
     },
   );
 
-  it.each(['tux', 'marbles', 'R2-D2', 'Lego 42100', "'67 Mustang"])('%j is written unchanged', (name) => {
+  it.each(['tux', 'marbles', 'R2-D2', 'Lego 42100', "'67 Mustang"])('returns the ordinary name %j unchanged', (name) => {
     expect(toSpreadsheetName(name)).toBe(name);
   });
 
-  it('has only the apostrophe if it looks like a formula', () => {
+  it('prefixes a name that looks like a formula with an apostrophe, and adds no tab', () => {
     expect(toSpreadsheetName('-5')).toBe("'-5");
   });
 });

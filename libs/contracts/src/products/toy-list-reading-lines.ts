@@ -29,7 +29,10 @@ function columnList(columns: readonly string[]): string {
   return [...columns.slice(0, columnsShownMax), ...(rest > 0 ? [`and ${rest} more`] : [])].join(', ') || 'none';
 }
 
-/** Shows one row for each kind of reason first, so that hundreds of image rows do not hide a draft. */
+/**
+ * Lists up to `rowsShownMax` rows. One row for each kind of reason is picked first, so that hundreds of skipped image
+ * rows do not hide a skipped draft product.
+ */
 function rowLines(title: string, rows: readonly RowRemark[], count: number): readonly string[] {
   if (count === 0) return [`${title}: none.`];
   const examples = new Map(rows.toReversed().map((row) => [row.reason.replace(/\d+/g, ''), row]));

@@ -18,19 +18,19 @@ const recording: Recording = {
 };
 const text = writeRecording(recording);
 
-describe('a recording', () => {
-  it.each([text, `\uFEFF${text.replaceAll('\n', '\r\n')}`])('is read as it was written', (file) => {
+describe('readRecording (parses a recorded simulation run)', () => {
+  it.each([text, `\uFEFF${text.replaceAll('\n', '\r\n')}`])('returns the recording that was written, with or without a byte-order mark and CRLF', (file) => {
     expect(readRecording(file)).toEqual({ recording, problems: [] });
   });
 
   it.each([
     ['"text":"Vote?"', '"text":"Vote?","label":7', '"label" is 7'],
     ['"kind":"vote"', '"kind":"entries","index":1,"terms":[1],"values":"x=1"', '"values" is "x=1"'],
-  ])('with %s changed to %s leaves out the line with the malformed optional field', (from, to, problem) => {
+  ])('reports the malformed optional field when %s is changed to %s', (from, to, problem) => {
     expect(readRecording(text.replace(from, to)).problems.join()).toContain(problem);
   });
 
-  it('is playable up to its last complete line, wherever it is truncated', () => {
+  it('returns the events up to the last complete line, wherever the file is truncated', () => {
     for (let length = text.indexOf('\n'); length < text.length - 1; length += 1) {
       const read = readRecording(text.slice(0, length));
 
@@ -51,7 +51,7 @@ describe('a recording', () => {
     ['"atMs":3', '"atMs":0', 4, 'Line 4 goes back from 2 ms to 0 ms'],
     ['"nodes"', '"lanes"', 4, 'Line 1: "nodes" is missing'],
     [/^.*\n/, '', 4, 'Line 1 is not the header'],
-  ])('with %s changed to %s plays %i events and reports the problem', (from, to, count, problem) => {
+  ])('when %s is changed to %s, returns %i events and reports the problem', (from, to, count, problem) => {
     const read = readRecording(text.replace(from, to));
 
     expect(read.recording?.events).toHaveLength(count);
@@ -59,11 +59,11 @@ describe('a recording', () => {
     expect(read.problems.join()).toContain(problem);
   });
 
-  it.each(['', 'name,price\ntux,3', '[]', '{"seed":1}'])('is not found in %j', (file) => {
+  it.each(['', 'name,price\ntux,3', '[]', '{"seed":1}'])('returns no recording and a hint about --record for the file content %j', (file) => {
     expect(readRecording(file)).toEqual({ recording: undefined, problems: [expect.stringContaining('--record')] });
   });
 
-  it('is read only up to the size limit, and reports a bounded number of problems', () => {
+  it('stops reading at the size limit, and reports a bounded number of problems', () => {
     const read = readRecording(text + 'x\n'.repeat(recordingLimits.eventsMax));
 
     expect(read.problems).toHaveLength(12);

@@ -20,11 +20,11 @@ describe('readEnvironmentFile', () => {
     ['a UTF-8 byte-order mark', '\uFEFFA=1\nB=ü'],
     ['UTF-16 with CRLF', utf16('\uFEFFA=1\r\nB=ü\r\n')],
     ['big-endian UTF-16', utf16('\uFEFFA=1\nB=ü').swap16()],
-    ['CR alone', 'A=1\rB=ü\r'],
-    ['lines of blanks', ' \t\nA=1\n  \nB=ü'],
+    ['CR line endings', 'A=1\rB=ü\r'],
+    ['whitespace-only lines', ' \t\nA=1\n  \nB=ü'],
     ['comments', "; it's a comment\nA=1 # one\n  # A=2\n;A=3\nB='ü' # two"],
     ['a comment in Windows-1252', Buffer.concat([Buffer.from('# für\n', 'latin1'), Buffer.from('A=1\nB=ü')])],
-    ['export and blanks', 'export A=1\n  export\tB = "ü" '],
+    ['export prefixes and extra whitespace', 'export A=1\n  export\tB = "ü" '],
     ['a repeated name', 'A=0\nB=ü\nA=1'],
   ])('reads every setting of a file with %s', (_, content) => {
     expect(read(content)).toEqual({ A: '1', B: 'ü' });
@@ -42,7 +42,7 @@ describe('readEnvironmentFile', () => {
     ['"a\r\n# b"', 'a\n# b'],
     ['$HOME', '$HOME'],
     [' # none', ''],
-  ])('reads the value %s', (written, value) => {
+  ])('parses the value %s in the systemd format', (written, value) => {
     expect(read(`A=${written}\nB=2`)).toEqual({ A: value, B: '2' });
   });
 
@@ -55,7 +55,7 @@ describe('readEnvironmentFile', () => {
     [String.raw`A='a\nb'`, String.raw`a\nb`],
     [String.raw`A="C:\toys\"`, 'C:\\toys\\'],
     ['A=C:\\toys\\', 'C:\\toys\\'],
-  ])('reads %s as dotenv does', (line, value) => {
+  ])('parses the line %s as dotenv does', (line, value) => {
     expect(read(`${line}\nB=2`, 'dotenv')).toEqual({ A: value, B: '2' });
   });
 
@@ -68,14 +68,14 @@ describe('readEnvironmentFile', () => {
     ['SECRET=hunter2\\\nB=2', 'ends with a backslash'],
     [utf16('SECRET=hunter2'), 'mixes encodings'],
     [Buffer.from('SECRET=hunter2ü', 'latin1'), 'not valid UTF-8'],
-  ])('rejects %j with its line number and without its text', (line, problem) => {
+  ])('rejects the line %j with an error that gives the line number but not the line’s content', (line, problem) => {
     const reading = (): unknown => read(Buffer.concat([Buffer.from('A=1\r\n\r\n'), Buffer.from(line)]));
 
     expect(reading).toThrow(new RegExp(`^Line 3 of .*store.env is invalid: .*${problem}`));
     expect(reading).not.toThrow('hunter2');
   });
 
-  it('names a file that cannot be read', () => {
+  it('throws an error that names the file when the file cannot be read', () => {
     expect(() => readEnvironmentFile('/no/such/store.env', 'systemd')).toThrow(
       /settings in \/no\/such\/store.env cannot be read/,
     );

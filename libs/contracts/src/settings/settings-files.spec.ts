@@ -23,7 +23,7 @@ describe('loadSettingsFiles', () => {
     expect(Object.fromEntries(sources)).toEqual({ B: join(folder, '.env.local'), C: join(folder, '.env') });
   });
 
-  it('reads a file that Windows PowerShell 5.1 wrote', () => {
+  it('reads a UTF-16 file as Windows PowerShell 5.1 writes it', () => {
     writeFileSync(join(folder, '.env.local'), Buffer.from('\uFEFFRESTOCK=off\r\n', 'utf16le'));
     const env = {};
 
@@ -44,13 +44,13 @@ describe('loadSettingsFiles', () => {
     expect(env).toEqual({});
   });
 
-  it('skips a missing file and a folder', () => {
+  it('ignores a missing .env.local, and a .env that is a folder', () => {
     mkdirSync(join(folder, '.env'));
 
     expect(load({}).size).toBe(0);
   });
 
-  it('reads no file in a process whose launcher chose its settings', () => {
+  it('reads no .env file when the parent process has disabled settings files through the environment', () => {
     writeFileSync(join(folder, '.env.local'), 'ENGINE=etcd://127.0.0.1:2379');
 
     expect(load({ ...withoutSettingsFiles }).size).toBe(0);

@@ -48,7 +48,7 @@ const transports: [string, TransportSetup][] = [
 
 for (const [name, setup] of transports) describeHttpTransport(name, setup, { describe, it });
 
-describe.each(transports)('%s', (_name, setup) => {
+describe.each(transports)('the HTTP transport %s', (_name, setup) => {
   const deadlineMs = 60_000;
   const rejection: PeerAnswer = {
     kind: 'answer',
@@ -92,7 +92,7 @@ describe.each(transports)('%s', (_name, setup) => {
     });
   });
 
-  it('returns the second 401, or the first one if there is no new signature to try', async () => {
+  it('returns the 401 when the retry also gets 401, and does not retry when there is no new signature', async () => {
     const outcome = '401 {"detail":"no"}';
 
     expect(await post(() => rejection)).toEqual({ outcome, signatures: [first, second] });
@@ -104,14 +104,14 @@ describe.each(transports)('%s', (_name, setup) => {
     ).toEqual({ outcome, signatures: [first] });
   });
 
-  it('reports an unknown outcome when the connection breaks during the retry', async () => {
+  it('reports an unknown outcome when the connection breaks during the retry after a 401', async () => {
     expect(await post((call) => (isFirst(call) ? rejection : { kind: 'break_connection' }))).toEqual({
       outcome: { code: 'CONNECTION_FAILED', definite: false },
       signatures: [first, second],
     });
   });
 
-  it('requests no compression, because it does not decompress', async () => {
+  it('does not request compressed responses, because it cannot decompress them', async () => {
     const encodings: unknown[] = [];
 
     await post(({ headers }) => {
@@ -134,7 +134,7 @@ describe('AxiosTransport', () => {
       ),
       { baseUrl: 'http://127.0.0.1:1', receiver: 'peer' },
     );
-  it('reports a call as not sent when it is aborted while waiting for a connection', async () => {
+  it('reports a call as not sent when its deadline passes while it waits for a connection', async () => {
     let arrived: () => void = () => undefined;
     const isBusy = new Promise<void>((resolve) => (arrived = resolve));
     const peer = new LoopbackPeer(() => {
@@ -163,15 +163,15 @@ describe('AxiosTransport', () => {
 
   it.each<[string, object, boolean]>([
     ['a host that cannot be reached', connecting, true],
-    ['a name that is not known', { code: 'ENOTFOUND', syscall: 'getaddrinfo' }, true],
+    ['a failed DNS lookup', { code: 'ENOTFOUND', syscall: 'getaddrinfo' }, true],
     [
       'a host with two addresses that cannot be reached',
       { code: 'EHOSTUNREACH', errors: [connecting, connecting] },
       true,
     ],
-    ['a host that went out of reach while it was read from', { code: 'EHOSTUNREACH', syscall: 'read' }, false],
-    ['a network that went away while it was written to', { code: 'ENETUNREACH', syscall: 'write' }, false],
-  ])('reports whether a call was sent: %s', async (_label, cause, definite) => {
+    ['a host that became unreachable during a read', { code: 'EHOSTUNREACH', syscall: 'read' }, false],
+    ['a network that became unreachable during a write', { code: 'ENETUNREACH', syscall: 'write' }, false],
+  ])('reports whether a failed call may have been sent, given %s', async (_label, cause, definite) => {
     const failure = failing(cause).request({ method: 'POST', path: '/', deadlineMs: 60_000 });
 
     await expect(failure).rejects.toMatchObject({ code: 'CONNECTION_FAILED', definite });

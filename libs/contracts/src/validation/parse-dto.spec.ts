@@ -55,7 +55,7 @@ const valid: readonly [MessageClass, object][] = [
 
 describe('parseDto', () => {
   it.each(valid.map(([type, value]) => [type.name, type, value] as const))(
-    'reads a valid %s as an instance',
+    'parses a valid %s into an instance of its class',
     (_name, type, value) => {
       const parsed = parseDto(type, value);
 
@@ -86,7 +86,7 @@ describe('parseDto', () => {
     });
   });
 
-  it.each([['1.0'], ['1e0'], ['10e-1'], ['1']])('reads %s as the number 1', (text) => {
+  it.each([['1.0'], ['1e0'], ['10e-1'], ['1']])('accepts the JSON number %s as the quantity 1', (text) => {
     const parsed = parseDto(PlaceOrderBody, JSON.parse(`{"name":"tux","quantity":${text}}`));
 
     expect(parsed).toEqual({ ok: true, value: { name: 'tux', quantity: 1 } });
@@ -98,7 +98,7 @@ describe('parseDto', () => {
     expect(parsed.ok ? [] : parsed.problems.map(({ pointer }) => pointer)).toEqual(['/a~1b~0c', '/name', '/quantity']);
   });
 
-  it('reports the path of a problem in a nested message', () => {
+  it('reports the JSON pointer of a problem in a nested object', () => {
     const parsed = parseDto(DebitBatch, {
       term: 1,
       settledThrough: 0,
@@ -116,9 +116,9 @@ describe('parseDto', () => {
 
   it.each([
     ['a list', []],
-    ['a text', 'x'],
+    ['a string', 'x'],
     ['null', null],
-    ['nothing', undefined],
+    ['undefined', undefined],
     ['a date', new Date()],
     ['a map', new Map()],
   ])('rejects %s where an object is expected', (_label, value) => {
@@ -127,7 +127,7 @@ describe('parseDto', () => {
     expect(parsed).toEqual({ ok: false, problems: [{ pointer: '', detail: 'must be a JSON object' }] });
   });
 
-  it.each([['__proto__'], ['constructor'], ['prototype']])('rejects a property %s at any depth', (name) => {
+  it.each([['__proto__'], ['constructor'], ['prototype']])('rejects a property named %s at any depth', (name) => {
     const flat = parseDto(PlaceOrderBody, JSON.parse(`{"name":"tux","quantity":1,"${name}":{"quantity":2}}`));
     const nested = parseDto(DebitBatch, JSON.parse(`{"term":1,"settledThrough":0,"debits":[{"${name}":1}]}`));
 
@@ -144,7 +144,7 @@ describe('parseDto', () => {
   it.each([
     ['lists', '['.repeat(100_000) + ']'.repeat(100_000)],
     ['objects', '{"a":'.repeat(100_000) + '1' + '}'.repeat(100_000)],
-  ])('handles %s that are nested 100,000 levels deep', (_label, text) => {
+  ])('rejects %s that are nested 100,000 levels deep without overflowing the stack', (_label, text) => {
     const parsed = parseDto(PlaceOrderBody, { name: 'tux', quantity: JSON.parse(text) as unknown });
 
     expect(parsed).toEqual({
@@ -178,7 +178,7 @@ describe('parseDto', () => {
     expect(parsed).toEqual({ ok: true, value: { name: 'poupée', quantity: 1 } });
   });
 
-  it('validates a class without property decorators by its class-validator rules', () => {
+  it('validates a class that has only class-validator decorators by those rules', () => {
     class Plain {
       @IsString()
       word!: string;
@@ -189,7 +189,7 @@ describe('parseDto', () => {
     expect(parseDto(Plain, { word: 'x', other: 1 }).ok).toBe(false);
   });
 
-  it('accepts in one pass exactly what class-validator accepts', () => {
+  it('accepts on its fast path exactly the inputs that class-validator accepts', () => {
     const scenario = fc
       .constantFrom(...valid)
       .chain(([type, value]) => fc.record({ type: fc.constant(type), value: mutated(value), again: fc.boolean() }));
@@ -261,7 +261,7 @@ function pathsOf(value: unknown, parent: readonly string[] = []): string[][] {
   return Object.entries(value).flatMap(([name, child]) => [[...parent, name], ...pathsOf(child, [...parent, name])]);
 }
 
-describe('a message with an ordinary class-validator decorator', () => {
+describe('a DTO that combines this library’s decorators with a class-validator decorator', () => {
   class Item {
     @IntegerProperty()
     @IsDivisibleBy(2)
@@ -272,7 +272,7 @@ describe('a message with an ordinary class-validator decorator', () => {
     items!: Item[];
   }
 
-  it('is checked by that decorator too, also inside another message', () => {
+  it('is also validated by the class-validator decorator, even when nested in another DTO', () => {
     expect([2, 3].map((count) => parseDto(Item, { count }).ok)).toEqual([true, false]);
     expect([2, 3].map((count) => parseDto(Basket, { items: [{ count }] }).ok)).toEqual([true, false]);
   });

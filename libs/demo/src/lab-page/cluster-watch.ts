@@ -3,11 +3,9 @@ import type { LeaderDirectory } from '@quorumkit/leader';
 import type { ClusterView, ExplanationView } from '@toystore/contracts';
 import { cacheView, explanationView, memberView } from './cluster-mapping.js';
 
-/** A group whose members can be queried for their status. */
 export type SurveyedGroup = Pick<LeaderDirectory, 'survey'>;
 
 export interface ClusterWatchOptions {
-  /** The frontend's name. */
   readonly frontend: string;
   readonly orders: SurveyedGroup & Pick<LeaderDirectory, 'current'>;
   readonly catalog: SurveyedGroup;

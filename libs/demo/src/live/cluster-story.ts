@@ -2,7 +2,6 @@ import type { CacheView, ClusterView, MemberView } from '@toystore/contracts';
 
 export type Tone = 'plain' | 'good' | 'warn' | 'bad';
 
-/** An event that has occurred since the previous view. */
 export interface ClusterEvent {
   readonly tone: Tone;
   readonly text: string;

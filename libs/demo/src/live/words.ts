@@ -1,7 +1,6 @@
 import type { CacheView, ClusterView, ExplanationView, MemberView, Serving } from '@toystore/contracts';
 import { entries, entriesBehind, isOpen } from './cluster-story.js';
 
-/** A member's displayed status: the text of its badge and its colour. */
 export interface MemberBadge {
   readonly badge: string;
   readonly tone: 'leads' | 'follows' | 'campaigns' | 'dead';

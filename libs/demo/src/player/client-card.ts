@@ -3,7 +3,9 @@ import type { NodeState } from './run-state.js';
 
 const messagesShownMax = 6;
 
-/** Fills a card with the client's requests and responses. They are numbered, because their order can be the lesson. */
+/**
+ * Fills a card with the client's requests and responses. They are numbered, because a lesson may be about their order.
+ */
 export function showClient(card: HTMLElement, name: string, { messages }: NodeState): void {
   const responseCount = messages.filter(({ to }) => to === name).length;
   const openCount = messages.length - 2 * responseCount;

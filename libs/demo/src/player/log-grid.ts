@@ -22,7 +22,8 @@ export function cellOf(state: RunState, name: string, index: number): LogCell {
   const committed = state.onceCommitted.get(index);
   const isCommitted = entry !== undefined && index <= commitIndex;
   const wasCommitted = entry !== undefined && entry.term === committed?.term;
-  // A follower may lag or hold a stale entry. A later leader may not, nor may a replica that has applied the index.
+  // A follower may lag or hold a stale entry. The committed entry is required only on a leader of a later term, and on
+  // a replica whose commit index covers it.
   const isCompacted = entry === undefined && index < (entries.at(-1)?.index ?? 0);
   const mustHave = isCommitted || (role === 'leader' && term > (committed?.inTerm ?? Infinity) && !isCompacted);
   const lacks = state.isBroken && mustHave && !wasCommitted ? committed : undefined;

@@ -7,7 +7,6 @@ const entriesShownMax = 6;
 const valuesShownMax = 3;
 const valueLabels = { cache: 'caches ', stock: 'stock of ', order: '' } as const;
 
-/** Fills a member's card with the node's state in a recording. */
 export function showNode(card: HTMLElement, { name, kind }: RecordedNode, state: NodeState): void {
   const { process, role, term, vote, entries, commitIndex, cutFrom } = state;
   card.dataset['member'] = name;

@@ -83,7 +83,7 @@ export class Player {
     );
   }
 
-  /** Stays at the same event, or at the same time if the event is hidden now. */
+  /** Recomputes the steps and returns to the current event, or to its time if that event is now hidden. */
   private layOutAgain(): void {
     const { atMs, events } = this.steps[this.at] as Step;
     this.layOut();

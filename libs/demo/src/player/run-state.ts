@@ -36,7 +36,10 @@ export class NodeState {
 
 /** The state of a run after some events. To step backwards, the player replays fewer events on a new instance. */
 export class RunState {
-  /** By index: the first entry that a leader committed there. It outlasts crashes and overwritten logs. */
+  /**
+   * The first entry that a leader committed at each index. Entries stay in this map after crashes and after logs are
+   * overwritten.
+   */
   readonly onceCommitted = new Map<number, CommittedEntry>();
   isBroken = false;
   private readonly nodes = new Map<string, NodeState>();

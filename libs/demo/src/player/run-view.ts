@@ -24,7 +24,7 @@ export class RunView {
   private readonly chart: RunChart | SequenceChart;
   private readonly nodes: readonly RecordedNode[];
   private readonly replicas: readonly string[];
-  /** Every log index of every run. If they are few, the table shows them all from the first step on. */
+  /** The log indexes of all runs. If there are only a few, the table shows all of them from the first step on. */
   private readonly indexes: readonly number[];
 
   /** @param side the position of this run in each step's `events` */

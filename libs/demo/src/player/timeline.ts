@@ -83,7 +83,7 @@ export function isHeartbeat(event: RecordedEvent): boolean {
   return event.kind === 'message' && event.topic === 'heartbeat';
 }
 
-/** A lesson's schedule consists of moves, each announced by a note. */
+/** Whether the event is the note that announces a move, which is one action in a lesson's schedule. */
 export function isMove(event: PlayedEvent | undefined): event is Extract<PlayedEvent, { kind: 'note' }> {
   return event?.kind === 'note' && /^Move \d+:/.test(event.text);
 }

@@ -9,7 +9,10 @@ export type Tone = 'low' | 'middle' | 'high';
 export interface ChartLine {
   readonly name: string;
   readonly tone: Tone;
-  /** The points from left to right. A `y` that is not a number is left out, and too few samples are noted. */
+  /**
+   * The points from left to right. A point whose `y` is not a number is omitted, and the chart lists those that had too
+   * few samples.
+   */
   readonly points: readonly (readonly [x: number, y: Figure])[];
 }
 

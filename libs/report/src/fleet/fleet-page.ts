@@ -14,7 +14,7 @@ const problemsShownMax = 200;
 /** Renders the report of a fleet of shoppers as a self-contained HTML page. */
 export function fleetPage(report: FleetReport): string {
   const { ok, runs, url, seed, requirements, failedRequests = [] } = report;
-  // The failed requests include the invalid responses, in groups.
+  // `failedRequests` already includes the invalid responses, so they are listed separately only if it is empty.
   const ungrouped = failedRequests.length > 0 ? runs.map((run) => ({ ...run, wrongAnswers: [] })) : runs;
   const series = [{ circumstance: '', runs }];
   return page({

@@ -61,13 +61,13 @@ function send(
   return { isAccepted: rejectionBy(to, second) === undefined, sent: [first, second] };
 }
 
-describe('calls between processes', () => {
+describe('HMAC-signed calls between processes', () => {
   it.each([
     ['agree', 0],
     ['differ by a minute', -60_000],
     ['differ by a day', dayMs],
     ['differ by years', -3000 * dayMs],
-  ])('are accepted when the clocks %s, after one initial rejection', (_label, aheadMs) => {
+  ])('are accepted when the clocks %s, after one initial 401 challenge', (_label, aheadMs) => {
     const order = new Machine('order-1');
     const catalog = new Machine('catalog', { wallMs: order.wallMs + aheadMs });
 
@@ -120,13 +120,14 @@ describe('calls between processes', () => {
     expect(rejectionBy(catalog.auth, signed)).toBeUndefined();
   });
 
-  it('are accepted once each from more senders than the receiver can track', () => {
+  it('are each accepted only once, even when there are more senders than the receiver can track', () => {
     const catalog = new Machine('catalog');
     const all = Array.from({ length: sessionsMax + 1 }, () =>
       send(new HmacAuthenticator({ self: 'lab', secret }), catalog.auth, { receiver: 'catalog' }),
     );
 
-    // The sender that exceeded the limit received a challenge that had just been replaced.
+    // One call is rejected: the sender that exceeded the session limit signed it for a challenge that had just been
+    // replaced.
     expect(all.filter(({ isAccepted }) => !isAccepted)).toHaveLength(1);
     expect(send(new HmacAuthenticator({ self: 'lab', secret }), catalog.auth, { receiver: 'catalog' }).isAccepted).toBe(
       true,
@@ -135,7 +136,7 @@ describe('calls between processes', () => {
       for (const call of sent) expect(rejectionBy(catalog.auth, call)).toBeInstanceOf(UnauthenticatedCallError);
   });
 
-  it('are accepted once each under any restarts, clock changes and replays', () => {
+  it('are each accepted exactly once under any sequence of restarts, clock changes and replays', () => {
     const events = fc.array(
       fc.oneof(
         { weight: 5, arbitrary: fc.record({ kind: fc.constant('call' as const), from: fc.nat(1) }) },
@@ -174,8 +175,8 @@ describe('calls between processes', () => {
   });
 });
 
-describe('a permanently rejected call', () => {
-  it('reports a secret mismatch in the response, and once in the caller’s log', () => {
+describe('a signed call that is rejected because of a misconfiguration', () => {
+  it('reports mismatched cluster secrets in the response, and only once in the caller’s log', () => {
     const catalog = new Machine('catalog', { key: secret.toUpperCase() });
     const order = new Machine('order-2');
 
@@ -189,7 +190,7 @@ describe('a permanently rejected call', () => {
     expect(catalog.reported).toEqual([message]);
   });
 
-  it('reports a wrong address', () => {
+  it('reports a wrong address in the caller’s log when the call reaches another process than intended', () => {
     const order = new Machine('order-2');
     const catalog = new Machine('catalog');
 
@@ -235,7 +236,7 @@ class Release1 implements CallVerifier {
 }
 
 describe('a process that supports only signature version 1', () => {
-  it('is accepted by a current process, once per call', () => {
+  it('has each of its calls accepted by a current process, which rejects a replay', () => {
     const catalog = new Machine('catalog');
     const old = new Release1('order-1', () => catalog.wallMs);
     const call = old.sign('catalog', 'x');
@@ -244,7 +245,7 @@ describe('a process that supports only signature version 1', () => {
     expect(rejectionBy(catalog.auth, call)?.reason).toBe('replayed');
   });
 
-  it('is accepted with a header that was recorded from that release', () => {
+  it('is still accepted by a current process, using an Authorization header recorded from the old release', () => {
     const catalog = new Machine('catalog', { wallMs: 1_700_000_000_000 });
 
     const sender = catalog.auth.verify({
@@ -260,7 +261,7 @@ describe('a process that supports only signature version 1', () => {
     expect(sender).toBe('order-1');
   });
 
-  it('accepts a current process at the first attempt, and again after an upgrade and a rollback', () => {
+  it('accepts calls from a current process at the first attempt, and also after being upgraded and rolled back', () => {
     const order = new Machine('order-1');
     const old = new Release1('catalog', () => order.wallMs);
     const upgraded = new Machine('catalog');

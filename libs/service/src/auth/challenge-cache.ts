@@ -38,8 +38,8 @@ export class ChallengeCache {
   learn(receiver: string, header: string): SecondTry {
     const parsed = readChallenge(header);
     if (parsed === undefined) {
-      // If a challenge was stored, a version 1 process may have replaced the one that issued it. Otherwise, the
-      // receiver has rejected a version 1 signature without a reason, which is reported.
+      // The response has no challenge. If one was stored, a version 1 process may have replaced the receiver that
+      // issued it. Otherwise the receiver has rejected a version 1 signature without giving a reason, so report that.
       if (!this.challenges.delete(receiver)) this.reportOnce(unexplainedRejection(this.self, receiver));
       return 'by_time';
     }

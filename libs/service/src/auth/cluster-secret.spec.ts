@@ -45,7 +45,7 @@ describe('loadClusterSecret', () => {
     expect(warnings).toContainEqual(expect.stringContaining('UTF-16'));
   });
 
-  it('keeps an existing secret', async () => {
+  it('returns the existing secret when the file already exists', async () => {
     const file = join(folder, 'cluster-secret');
     const first = await loadClusterSecret({ file });
 
@@ -79,7 +79,7 @@ describe('loadClusterSecret', () => {
     await expect(loadClusterSecret({ file })).rejects.not.toThrow(/hunter2/);
   });
 
-  it('reports the cause when its folder cannot be created [needs symbolic links]', async () => {
+  it('reports the cause when the folder of the secret file cannot be created [needs symbolic links]', async () => {
     const nowhere = join(folder, 'nowhere');
     await symlink(join(folder, 'missing', 'volume'), nowhere);
 

@@ -32,7 +32,7 @@ const reasonOf = (verify: () => unknown): string => {
     if (error instanceof UnauthenticatedCallError) return error.reason;
     throw error;
   }
-  return 'let in';
+  return 'accepted';
 };
 
 const withMac = (call: IncomingCall, change: (mac: string) => string): IncomingCall => {
@@ -61,7 +61,7 @@ describe('HmacAuthenticator', () => {
     ],
     ['with an empty signature', (call) => ({ ...call, headers: { authorization: '' } }), 'malformed'],
     [
-      'with a hostile signature',
+      'with a signature of 10,000 colons',
       (call) => ({ ...call, headers: { authorization: `Toystore-1 ${':'.repeat(10_000)}` } }),
       'malformed',
     ],
@@ -74,11 +74,11 @@ describe('HmacAuthenticator', () => {
       'bad_signature',
     ],
     ['with another body', (call) => ({ ...call, body: Buffer.from('{"a":2}') }), 'bad_signature'],
-    ['with no body any more', (call) => ({ ...call, body: Buffer.alloc(0) }), 'bad_signature'],
+    ['whose body was removed', (call) => ({ ...call, body: Buffer.alloc(0) }), 'bad_signature'],
     ['with another method', (call) => ({ ...call, method: 'DELETE' }), 'bad_signature'],
     ['with another path', (call) => ({ ...call, path: '/orders2?x=1' }), 'bad_signature'],
     ['with another query', (call) => ({ ...call, path: '/orders?x=2' }), 'bad_signature'],
-    ['with another spelling of the path', (call) => ({ ...call, path: '/%6frders?x=1' }), 'bad_signature'],
+    ['with another percent-encoding of the path', (call) => ({ ...call, path: '/%6frders?x=1' }), 'bad_signature'],
     ['with another letter case of the path', (call) => ({ ...call, path: '/Orders?x=1' }), 'bad_signature'],
   ])('rejects a call %s', (_label, change, reason) => {
     const { receiver, call } = pair();
@@ -91,7 +91,7 @@ describe('HmacAuthenticator', () => {
     ['time', 3, '1000001'],
     ['session', 4, 'A'.repeat(16)],
     ['serial', 5, '99'],
-  ])('rejects a call whose %s was changed', (_label, field, value) => {
+  ])('rejects a call whose %s field in the Authorization header was changed', (_label, field, value) => {
     const { receiver, call } = pair();
     const signed = call();
     const fields = String(signed.headers['authorization']).split(/[ :]/);
@@ -103,7 +103,7 @@ describe('HmacAuthenticator', () => {
     expect(reasonOf(() => receiver.verify(forged))).toBe('bad_signature');
   });
 
-  it('rejects a call that was signed for another receiver, even if the name is changed', () => {
+  it('rejects a call that was signed for another receiver, even if the receiver’s name in the header is replaced', () => {
     const { receiver, call } = pair();
     const signed = call({ receiver: 'order-3' });
     const renamed = {
@@ -127,25 +127,25 @@ describe('HmacAuthenticator', () => {
     const { receiver, call } = pair();
 
     expect([reasonOf(() => receiver.verify(call())), reasonOf(() => receiver.verify(call()))]).toEqual([
-      'let in',
-      'let in',
+      'accepted',
+      'accepted',
     ]);
   });
 
-  it('does not let a forged call consume a serial number', () => {
+  it('still accepts a genuine call after a forged call has used the same serial number', () => {
     const { receiver, call } = pair();
     const signed = call();
     reasonOf(() => receiver.verify({ ...signed, body: Buffer.from('x') }));
 
-    expect(reasonOf(() => receiver.verify(signed))).toBe('let in');
+    expect(reasonOf(() => receiver.verify(signed))).toBe('accepted');
   });
 
   it.each([
-    [5000, 'let in'],
+    [5000, 'accepted'],
     [5001, 'stale'],
     [3_600_000, 'stale'],
     [-5001, 'stale'],
-  ])('checks the age of a call that is %d ms old: %s', (ageMs, expected) => {
+  ])('for a signature that is %d ms old gives the result: %s', (ageMs, expected) => {
     const { clock, receiver, call } = pair();
     clock.nowMs += 10_000_000;
     const signed = call();
@@ -154,7 +154,7 @@ describe('HmacAuthenticator', () => {
     expect(reasonOf(() => receiver.verify(signed))).toBe(expected);
   });
 
-  it('rejects a call that was signed before it started, because a previous run may have accepted it', () => {
+  it('rejects a call that was signed before the receiver restarted, because it may have been accepted before', () => {
     const { clock, sender, receiver, call } = pair();
     const signed = call();
     receiver.verify(signed);
@@ -176,7 +176,7 @@ describe('HmacAuthenticator', () => {
     expect(reasonOf(() => stranger.verify(call()))).toBe('bad_signature');
   });
 
-  it('does not expose the secret when it or its errors are printed', () => {
+  it('does not expose the secret when the authenticator or its errors are printed', () => {
     const { receiver } = pair();
     const texts = [inspect(receiver, { depth: 9, showHidden: true }), JSON.stringify(receiver)];
     try {
@@ -196,13 +196,13 @@ describe('HmacAuthenticator', () => {
     ['a short secret', { self: 'order-1', secret: 'short' }],
     ['an id with a colon', { self: 'a:b', secret }],
     ['an empty id', { self: '', secret }],
-  ])('does not start with %s', (_label, options) => {
+  ])('throws when it is constructed with %s', (_label, options) => {
     expect(() => new HmacAuthenticator(options)).toThrow(TypeError);
   });
 });
 
-describe('keys for streams', () => {
-  it('are equal for all holders of the secret, and differ by purpose and secret', () => {
+describe('HmacAuthenticator.deriveKey', () => {
+  it('returns the same key for the same secret and purpose, and a different key if either differs', () => {
     const { sender, receiver } = pair();
     const stranger = new HmacAuthenticator({ self: 'order-2', secret: `${secret}!` });
     const key = Buffer.from(sender.calling.deriveKey('peers'));

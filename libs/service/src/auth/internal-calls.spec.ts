@@ -15,7 +15,7 @@ import { HmacAuthenticator } from './hmac-authenticator.js';
 const secret = 'a cluster secret of at least thirty-two characters';
 const deletion = '/cache/products/tux';
 
-describe('an internal app', () => {
+describe('an app for service-to-service calls, which requires HMAC signatures', () => {
   const sink = new CollectingSink();
   const catalog = new HmacAuthenticator({ self: 'catalog', secret });
   let app: NestFastifyApplication;
@@ -76,7 +76,7 @@ describe('an internal app', () => {
     expect(response?.status).toBe(204);
   });
 
-  it('passes a binary body on unchanged', async () => {
+  it('passes a binary body to the handler unchanged', async () => {
     const body = Buffer.from([0, 1, 2, 0xff, 0x7b]);
     const path = '/raft/orders/messages';
 
@@ -116,7 +116,7 @@ describe('an internal app', () => {
     ['/cache/products/tux/'],
     ['/./cache/products/tux'],
     ['/x/../cache/products/tux'],
-  ])('responds with 404 at %s, signed or not', async (path) => {
+  ])('responds with 404 to the non-canonical path %s, signed or not', async (path) => {
     const unsigned = await send('DELETE', path);
     const response = await send('DELETE', path, { headers: signed('DELETE', path) });
 
@@ -138,9 +138,9 @@ describe('an internal app', () => {
     ['for another receiver', () => signed('DELETE', deletion, { receiver: 'frontend-2' })],
     ['for another body', () => signed('DELETE', deletion, { body: Buffer.from('x') })],
     ['with a short MAC', () => ({ authorization: `${signed('DELETE', deletion)['authorization']}`.slice(0, -20) })],
-    ['with nothing in it', () => ({ authorization: '' })],
+    ['with an empty Authorization header', () => ({ authorization: '' })],
     [
-      'by a stranger',
+      'with a different secret',
       () =>
         new HmacAuthenticator({ self: 'catalog', secret: 'x'.repeat(40) }).sign({
           method: 'DELETE',
@@ -150,7 +150,7 @@ describe('an internal app', () => {
         }),
     ],
     [
-      'long ago',
+      'with a timestamp a minute in the past',
       () =>
         new HmacAuthenticator({ self: 'catalog', secret, clockMs: () => Date.now() - 60_000 }).sign({
           method: 'DELETE',
@@ -160,7 +160,7 @@ describe('an internal app', () => {
         }),
     ],
     [
-      'by a clock that is far ahead',
+      'with a timestamp a minute in the future',
       () =>
         new HmacAuthenticator({ self: 'catalog', secret, clockMs: () => Date.now() + 60_000 }).sign({
           method: 'DELETE',
@@ -175,7 +175,7 @@ describe('an internal app', () => {
     expect([response?.status, tinyState.deletions]).toEqual([401, 0]);
   });
 
-  it('rejects an unsigned body without parsing it', async () => {
+  it('responds with 401 to an unsigned request without parsing its body', async () => {
     const response = await send('POST', '/raft/orders/messages', {
       body: '{',
       headers: { 'content-type': 'application/json' },
@@ -201,7 +201,7 @@ describe('an internal app', () => {
     await transport.close();
   });
 
-  it('reports a secret mismatch in the response, and how to fix it', async () => {
+  it('explains in its 401 response that the cluster secrets differ, and how to fix that', async () => {
     const stranger = new HmacAuthenticator({ self: 'catalog', secret: 'x'.repeat(40) });
     const headers = stranger.sign({ method: 'DELETE', path: deletion, receiver: 'frontend-1', body: Buffer.alloc(0) });
 
@@ -243,11 +243,11 @@ describe('an internal app', () => {
     expect((await send('GET', '/health/ready'))?.status).toBe(200);
   });
 
-  it('serves no route of the public app (94)', async () => {
+  it('responds with 404 to a route of the public API (case 94)', async () => {
     expect((await send('GET', '/products/tux'))?.status).toBe(404);
   });
 
-  it('has neither secret nor signature in its log', () => {
+  it('writes neither the secret nor a signature to its log', () => {
     const log = sink.lines.join('');
 
     expect(log).not.toContain(secret);
@@ -255,8 +255,8 @@ describe('an internal app', () => {
   });
 });
 
-describe('an internal app with a library that registers its own body parser', () => {
-  it('verifies the bytes that the parser passes on', async () => {
+describe('an app that requires HMAC signatures, with a library that registers its own body parser', () => {
+  it('verifies the signature against the body that the library’s parser returns', async () => {
     const caller = new HmacAuthenticator({ self: 'order-1', secret });
     class Root {}
     const app = await createServiceApp(

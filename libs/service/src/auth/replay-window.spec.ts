@@ -40,7 +40,7 @@ describe('ReplayWindow', () => {
     expect(accept(window, 3)).toBe(true);
   });
 
-  it('clears the marks of a whole window that was skipped', () => {
+  it('accepts an unseen serial number after a jump of several window sizes', () => {
     const window = new ReplayWindow(windowMs);
     accept(window, 5);
     accept(window, 5 + serialsTrackedMax * 3);
@@ -48,13 +48,13 @@ describe('ReplayWindow', () => {
     expect(accept(window, 5 + serialsTrackedMax * 3 - 1)).toBe(true);
   });
 
-  it('tracks each session separately', () => {
+  it('tracks the serial numbers of each sender session separately', () => {
     const window = new ReplayWindow(windowMs);
 
     expect([accept(window, 1, 'a'), accept(window, 1, 'b'), accept(window, 1, 'a')]).toEqual([true, true, false]);
   });
 
-  it('rejects new sessions at its limit, until all calls of an old session have expired', () => {
+  it('rejects a new session when the session limit is reached, until all calls of an old session have expired', () => {
     const window = new ReplayWindow(windowMs);
     for (let session = 0; session < sessionsPerSenderMax; session += 1) accept(window, 1, `s${session}`, 0);
 

@@ -72,13 +72,13 @@ describe('readConfig', () => {
     expect(read).toThrow(/6 problems.*nothing was started.*CATALOG_URL is not set/s);
   });
 
-  it('never shows a secret', () => {
+  it('hides the value of an invalid secret in the error', () => {
     expect(problemsOf(() => readConfig(schema, { ...env, CLUSTER_SECRET: 'hunter2' }))).toEqual([
       'CLUSTER_SECRET=(hidden): a secret of at least 32 characters',
     ]);
   });
 
-  it('prints values with control characters on one line', () => {
+  it('escapes control characters in an invalid value and truncates it, so that the error stays on one line', () => {
     const [problem] = problemsOf(() => readConfig(schema, { ...env, PORT: `1\n2${'x'.repeat(500)}` }));
 
     expect(problem).toMatch(/^PORT=1\\n2x{117}…: /);
@@ -104,7 +104,7 @@ describe('readConfig', () => {
     },
   );
 
-  it('prefers flags to variables', () => {
+  it('prefers command-line flags to environment variables', () => {
     const config = readConfig(schema, { ...env, PORT: '1' }, ['--port', '9000', '--lease-ms=3s', '--strict=true']);
 
     expect(config).toMatchObject({ port: 9000, leaseMs: 3000, strict: true });
@@ -117,10 +117,10 @@ describe('readConfig', () => {
   });
 });
 
-describe('members', () => {
+describe('the MEMBERS setting', () => {
   const schema = { members: members('MEMBERS') };
 
-  it('reads ids, urls and priorities', () => {
+  it('is parsed into ids, URLs and priorities', () => {
     const MEMBERS = 'order-1=http://127.0.0.1:8091;1, order-2=http://127.0.0.1:8092;2';
 
     expect(readConfig(schema, { MEMBERS }).members).toEqual([
@@ -138,13 +138,13 @@ describe('members', () => {
     'order-1=http://x;1,order-1=http://y;2',
     'order-1=http://x;1,order-2=http://x;2',
     Array.from({ length: 10 }, (_, n) => `o${n}=http://x${n};1`).join(),
-  ])('rejects %j', (MEMBERS) => {
+  ])('is rejected when it is %j', (MEMBERS) => {
     expect(problemsOf(() => readConfig(schema, { MEMBERS }))).toHaveLength(1);
   });
 });
 
-describe('commonFields', () => {
-  it('needs only a data folder', () => {
+describe('commonFields (settings that all services share)', () => {
+  it('requires only DATA_DIR, and has defaults for the other settings', () => {
     const fields = commonFields({ nodeId: 'catalog', port: 8082 });
 
     expect(readConfig(fields, { DATA_DIR: 'data/var/catalog' })).toEqual({

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 
 import { storeHome } from './store-home.js';
 
-describe('storeHome', () => {
+describe('storeHome (the base folder for default paths)', () => {
   let folder: string;
   const checkout = pathToFileURL('/srv/checkout/');
   beforeEach(() => {
@@ -15,17 +15,17 @@ describe('storeHome', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('is the checkout, whatever the working directory', () => {
+  it('returns the repository checkout when the working directory has no store data', () => {
     expect(storeHome(checkout, folder)).toBe(resolve('/srv/checkout') + sep);
   });
 
-  it('is the working directory if that contains a store’s data', () => {
+  it('returns the working directory if it contains data/var', () => {
     mkdirSync(join(folder, 'data', 'var'), { recursive: true });
 
     expect(storeHome(checkout, folder)).toBe(folder);
   });
 
-  it('is the working directory if that contains a toy list at the default path', () => {
+  it('returns the working directory if it contains data/toys.csv', () => {
     mkdirSync(join(folder, 'data'));
     writeFileSync(join(folder, 'data', 'toys.csv'), '');
 

@@ -71,7 +71,7 @@ describe('a process with fault injection', () => {
     await app.close();
   });
 
-  it('kills itself only at the requested pass of a kill point, after its last log line is written', async () => {
+  it('logs a last line and kills itself only when it reaches the armed kill point for the requested nth time', async () => {
     await client.arm({ kind: 'kill', at: 'before-send', hit: 2 });
 
     board.pass('before-reply');
@@ -94,7 +94,7 @@ describe('a process with fault injection', () => {
     [{ kind: 'sync-error' }, 'syncs fail'],
     [{ kind: 'slow-sync', ms: 30 }, 'syncs take 30'],
     [{ kind: 'lose-unsynced' }, 'unsynced is lost'],
-  ])('applies %j to its disk until the fault is cleared, and reports it', async (fault, what) => {
+  ])('applies the fault %j to its disk until the fault is cleared, and reports it', async (fault, what) => {
     const armed = await client.arm(fault);
     const cleared = await client.clear();
 
@@ -103,7 +103,7 @@ describe('a process with fault injection', () => {
     expect(cleared).toMatchObject({ kind: 'report', report: { armed: [] } });
   });
 
-  it('blocks its event loop once, after it has responded', async () => {
+  it('blocks its event loop once for a block fault, after responding to the fault request', async () => {
     const response = await client.arm({ kind: 'block', ms: 5_000 });
 
     expect(response).toMatchObject({ kind: 'report', report: { blocks: 0 } });
@@ -112,7 +112,7 @@ describe('a process with fault injection', () => {
     expect(await client.report()).toMatchObject({ report: { armed: [], blocks: 1 } });
   });
 
-  it('does not kill itself after the fault was cleared', async () => {
+  it('does not kill itself at a kill point after the kill fault was cleared', async () => {
     await client.arm({ kind: 'kill', at: 'before-reply', hit: 1 });
     await client.clear();
 
@@ -121,7 +121,7 @@ describe('a process with fault injection', () => {
     expect(died).toEqual([]);
   });
 
-  it('rejects a kill point that it does not have, and lists those that it has', async () => {
+  it('rejects a kill fault for an unsupported kill point, and lists the supported ones', async () => {
     expect(await client.arm({ kind: 'kill', at: 'after-debit-answer', hit: 1 })).toEqual({
       kind: 'refused',
       detail: expect.stringContaining('it has only before-send, before-reply'),
@@ -142,7 +142,7 @@ describe('a process with fault injection', () => {
 });
 
 describe('a process without fault injection', () => {
-  it('has no fault route, and the client reports that', async () => {
+  it('has no /faults route, so FaultClient returns not_injectable', async () => {
     const logger = createJsonLogger({ level: 'silent', worker: 'order-1' });
     const app = await createServiceApp(TinyInternalModule, { kind: 'internal', auth: 'none', logger });
     await app.listen(0, '127.0.0.1');

@@ -3,11 +3,11 @@ import { describe, expect, it } from '@jest/globals';
 import { Readiness } from './readiness.js';
 
 describe('Readiness', () => {
-  it('is ready without checks', async () => {
+  it('is ready when no check is registered', async () => {
     expect(await new Readiness().report()).toEqual({ ready: true, checks: {} });
   });
 
-  it('is ready when every check passes, and names the checks that fail', async () => {
+  it('is not ready when a check fails or throws, and reports the reason for each check', async () => {
     const readiness = new Readiness();
     readiness.register('log', () => ({ ready: true }));
     readiness.register('catalog', async () => ({ ready: false, reason: 'no connection' }));
@@ -21,14 +21,14 @@ describe('Readiness', () => {
     });
   });
 
-  it('stays ready and reports the problem when other instances would have the same problem', async () => {
+  it('stays ready but reports the problem when a check passes with a missing dependency, such as a leader', async () => {
     const readiness = new Readiness();
     readiness.register('leader', () => ({ ready: true, lacks: 'there is none' }));
 
     expect(await readiness.report()).toEqual({ ready: true, checks: { leader: 'there is none' } });
   });
 
-  it('replaces a check of the same name', async () => {
+  it('replaces a check when another is registered under the same name', async () => {
     const readiness = new Readiness();
     readiness.register('log', () => ({ ready: false, reason: 'old' }));
     readiness.register('log', () => ({ ready: true }));

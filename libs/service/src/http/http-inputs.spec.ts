@@ -30,45 +30,45 @@ const inputs: readonly [number | string, string, string | Buffer, number][] = [
   [4, 'malformed JSON', post('{"name":"tux",'), 400],
   ['4b', 'JSON with a trailing comma', post('{"name":"tux","quantity":3,}'), 400],
   ['4c', 'JSON with a byte order mark', post(`\ufeff${order}`), 400],
-  ['4d', 'an empty body that is declared', post('', 'Content-Type: application/json\r\n'), 400],
+  ['4d', 'an empty body with a JSON content type', post('', 'Content-Type: application/json\r\n'), 400],
   ['4e', 'no body at all', `POST /orders HTTP/1.1\r\n${host}Content-Length: 0\r\n\r\n`, 400],
-  ['4f', 'two values', post(`${order}${order}`), 400],
+  ['4f', 'two JSON values in one body', post(`${order}${order}`), 400],
   [5, 'no content type', post(order, ''), 200],
-  ['5b', 'no content type, from a page', post(order, 'Origin: null\r\n'), 415],
+  ['5b', 'no content type, from a cross-origin page', post(order, 'Origin: null\r\n'), 415],
   [6, 'JSON as text', post(order, 'Content-Type: text/plain\r\n'), 200],
-  ['6b', 'JSON as text, from a page', post(order, 'Content-Type: text/plain\r\nOrigin: http://a.example\r\n'), 415],
-  ['6c', 'JSON as text, from a page', post(order, 'Content-Type: text/plain\r\nSec-Fetch-Site: cross-site\r\n'), 415],
+  ['6b', 'JSON as text, from a cross-origin page', post(order, 'Content-Type: text/plain\r\nOrigin: http://a.example\r\n'), 415],
+  ['6c', 'JSON as text, from a cross-origin page', post(order, 'Content-Type: text/plain\r\nSec-Fetch-Site: cross-site\r\n'), 415],
   ['6d', 'JSON as a form', post(order, 'Content-Type: application/x-www-form-urlencoded\r\n'), 200],
   [
     '6e',
-    'JSON as a form, from a page',
+    'JSON as a form, from a cross-origin page',
     post(order, 'Content-Type: application/x-www-form-urlencoded\r\nOrigin: http://a.example\r\n'),
     415,
   ],
   [
     '6f',
-    'JSON behind a text type that a page may send',
+    'cross-origin text/plain with application/json as a parameter',
     post(order, 'Content-Type: text/plain; application/json\r\nOrigin: http://a.example\r\n'),
     415,
   ],
   [
     '6g',
-    'JSON from the own page',
+    'JSON from a same-origin page',
     post(order, 'Content-Type: application/json\r\nOrigin: http://toys.example\r\nSec-Fetch-Site: same-origin\r\n'),
     200,
   ],
   ['6h', 'broken JSON as text', post('{"name":', 'Content-Type: text/plain\r\n'), 400],
   ['6i', 'an empty body without a type', framed('Transfer-Encoding: chunked\r\n', '0\r\n\r\n', ''), 415],
   [7, 'a form', post('name=tux&quantity=3', 'Content-Type: application/x-www-form-urlencoded\r\n'), 415],
-  ['7b', 'a type that only starts right', post(order, 'Content-Type: application/jsonx\r\n'), 200],
-  ['7c', 'a JSON suffix', post(order, 'Content-Type: application/vnd.api+json\r\n'), 200],
+  ['7b', 'the content type application/jsonx', post(order, 'Content-Type: application/jsonx\r\n'), 200],
+  ['7c', 'a content type that ends in +json', post(order, 'Content-Type: application/vnd.api+json\r\n'), 200],
   ['7d', 'a malformed content type', post(order, 'Content-Type: json\r\n'), 200],
-  ['7e', 'JSON with a foreign parameter', post(order, 'Content-Type: application/json; profile=x\r\n'), 200],
+  ['7e', 'JSON with an unknown content type parameter', post(order, 'Content-Type: application/json; profile=x\r\n'), 200],
   ['7f', 'JSON in UTF-8', post(order, 'Content-Type: Application/JSON; Charset="UTF-8"\r\n'), 200],
   ['7g', 'JSON as bytes', post(order, 'Content-Type: application/octet-stream\r\n'), 200],
   ['7h', 'multipart', post('--x\r\n\r\n--x--', 'Content-Type: multipart/form-data; boundary=x\r\n'), 415],
   [8, 'a list for a body', post('[]'), 400],
-  [9, 'a text for a body', post('"x"'), 400],
+  [9, 'a JSON string as the body', post('"x"'), 400],
   ['9b', 'null for a body', post('null'), 400],
   [10, 'a property __proto__', post('{"name":"tux","quantity":1,"__proto__":{"quantity":2}}'), 400],
   ['10b', 'a property constructor', post('{"name":"tux","quantity":1,"constructor":{"prototype":{}}}'), 400],
@@ -87,10 +87,10 @@ const inputs: readonly [number | string, string, string | Buffer, number][] = [
   ['20b', 'quantity "5"', postQuantity('"5"'), 400],
   [21, 'quantity -0', postQuantity('-0'), 400],
   [22, 'no quantity', post('{"name":"tux"}'), 400],
-  [23, 'a formula for a name, which is text', postName('=cmd'), 200],
+  [23, 'a name that looks like a spreadsheet formula', postName('=cmd'), 200],
   [24, 'a name with a line break', postName('tux\r\nx'), 400],
   [25, 'a name with NUL', postName('tux\u0000'), 400],
-  [26, 'a name that climbs', postName('..'), 400],
+  [26, 'two dots as the name', postName('..'), 400],
   ['26b', 'an object for a name', post('{"name":{"$ne":1},"quantity":1}'), 400],
   [27, 'a name of 20,000 characters', postName('a'.repeat(20_000)), 413],
   ['27b', 'a name of 10,000 characters', postName('a'.repeat(10_000)), 400],
@@ -108,11 +108,11 @@ const inputs: readonly [number | string, string, string | Buffer, number][] = [
   ],
   [30, 'objects nested 5,000 deep', post('{"a":'.repeat(5000) + '1' + '}'.repeat(5000)), 413],
   ['30b', 'lists nested 1,500 deep', post('['.repeat(1500) + ']'.repeat(1500)), 400],
-  ['30c', 'nesting that never ends', post('['.repeat(16_000)), 400],
+  ['30c', '16,000 unclosed brackets', post('['.repeat(16_000)), 400],
   ['30d', 'nesting 9 deep', postQuantity('[[[[[[[[1]]]]]]]]'), 400],
   [31, 'a body of 2 MiB', post(`{"name":"${'a'.repeat(2 * 1024 * 1024)}"}`), 413],
   [32, 'a compressed body', post(order, 'Content-Type: application/json\r\nContent-Encoding: gzip\r\n'), 415],
-  [33, 'a path that climbs', get('/products/../boom'), 404],
+  [33, 'a path traversal', get('/products/../boom'), 404],
   [34, 'an encoded NUL', get('/products/%00'), 404],
   [35, 'a bad percent sign', get('/products/%ZZ'), 400],
   [36, 'an encoded byte that is not valid UTF-8', get('/products/%ff'), 400],
@@ -125,19 +125,19 @@ const inputs: readonly [number | string, string, string | Buffer, number][] = [
   [42, 'a double slash', get('//products/tux'), 404],
   [43, 'an empty name', get('/products/'), 404],
   ['43b', 'a slash at the end', get('/products/tux/'), 200],
-  ['43d', 'a slash at the end of an order', `POST /orders/ HTTP/1.1\r\n${host}Content-Length: 27\r\n\r\n${order}`, 200],
+  ['43d', 'a trailing slash in POST /orders/', `POST /orders/ HTTP/1.1\r\n${host}Content-Length: 27\r\n\r\n${order}`, 200],
   ['43e', 'a slash before a query', get('/products/tux/?a=/'), 200],
   ['43f', 'two slashes at the end', get('/products/tux//'), 404],
   ['43g', 'an encoded slash at the end, which belongs to the name', get('/products/tux%2F'), 404],
   ['43c', 'an encoded slash', get('/products%2Ftux'), 404],
-  [44, 'another letter case', get('/Products/tux'), 404],
+  [44, 'a path in another letter case', get('/Products/tux'), 404],
   [45, 'a raw byte above ASCII', Buffer.from(get('/products/t\u00fcx'), 'latin1'), 400],
-  [46, 'an absolute form', get('http://toys.example/products/tux'), 200],
-  ['46c', 'an absolute form without a path', get('HTTPS://toys.example:80?a'), 404],
-  ['46d', 'an absolute form with a user', get('http://me@toys.example/products/tux'), 400],
-  ['46e', 'an absolute form of another scheme', get('ftp://toys.example/products/tux'), 400],
-  ['46f', 'an absolute form without Host', 'GET http://toys.example/products/tux HTTP/1.1\r\n\r\n', 400],
-  ['46b', 'an asterisk form', `OPTIONS * HTTP/1.1\r\n${host}\r\n`, 400],
+  [46, 'an absolute-form target', get('http://toys.example/products/tux'), 200],
+  ['46c', 'an absolute-form target without a path', get('HTTPS://toys.example:80?a'), 404],
+  ['46d', 'an absolute-form target with a user', get('http://me@toys.example/products/tux'), 400],
+  ['46e', 'an absolute-form target of another scheme', get('ftp://toys.example/products/tux'), 400],
+  ['46f', 'an absolute-form target without Host', 'GET http://toys.example/products/tux HTTP/1.1\r\n\r\n', 400],
+  ['46b', 'an asterisk-form target', `OPTIONS * HTTP/1.1\r\n${host}\r\n`, 400],
   [48, 'PUT on a known path', `PUT /orders HTTP/1.1\r\n${host}Content-Length: 0\r\n\r\n`, 405],
   [
     '48b',
@@ -156,18 +156,18 @@ const inputs: readonly [number | string, string, string | Buffer, number][] = [
   [52, 'no Host', 'GET /products/tux HTTP/1.1\r\n\r\n', 400],
   ['52b', 'two Hosts', get('/products/tux', 'Host: other.example\r\n'), 400],
   ['52c', 'the same Host twice', get('/products/tux', host), 400],
-  ['52d', 'a Host that is none', 'GET /products/tux HTTP/1.1\r\nHost: a b\r\n\r\n', 400],
+  ['52d', 'an invalid Host header', 'GET /products/tux HTTP/1.1\r\nHost: a b\r\n\r\n', 400],
   ['52e', 'an empty Host', 'GET /products/tux HTTP/1.1\r\nHost:\r\n\r\n', 200],
   ['52f', 'an IPv6 Host', 'GET /products/tux HTTP/1.1\r\nHost: [::1]:8080\r\n\r\n', 200],
-  [53, 'both length and chunks', framed('Content-Length: 27\r\nTransfer-Encoding: chunked\r\n', '0\r\n\r\n'), 400],
-  [55, 'two lengths', framed('Content-Length: 27\r\nContent-Length: 26\r\n', order), 400],
-  [56, 'a negative length', framed('Content-Length: -1\r\n', order), 400],
-  [57, 'a hexadecimal length', framed('Content-Length: 0x1b\r\n', order), 400],
-  [58, 'a length that is too short', framed('Content-Length: 5\r\nConnection: close\r\n', order), 400],
+  [53, 'both Content-Length and chunked encoding', framed('Content-Length: 27\r\nTransfer-Encoding: chunked\r\n', '0\r\n\r\n'), 400],
+  [55, 'two Content-Length headers', framed('Content-Length: 27\r\nContent-Length: 26\r\n', order), 400],
+  [56, 'a negative Content-Length', framed('Content-Length: -1\r\n', order), 400],
+  [57, 'a hexadecimal Content-Length', framed('Content-Length: 0x1b\r\n', order), 400],
+  [58, 'a Content-Length that is too short', framed('Content-Length: 5\r\nConnection: close\r\n', order), 400],
   [59, 'a chunk size that is not a number', framed('Transfer-Encoding: chunked\r\n', 'zz\r\n'), 400],
   [60, 'a chunk size that overflows', framed('Transfer-Encoding: chunked\r\n', 'fffffffffffffffff\r\n'), 400],
   ['60b', 'an order in chunks', framed('Transfer-Encoding: chunked\r\n', `1b\r\n${order}\r\n0\r\n\r\n`), 200],
-  [61, 'a space before the colon', get('/products/tux', 'X-A : b\r\n'), 400],
+  [61, 'a space before the colon of a header', get('/products/tux', 'X-A : b\r\n'), 400],
   [62, 'a folded header', get('/products/tux', 'X-A: b\r\n c\r\n'), 400],
   [63, 'a bare CR in a header', get('/products/tux', 'X-A: b\rc\r\n'), 400],
   [64, 'NUL in a header', get('/products/tux', 'X-A: b\u0000c\r\n'), 400],
@@ -183,7 +183,7 @@ const inputs: readonly [number | string, string, string | Buffer, number][] = [
   [73, 'a handler that throws', get('/failure'), 500],
 ];
 
-describe('a public app', () => {
+describe('a public HTTP app that receives raw requests', () => {
   const sink = new CollectingSink();
   let app: NestFastifyApplication;
   let port: number;
@@ -202,7 +202,7 @@ describe('a public app', () => {
     sink.lines.length = 0;
   });
 
-  it.each(inputs)('responds correctly to input %s, %s', async (_row, _label, bytes, status) => {
+  it.each(inputs)('responds with the expected status to case %s: %s', async (_row, _label, bytes, status) => {
     const { responses } = await exchangeRaw(port, bytes);
 
     expect(responses.map((response) => response.status)).toEqual([status]);
@@ -219,7 +219,7 @@ describe('a public app', () => {
     expect(responses[0]?.headers['allow']).toBe(allow);
   });
 
-  it('responds to HEAD as to GET, without the body (47)', async () => {
+  it('responds to HEAD as to GET, without the body (case 47)', async () => {
     const head = await exchangeRaw(port, `HEAD /products/tux HTTP/1.1\r\n${host}\r\n`, { isHead: true });
     const missing = await exchangeRaw(port, `HEAD /products/nope HTTP/1.1\r\n${host}Connection: close\r\n\r\n`, {
       isHead: true,
@@ -234,7 +234,7 @@ describe('a public app', () => {
   });
 
   it.each([
-    ['a blank', '/products/toy car'],
+    ['a space', '/products/toy car'],
     ['a letter beyond ASCII', '/products/café'],
   ])('explains that %s must be percent-encoded in a URL', async (_label, target) => {
     const { responses } = await exchangeRaw(port, get(target));
@@ -243,7 +243,7 @@ describe('a public app', () => {
     expect(responses[0]?.body).toContain('must be percent-encoded');
   });
 
-  it('does not execute a request with an unsupported transfer encoding (54)', async () => {
+  it('does not execute a request with an unsupported transfer encoding (case 54)', async () => {
     const { responses } = await exchangeRaw(port, framed('Transfer-Encoding: xchunked\r\n', order), { count: 2 });
 
     expect(responses[0]?.status).toBeGreaterThanOrEqual(400);
@@ -251,7 +251,7 @@ describe('a public app', () => {
     for (const response of responses) expectProblem(response);
   });
 
-  it('supports Expect: 100-continue (67)', async () => {
+  it('supports Expect: 100-continue (case 67)', async () => {
     const { responses } = await exchangeRaw(
       port,
       framed(`Content-Length: ${order.length}\r\nExpect: 100-continue\r\n`, order),
@@ -261,7 +261,7 @@ describe('a public app', () => {
     expect(responses.map(({ status }) => status)).toEqual([100, 200]);
   });
 
-  it('responds to pipelined requests in order (75)', async () => {
+  it('responds to pipelined requests in order (case 75)', async () => {
     const { responses } = await exchangeRaw(port, get('/products/tux') + get('/products/nope') + get('/products/tux'), {
       count: 3,
     });
@@ -278,7 +278,7 @@ describe('a public app', () => {
     expect(isEnded).toBe(false);
   });
 
-  it('lists every problem of a body', async () => {
+  it('lists every validation error of a request body in the response', async () => {
     const { responses } = await exchangeRaw(port, post('{"name":" tux","quantity":true,"x":1}'));
 
     expect(JSON.parse(responses[0]?.body ?? '')).toMatchObject({
@@ -315,9 +315,9 @@ describe('a public app', () => {
   });
 
   it.each([
-    ['a half header (76)', 'GET /products/tux HTTP/1.1\r\nHost: x\r\nX-'],
-    ['nothing (77)', ''],
-    ['a half body', `POST /orders HTTP/1.1\r\n${host}Content-Type: application/json\r\nContent-Length: 27\r\n\r\n{"na`],
+    ['an incomplete header (case 76)', 'GET /products/tux HTTP/1.1\r\nHost: x\r\nX-'],
+    ['nothing (case 77)', ''],
+    ['an incomplete body', `POST /orders HTTP/1.1\r\n${host}Content-Type: application/json\r\nContent-Length: 27\r\n\r\n{"na`],
   ])('disconnects a client that sends %s and then stalls', async (_label, bytes) => {
     const { responses, isEnded } = await exchangeRaw(port, bytes, { count: 2 });
 

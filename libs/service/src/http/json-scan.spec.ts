@@ -30,11 +30,11 @@ describe('scanJson', () => {
     ['{"prototype":1}', { kind: 'forbidden_property', name: 'prototype' }],
     ['[[[[1]]]]', { kind: 'too_deep', depthMax: 3 }],
     ['{"a":[{"b":[]}]}', { kind: 'too_deep', depthMax: 3 }],
-  ])('finds the problem in %s', (text, finding) => {
+  ])('reports the duplicate key, forbidden key or excessive depth in %s', (text, finding) => {
     expect(scanJson(text, 3)).toEqual(finding);
   });
 
-  it('finds no problem in the output of JSON.stringify, with its depth as the limit', () => {
+  it('finds no problem in random valid JSON within the depth limit', () => {
     fc.assert(
       fc.property(fc.json({ maxDepth: 6 }), (text) => {
         // fast-check often generates `__proto__`, which the scan rejects on purpose.
@@ -63,7 +63,7 @@ describe('scanJson', () => {
     );
   });
 
-  it('handles texts that are not JSON, in linear time', () => {
+  it('does not throw or hang on input that is not JSON, even if it is megabytes long', () => {
     fc.assert(
       fc.property(
         fc.string({ unit: fc.constantFrom('{', '}', '[', ']', '"', '\\', ':', ',', 'a', ' ') }),

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 
 import { plainTarget } from './request-target.js';
 
-describe('plainTarget', () => {
+describe('plainTarget (normalizes an HTTP request target)', () => {
   it.each([
     ['/', '/'],
     ['/?a', '/?a'],

@@ -25,7 +25,7 @@ describe('RouteTable', () => {
     ['/Products/a', []],
     ['/%zz/a', []],
     ['', []],
-  ])('lists the methods that are routed at %s', (target, methods) => {
+  ])('lists the HTTP methods that have a route for the path %s', (target, methods) => {
     expect(routes.methodsAt(target)).toEqual(methods);
   });
 });

@@ -45,7 +45,10 @@ const limitsOf: Readonly<Record<ListenerKind, ServerLimits>> = {
   internal: { ...commonLimits, headersTimeoutMs: 5000, requestTimeoutMs: 30_000 },
 };
 const requestHook = /^(onRequest|preParsing|preValidation|preHandler|preSerialization|onSend|onResponse)$/;
-/** `@quorumkit/cache` marks a hook of its own with this symbol, because the hook only prepares a miss. */
+/**
+ * `@quorumkit/cache` marks one of its Fastify hooks with this symbol. That hook matters only for cache misses, so it
+ * does not count as middleware that a fast path would skip.
+ */
 const notForHits = Symbol.for('quorumkit.cache.notForHits');
 const bodyBytesMaxOf = { public: 16 * 1024, internal: 8 * 1024 * 1024 } as const;
 
@@ -100,7 +103,7 @@ export class ServiceAdapter extends FastifyAdapter {
       log.record(request, reply.statusCode, reply.elapsedTime, answerFacts?.(reply));
       done();
     });
-    // A fast path writes its own log lines.
+    // Do not count the logging hook as middleware, because a fast path writes its own log lines.
     this.middlewareCount = middlewareCount;
   }
 

@@ -94,25 +94,25 @@ describe('createServiceApp', () => {
     return responses[0];
   };
 
-  it('gives an internal handler bytes as a Buffer', async () => {
+  it('passes an application/octet-stream body to an internal handler as a Buffer', async () => {
     const reply = await send('POST', '/bytes', { 'content-type': 'application/octet-stream' }, Buffer.from([0, 255]));
 
     expect(JSON.parse(reply?.body ?? '')).toEqual({ isBuffer: true, raw: '00ff' });
   });
 
-  it('keeps the raw body of JSON', async () => {
+  it('keeps the raw bytes of a JSON body available to the handler', async () => {
     const reply = await send('POST', '/bytes', { 'content-type': 'application/json' }, '{ }');
 
     expect(JSON.parse(reply?.body ?? '')).toEqual({ isBuffer: false, raw: Buffer.from('{ }').toString('hex') });
   });
 
-  it('passes a body through that is declared with no message class', async () => {
+  it('passes a body to the handler unvalidated when the parameter has no DTO class', async () => {
     const reply = await send('POST', '/untyped', { 'content-type': 'application/json' }, '{"any":[1]}');
 
     expect(JSON.parse(reply?.body ?? '')).toEqual({ body: { any: [1] } });
   });
 
-  it("translates the app's own errors first", async () => {
+  it('translates an application error into a problem+json response with the toProblem option', async () => {
     const reply = await send('GET', '/no-leader');
 
     expect(reply).toMatchObject({ status: 503, headers: { 'retry-after': '1' } });
@@ -138,7 +138,7 @@ describe('createServiceApp', () => {
     ]);
   });
 
-  it('lets a fast path respond before Nest', async () => {
+  it('lets the fastPath handler respond to a request without going through Nest', async () => {
     const { responses, isEnded } = await exchangeRaw(
       port,
       'GET /fast HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n',
@@ -154,18 +154,18 @@ describe('createServiceApp', () => {
   it.each([
     ['http://x/fast', 400],
     ['/fast/', 404],
-  ])('accepts an internal target only in the form that the store’s clients send, not %s', async (target, status) => {
+  ])('rejects the non-canonical request target %s in an internal app', async (target, status) => {
     expect((await send('GET', target))?.status).toBe(status);
   });
 
-  it('serves metrics', async () => {
+  it('serves /metrics as plain text', async () => {
     const reply = await send('GET', '/metrics');
 
     expect(reply?.headers['content-type']).toMatch(/^text\/plain/);
   });
 });
 
-describe('createServiceApp under random bodies', () => {
+describe('createServiceApp under random requests', () => {
   let app: NestFastifyApplication;
 
   beforeAll(async () => {
@@ -178,7 +178,7 @@ describe('createServiceApp under random bodies', () => {
   });
   afterAll(() => app.close());
 
-  it('responds only with 200, 400 or 413', async () => {
+  it('responds to any order body with 200, 400 or 413', async () => {
     const deep = fc
       .record({ open: fc.constantFrom('[', '{"a":', '[{"a":'), depth: fc.nat(9000) })
       .map(({ open, depth }) => open.repeat(depth));

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 
 import { areInputsUnchanged, areModulesWanted, bundleFiles, describeInput } from './launch.js';
 
-describe('a bundle', () => {
+describe('a service’s prebuilt bundle', () => {
   let root: string;
   const project = (): string => join(root, 'apps/shop');
   const input = (): string => join(root, 'module.js');
@@ -20,11 +20,11 @@ describe('a bundle', () => {
   afterEach(() => rmSync(root, { recursive: true }));
 
   it.each([
-    ['is run while its modules are untouched', () => undefined, true],
-    ['is run when a module was compiled again to the same text', () => writeFileSync(input(), 'one'), true],
-    ['is not run when a module has changed', () => writeFileSync(input(), 'two'), false],
-    ['is not run when a module is gone', () => rmSync(input()), false],
-    ['is not run when its build did not end', () => rmSync(join(project(), bundleFiles.inputs)), false],
+    ['is used while its source modules are unchanged', () => undefined, true],
+    ['is used when a module was recompiled to the same content', () => writeFileSync(input(), 'one'), true],
+    ['is not used when a module has changed', () => writeFileSync(input(), 'two'), false],
+    ['is not used when a module was deleted', () => rmSync(input()), false],
+    ['is not used when its build did not finish', () => rmSync(join(project(), bundleFiles.inputs)), false],
   ])('%s', (_, change, isRun) => {
     change();
 
@@ -32,7 +32,7 @@ describe('a bundle', () => {
   });
 });
 
-describe('the unbundled modules', () => {
+describe('areModulesWanted (whether to run the unbundled modules instead of the bundle)', () => {
   it.each([
     [[], { NODE_OPTIONS: '--max-old-space-size=128' }, false],
     [['--import=file:///lab/preload/orphan-guard.mjs'], {}, false],
@@ -41,7 +41,7 @@ describe('the unbundled modules', () => {
     [['--enable-source-maps'], {}, true],
     [['--inspect-brk'], {}, true],
     [[], { WATCH_REPORT_DEPENDENCIES: '1' }, true],
-  ])('are selected with the Node.js flags %j and the environment %j: %s', (execArgv, env, areWanted) => {
+  ])('for the Node.js flags %j and the environment %j returns %s', (execArgv, env, areWanted) => {
     expect(areModulesWanted({ execArgv, env })).toBe(areWanted);
   });
 });

@@ -25,7 +25,7 @@ describe('JsonLogger', () => {
     ]);
   });
 
-  it('is silent below its level', () => {
+  it('writes no message below its configured log level', () => {
     const { sink, logger } = logging('warn');
 
     logger.write('debug', 'a');

@@ -40,7 +40,7 @@ describe('StdoutSink', () => {
     expect(writes).toEqual(['a\n']);
   });
 
-  it('bounds the size of its buffer', () => {
+  it('flushes immediately when its buffer exceeds the size limit', () => {
     const { writes, sink } = collecting();
 
     for (let line = 0; line < 3; line += 1) sink.write('x'.repeat(40_000));
@@ -48,7 +48,7 @@ describe('StdoutSink', () => {
     expect(writes).toHaveLength(1);
   });
 
-  it('keeps running after the reader has closed the pipe', () => {
+  it('drops further lines without throwing after the reader has closed the pipe', () => {
     const { writes, stream, sink } = collecting();
 
     stream.emit('error', Object.assign(new Error('write EPIPE'), { code: 'EPIPE' }));

@@ -24,7 +24,7 @@ async function startWith(readiness: Readiness | undefined, registry: Registry) {
 const checksIn = async (registry: Registry): Promise<string[]> =>
   (await registry.metrics()).split('\n').filter((line) => line.startsWith('toystore_readiness_check{'));
 
-describe('the readiness of a process as a metric', () => {
+describe('the toystore_readiness_check metric', () => {
   it('is 0 for each check that /health/ready reports as failing, even if the process stays ready', async () => {
     const registry = new Registry();
     const readiness = new Readiness();
@@ -44,7 +44,7 @@ describe('the readiness of a process as a metric', () => {
     await app.close();
   });
 
-  it('reports the current application when an earlier one used the same registry', async () => {
+  it('reports only the current application’s checks when an earlier application used the same registry', async () => {
     const registry = new Registry();
     const [first, second] = [new Readiness(), new Readiness()];
     first.register('old', () => ({ ready: true }));

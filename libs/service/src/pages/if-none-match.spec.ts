@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { holds } from './if-none-match.js';
 
-describe('If-None-Match', () => {
+describe('matching of the If-None-Match header', () => {
   it.each([
     [undefined, false],
     ['"4.17"', true],
@@ -11,7 +11,7 @@ describe('If-None-Match', () => {
     ['"4.16"', false],
     ['4.17', false],
     ['', false],
-  ])('%s matches "4.17": %s', (header, expected) => {
+  ])('for the header %s and the ETag "4.17" returns %s', (header, expected) => {
     expect(holds(header, '"4.17"')).toBe(expected);
   });
 });

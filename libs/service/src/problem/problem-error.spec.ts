@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { type PlaceOrderRefusal, writeRefusal } from '@toystore/contracts';
 import { ProblemError } from './problem-error.js';
 
-describe('the problem response for an order', () => {
+describe('the HTTP error response for a rejected order', () => {
   it.each<[PlaceOrderRefusal, number, number | undefined]>([
     [{ kind: 'unknown_product', detail: 'd' }, 404, undefined],
     [{ kind: 'insufficient_stock', detail: 'd' }, 400, undefined],

@@ -15,7 +15,7 @@ import { problemOf } from './problem-of.js';
 
 const target: CallTarget = { method: 'POST', path: '/debits', receiver: 'catalog' };
 
-describe('problemOf', () => {
+describe('problemOf (maps errors to problem+json responses)', () => {
   it('returns a ProblemError unchanged', () => {
     const problem = new ProblemError('unknown-product', 'x');
 
@@ -23,17 +23,17 @@ describe('problemOf', () => {
   });
 
   it.each<[string, unknown, string, number]>([
-    ['a rejected call', new UnauthenticatedCallError('replayed'), 'unauthenticated', 401],
-    ['a missing connection', new ConnectionFailedError(target, { definite: true, cause: 'x' }), 'unavailable', 503],
+    ['an unauthenticated call', new UnauthenticatedCallError('replayed'), 'unauthenticated', 401],
+    ['a failure to connect', new ConnectionFailedError(target, { definite: true, cause: 'x' }), 'unavailable', 503],
     ['a broken connection', new ConnectionFailedError(target, { definite: false, cause: 'x' }), 'outcome-unknown', 504],
     [
-      'a deadline that passed unsent',
+      'a timeout before the call was sent',
       new DeadlineExceededError(target, { deadlineMs: 1, definite: true }),
       'unavailable',
       503,
     ],
-    ['a deadline', new DeadlineExceededError(target, { deadlineMs: 1, definite: false }), 'outcome-unknown', 504],
-    ['a call that was given up', new CallAbortedError(target, { definite: false }), 'outcome-unknown', 504],
+    ['a timeout after sending', new DeadlineExceededError(target, { deadlineMs: 1, definite: false }), 'outcome-unknown', 504],
+    ['an aborted call', new CallAbortedError(target, { definite: false }), 'outcome-unknown', 504],
     [
       'an invalid response',
       new UnexpectedAnswerError(target, { status: 500, reason: 'secret reason' }),
@@ -41,7 +41,7 @@ describe('problemOf', () => {
       502,
     ],
     [
-      'another service that does not accept our calls',
+      'a 401 from another service',
       new UnexpectedAnswerError(target, { status: 401, reason: 'secret reason' }),
       'unavailable',
       503,
@@ -60,7 +60,7 @@ describe('problemOf', () => {
       413,
     ],
     ['a client error of a plugin', { statusCode: 400, message: 'secret' }, 'bad-request', 400],
-  ])('translates %s', (_label, error, code, status) => {
+  ])('maps %s to the expected problem type and status', (_label, error, code, status) => {
     const problem = problemOf(error);
 
     expect(problem).toMatchObject({ code, status });
@@ -69,15 +69,15 @@ describe('problemOf', () => {
 
   it.each([
     ['an ordinary error', new Error('x')],
-    ['a text', 'x'],
-    ['nothing', undefined],
+    ['a string', 'x'],
+    ['an undefined error', undefined],
     ['a failure of a plugin', { statusCode: 500 }],
     ['a 500 of Nest', new HttpException('secret', 500)],
   ])('returns undefined for %s', (_label, error) => {
     expect(problemOf(error)).toBeUndefined();
   });
 
-  it('keeps the fields that a library adds to its response, but not its standard members', () => {
+  it('keeps the custom fields of an HttpException as extensions, and leaves out its standard fields', () => {
     const problem = problemOf(
       new HttpException(
         { statusCode: 421, message: 'Ask order-3.', error: 'x', type: 'x', leader: 'order-3', term: 7 },
@@ -89,7 +89,7 @@ describe('problemOf', () => {
     expect(problem?.extra.extensions).toEqual({ leader: 'order-3', term: 7 });
   });
 
-  it('joins an array of messages', () => {
+  it('joins an exception’s array of messages into one message', () => {
     expect(problemOf(new BadRequestException(['a', 'b']))?.message).toBe('a; b');
   });
 });

@@ -112,7 +112,10 @@ function ofHttpException(error: HttpException): ProblemError | undefined {
     : new ProblemError(code, detailOf(error) ?? problemTypes[code].title, extra);
 }
 
-/** A status that has no problem type of its own shares the general type of its class, under its standard title. */
+/**
+ * Builds the problem for a status that has no problem type of its own: `bad-request` for 4xx and `internal` for 5xx,
+ * with the status's standard title.
+ */
 function ofOtherStatus(status: number, detail: string | undefined, extra: ProblemExtra): ProblemError {
   const title = STATUS_CODES[status] ?? `Status ${status}`;
   return new ProblemError(status >= 500 ? 'internal' : 'bad-request', detail ?? title, { ...extra, status, title });

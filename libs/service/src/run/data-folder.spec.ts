@@ -39,7 +39,7 @@ describe('openDataFolder', () => {
     ['write', 'ENOSPC', /no space left on its disk\. Free some space, then start the process again/],
     ['create', 'EIO', /EIO: refused\. Set DATA_DIR to another folder/],
   ] as const)(
-    'reports the problem and the fix in one sentence when %s fails with %s',
+    'throws an error with the cause and the fix when the operation %s fails with %s',
     async (operation, code, text) => {
       const folder = new Folder({ operation, code });
 
@@ -48,7 +48,7 @@ describe('openDataFolder', () => {
     },
   );
 
-  it('leaves no file behind in a usable folder', async () => {
+  it('removes its test file after checking that the folder is writable', async () => {
     const folder = new Folder();
 
     await openDataFolder('/data', folder);

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { expect, it } from '@jest/globals';
 import { flagFor } from './early-optimization.js';
 
-it('sets only V8 flags that this Node.js supports', () => {
+it('flagFor returns only V8 flags that the running Node.js accepts', () => {
   const flags = [flagFor(process.versions.v8) ?? []].flat();
 
   const { status, stderr } = spawnSync(process.execPath, [...flags, '--eval', '0'], { encoding: 'utf8' });
@@ -15,6 +15,6 @@ it.each([
   ['11.8.172.17-node.20', false],
   ['14.6.202.34-node.34', true],
   ['15.0.1', false],
-])('V8 %s gets a flag: %s', (version, getsOne) => {
+])('whether flagFor returns an optimization flag for V8 version %s is %s', (version, getsOne) => {
   expect(flagFor(version) !== undefined).toBe(getsOne);
 });

@@ -16,7 +16,6 @@ export interface ProcessPort {
   exit(code: number): void;
 }
 
-/** The real process. */
 export const ownProcess: ProcessPort = {
   onSignal: (signal, listener) => void process.on(signal, listener),
   onFailure: (listener) => {

@@ -117,7 +117,7 @@ async function started(more: { bootstrap?: (service: ServiceRun) => void; option
 const get = (path: string): string => `GET ${path} HTTP/1.1\r\nHost: x\r\n\r\n`;
 
 describe('runService', () => {
-  it('lists the problems of a configuration and exits with 1', async () => {
+  it('lists the invalid settings and exits with 1 when the configuration is invalid', async () => {
     const process = new FakeProcess();
 
     await runService(
@@ -159,7 +159,7 @@ describe('runService', () => {
     expect(sink.parsed()[0]).toMatchObject({ level: 'error', failure: expect.stringContaining('the port is in use') });
   });
 
-  it('finishes the request in flight, ends idle connections and exits with 0', async () => {
+  it('finishes the request in flight, closes idle connections and exits with 0 after SIGTERM', async () => {
     const { process, port } = await started();
     const idle = await openSocket(port);
     const idleEnded = new Promise((resolve) => idle.on('close', resolve).resume());
@@ -176,7 +176,7 @@ describe('runService', () => {
     expect(await process.exited).toBe(0);
   });
 
-  it('serves requests during the handover, reports not ready, and closes connections after each response', async () => {
+  it('serves requests while a beforeShutdown step runs, but reports not ready and closes each connection', async () => {
     const handover = new Gate();
     const { process, port } = await started({
       bootstrap: (service) =>
@@ -200,7 +200,7 @@ describe('runService', () => {
     expect(await process.exited).toBe(0);
   });
 
-  it('keeps serving for the shutdown delay after SIGTERM, then hands over and stops accepting connections', async () => {
+  it('keeps serving for the shutdown delay after SIGTERM, and only then runs the beforeShutdown steps', async () => {
     const delay = new Gate();
     const waits: number[] = [];
     let isHandedOver = false;
@@ -245,7 +245,7 @@ describe('runService', () => {
     expect(waits).toEqual([]);
   });
 
-  it('ends event streams', async () => {
+  it('closes open server-sent event streams at shutdown', async () => {
     const { process, port } = await started();
     const socket = await openSocket(port);
     const ended = new Promise((resolve) => socket.on('close', resolve).resume());
@@ -258,7 +258,7 @@ describe('runService', () => {
     expect(await process.exited).toBe(0);
   });
 
-  it('runs the shutdown steps in order, and continues after one fails', async () => {
+  it('runs the steps of each shutdown phase in reverse order of registration, and continues after one fails', async () => {
     const steps: string[] = [];
     const { process, sink } = await started({
       bootstrap: (service) => {
@@ -282,7 +282,7 @@ describe('runService', () => {
     expect(sink.parsed().at(-1)).toMatchObject({ message: 'stopped', clean: false });
   });
 
-  it('closes the remaining connections when the grace period ends', async () => {
+  it('closes the remaining connections when the shutdown grace period ends', async () => {
     const { process, port } = await started({ options: { graceMs: 50 } });
     const inFlight = exchangeRaw(port, get('/slow'));
     await gate.arrived;
@@ -294,7 +294,7 @@ describe('runService', () => {
     gate.open();
   });
 
-  it('exits immediately at a second signal', async () => {
+  it('exits immediately at a second SIGTERM', async () => {
     const { process, port } = await started();
     const inFlight = exchangeRaw(port, get('/slow'));
     await gate.arrived;

@@ -19,8 +19,8 @@ function call(listener: RequestListener, body = '') {
   );
 }
 
-describe('a call on a stream', () => {
-  it('is a request with its caller, target, headers and body', async () => {
+describe('dispatchStreamedCall (passes a call from a persistent stream to the HTTP server)', () => {
+  it('presents the call as an HTTP request with its caller, URL, headers and body', async () => {
     let seen: IncomingMessage | undefined;
 
     const reply = await call(async (request, response) => response.end(await text((seen = request))), 'Bär');
@@ -44,11 +44,11 @@ describe('a call on a stream', () => {
     ['headers as pairs', (_, response) => response.writeHead(200, [['A', '1']]).end(), [200, { a: '1' }, '']],
     ['a piped body', (_, response) => Readable.from(['a', Buffer.from('b')]).pipe(response), [200, {}, 'ab']],
     ['a response that is destroyed', (_, response) => response.destroy(), [500, {}, '']],
-  ])('returns %s', async (_what, listener, expected) => {
+  ])('returns the status, headers and body to the caller for %s', async (_what, listener, expected) => {
     expect(await call(listener)).toEqual(expected);
   });
 
-  it('neither resumes, corks nor closes the connection, which other calls share', async () => {
+  it('does not let the handler resume, cork or close the connection, which other calls share', async () => {
     connection.pause();
 
     await call((request, response) => {

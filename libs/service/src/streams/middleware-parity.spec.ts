@@ -83,14 +83,14 @@ function dispatch(server: Server, connection: Socket): void {
   dispatchStreamedCall(server, { caller: 'frontend', connection, head, body: Buffer.from(body), answer: () => null });
 }
 
-describe('middleware', () => {
+describe('HTTP middleware in a call that arrives over a persistent stream', () => {
   it.each<[string, Handler]>([
     ['the handler calls writeHead', (_, response) => response.writeHead(409, { 'Content-Length': 2 }).end('{}')],
     [
-      'it mixes setHeader and writeHead',
+      'the handler mixes setHeader and writeHead',
       (_, response) => response.setHeader('A', '1').writeHead(201, ['B', '2']).end(),
     ],
-    ['it sets a status message', (_, response) => response.writeHead(200, 'Fine').end()],
+    ['the handler sets a status message', (_, response) => response.writeHead(200, 'Fine').end()],
     ['the headers are implicit', async (request, response) => response.setHeader('A', '1').end(await text(request))],
     ['the body is piped', (_, response) => Readable.from(['a', 'b']).pipe(response)],
     [
@@ -110,13 +110,13 @@ describe('middleware', () => {
         await once(response, 'close');
       },
     ],
-  ])('sees the same over HTTP and over a stream when %s', async (_, handler) => {
+  ])('observes the same request, response and events as over HTTP when %s', async (_, handler) => {
     const overHttp = await serve('http', handler);
 
     expect(await serve('stream', handler)).toEqual(overHttp);
   });
 
-  it('sees the 500 that the caller receives when a response on a stream is destroyed', async () => {
+  it('observes status 500, as the caller does, when the handler destroys the response', async () => {
     expect(await serve('stream', (_, response) => response.destroy())).toMatchObject({
       responseEvents: ['prefinish', 'finish', 'close'].map((event) => ({ event, statusCode: 500 })),
     });

@@ -123,7 +123,8 @@ export class StreamResponse extends ServerResponse {
     this.pending.delete(this);
     this.call.answer(head, body);
     this.emit('prefinish');
-    // As over HTTP, 'finish' means that the response has left the process. A stream writes before the next turn.
+    // As over HTTP, 'finish' means that the response has left the process. The stream writes its frames before the next
+    // turn of the event loop.
     setImmediate(() => {
       // Node discards an unread body, so that the request also ends and closes.
       if (!this.req.readableDidRead) this.req.resume();

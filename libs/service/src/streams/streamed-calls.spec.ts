@@ -31,8 +31,8 @@ async function call(path: string, body: unknown) {
   return { status, headers, body: response[1].toString(), lines: JSON.stringify(sink) };
 }
 
-describe('calls on streams', () => {
-  it('are served by the handler, with its headers, and are logged like requests', async () => {
+describe('calls that arrive over a persistent stream (serveStreamedCalls)', () => {
+  it('get the status, headers and body from the route’s handler, and are logged like HTTP requests', async () => {
     const { status, headers, body, lines } = await call('/orders', { name: 'tux', quantity: 1 });
 
     expect([status, headers['x-key'], body]).toEqual([200, 'k', '{"order_number":7}']);
@@ -43,7 +43,7 @@ describe('calls on streams', () => {
     ['none', 503, 'Not now.'],
     ['bug', 500, 'The server failed. Its log has the details.'],
     ['', 400, undefined],
-  ])('are rejected with the same problems as over HTTP: %j with %i', async (name, status, detail) => {
+  ])('fail with a problem+json response as over HTTP: the product name %j gets status %i', async (name, status, detail) => {
     const response = await call('/orders', { name, quantity: 1 });
 
     expect(response.status).toBe(status);
@@ -52,7 +52,7 @@ describe('calls on streams', () => {
     if (detail !== undefined) expect(JSON.parse(response.body)).toMatchObject({ status, detail, instance: '/orders' });
   });
 
-  it('are reported as unsupported when this process does not serve them on streams', async () => {
+  it('get status 0, meaning unsupported, when their route is not served on streams', async () => {
     expect((await call('/elsewhere', {})).status).toBe(0);
   });
 });

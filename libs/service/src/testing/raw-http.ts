@@ -52,7 +52,6 @@ export async function exchangeRaw(
   }
 }
 
-/** Opens a connection without sending anything. */
 export async function openSocket(port: number): Promise<Socket> {
   const socket = connect(port, '127.0.0.1');
   await new Promise<void>((resolve, reject) => {

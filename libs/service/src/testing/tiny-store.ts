@@ -66,7 +66,6 @@ class InternalController {
 @Module({ controllers: [InternalController] })
 export class TinyInternalModule {}
 
-/** The port that an app listens on. */
 export function portOf(app: INestApplication): number {
   const address = (app.getHttpServer() as { address(): { port: number } | string | null }).address();
   if (typeof address !== 'object' || address === null) throw new Error('The app does not listen on a port.');

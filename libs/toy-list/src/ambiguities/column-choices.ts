@@ -64,7 +64,8 @@ export function priceChoice(
   });
   if (formerPriceHeader.test(word) && differences.length > 0 && differences.every((each) => each >= 0))
     return { options: header.option('ignore', offset), effect: `charge the lower price in ${header.quoted(price)}` };
-  // The import does not evaluate the dates of a sale, which may be over.
+  // The import does not evaluate the dates of a sale price, so it does not suggest a dated one: the sale may have
+  // ended.
   const isDated = header
     .matching(/date|datum|fecha|start|end|until|from/)
     .some((each) => !empty.has(each) && salePriceHeader.test(header.words[each] ?? ''));

@@ -28,7 +28,10 @@ export function parentsWithOwnStock(columns: ToyColumns, { all, sold, replaced }
   });
 }
 
-/** Returns a problem for each sign of a parent that is too weak to act on, and too strong to sell the rows. */
+/**
+ * Returns a problem for rows that may be parent products. The evidence is too weak to skip them automatically, but too
+ * strong to import them as toys without confirmation.
+ */
 export function suspectedParents(columns: ToyColumns, selection: RowSelection): readonly ToyProblem[] {
   const references = unusedReferences(columns, selection);
   return references.length > 0 ? references : totalsOfSimilarRows(columns, selection.sold);
@@ -72,7 +75,7 @@ function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): 
     ({ row, kind }) =>
       kind === 'product' &&
       cellOf(row, columns, 'name') !== '' &&
-      // A shop system gives a real variant such an option, whatever its stock is.
+      // A row with a value in a known option column is a real variant, whatever its stock is.
       knownOptions.every((offset) => !row.cells[offset]) &&
       // The store's own export has three columns and no parents, and must always be accepted.
       (header.cells.length > 3 || stockOf(row, columns) === undefined),
@@ -105,7 +108,10 @@ function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): 
   return [...problems.values()];
 }
 
-/** Returns a function that finds the candidate that has the total stock of the other rows, or none. */
+/**
+ * Returns a function that finds the candidate that looks like a summary of the other rows: its stock is their total, or
+ * is missing.
+ */
 function summaryFinder(
   columns: ToyColumns,
 ): (rows: readonly Row[], candidates: readonly ProductRow[]) => Row | undefined {
@@ -118,7 +124,7 @@ function summaryFinder(
     const emptyOnce = optionLike.filter((offset) => rows.filter(({ cells }) => !cells[offset]).length === 1);
     return candidates.find(({ row }) => {
       const stock = stockOf(row, columns);
-      // A row that alone lacks a colour or a size needs less evidence from its stock.
+      // If this is the only row without a colour or a size, a stock of zero or a matching total is enough evidence.
       if (emptyOnce.some((offset) => !row.cells[offset])) return !stock || stock * 2 === total;
       if (!hasOneName && options.some((offset) => row.cells[offset])) return false;
       return stock === undefined ? stockedCount >= 2 : stockedCount >= 3 && stock * 2 === total;

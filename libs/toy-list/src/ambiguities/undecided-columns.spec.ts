@@ -6,7 +6,7 @@ const listWith = (header: string, values: string): string => {
   return `name;quantity;price;${header}\nTop;3;2;${first}\nDrum;1;5;${second}\n`;
 };
 
-describe('a column that the import does not use', () => {
+describe('a CSV column that the toy import does not recognize', () => {
   it.each([
     ['Statut', 'en ligne|à revoir', 'a status'],
     ['Zichtbaar', 'nee|nee', 'a status'],
@@ -25,7 +25,7 @@ describe('a column that the import does not use', () => {
     ['Stock Costa Mesa', '3 boxes|', 'a second stock count'],
     ['Utrecht', '14|n/a', 'a second stock count'],
     ['', '14|3', 'a second stock count'],
-  ])('stops the import if it is "%s" with %s', (header, values, likeness) => {
+  ])('stops the import as a possible status, price or stock column when it is named "%s" and has the values %s', (header, values, likeness) => {
     const list = listWith(header, values);
 
     const message = messageOf(list);
@@ -53,7 +53,7 @@ describe('a column that the import does not use', () => {
     ['Sale price', '0.00|'],
     ['Online price', '2|5'],
     ['Zichtbaar', 'ja|ja'],
-  ])('does not stop the import if it is "%s" with %s', (header, values) => {
+  ])('is ignored without stopping the import when it is named "%s" and has the values %s', (header, values) => {
     expect(messageOf(listWith(header, values))).toBe('');
   });
 
@@ -73,7 +73,7 @@ describe('a column that the import does not use', () => {
     ['Fragile', 'no|yes', []],
     ['Status', 'active|seasonal', []],
     ['Status', 'draft|draft', []],
-  ])('gets a suggestion only if its header "%s" and its values %s agree', (header, values, suggestions) => {
+  ])('gets a suggested import option only if its header "%s" and its values %s indicate the same meaning', (header, values, suggestions) => {
     const list = listWith(header, values);
 
     expect(messageOf(list)).toMatch(/lines? \d/);
@@ -84,7 +84,7 @@ describe('a column that the import does not use', () => {
     expect(toysOf('Name,Stock,Price,Sale price,Published\nTop,3,2,,1\nDrum,1,5,4,0\n')).toEqual(['Top 3 200']);
   });
 
-  it('reports an unknown value in a status column, and still skips the known ones', () => {
+  it('stops the import if it is a status column with an unknown value, until --skip or --only covers that value', () => {
     const list = 'name,quantity,price,status\nTop,3,2,active\nDrum,1,5,seasonal\nFlute,1,5,draft\n';
 
     expect(messageOf(list)).toMatch(/unknown meaning \("seasonal"\) on line 3: .*--skip "COLUMN=VALUE"/);
@@ -96,7 +96,7 @@ describe('a column that the import does not use', () => {
     ['Visible (1 = yes)', '1|0', '--only "Visible (1 = yes)=1"'],
     ['Status `id` $HOME', 'yes|no', '--only "#4=yes"'],
     ["Statut de l'article", 'actif|brouillon', '--only "#4=actif"'],
-  ])('suggests an option for "%s" that is safe in a shell and works', (header, values, option) => {
+  ])('gets a working, shell-safe option suggestion when its header is "%s"', (header, values, option) => {
     expect(messageOf(listWith(header, values))).toContain(option);
     expect(toysOf(listWith(header, values), option)).toEqual(['Top 3 200']);
   });

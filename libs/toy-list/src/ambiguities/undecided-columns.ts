@@ -50,7 +50,8 @@ export function undecidedColumns(columns: ToyColumns, { sold, parents }: RowSele
       return [{ where, wanted: decisions.status }];
     }
     const likeness = likenessOf(column, columns);
-    // Two locations can have the same stock, so only a repeated price is harmless.
+    // A column that repeats the price is harmless. One that repeats the stock is not, because two locations can have
+    // the same stock.
     if (likeness === undefined || (likeness === 'price' && !changesPrice(word) && repeats(offset, 'price'))) return [];
     return [undecided(column, likeness, columns, sold)];
   });
@@ -95,7 +96,7 @@ function isExcludingWord(cell: string): boolean {
 
 function isHarmless(word: string, { header, roles }: ToyColumns): boolean {
   if (suggests.setting.test(word)) return true;
-  // Squarespace's flag belongs to its sale price, which is checked itself.
+  // Squarespace's "On Sale" flag belongs to its "Sale Price" column, which is checked separately.
   if (word === 'on sale') return header.words.includes('sale price');
   const isNetPrice = withoutTax.test(word) && !/sale |promo|special|actie|angebot/.test(word) && !changesPrice(word);
   return isNetPrice && withTax.test(header.words[roles.get('price')?.[0] ?? -1] ?? '');

@@ -3,10 +3,10 @@ import { toyListReadingLines } from '@toystore/contracts';
 import { messageOf, readingOf, toysOf } from '../testing/read-list.js';
 import { optionsInSetting } from '../table/list-options.js';
 
-describe('import options', () => {
+describe('the toy list import with options', () => {
   const sheet = 'Spis\nTowar;Sklep A;Sklep B;Kwota;W ofercie\nBąk;1;2;2,00 zł;tak\nBęben;4;;5,00 zł;nie\n';
 
-  it('offers the columns of a sheet with unknown headers, and imports it once they are named', () => {
+  it('suggests --column options for a file with unknown headers, and imports the file once they are given', () => {
     const options = '--column name=towar --column "quantity=Sklep *" --column price=#4 --only "W ofercie=TAK"';
 
     expect(messageOf(sheet)).toContain('--column "name=Towar"   ("Bąk", "Bęben")');
@@ -25,18 +25,18 @@ describe('import options', () => {
     expect(toysOf('name,price\nTop,2\n', '--default-quantity 4')).toEqual(['Top 4 200']);
   });
 
-  it('sells drafts when their status column is ignored', () => {
+  it('imports draft products when --ignore excludes their status column', () => {
     expect(toysOf('name,quantity,price,status\nTop,3,2,draft\n', '--ignore status')).toEqual(['Top 3 200']);
   });
 
-  it('distinguishes equal names by a column', () => {
+  it('makes duplicate names unique by appending the value of the column given with --column option=…', () => {
     const list = 'Nom,Couleur,Stock,Prix\nToupie,bleu,3,2\nToupie,vert,1,2\n';
 
     expect(messageOf(list)).toContain('--column "option=Couleur"');
     expect(toysOf(list, '--column option=Couleur')).toEqual(['Toupie (bleu) 3 200', 'Toupie (vert) 1 200']);
   });
 
-  it('shortens long names, and keeps them distinct in any order of rows', () => {
+  it('shortens long names with --long-names shorten, and keeps them distinct in any order of rows', () => {
     const long = 'Spinning top '.repeat(6);
     const rows = [`${long}A,oak,1,1`, `${long}B,oak,2,1`, `${long}A,ash,3,1`, `${'👩‍🚀'.repeat(30)},,4,1`];
     const read = (lines: readonly string[], action: string): readonly string[] =>
@@ -50,7 +50,7 @@ describe('import options', () => {
     expect(read(rows, 'skip')).toEqual(['Drum 5 100']);
   });
 
-  it('skips invalid rows, and reports the line on which each starts', () => {
+  it('skips invalid rows with --skip-invalid, and reports the line on which each starts', () => {
     const list = 'name,quantity,price,description\nTop,3,ask,"two\nlines"\nDrum,1,5,\nTotal,4,5,\n';
 
     expect(toysOf(list, '--skip-invalid')).toEqual(['Drum 1 500']);
@@ -69,16 +69,16 @@ describe('import options', () => {
     ['--only name', 'it must be COLUMN=VALUE'],
     ['--only name=Drum', 'every row is skipped'],
     ['--long-names cut', 'it must be reject, shorten or skip'],
-  ])('rejects %s', (options, message) => {
+  ])('rejects the invalid options %s', (options, message) => {
     expect(messageOf('name,quantity,price\nTop,3,2\n', options)).toContain(message);
   });
 
-  it.each(['--ignor x', '--ignore Sale price', '--ignore "Sale'])('rejects the setting %s', (setting) => {
+  it.each(['--ignor x', '--ignore Sale price', '--ignore "Sale'])('rejects the malformed TOYS_CSV_OPTIONS value %s', (setting) => {
     expect(() => optionsInSetting(setting)).toThrow(/^TOYS_CSV_OPTIONS/);
   });
 });
 
-describe('the report on a list', () => {
+describe('the report of a toy list import', () => {
   it.each([
     ['name;quantity;price\nTop;3;2 €\nDrum;1;EUR 5\n', { currency: 'EUR' }],
     ['name;quantity;Preis in CHF\nTop;3;2\n', { currency: 'CHF' }],
@@ -86,13 +86,13 @@ describe('the report on a list', () => {
     ['商品名;在庫数;価格\nこま;3;1,200円\n', { currency: 'JPY' }],
     ['name;quantity;price\nTop;3;$2\n', { currencySign: '$' }],
     ['name;quantity;price\nTop;3;2\n', {}],
-  ])('has the currency of %j', (list, expected) => {
+  ])('states the currency, if any, that is detected in the CSV text %j', (list, expected) => {
     const { currency, currencySign } = readingOf(list);
 
     expect({ currency, currencySign }).toEqual(expected);
   });
 
-  it('is bounded, and shows a rare reason among frequent ones', () => {
+  it('limits the number of skipped rows that it lists, but still shows a rare skip reason among frequent ones', () => {
     const list = `name,quantity,price,status\nTop,3,2,active\n${'A,1,1,draft\n'.repeat(500)}B,1,1,archived\n${'A,1,1,draft\n'.repeat(700)}`;
 
     const reading = readingOf(list);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { messageOf, readingOf, toysOf } from '../testing/read-list.js';
 
-describe('product lists as shop systems export them', () => {
+describe('the import of product CSV files exported by shop systems', () => {
   it.each<[string, string]>([
     [
       'Shopify',
@@ -36,7 +36,7 @@ describe('product lists as shop systems export them', () => {
       'Square',
       'Token,Item Name,Variation Name,Price,Current Quantity Main Street\nx,Train,Regular,24.90,12\ny,Kite,red,9.50,5\ny,Kite,blue,9.50,7\n',
     ],
-  ])('reads %s', (_shop, list) => {
+  ])('reads products and their variants from an export of %s', (_shop, list) => {
     expect(toysOf(list)).toEqual(['Train 12 2490', 'Kite (red) 5 950', 'Kite (blue) 7 950']);
   });
 
@@ -45,7 +45,7 @@ describe('product lists as shop systems export them', () => {
     ['Magento', 'sku,product_type,name,price,special_price,qty\nT-1,simple,Train,24.90,,12.0000\n'],
     ['Etsy', 'TITLE,DESCRIPTION,PRICE,CURRENCY_CODE,QUANTITY\nTrain,Beech,24.90,EUR,12\n'],
     ['German WooCommerce', 'ID,Typ,Name,Veröffentlicht,Lager,Regulärer Preis\n1,simple,Train,1,12,"24,90"\n'],
-  ])('reads %s', (_shop, list) => {
+  ])('reads a simple product from an export of %s', (_shop, list) => {
     expect(toysOf(list)).toEqual(['Train 12 2490']);
   });
 
@@ -86,27 +86,27 @@ describe('product lists as shop systems export them', () => {
     ],
     ['PrestaShop', 'Name,Price (tax excl.),Price (tax incl.),Quantity,Status\nTop,1.68,2,3,1\nA,1,1,1,0\n'],
     ["a list with the store's own headers", 'name,quantity,price,Status\nTop,3,2,active\nA,1,1,draft\n'],
-  ])('skips what is not for sale in %s', (_shop, list) => {
+  ])('skips the products that are not for sale in an export of %s', (_shop, list) => {
     expect(toysOf(list)).toEqual(['Top 3 200']);
   });
 
-  it('reads a status that another tool has saved as a decimal number', () => {
+  it('understands Published values that were saved as decimal numbers, such as 1.0', () => {
     expect(toysOf('Name,Published,Stock,Price\nTop,1.0,3,2\nA,-1.0,1,1\nB,0.0,1,1\nC,−1,1,1\n')).toEqual(['Top 3 200']);
   });
 
-  it('does not take a total without a name for a variant of the last product', () => {
+  it('reports a nameless row of totals instead of importing it as a variant of the last product', () => {
     const list = 'Title,Option1 Value,Stock,Price\nTop,oak,3,2\n,ash,4,2\n,,7,\n';
 
     expect(messageOf(list)).toContain('line 4: ",7," looks like the total');
   });
 
-  it('reports a variation whose product is not in the list', () => {
+  it('reports a variant whose parent product is not in the file', () => {
     const { adjusted } = readingOf('ID,Type,Name,Stock,Price,Parent\n9,variation,Drum - big,2,5,id:7\n');
 
     expect(adjusted).toEqual([{ line: 2, name: 'Drum - big', reason: expect.stringContaining('not in the list') }]);
   });
 
-  it('skips the variations of a draft, wherever they are in the list and whatever the parent column is called', () => {
+  it('skips the variants of a draft product, wherever they are and whatever the parent column is called', () => {
     const list =
       'ID,Typ,Artikelnummer,Name,Veröffentlicht,Lager,Regulärer Preis,Übergeordnet\n' +
       '7.0,variable,,Drum,-1,,,\n8,variable,F,Flute,1,,,\n9,variation,,Drum - big,1,2,5,id:7\n10,variation,,Flute - alto,1,4,6,F\n';
@@ -123,7 +123,7 @@ describe('product lists as shop systems export them', () => {
       'BigCommerce',
       'Item,Name,Options,Current Stock,Price\nProduct,Top,,0,2\nVariant,,Type=Swatch|Name=Wood|Value=oakType=Radio|Name=Size|Value=big,3,\n',
     ],
-  ])('names each option of a variant once in %s', (_shop, list) => {
+  ])('puts each option value into a variant’s name only once for an export of %s', (_shop, list) => {
     expect(toysOf(list)).toEqual(['Top (oak, big) 3 200']);
   });
 
@@ -139,7 +139,7 @@ describe('product lists as shop systems export them', () => {
     ['WooCommerce', 'Name,In stock?,Stock,Regular price\nTop,1,,2\nDrum,0,,5\n'],
     ['BigCommerce', 'Name,Inventory Tracking,Current Stock,Price\nTop,none,0,2\nDrum,product,0,5\n'],
     ['Shopify', 'Title,Variant Inventory Tracker,Variant Inventory Qty,Variant Price\nTop,,0,2\nDrum,shopify,-4,5\n'],
-  ])('requires a quantity where %s does not track the stock', (_shop, list) => {
+  ])('requires --default-quantity for a product whose stock is not tracked in an export of %s', (_shop, list) => {
     expect(messageOf(list)).toMatch(/^ {2}line 2: quantity .*\n +--default-quantity 10 /);
     expect(toysOf(list, '--default-quantity 7')).toEqual(['Top 7 200', 'Drum 0 500']);
   });
@@ -180,7 +180,7 @@ describe('product lists as shop systems export them', () => {
       'Item Name,Price,Current Quantity Mall,Current Quantity Pier\nTop,1.50,1,2\nDrum,5,,1\n',
       '--column "quantity=Current Quantity Mall" --column "quantity=Current Quantity Pier"',
     ],
-  ])('stops at %s, and imports it with the options that it suggests', (_shop, list, options) => {
+  ])('stops at ambiguous price or stock columns in an export of %s, and succeeds with the suggested options', (_shop, list, options) => {
     expect(messageOf(list)).toContain(`      ${options}   (`);
     expect(toysOf(list, options)).toEqual(['Top 3 150', 'Drum 1 500']);
   });

@@ -33,13 +33,13 @@ describe('parseToys', () => {
 
   it.each<[string, string | Uint8Array]>([
     ['UTF-8 with a byte-order mark', `\ufeff${clean}`],
-    ['UTF-16, little end first', Buffer.from(`\ufeff${clean}`, 'utf16le')],
-    ['UTF-16, big end first', utf16be(`\ufeff${clean}`)],
-    ['UTF-16 without a mark', Buffer.from(clean, 'utf16le')],
+    ['little-endian UTF-16', Buffer.from(`\ufeff${clean}`, 'utf16le')],
+    ['big-endian UTF-16', utf16be(`\ufeff${clean}`)],
+    ['UTF-16 without a byte-order mark', Buffer.from(clean, 'utf16le')],
     ['Windows line ends', clean.replaceAll('\n', '\r\n')],
     ['old Macintosh line ends', clean.replaceAll('\n', '\r')],
     ['mixed line ends', clean.replace('\n', '\r\n').replace('99\n', '99\r')],
-    ['no last line end', clean.trimEnd()],
+    ['no final newline', clean.trimEnd()],
     ['semicolons and decimal commas', 'name;quantity;price\ntux;100;25,99\ntoy car;5;1000,00\n'],
     ['tabs', clean.replaceAll(',', '\t')],
     ['a line that names the separator', `sep=;\r\n${clean.replaceAll(',', ';')}`],
@@ -52,7 +52,7 @@ describe('parseToys', () => {
     ['Swiss amounts', "name;quantity;price\ntux;100;CHF 25.99\ntoy car;5;CHF 1'000.–\n"],
     ['no-break spaces between thousands', 'name;quantity;price\ntux;100;25,99 €\ntoy car;5;1\u202f000,00\u00a0€\n'],
     ['decimals and exponents', 'name,quantity,price\ntux,100.0,2.599E+01\ntoy car,5.000,1000.00\n'],
-  ])('reads %s as it reads a clean file', (_what, list) => {
+  ])('reads the same toys from a file with %s', (_what, list) => {
     expect(toysOf(list)).toEqual(cleanToys);
   });
 
@@ -62,7 +62,7 @@ describe('parseToys', () => {
     ['25.99', '"1,000"', '1000'],
     ['"25,99"', '"1,000"', '1'],
     ['25', '1.000.000', '1000000'],
-  ])('takes the decimal mark of the price %s for the quantity %s', (price, quantity, read) => {
+  ])('infers the decimal mark from the price %s and uses it to parse the quantity %s', (price, quantity, read) => {
     expect(toysOf(`name,quantity,price\ntux,${quantity},${price}\n`)[0]).toMatch(new RegExp(`^tux ${read} `));
   });
 
@@ -77,11 +77,11 @@ describe('parseToys', () => {
     ['windows-1252', 'Lego® café', 'Lego\xae caf\xe9'],
     ['windows-1250', 'żółta kolejka', '\xbf\xf3\xb3ta kolejka'],
     ['macintosh', 'Teddybär', 'Teddyb\x8ar'],
-  ])('reads %s if every plausible code page decodes the name as %s', (_page, name, bytes) => {
+  ])('reads a file in %s without an explicit encoding when every plausible code page decodes the name as %s', (_page, name, bytes) => {
     expect(toysOf(latin(`name,quantity,price\n${bytes},1,1\n`))).toEqual([`${name} 1 100`]);
   });
 
-  it('requires an explicit encoding if the bytes are ambiguous, and then uses it', () => {
+  it('requires an explicit encoding if the bytes are ambiguous, and decodes the file with the given encoding', () => {
     const list = latin('name,quantity,price\ntux,1,1\nch\xe8vre,1,1\n');
 
     expect(problemsOf(list)).toEqual([
@@ -96,7 +96,7 @@ describe('parseToys', () => {
   it.each([
     ['klingon', 'the encoding klingon must be one that is known'],
     ['utf-8', 'the file must be in the encoding utf-8'],
-  ])('reports that the file is not in the given encoding %s', (encoding, problem) => {
+  ])('reports a problem when the given encoding %s is unknown or does not match the file', (encoding, problem) => {
     const file = parseToys(latin('name,quantity,price\nch\xe8vre,1,1\n'), { encoding });
 
     expect(file.kind === 'invalid' && `${file.problems[0]?.where} must be ${file.problems[0]?.wanted}`).toContain(
@@ -109,7 +109,7 @@ describe('parseToys', () => {
     ['Polish', latin('name,quantity,price\nmi\x9c,1,1\n')],
     ['Chinese', latin('name,quantity,price\n\xb8\xb1\xb3\xab\xba\xc2\xbb\xdc,1,1\n')],
     ['UTF-8 with one byte of another encoding', latin('name,quantity,price\nTu\xeb b\xc3\xa4r,1,1\n')],
-  ])('does not guess at %s', (_language, list) => {
+  ])('requires UTF-8 instead of guessing the encoding when the file’s text is %s', (_language, list) => {
     expect(problemsOf(list).join()).toMatch(/^line [23].*must be in UTF-8/);
   });
 
@@ -150,7 +150,7 @@ describe('parseToys', () => {
     expect(problems.at(-1)).toMatch(/^975 more/);
   });
 
-  it('finds duplicates that differ only in their Unicode form', () => {
+  it('finds duplicate names that differ only in their Unicode normalization', () => {
     expect(problemsOf('name,quantity,price\ncaf\u00e9,1,1\ncafe\u0301,1,1\n')).toEqual([
       'line 3: name "cafe\u0301" must be different from that of line 2',
     ]);
@@ -161,9 +161,9 @@ describe('parseToys', () => {
     ['a missing header', 'tux,100,25.99\n', /header "tux,100,25.99" must be/],
     ['a column that is there twice', 'name,quantity,price,Price\ntux,1,1,2\n', /column price is there twice/],
     ['no product', 'name,quantity,price\n', /0 products must be/],
-    ['a quote that never ends', 'name,quantity,price\n"tux,100,25.99\n', /quote/i],
+    ['an unclosed quote', 'name,quantity,price\n"tux,100,25.99\n', /quote/i],
     ['a decimal comma without quotes', 'name,quantity,price\ntux,100,25,99\n', /line 2: 4 cells under 3 columns/],
-    ['a spreadsheet', latin('PK\x03\x04\x14'), /a spreadsheet .* must be a CSV file/],
+    ['a binary spreadsheet file', latin('PK\x03\x04\x14'), /a spreadsheet .* must be a CSV file/],
     ['too many toys', `name,quantity,price\n${'a,1,1\n'.repeat(10_001)}`, /more than 10000 products must be/],
   ])('rejects %s', (_what, list, problem) => {
     expect(problemsOf(list).join('\n')).toMatch(problem);

@@ -14,7 +14,7 @@ export interface RowSelection {
   readonly skipped: readonly RowRemark[];
   /** The rows that only describe a product whose variants have rows of their own. */
   readonly parents: Parents;
-  /** The parents that are skipped for no other reason than that. */
+  /** The parents that would be for sale if their variants did not replace them. */
   readonly replaced: readonly ProductRow[];
 }
 
@@ -24,7 +24,7 @@ type Parents = ReadonlyMap<Row, RowKind>;
 export function selectRows(rows: readonly Row[], columns: ToyColumns): RowSelection {
   const first = (role: Role): number => columns.roles.get(role)?.[0] ?? -1;
   const relating = { name: first('name'), product: first('product'), kind: first('kind'), parent: first('parent') };
-  // A row without a name is a variant only in a list that can tell variants apart.
+  // A row without a name counts as a variant only if the list has a column that distinguishes variants.
   const hasVariants = (['product', 'kind', 'option', 'variant-name'] as const).some((role) => columns.roles.has(role));
   const declared: readonly ProductRow[] = hasVariants
     ? productRows(columns.header, rows, relating)
@@ -65,8 +65,9 @@ function whyNoToy(each: ProductRow, columns: ToyColumns): string | undefined {
 }
 
 /**
- * Returns the cells that decide about a row: its own or inherited one, and those of parents that are not themselves
- * sold. An inferred parent passes on only a status, so that a filter on its name or id does not remove its variants.
+ * Returns the cells of a column that determine whether a row is sold: the row's own or inherited cell, and those of
+ * parents that are not sold themselves. An inferred parent passes on only a status, so that a filter on its name or id
+ * does not remove its variants.
  */
 export function decidingCells(
   each: ProductRow,

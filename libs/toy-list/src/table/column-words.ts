@@ -41,12 +41,17 @@ export const headersOf = {
 
 export const kindHeader = /^(?:field type|(?:product |item )?type|item|typ|tipo|rodzaj|soort|タイプ)$/;
 export const optionHeader = /^(?:option ?\d value|option value \d|variant values|options)$/;
-/** These are suggested as options, and not read without one. */
+/**
+ * Headers that probably name a variant's option, such as its colour. Such a column is suggested to the user, but is
+ * read only if an import option selects it.
+ */
 export const optionLikeHeader =
   /^(?:varia|option|opci|opcj)\p{L}*$|colou?r|couleur|farbe|kleur|kolor|size|taille|talla|maat|色|サイズ/u;
 /** Square repeats the option values of a variant in this column. */
 export const variantNameHeader = /^variation name$/;
-/** These hold the option value on a variant's row, and the list of all values on its product's row. */
+/**
+ * Headers of columns that hold the option value on a variant's row, and the list of all values on its product's row.
+ */
 export const choiceHeader =
   /^(?:product option description ?\d|(?=.*(?:attribut|atribut|eigenschap|atrybut|属性))(?=.*(?:val|wert|waarde|wartos|値)).*)$/;
 /** A WooCommerce variation refers to its product by the value in one of these columns. */

@@ -103,7 +103,8 @@ export function assignColumns(header: ListHeader, rows: readonly Row[], options:
     const keys = keyIndexes(header, rows, roles.get('name')?.[0] ?? -1).filter(
       ({ offset }) => !parents.includes(offset),
     );
-    // A flag such as "Is parent" has the value 1, which is also an id.
+    // Exclude flag columns such as "Is parent", because their value 1 could be mistaken for a reference to the row with
+    // id 1.
     const isReference = (offset: number): boolean =>
       !/^(?:is|has) /.test(header.words[offset] ?? '') && referencesIn(rows, offset, keys).size > 0;
     detect('parent', parents.filter(isReference).slice(0, 1));

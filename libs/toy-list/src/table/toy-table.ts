@@ -26,7 +26,6 @@ export interface ToyTable {
   readonly above: readonly Row[];
 }
 
-/** A row that may be the header. */
 interface Candidate {
   readonly delimiter: string;
   readonly offset: number;

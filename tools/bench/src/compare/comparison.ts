@@ -16,7 +16,6 @@ export interface Comparison {
   readonly budget?: Budget;
 }
 
-/** The result of one measure. */
 export interface Compared {
   readonly conditions: string;
   readonly comparisons: readonly Comparison[];

@@ -8,9 +8,9 @@ import type { OrderService } from '../order-services.js';
 import { startBenchServer, type ServerProcess } from '../server-process.js';
 
 /**
- * Starts the floor: five bare Node.js processes that exchange the same eight messages per order as the store and make
- * the same two synced writes. It shows what the architecture alone costs. It has no framework, validation,
- * authentication, stock, idempotency or recovery.
+ * Starts the lower-bound baseline (the "floor"): five bare Node.js processes that exchange the same eight messages per
+ * order as the store and make the same two synced writes. It shows what the architecture alone costs. It has no
+ * framework, validation, authentication, stock, idempotency or recovery.
  */
 export async function floorService(): Promise<OrderService & { readonly logDir: string }> {
   const logDir = await mkdtemp(join(tmpdir(), 'toystore-floor-'));

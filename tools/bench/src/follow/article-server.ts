@@ -51,7 +51,10 @@ class ArticlesController {
     return articles.list();
   }
 
-  /** A route of its own, because the cache stops storing the responses of a route that keeps missing. */
+  /**
+   * The reads that follow writes have their own route, because the cache stops storing the responses of a route that
+   * keeps missing.
+   */
   @Get('written')
   @Cached()
   written(): Promise<object[]> {

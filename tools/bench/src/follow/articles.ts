@@ -21,7 +21,6 @@ export const articlesSql: string = `
     from generate_series(1, ${articleCount}) n;
   analyze`;
 
-/** Reads and writes articles through TypeORM. */
 export class Articles {
   private constructor(private readonly repository: Repository) {}
 

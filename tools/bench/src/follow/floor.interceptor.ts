@@ -5,8 +5,8 @@ import type pg from 'pg';
 import { lastValueFrom, NEVER, type Observable } from 'rxjs';
 
 /**
- * The least that a fresh hit can cost inside Nest: it waits for a poll that started after the request arrived, and
- * writes stored bytes. It has no keys, tracking or invalidation.
+ * A baseline for the minimum cost of a fresh cache hit inside Nest. It waits for a database poll that started after the
+ * request arrived, and writes stored bytes. It has no keys, tracking or invalidation.
  */
 export class FloorInterceptor implements NestInterceptor {
   private body: Buffer | undefined;

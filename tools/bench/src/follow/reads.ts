@@ -58,7 +58,7 @@ async function measure(database: PrivateDatabase, setup: Setup): Promise<Measure
   const client = await database.connect();
   await client.query(articlesSql);
   const routes = await startRoutes(database, setup);
-  // Separately, because the writes that accompany the queries would invalidate the hits.
+  // Warm up queries and hits separately, because the writes that accompany the queries would invalidate the hits.
   for (const kind of ['queries', 'hits']) await Promise.all(routes.filter(({ serves }) => serves === kind).map(warmUp));
   const concurrent = await interleavedRounds(routes, rounds, (route) => load(route, 16));
   const lists = routes.filter(({ path }) => path === '/list');
@@ -84,7 +84,8 @@ async function startRoutes(database: PrivateDatabase, { platform, typeormFolder,
   const [plain, following, hitting, floor, stock] = await Promise.all([
     start({ CACHE: 'none' }),
     start({ CACHE: 'following' }),
-    // Hits get their own process, like the floor, so that they do not pay for the garbage of the other routes.
+    // Hits are measured in their own process, like the `floor` baseline, so that they do not pay for collecting the
+    // garbage of the other routes.
     start({ CACHE: 'following' }),
     start({ CACHE: 'floor' }),
     redis && start({ CACHE: 'redis', REDIS_URL: redis.url }),
@@ -92,7 +93,7 @@ async function startRoutes(database: PrivateDatabase, { platform, typeormFolder,
   const write = await startWriter(database);
   const hits = { path: '/list', serves: 'hits' } as const;
   const written = { path: '/written', serves: 'queries', beforeRequest: write } as const;
-  // The terms of a ratio are neighbours where possible, so that they see the same speed of the machine.
+  // Routes that are compared with each other are adjacent where possible, so that they run at the same machine speed.
   return [
     { name: 'written', server: following, ...written },
     { name: 'plainWritten', server: plain, ...written },

@@ -118,7 +118,8 @@ function* outcomeFaults(rows: readonly Row[], events: readonly CallEvent[], kill
       yield `${run} is ${outcome}, which is not what happened`;
     for (let lost = outcome === 'interrupted' ? attempt : attempt - 1; lost >= 1; lost--) {
       const start = starts.find((each) => each.attempt === lost);
-      // A process can also be killed between the commit of a start and the call.
+      // An attempt without a start event is also explained by a kill, because a process can die after committing the
+      // start and before calling the job.
       const isExplained = start
         ? wasKilled(start)
         : kills.some(({ at }) => at >= dueAt.getTime() && at <= (endedAt?.getTime() ?? 0));

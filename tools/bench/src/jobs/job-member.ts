@@ -93,7 +93,8 @@ const cache = CoherentCacheModule.forRoot({ instances: acrossInstances({ waitMs:
     LeaderModule.forRoot({ listen: {}, groups: [options], jobs: { schedulesMax: 100_000 }, metrics: false }),
     ...(workload === 'cache' ? [cache] : []),
   ],
-  // `Service` has a leadership hook, with which the group would no longer be one that only runs jobs.
+  // The `schedules` workload omits `Service`, because its leadership hook would make this more than a group that only
+  // runs jobs.
   providers: [...(workload === 'schedules' ? [] : [Service]), ...providers()],
 })
 class MemberModule {}

@@ -1,6 +1,6 @@
 import { mutantsIn } from '@toystore/simulate/mutants/mutant';
 
-/** Bugs that the readers of a live store must see. */
+/** Planted bugs that the readers of a live store must detect. */
 export const coherenceMutants = mutantsIn('libs', { source: 'docs/cache/instances.md#invalidation-by-another-service', breaks: 'Fresh Reads' }, [
   {
     name: 'apply-delete',

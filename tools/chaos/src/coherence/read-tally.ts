@@ -1,8 +1,6 @@
-/** The outcomes of the reads at one frontend. */
 export interface FrontendReads {
   /** Responses whose stock was checked against the acknowledged writes. */
   checked: number;
-  /** Reads served from the cache. */
   hits: number;
   /** Reads sent immediately after a sale or restock of the product was acknowledged. */
   afterChange: number;
@@ -14,7 +12,10 @@ export interface FrontendReads {
   unanswered: number;
 }
 
-/** As long as a lease. A slower read was sent before or while the frontend stalled. */
+/**
+ * A read that takes longer than this counts as late. The value equals the lease, so such a read was sent before or
+ * while the frontend stalled.
+ */
 export const lateMs = 2_000;
 const wrongShownMax = 50;
 

@@ -1,7 +1,6 @@
 import type { SaleSample } from '../verdict/sale-delay.js';
 import type { OrderRecord } from './order-record.js';
 
-/** The observations of all shoppers of a run. */
 export class ShoppingJournal {
   readonly records: OrderRecord[] = [];
   readonly staleReads: string[] = [];

@@ -2,7 +2,6 @@ import type { ExplainReport, FrontendExplanation, PastRequests } from '../observ
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
-/** Formats the result of `explain` as text: the state of a product in each frontend's cache. */
 export function explanationLines({ frontends }: ExplainReport): string {
   return frontends.map(explanationLine).join('\n');
 }

@@ -2,7 +2,6 @@ import type { FaultedProcess } from '../faults/process-faults.js';
 
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
-/** Formats the armed faults of a process and their effects so far as text. */
 export function faultLines({ name, pid, faults }: FaultedProcess): string {
   const armed = faults.armed.map((fault) => `  ${Object.values(fault).join(' ')}`);
   const done = [

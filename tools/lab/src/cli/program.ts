@@ -83,7 +83,7 @@ export function labProgram(ports: ProgramPorts): Command {
     .option('--frontends <count>', 'how many frontends, 1 to 5; the second is on P+3, the third on P+5', wholeNumber, 1)
     .option(
       '--catalogs <count>',
-      'how many catalog replicas, 1, 3 or 5; one is the leader and the others stand by for failover (default: the number that the store was created with, or 1 for a new store)',
+      'how many catalog replicas: 1, 3 or 5, or 1 to 5 with --engine; one is the leader and the others stand by for failover (default: the number that the store was created with, or 1 for a new store)',
       wholeNumber,
     )
     .option('--data-dir <dir>', "folder for the processes' state and logs", typedPath, defaultDataDir)
@@ -157,7 +157,7 @@ export function labProgram(ports: ProgramPorts): Command {
       .command(nameAndArguments)
       .description(description)
       .option('--data-dir <dir>', 'the data folder of the running store', typedPath, defaultDataDir)
-      .option('--env <file>', 'the environment file of a store that the lab did not start')
+      .option('--env <file>', 'the environment file of a store that the lab did not start (status, verify, export, toys)')
       .option('--json', 'print one JSON document on stdout');
   const clientCommand = (nameAndArguments: string, description: string): Command =>
     clientCommandIn(program, nameAndArguments, description);

@@ -23,7 +23,7 @@ export function stopOnHangUp(
     const running = store();
     if (running === undefined) return;
     try {
-      // The line above has usually gone to the closed terminal.
+      // Also write the reason to lab.log, because the terminal that `log` writes to is usually closed by now.
       appendFileSync(join(running.dataDir, 'lab.log'), `${new Date().toISOString()} ${reason}\n`);
     } catch (error) {
       log(`lab.log cannot be written: ${messageOf(error)}`);

@@ -27,7 +27,8 @@ const keyHelp = 'repeat a command whose outcome is unknown, with the key from it
 
 /** Adds `lab toys set NAME` and `lab toys remove NAME` to the `toys` command. */
 export function addToyCorrections(toys: Command, { command, send, print }: ToysPorts): void {
-  // A store that cannot be queried may be an upgraded one. The correction has succeeded either way.
+  // Whether the store has never run an earlier release. A failed query counts as false and is not an error, because the
+  // correction has already succeeded.
   const isNewStore = (options: CorrectionOptions): Promise<boolean> =>
     send(options, { kind: 'status' }).then(
       (status) => (status as StatusReport).hasEarlierRelease === false,

@@ -28,7 +28,10 @@ export function unknownOutcome({ key }: ToyCorrection, why: string): LabError {
   );
 }
 
-/** Only a result from the catalog's log is a verdict on an earlier attempt, because a retry receives that same result. */
+/**
+ * Classifies the catalog's response. `isVerdict` marks a rejection that is stored in the catalog's log, and that is
+ * therefore also the outcome of any earlier attempt with this key.
+ */
 function attemptOf(result: Awaited<ReturnType<CatalogClient['correctToy']>>): Attempt<ToyCorrectionReport> {
   switch (result.kind) {
     case 'corrected':

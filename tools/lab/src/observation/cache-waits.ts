@@ -2,9 +2,9 @@ import { publicRoutes } from '@toystore/contracts';
 import type { SupervisedService } from '../supervision/supervisor.js';
 import type { ServicePeer } from './service-peers.js';
 
-/** How long sales and restockings have waited for caches since the catalog's process started, by its own clock. */
+/** How long sales and restocks have waited for caches since the catalog's process started, measured by the catalog. */
 export interface CacheWaits {
-  /** The process that has counted these waits; a new process begins at 0. */
+  /** The pid of the catalog process that measured these waits. The figures start at 0 in a new process. */
   readonly pid: number;
   readonly waits: number;
   readonly longestMs: number;
@@ -13,11 +13,14 @@ export interface CacheWaits {
    * sum of the lease, its renewal guard and {@link timerAllowanceMs}.
    */
   readonly longestRunningMs: number;
-  /** The sum of all waits, also without that time. */
+  /** The sum of all waits, excluding the time in which the process was not running. */
   readonly totalRunningMs: number;
 }
 
-/** Timers are rounded up, and the catalog does not see stalls of less than 25 ms. */
+/**
+ * The measurement error that a wait may have, in ms: timers are rounded up, and the catalog does not detect stalls of
+ * less than 25 ms.
+ */
 export const timerAllowanceMs = 50;
 
 const deadlineMs = 2_000;

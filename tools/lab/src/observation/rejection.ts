@@ -24,7 +24,7 @@ export function rejectionLines(services: readonly ServiceStatus[]): readonly str
   );
 }
 
-/** A line that names the silent processes, if there are any. */
+/** Returns a line that names the unreachable processes, if there are any. */
 export function unreachableLines(services: readonly ServiceStatus[]): readonly string[] {
   return lineFor(
     services.filter(({ state }) => state === 'silent'),

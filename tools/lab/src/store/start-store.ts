@@ -163,7 +163,8 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
   const control = new ControlServer(
     (command) =>
       runCommand(store, command).catch((error: unknown) => {
-        // The message may be shown on the lab page, which does not know the folder.
+        // Add the data folder to the commands in the message, because the lab page that may show it does not know the
+        // folder.
         throw error instanceof LabError
           ? error.reworded((text) => commandsForStore(text, { dataDir, port: basePort }))
           : error;

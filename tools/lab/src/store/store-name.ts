@@ -32,7 +32,8 @@ export function engineEnvironment(
 ): Readonly<Record<string, string>> {
   const { ENGINE: engine, STORE_NAME: name } = env;
   if (!engine) return {};
-  // The processes of such a store got `ENGINE` without the lab, and have used their default name.
+  // A store with data but no store-name file was started with `ENGINE` without the lab, so its processes used their
+  // default store name.
   const isUnnamed = !existsSync(join(dataDir, 'store-name')) && existsSync(join(dataDir, 'catalog', 'catalog.csv'));
   return { ENGINE: engine, STORE_NAME: name || (isUnnamed ? '' : storeNameOf(dataDir)) };
 }

@@ -7,7 +7,6 @@ const tailBytesMax = 64 * 1024;
 const logBytesMax = 10 * 1024 * 1024;
 const pieceBytes = 1024 * 1024;
 
-/** Where a process's output goes. */
 export function serviceLogPath(dataDir: string): string {
   return join(dataDir, 'service.log');
 }

@@ -85,7 +85,8 @@ export class Supervisor {
     const outcomes = await Promise.allSettled(
       names.map(async (name) => {
         const managed = this.find(name);
-        // Whatever responds before the start is another program on this port, and must not pass for the new process.
+        // Any response before the start comes from another program on this port, which must not be mistaken for the new
+        // process.
         const isPortTaken = managed.status().state === 'dead' && hasResponded(await this.probe(managed.spec));
         const started = start(name);
         await this.waitUntilUp(managed, { limitMs, isPortTaken });

@@ -31,7 +31,6 @@ const frontendsMax = 5;
 const catalogsMax = 5;
 const highestOffsetOf = (catalogs: number): number => 12 + catalogs;
 
-/** How many processes of a kind a store has. */
 export interface StoreSize {
   /** Default 1. */
   readonly frontends?: number;

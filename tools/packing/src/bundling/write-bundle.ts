@@ -86,7 +86,10 @@ function entryModule(project: string): Plugin {
   };
 }
 
-/** Each of our own modules keeps its `import.meta`, so that it finds its files, and the compiler's source map. */
+/**
+ * A bundler plugin for this repository's own modules. It preserves their source maps, and their `import.meta`, with
+ * which they locate their files.
+ */
 function modulesInPlace(root: string, onOwnModule: (path: string) => void): Plugin {
   return {
     name: 'modules-in-place',

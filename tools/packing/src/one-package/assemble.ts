@@ -42,7 +42,7 @@ export function assemble(root: string): void {
     // An installation is never rebuilt, so its bundles have no inputs that could be newer.
     writeFileSync(join(target, folder, bundleFiles.inputs), '[]');
     if (!isNestApplication(join(root, folder))) continue;
-    // Deployments of the image start `dist/main.js`, so there it is a launcher too.
+    // Deployments of the container image start `dist/main.js`, so that file is replaced with a launcher too.
     renameSync(join(target, folder, 'dist/main.js'), join(target, folder, 'dist/main.unbundled.js'));
     for (const file of [`${folder}/${launcherFile}`, `${folder}/dist/main.js`]) {
       const text = withRelativeImports(launcher('../dist/main.unbundled.js'), {

@@ -3,7 +3,7 @@ import { type Edit, mutantsIn } from '../mutants/mutant.js';
 const cache = 'core/coherence-rules.js';
 const owner = 'core/owner-rules.js';
 
-/** The rules are one function each: this puts another one in a rule's place. */
+/** Each rule of the cache is one function. This edit replaces the function `rule` with `decision`. */
 const decides = (file: string, rule: string, decision: string): Edit => [
   file,
   ` ${rule}: `,
@@ -13,12 +13,15 @@ const always = (file: string, rule: string): Edit => decides(file, rule, '() => 
 const never = (file: string, rule: string): Edit => decides(file, rule, '() => false');
 const storesDespite = (...reasons: readonly string[]): Edit =>
   decides(cache, 'mayStore', `storeRule(compare, ${JSON.stringify(reasons)})`);
-/** Of the simulated service that owns the data. */
+/** An edit that switches on a flaw in the simulated service that owns the data. */
 const flaw = (name: string): Edit => ['testing/simulation/sim-owner.js', `${name}: false`, `${name}: true`];
 
 const source = 'docs/cache/instances.md#invalidation-by-another-service';
 
-/** The last eight take two rules out: either keeps the promise alone, as the library's own specs show. */
+/**
+ * The cache's planted bugs. Each of the last eight removes two rules, because either rule alone upholds the guarantee,
+ * as the library's own specs show.
+ */
 export const cacheMutants = mutantsIn('libs/cache/dist', { source, breaks: 'Fresh Reads' }, [
   {
     name: 'stores whatever a load brings, whether an invalidation overtook it or not',

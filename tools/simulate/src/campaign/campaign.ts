@@ -70,7 +70,6 @@ export interface Scenario {
   run(): Breach | undefined | Promise<Breach | undefined>;
 }
 
-/** A violated guarantee. */
 export interface Breach {
   readonly promise: string;
   readonly detail: string;
@@ -96,7 +95,6 @@ export interface FailedSeed extends Breach {
   readonly seed: number;
 }
 
-/** The result of a series of schedules. */
 export interface Verdict {
   /** `repeated`: schedules that were run a second time, to compare digests. */
   readonly totals: Counts & { schedules: number; repeated: number };

@@ -14,7 +14,6 @@ export function positiveNumber(text: string): number {
   return value;
 }
 
-/** Parses a comma-separated list of positive integers. */
 export function countingNumbers(text: string): readonly number[] {
   const numbers = text.split(',').map(Number);
   if (numbers.some((number) => !Number.isSafeInteger(number) || number < 1)) {

@@ -14,7 +14,10 @@ function change(at: number, manner: ChangeStep['manner'] = 'plain', lastsMs = 0)
   return { kind: 'change', at, toy: 'tux', manner, names: 'key', lastsMs };
 }
 
-/** Gives the writers standing notes, so that their next writes do not wait for the leader before they run. */
+/**
+ * Makes one early write on each writer, so that its heartbeats announce writes to the collection (a standing note, see
+ * docs/internals/protocols.md#several-instances). Its next writes then start without waiting for the leader.
+ */
 export function earlierChanges(writers: readonly number[], lastsMs = 1.5): readonly Step[] {
   return [...writers.map((at) => change(at, 'plain', lastsMs)), wait(lastsMs + 1_000)];
 }
@@ -64,7 +67,10 @@ export const openings: Readonly<Record<string, Opening>> = {
     instances: ['serves', random.pick(['serves', 'proceeds'] as const), 'serves'],
     steps: [cut(1), change(1, random.pick(['plain', 'invalidate', 'dies after its commit'] as const))],
   }),
-  /** A writer commits before, near and after the end of its hold-off. */
+  /**
+   * A writer commits before, near and after the end of its hold-off, the short period in which the other instances do
+   * not cache the written keys.
+   */
   'quick writer': (random) => ({
     instances,
     steps: [
@@ -94,7 +100,10 @@ export const openings: Readonly<Record<string, Opening>> = {
     instances,
     steps: [...earlierChanges([1]), change(1, 'plain', 3), wait(random.between(0, 1)), { kind: 'restart', at: 2 }],
   }),
-  /** The leader knows of a partitioned writer's write only through a standing note, which may be recent or old. */
+  /**
+   * A writer is partitioned. The leader knows of its write only from a standing note in its heartbeats, which may be
+   * recent or old.
+   */
   'cut quick writer': (random) => ({
     instances,
     steps: [
@@ -150,7 +159,10 @@ export const openings: Readonly<Record<string, Opening>> = {
       { kind: 'browse', toy: 'tux' },
     ],
   }),
-  /** A writer crashes during a write whose offer and price have separate notes, which expire one after the other. */
+  /**
+   * A writer crashes during a nested write. The offer and the price are registered at the leader separately, and the
+   * two registrations expire one after the other.
+   */
   'lost nested writer': (random) => ({
     instances,
     steps: [

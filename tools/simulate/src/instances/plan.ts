@@ -52,8 +52,9 @@ export interface InstancesPlan {
   /** If true, operations proceed by themselves only during a `wait`, so the steps determine their order. */
   readonly isInterleaved: boolean;
   /**
-   * An `unaware` instance predates the cache's first deployment. It writes to the database without sending
-   * invalidations.
+   * The role of each instance. `serves` caches, and `tells` only sends invalidations. `proceeds` caches, and also
+   * writes while there is no leader. `unaware` predates the cache's first deployment, and writes to the database
+   * without sending invalidations.
    */
   readonly instances: readonly ('serves' | 'tells' | 'proceeds' | 'unaware')[];
   /**

@@ -101,8 +101,8 @@ export class Shoppers {
     if (outcome !== 'failed') this.counts[outcome] += 1;
     if (attempt.price === undefined) return;
     if (outcome === 'refused') world.violate('Refused', `${step.toy} = ${attempt.price} was refused, and is written`);
-    // A write that throws does not reveal whether its invalidation was confirmed. An unconfirmed one takes seconds, so
-    // a quick one was confirmed.
+    // A write that throws does not reveal whether its invalidation was confirmed. An unconfirmed invalidation takes
+    // seconds, so a write that failed quickly counts as confirmed.
     const wasQuick = world.now - attempt.beganAt < step.lastsMs + leaseMs;
     if (member.role !== 'proceeds' && (outcome === 'acknowledged' || (outcome === 'failed' && wasQuick)))
       this.prices.promise({ promise: 'Acknowledged', toy: step.toy, price: attempt.price, fromMs: world.now });
@@ -141,7 +141,8 @@ export class Shoppers {
       case 'dies before a late commit':
         return cache.mutate(keys, () => abandon(lateCommitMs).then(die));
       case 'dies while it tells': {
-        // The write is nested in a write to another collection, so that no standing note covers its key.
+        // The write is nested in a write to another collection, so that its key is not announced to the leader in
+        // advance (by a standing note).
         const dieSoon = () => void member.process.after(2, () => void die());
         return cache.mutate('orders/1', () => cache.mutate(keys, () => abandon(0)).then(dieSoon));
       }
@@ -175,8 +176,8 @@ export class Shoppers {
   private commitUnseen({ cache, member, step, beganAt }: Attempt, afterMs: number): void {
     const { world } = this.fleet;
     const { leaseInForce, leaseRemainingMs } = cache.stats();
-    // A lower bound on the last contact with a leader: the note under which the write began, or the heartbeat that
-    // renewed the lease.
+    // A lower bound on the last contact with a leader: the write's registration, or the heartbeat that renewed the
+    // lease.
     const contactAt = Math.max(beganAt - trustedMs, leaseInForce ? world.now + leaseRemainingMs - leaseMs : 0);
     // A running instance lists the write in its heartbeats for as long as it retries the invalidation.
     const silentAfterMs = step.manner.includes('dies') ? 0 : 5_000;

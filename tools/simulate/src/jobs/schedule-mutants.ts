@@ -2,7 +2,6 @@ import { mutantsIn } from '../mutants/mutant.js';
 
 const shared = { source: 'docs/internals/protocols.md#how-jobs-are-recorded', breaks: 'Last Request' };
 
-/** Planted bugs in the rules for the schedules of a handler. */
 export const scheduleMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'moved-run-still-starts',

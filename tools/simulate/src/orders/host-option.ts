@@ -1,7 +1,6 @@
 import { Option } from 'commander';
 import type { HostKind } from './store/group-host.js';
 
-/** The parsed options of a command that uses `hostOption`. */
 export interface HostOption {
   readonly module?: true;
 }

@@ -12,7 +12,6 @@ type Of<Kind extends Happening['kind']> = Omit<Extract<Happening, { kind: Kind }
 
 export type MessageDescription = Pick<Of<'message'>, 'topic' | 'isAnswer' | 'text' | 'label'>;
 
-/** The state that a replica reports. */
 export interface ReplicaSnapshot {
   readonly role: string;
   readonly term: number;

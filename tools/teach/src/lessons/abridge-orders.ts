@@ -1,7 +1,10 @@
 import type { RecordedEvent } from '@toystore/contracts/recording';
 import type { Detail } from './small-world.js';
 
-/** Keeps the path of the order. Replication stays only on request, and only from the opening note on. */
+/**
+ * Filters a recording down to the events on the order's request path. Replication events are included only if `detail`
+ * requests them, and log changes only after the first note.
+ */
 export function abridgeOrders(events: readonly RecordedEvent[], detail?: Detail): readonly RecordedEvent[] {
   const opening = events.findIndex(({ kind }) => kind === 'note');
   const showsLog = detail === 'replication';

@@ -13,13 +13,13 @@ export interface Chapter<Kind extends string = string> {
   readonly harm: string;
   /** Explains the rule to the reader. */
   readonly why: string;
-  /** What this lesson is about, although the other lessons of its subject omit it. */
+  /** A detail that this lesson's recordings include, although the other lessons of its subject omit it. */
   readonly detail?: Detail;
 }
 
 export interface Subject {
   readonly title: string;
-  /** The campaigns whose planted bugs remove its rules. */
+  /** The campaigns whose planted bugs remove the rules of this subject. */
   readonly campaigns: readonly string[];
   readonly world: () => Promise<SmallWorld>;
   /** Tells the reader which events the recordings omit. */

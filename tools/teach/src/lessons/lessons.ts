@@ -25,7 +25,6 @@ export interface Half {
   readonly recording: string;
 }
 
-/** The search ended without a schedule. */
 export class NoScheduleError extends Error {
   override readonly name = 'NoScheduleError';
   readonly code = 'NO_SCHEDULE';

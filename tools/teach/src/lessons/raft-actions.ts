@@ -108,7 +108,8 @@ export const actions = {
 } satisfies Record<string, Action>;
 
 function stand({ group, actor, peers }: Turn): void {
-  // A replica that was partitioned may first try a term in which the others have voted already.
+  // A replica that was partitioned may first campaign in a term in which the others have already voted, so it tries a
+  // second time.
   const isBehind = peers.some(({ status }) => status.term > actor.status.term);
   group.startElection(actor);
   group.clock.after(secondTryMs, () => {
@@ -137,7 +138,10 @@ function standAndWriteAlone(turn: Turn): void {
   standAndWrite(turn);
 }
 
-/** Figure 8 (c). A request that the follower rejects still arrives, so that the leader backtracks. */
+/**
+ * Figure 8 (c) of the Raft paper: the actor is elected, and replicates only entries of earlier terms. A request that
+ * the follower rejects is still delivered, so that the leader backtracks.
+ */
 function standAndCopyOldEntries(turn: Turn): void {
   const { group, actor } = turn;
   group.network.dropIf = ({ to, message }) => {

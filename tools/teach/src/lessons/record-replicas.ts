@@ -45,7 +45,8 @@ function recordMessages(group: ThreeReplicas, recorder: Recorder, isShown: IsSho
       message.kind === 'heartbeatRequest' &&
       !recorder.hasChanged(from, `commit sent to ${to}`, message.commitIndex, 0) &&
       group.readingAt === from;
-    // Players hide the topic `heartbeat`. No heartbeat is periodic here: each confirms a read or announces a commit.
+    // The player hides messages with the topic `heartbeat`, so these get another topic. No heartbeat is periodic here:
+    // each confirms a read or announces a commit.
     if (isReadRound) topics.set(key, 'other');
     else if (!description.isAnswer) {
       if (concerns(group, envelope, isShown))
@@ -63,7 +64,10 @@ function recordMessages(group: ThreeReplicas, recorder: Recorder, isShown: IsSho
   };
 }
 
-/** A request concerns the entries that it carries, and the entry of the sender's log that it names. */
+/**
+ * Whether a request involves an entry that the lesson shows: one that it carries, or the entry of the sender's log that
+ * it refers to.
+ */
 function concerns(group: ThreeReplicas, { from, message }: Envelope, isShown: IsShown): boolean {
   const isShownAt = (index: number): boolean =>
     logOf(group.replica(from)).some((entry) => entry.index === index && isShown(entry));

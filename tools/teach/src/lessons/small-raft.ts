@@ -16,7 +16,10 @@ export interface RaftMove {
   readonly away?: string | undefined;
 }
 
-/** Moves with a partitioned replica come first, because they have half as many messages to read. */
+/**
+ * The world of the Raft lessons. Moves with a partitioned replica come first, because their recordings have half as
+ * many messages.
+ */
 export const smallRaft: SmallWorld<RaftMove> = {
   moves: (Object.keys(actions) as RaftMove['kind'][]).flatMap((kind) =>
     replicaNames.flatMap((actor) =>

@@ -78,7 +78,7 @@ export class ThreeReplicas {
   readingAt: string | undefined;
   private readonly leaders = new Map<number, string>();
   private readonly committed: CommittedWrite[] = [];
-  /** By the id of a read: the last write that was committed when the read began. */
+  /** For each read, by its id: the last write that was committed when the read began. */
   private readonly owed: (CommittedWrite | undefined)[] = [];
 
   constructor() {

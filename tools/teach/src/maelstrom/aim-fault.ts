@@ -26,7 +26,7 @@ export function aimFault({ recipe, forMs, atLeader, seed }: PlannedFault, view: 
   const victims = shuffled(prng, nodes)
     .filter((node) => view.running.includes(node))
     .sort((one, other) => (isLeader(other) - isLeader(one)) * (atLeader ? 1 : -1));
-  // Followers rarely talk to each other, so the leader's links come first.
+  // Followers rarely exchange messages, so the leader's links come first.
   const links = shuffled(
     prng,
     nodes.flatMap((from) => nodes.map((to): Link => [from, to])),
@@ -77,7 +77,8 @@ export function aimFault({ recipe, forMs, atLeader, seed }: PlannedFault, view: 
     case 'duplicatingNetwork':
     case 'duplicatingLink': {
       const conditions = recipe.startsWith('bad') ? lossy(prng) : duplicating(prng);
-      // The end of the earlier degradation would end this one too.
+      // If the whole network is already degraded, degrade one link instead. The end of the earlier fault would end a
+      // second network-wide fault too.
       if (recipe.endsWith('Network') && !view.isNetworkDegraded)
         return link && { kind: 'badNetwork', conditions, forMs };
       return link && { kind: 'badLink', from: link[0], to: link[1], conditions, forMs };

@@ -56,7 +56,7 @@ export class Clients {
     this.key = this.nextKey++;
     this.all = nodes.flatMap((node, at) =>
       Array.from({ length: clientsPerNode }, (_unused, offset) => ({
-        // The lower numbers belong to the clients that send init, one per node.
+        // Client numbers start after those of the clients that send `init`, of which there is one per node.
         name: `c${nodes.length + at * clientsPerNode + offset}`,
         node,
         onlyReads: offset === 0,

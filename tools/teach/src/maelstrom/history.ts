@@ -4,7 +4,6 @@ import type { Body } from './packet.js';
 import { keyMissing, preconditionFailed, refusals, register } from './register.js';
 import { explainStaleRead, labelsOf, describeStaleRead, type StaleRead } from './stale-read.js';
 
-/** One request of a client. */
 export interface Call {
   readonly client: string;
   readonly node: string;

@@ -1,8 +1,9 @@
 import { isClient, type Packet } from './packet.js';
 
 /**
- * Decides when a new process receives its messages. Requests of clients wait for `init_ok`, as in Maelstrom. Messages
- * of peers and services wait only until the process is awake, because its `init` handler may depend on them.
+ * Decides when a new process receives its messages. Client requests wait for `init_ok`, as in Maelstrom. Messages of
+ * peers and services wait only until the process has written output or a short time has passed (`awake`), because its
+ * `init` handler may depend on them.
  */
 export class Inbox {
   private stage: 'starting' | 'awake' | 'ready' = 'starting';

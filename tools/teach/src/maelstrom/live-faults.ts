@@ -59,7 +59,8 @@ export function planFaults(prng: Prng, nodeCount: number, options: FaultOptions)
   let atMs = Math.round(prng.between(300, 600));
 
   if (families.includes('partition')) {
-    // A deposed leader that still serves clients is the most common mistake, so it is not left to chance.
+    // The first fault always isolates the leader, because a deposed leader that still serves clients is the most common
+    // mistake.
     const forMs = span([2000, 2500]);
     plan.push({ atMs, forMs, recipe: 'isolate', atLeader: true, seed: prng.integer(0, 2 ** 31) });
     atMs += forMs + span(recoveryMs);

@@ -136,7 +136,7 @@ export class LiveSchedule {
       const isDone = (): boolean => probe.succeeded.has(kind) || probe.isContradicted;
       await this.awaitClients(`${when}, no ${kind} succeeded`, kind, isDone);
     }
-    // The check of the history replaces this detail with the operations.
+    // The linearizability check of the history later replaces this message with the operations involved.
     if (probe.isContradicted) this.fail('Linearizability', `${when}, a client did not find its own write`);
   }
 

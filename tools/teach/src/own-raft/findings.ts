@@ -38,6 +38,6 @@ export function mostSpecific(
 
 function rankOf(finding: Finding): number {
   const level = consequences.findIndex((guarantees) => guarantees.includes(finding.promise));
-  // A scenario tests one rule, whatever property it is filed under.
+  // A scenario tests a single rule, so its failure ranks first, unless it is a setup or liveness failure.
   return 'scenario' in finding && level < 2 ? -1 : level;
 }

@@ -10,7 +10,6 @@ export interface NotRun {
   readonly schedules: Readonly<Partial<Record<Stage, number>>>;
 }
 
-/** The tests that the command line selects. */
 export interface Selection {
   readonly scenarios: typeof scenarios;
   readonly stages: readonly Stage[];

@@ -6,7 +6,6 @@ import { generateStage, type Stage } from './stages.js';
 
 export interface StageVerdict {
   readonly stage: Stage;
-  /** How many schedules were run. */
   readonly schedules: number;
   readonly committed: number;
   readonly failures: readonly FailedSeed[];
@@ -15,7 +14,7 @@ export interface StageVerdict {
 }
 
 const failuresMax = 10;
-/** More failures that name no rule are tolerated, because a later seed may name one. */
+/** The failure limit while no failure names a specific rule. It is higher, because a later seed may name one. */
 const consequencesMax = 20;
 /** Replacing a sandbox takes seconds, so only this many are replaced. */
 const sandboxesLostMax = 2;

@@ -11,7 +11,7 @@ export const stages = {
 export type Stage = keyof typeof stages;
 
 export const defaultSchedules = 200;
-/** Without faults, schedules differ in little but the size of the group. */
+/** The stage without faults runs few schedules, because they differ in little but the size of the group. */
 const calmSchedulesMax = 20;
 
 /** How many schedules the stage runs for a value of `--schedules`. */
@@ -38,7 +38,8 @@ export function generateStage(stage: Stage, seed: number): SchedulePlan {
   const generated = drawPlan(seed, { recoveryMs });
   const timeoutMs = generated.group.raft.electionTimeoutMaxMs ?? 1000;
   const faults = generated.faults.flatMap(({ atMs, fault }): TimedFault[] => {
-    // A clock that jumps past the election timeout makes any Raft a candidate.
+    // A student's Raft has no nominations. A clock jump past the election timeout replaces one, because it makes any
+    // Raft node a candidate.
     if (fault.kind === 'nominate')
       return [{ atMs, fault: { kind: 'jumpClock', victim: fault.victim, byMs: timeoutMs } }];
     return beyondFigure2.includes(fault.kind) ? [] : [{ atMs, fault }];

@@ -5,19 +5,19 @@ import { formatPrice, describeStock, noticeFor } from './messages.js';
 const purchase = { key: 'k', name: 'tux', quantity: 3 };
 const sending: PurchaseState = { kind: 'sending', purchase, attempt: 1, mayBePlaced: false };
 
-describe('the confirmation of an order', () => {
+describe('the storefront’s order confirmation', () => {
   it.each([
     [1_077.9, 'Order 7 is placed: 3 × tux for $1,077.90.'],
     [0, 'Order 7 is placed: 3 × tux for $0.00.'],
     [undefined, 'Order 7 is placed: 3 × tux.'],
-  ])('with the cost %s reads "%s"', (cost, text) => {
+  ])('for an order with the cost %s is the text "%s"', (cost, text) => {
     const placed = nextPurchase(sending, { kind: 'responded', result: { kind: 'placed', orderNumber: 7, cost } });
 
     expect(noticeFor(placed)?.text).toBe(text);
   });
 });
 
-describe('a price', () => {
+describe('formatPrice', () => {
   it.each([
     [25.9, 'EUR', '€25.90'],
     [25, 'EUR', '€25.00'],
@@ -25,13 +25,13 @@ describe('a price', () => {
     [25.9, 'JPY', '¥25.90'],
     [25.99, 'KWD', 'KWD\u00a025.990'],
     [9_999_899_999_000.01, 'KWD', 'KWD\u00a09,999,899,999,000.010'],
-  ])('of %d %s is shown as %s, without rounding', (price, currency, text) => {
+  ])('formats %d %s as %s, without rounding', (price, currency, text) => {
     expect(formatPrice(price, currency)).toBe(text);
   });
 });
 
-describe('a sold-out toy', () => {
-  it('is shown without announcing a restock, which may be switched off', () => {
+describe('describeStock', () => {
+  it('returns "Out of stock" for a sold-out toy without announcing a restock, which may be disabled', () => {
     expect(describeStock(0).text).toBe('Out of stock');
   });
 });

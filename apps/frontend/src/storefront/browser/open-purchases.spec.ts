@@ -15,8 +15,8 @@ class MemoryStorage {
 
 const fox = { name: 'fox', quantity: 2, key: 'k1' };
 
-describe('open purchases', () => {
-  it('survive a reload of the page until they are settled', () => {
+describe('OpenPurchases (the browser’s list of purchases without a known outcome)', () => {
+  it('restores a purchase after a page reload until its outcome is known', () => {
     const storage = new MemoryStorage();
     new OpenPurchases(storage).keep(fox);
 
@@ -27,7 +27,7 @@ describe('open purchases', () => {
     expect(new OpenPurchases(storage).of('fox')).toBeUndefined();
   });
 
-  it('ignore stored values that are not purchases', () => {
+  it('ignores stored values that are not valid purchases', () => {
     const storage = new MemoryStorage();
     storage.setItem('open-purchases', JSON.stringify([fox, { name: 'tux' }, null, 7]));
 

@@ -23,18 +23,18 @@ function responded(result: PurchaseResult): PurchaseEvent {
   return { kind: 'responded', result };
 }
 
-describe('a purchase', () => {
-  it('is sent immediately', () => {
+describe('a purchase in the storefront (nextPurchase)', () => {
+  it('enters the sending state as soon as the shopper presses Buy', () => {
     expect(after(buy)).toEqual({ kind: 'sending', purchase, attempt: 1, mayBePlaced: false });
   });
 
-  it('keeps its key when the shopper presses Buy again before the response arrives', () => {
+  it('keeps its idempotency key when the shopper presses Buy again before the response arrives', () => {
     const state = after(buy, { kind: 'buy', purchase: { name: 'fox', quantity: 1, key: 'k2' } });
 
     expect(state).toMatchObject({ kind: 'sending', purchase: { key: 'k1' } });
   });
 
-  it('is retried under the same key after a response that nothing was placed', () => {
+  it('is retried with the same idempotency key after a response that the order was not placed', () => {
     const waiting = after(buy, responded(notPlaced));
     const sending = nextPurchase(waiting, { kind: 'retry_due' });
 
@@ -42,7 +42,7 @@ describe('a purchase', () => {
     expect(sending).toMatchObject({ kind: 'sending', attempt: 2, purchase: { key: 'k1' } });
   });
 
-  it('stops retrying automatically and prompts the shopper, still under the same key', () => {
+  it('is no longer retried automatically after the last attempt, and a manual retry uses the same key', () => {
     let state = after(buy);
     for (let attempt = 1; attempt < attemptsMax; attempt++)
       state = [responded(notPlaced), { kind: 'retry_due' } as const].reduce(nextPurchase, state);
@@ -52,21 +52,21 @@ describe('a purchase', () => {
     expect(nextPurchase(state, { kind: 'check_again' })).toMatchObject({ kind: 'sending', purchase: { key: 'k1' } });
   });
 
-  it('stays in doubt when a later attempt reports that it placed nothing', () => {
+  it('is still shown as possibly placed when an attempt with an unknown outcome is followed by a failed one', () => {
     const state = after(buy, responded(unknown), { kind: 'check_again' }, responded(notPlaced));
 
     expect(state).toMatchObject({ kind: 'waiting', mayBePlaced: true });
     expect(noticeFor(state)?.text).toContain('may or may not be placed');
   });
 
-  it('from an earlier page view can be checked but not discarded', () => {
+  it('stays open and offers "Check again" when it is restored from an earlier page view', () => {
     const state = after({ kind: 'restored', purchase });
 
     expect(isOpen(state)).toBe(true);
     expect(noticeFor(state)?.again).toBe('Check again');
   });
 
-  it('ends once it is placed or rejected', () => {
+  it('is closed with a notice once the order is placed or rejected', () => {
     const placed = after(buy, responded({ kind: 'placed', orderNumber: 7 }));
     const rejected = after(buy, responded({ kind: 'refused', reason: 'insufficient_stock', detail: '' }));
 
@@ -79,7 +79,7 @@ describe('a purchase', () => {
     });
   });
 
-  it('ignores stale responses and timers', () => {
+  it('ignores late responses and retry timers after the order is placed', () => {
     const placed = after(buy, responded({ kind: 'placed', orderNumber: 7 }));
 
     expect(nextPurchase(placed, responded(unknown))).toBe(placed);
@@ -91,7 +91,7 @@ describe('a purchase that the page has stopped retrying', () => {
   it.each([
     { mayBePlaced: false, key: 'other' },
     { mayBePlaced: true, key: 'first' },
-  ])('is replaced by a new purchase unless it may have been placed: $mayBePlaced', ({ mayBePlaced, key }) => {
+  ])('is replaced when the shopper presses Buy, unless it may have been placed (mayBePlaced: $mayBePlaced)', ({ mayBePlaced, key }) => {
     const first = { name: 'tux', quantity: 1, key: 'first' };
 
     const next = nextPurchase(

@@ -3,7 +3,6 @@ import type { OrderRequest } from '@toystore/contracts';
 /** One purchase. It keeps the same idempotency key until its outcome is known. */
 export type Purchase = OrderRequest;
 
-/** The result of one attempt to place an order. */
 export type PurchaseResult =
   | { readonly kind: 'placed'; readonly orderNumber: number; readonly cost?: number | undefined }
   | { readonly kind: 'refused'; readonly reason: RejectionReason; readonly detail: string }

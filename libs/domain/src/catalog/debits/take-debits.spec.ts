@@ -30,8 +30,8 @@ function newCatalog() {
 
 const tux = { intent: 3, name: 'tux', quantity: 2 };
 
-describe('TakeDebits', () => {
-  it('invalidates the products that were sold, each once, at the position of the sale', async () => {
+describe('TakeDebits (deducts ordered quantities from the catalog’s stock)', () => {
+  it('invalidates each sold product once in the caches, with the log index of the sale', async () => {
     const { takeDebits, invalidated } = newCatalog();
 
     const debits = [
@@ -45,7 +45,7 @@ describe('TakeDebits', () => {
     expect(invalidated).toEqual([{ keys: ['products/tux'], sequence: 2 }]);
   });
 
-  it('invalidates again on a retry, because the first attempt may have ended before the caches acknowledged', async () => {
+  it('invalidates the caches again on a retry, because the first attempt may have ended before they acknowledged', async () => {
     const { takeDebits, invalidated } = newCatalog();
     await takeDebits.take({ term: 1, settledThrough: 0, debits: [tux] });
 
@@ -57,7 +57,7 @@ describe('TakeDebits', () => {
     ]);
   });
 
-  it('writes nothing for a leader of an older term', async () => {
+  it('rejects a batch from an order leader of an older term without writing to the log', async () => {
     const { takeDebits, proposals } = newCatalog();
     await takeDebits.take({ term: 2, settledThrough: 0, debits: [] });
 

@@ -46,7 +46,7 @@ describe('ImportToys', () => {
     ]);
   });
 
-  it('previews the same changes without applying them', () => {
+  it('previews the changes of an import without applying them or invalidating the caches', () => {
     const { importToys, machine, invalidated } = catalog();
 
     const outcome = importToys.preview(list);

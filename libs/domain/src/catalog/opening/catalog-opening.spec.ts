@@ -39,7 +39,7 @@ function catalog({ hasStandBys }: { hasStandBys: boolean }) {
 const inTerm = (term: number) => [{ group: 'catalog', term }, new AbortController().signal] as const;
 
 describe('a catalog that becomes the leader again', () => {
-  it('begins a new epoch if another catalog may have led, and waits for the leases of the previous epoch', async () => {
+  it('starts a new cache epoch if another catalog may have led, and waits for the old epoch’s leases to expire', async () => {
     const { epoch, leadership, opening, openings } = catalog({ hasStandBys: true });
     await opening.open(...inTerm(2));
 
@@ -55,7 +55,7 @@ describe('a catalog that becomes the leader again', () => {
     ]);
   });
 
-  it('keeps its epoch when a leadership transfer fails and the term continues', async () => {
+  it('keeps its cache epoch when a leadership transfer fails and the term continues', async () => {
     const { epoch, leadership, opening, openings } = catalog({ hasStandBys: true });
     await opening.open(...inTerm(2));
 
@@ -66,7 +66,7 @@ describe('a catalog that becomes the leader again', () => {
     expect(openings).toHaveLength(1);
   });
 
-  it('keeps its epoch when it has no standbys, so that its caches keep their entries', async () => {
+  it('keeps its cache epoch when it has no standby replicas, so that the caches keep their entries', async () => {
     const { epoch, leadership, opening, openings } = catalog({ hasStandBys: false });
     await opening.open(...inTerm(2));
 

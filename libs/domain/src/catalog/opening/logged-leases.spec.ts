@@ -20,7 +20,7 @@ function runOver(entries: StockCommand[]): LoggedLeases {
 }
 
 describeLeaseRecord(
-  'the one in the log',
+  'LoggedLeases (stores the longest cache lease duration in the catalog’s log)',
   async () => {
     const entries: StockCommand[] = [];
     return { record: runOver(entries), restart: async () => runOver(entries) };

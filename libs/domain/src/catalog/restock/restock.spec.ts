@@ -69,7 +69,7 @@ describe('Restock', () => {
     expect(proposals).toEqual([]);
   });
 
-  it('tries again in the next round after one that failed', async () => {
+  it('restocks in the next round when a round has failed', async () => {
     const { restock, faults, quantities } = shop({ tux: 0 });
     faults.beforeCommit = true;
     expect(await restock.round(100)).toEqual({ kind: 'failed', error: new Error('the disk is full') });
@@ -92,7 +92,7 @@ describe('Restock', () => {
     expect(invalidated).toEqual([['products/tux']]);
   });
 
-  it('does not begin a round before the last one has ended', async () => {
+  it('skips a round while the previous round is still running', async () => {
     const { restock, proposals, holdCaches } = shop({ tux: 0 });
     const release = holdCaches();
     const first = restock.round(100);
@@ -105,7 +105,7 @@ describe('Restock', () => {
     expect(proposals).toHaveLength(1);
   });
 
-  it('does nothing before the catalog is open', async () => {
+  it('skips a round when the catalog is not yet serving', async () => {
     const { restock, proposals } = shop({ tux: 0 }, { open: false });
 
     expect(await restock.round(100)).toEqual({ kind: 'skipped' });

@@ -43,8 +43,8 @@ async function openSession({ takeSales }: ReturnType<typeof newCatalog>, term = 
   };
 }
 
-describe('a session', () => {
-  it('executes each sale number once, even if the stock runs out before the response arrives', async () => {
+describe('TakeSales (the catalog’s sales session with an order leader)', () => {
+  it('executes a resent batch only once and returns the same outcomes, even if the stock has run out since', async () => {
     const catalog = newCatalog();
     const { sell } = await openSession(catalog);
     const batch = [order('a', 'tux', 4), order('b', 'tux', 4), order('c', 'ant')];
@@ -57,7 +57,7 @@ describe('a session', () => {
     expect(catalog.machine.ledger.find('tux')).toMatchObject({ sold: 4, current: 1 });
   });
 
-  it('returns the open sales to the next leader, and rejects further sales of the previous leader', async () => {
+  it('hands the sales that are not yet in the order log to the next leader, and rejects the previous leader', async () => {
     const catalog = newCatalog();
     const { sell } = await openSession(catalog);
     await sell(1, [order('a'), order('b', 'fox')]);
@@ -77,7 +77,7 @@ describe('a session', () => {
     expect(catalog.invalidated).toEqual([[], ['products/tux', 'products/fox'], [], ['products/fox']]);
   });
 
-  it('is closed by the next one of the same leader', async () => {
+  it('rejects sales in an old session once the same leader has opened a new one', async () => {
     const catalog = newCatalog();
     const { sell } = await openSession(catalog);
     await openSession(catalog);
@@ -87,8 +87,8 @@ describe('a session', () => {
   });
 
   it.each([
-    ['that leaves numbers out', 4],
-    ['whose sales are all recorded', 1],
+    ['that skips sequence numbers', 4],
+    ['whose sequence numbers the order leader has already logged', 1],
   ])('rejects a batch %s', async (_, first) => {
     const catalog = newCatalog();
     const { sell } = await openSession(catalog);
@@ -99,7 +99,7 @@ describe('a session', () => {
     expect(catalog.machine.ledger.find('fox')?.sold).toBe(0);
   });
 
-  it('is stored in a snapshot format that earlier releases reject', async () => {
+  it('restores a session from a snapshot, whose format version is raised to 2', async () => {
     const catalog = newCatalog();
     const { sell } = await openSession(catalog);
     await sell(1, [order('a')]);

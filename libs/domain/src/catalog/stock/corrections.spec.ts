@@ -36,8 +36,8 @@ class Catalog {
   }
 }
 
-describe('a correction', () => {
-  it('sets only the figure that it names, and records the difference in stock', () => {
+describe('a manual correction of a toy’s stock or price in StockLedger', () => {
+  it('changes only the given field, and records a stock difference as an adjustment', () => {
     const catalog = new Catalog();
     catalog.sell(1, 'tux', 3);
 
@@ -49,7 +49,7 @@ describe('a correction', () => {
     expect(catalog.ledger.find('tux')).toMatchObject({ initial: 10, sold: 3, adjusted: -5, current: 2 });
   });
 
-  it('creates neither an unknown nor a removed toy', () => {
+  it('does not create a toy when the name is unknown or the toy was removed', () => {
     const catalog = new Catalog();
     catalog.correct({ action: 'remove', name: 'fox' });
 
@@ -59,8 +59,8 @@ describe('a correction', () => {
   });
 });
 
-describe('a removal', () => {
-  it('no longer counts the toy towards the product limit', () => {
+describe('the removal of a toy from StockLedger', () => {
+  it('frees the toy’s place under the limit on the number of products', () => {
     const catalog = new Catalog();
     const addOwl: StockCommand = { kind: 'import', products: [toy('owl')], productsMax: 2 };
     expect(catalog.apply(addOwl).kind).toBe('too_many');
@@ -71,7 +71,7 @@ describe('a removal', () => {
     expect(catalog.apply({ ...addOwl, products: [toy('fox')] }).kind).toBe('too_many');
   });
 
-  it('is rejected at the limit of removed products', () => {
+  it('is rejected when the limit on the number of removed toys is reached', () => {
     const catalog = new Catalog();
     catalog.correct({ action: 'remove', name: 'fox' }, 1);
 
@@ -79,7 +79,7 @@ describe('a removal', () => {
     expect(catalog.ledger.find('tux')?.current).toBe(10);
   });
 
-  it('passes the suggestion on to the next similar name', () => {
+  it('makes findSimilar suggest another similar name, or none, instead of the removed one', () => {
     const catalog = new Catalog([toy('Tux'), toy('tux')]);
 
     catalog.correct({ action: 'remove', name: 'Tux' });
@@ -89,7 +89,7 @@ describe('a removal', () => {
   });
 });
 
-describe('the search for similar names', () => {
+describe('StockLedger.searchSimilar', () => {
   it.each([
     ['TUX', ['tux', 'tuxedo cat']],
     ['tuxx', ['tux']],
@@ -98,15 +98,15 @@ describe('the search for similar names', () => {
     ['fux', ['tux', 'fox']],
     ['cat', ['tuxedo cat']],
     ['whale', []],
-  ])('finds for %s: %j', (name, similar) => {
+  ])('returns for the name %s the similar names %j', (name, similar) => {
     const { ledger } = new Catalog([toy('tuxedo cat'), toy('tux'), toy('fox')]);
 
     expect(ledger.searchSimilar(name, 3)).toEqual(similar);
   });
 });
 
-describe('the snapshot', () => {
-  it('has the format of the previous release until a correction is applied', () => {
+describe('a StockLedger snapshot', () => {
+  it('has the format of the previous release until a manual stock correction is applied', () => {
     const catalog = new Catalog([toy('tux')]);
     catalog.correct({ action: 'remove', name: 'owl' });
 
@@ -119,7 +119,7 @@ describe('the snapshot', () => {
     );
   });
 
-  it('is written and read in format 3 afterwards', () => {
+  it('is written and read in format 3 once a manual stock correction has been applied', () => {
     const stored =
       '{"version":3,"sequence":4,"loaded":true,"term":1,"settledThrough":0,"soldDebits":0,"soldDigest":"0000000000000000",' +
       '"products":[{"name":"tux","priceCents":100,"initial":10,"restocked":0,"sold":0,"current":12,"changedAt":3,"adjusted":2}],' +
@@ -138,7 +138,7 @@ describe('the snapshot', () => {
   });
 });
 
-describe('any sequence of sales, retries, restocks, imports, corrections and restarts', () => {
+describe('StockLedger under any sequence of sales, retries, restocks, imports, corrections and restarts', () => {
   const name = fc.constantFrom('tux', 'fox', 'owl');
   const figure = fc.nat(6);
   const step = fc.oneof(
@@ -157,7 +157,7 @@ describe('any sequence of sales, retries, restocks, imports, corrections and res
     fc.record({ action: fc.constant('restart' as const) }),
   );
 
-  it('matches a simple model, repeats the first result of a sale, and accounts for every sale', () => {
+  it('matches a simple model, returns the original result for a retried sale, and accounts for every sale', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
         const [catalog, neverRestarted] = [new Catalog(), new Catalog()];
@@ -207,7 +207,7 @@ describe('any sequence of sales, retries, restocks, imports, corrections and res
           const units = sold.filter((sale) => sale.name === name).reduce((sum, sale) => sum + sale.quantity, 0);
           expect([booked, initial + restocked + adjusted - units]).toEqual([units, current]);
         }
-        // The digest is computed from this text.
+        // Compare the JSON texts, because the state digest is computed from that text.
         expect(JSON.stringify(catalog.ledger.snapshot())).toBe(JSON.stringify(neverRestarted.ledger.snapshot()));
       }),
     );

@@ -31,8 +31,8 @@ function restored(snapshot: string): StockStateMachine {
 const earlierSnapshotOf = (machine: StockStateMachine): string =>
   JSON.stringify({ ...machine.ledger.snapshot(), openCosts: undefined });
 
-describe('the cost of an open sale', () => {
-  it('is the same for a repeated batch after a price change', () => {
+describe('the cost that the catalog stores for a sale that is not yet in the order log', () => {
+  it('is unchanged when the batch is resent after a price change', () => {
     expect(apply(catalogWithOpenSales(), batch)).toEqual({
       kind: 'sold',
       outcomes: ['insufficient_stock', 'sold'],
@@ -40,7 +40,7 @@ describe('the cost of an open sale', () => {
     });
   });
 
-  it('reaches the next leader through a snapshot', () => {
+  it('survives a snapshot and is returned to the next order leader', () => {
     const machine = restored(JSON.stringify(catalogWithOpenSales().snapshot()));
 
     expect(apply(machine, { kind: 'till', term: 2 })).toHaveProperty('open', [
@@ -55,7 +55,7 @@ describe('the cost of an open sale', () => {
     expect(apply(machine, batch)).toHaveProperty('results', [{ outcome: 'insufficient_stock' }, { outcome: 'sold' }]);
   });
 
-  it('is in neither the digest nor any part of the snapshot that earlier releases read', () => {
+  it('changes neither the state digest nor any part of the snapshot that earlier releases read', () => {
     const machine = catalogWithOpenSales();
 
     const earlier = earlierSnapshotOf(machine);

@@ -43,8 +43,8 @@ const log = fc.array(command, { maxLength: 30 }).map((commands): StockCommand[] 
   ...commands,
 ]);
 
-describe('any log', () => {
-  it('conserves stock and sells each intent at most once', () => {
+describe('StockLedger with any sequence of commands', () => {
+  it('conserves stock and executes each debit id at most once', () => {
     fc.assert(
       fc.property(log, (commands) => {
         const ledger = new StockLedger();
@@ -72,7 +72,7 @@ describe('any log', () => {
     );
   });
 
-  it('gives a catalog that was restored from a snapshot at any point the same state and results', () => {
+  it('reaches the same state and results when it is restored from a snapshot at any point', () => {
     fc.assert(
       fc.property(log, fc.nat(30), (commands, snapshotAt) => {
         const whole = new StockLedger();
@@ -92,7 +92,7 @@ describe('any log', () => {
     );
   });
 
-  it('remembers no debit at or below its watermark', () => {
+  it('stores no debit record whose id is at or below the settledThrough watermark', () => {
     fc.assert(
       fc.property(log, (commands) => {
         const ledger = new StockLedger();

@@ -23,7 +23,7 @@ function ledgerWithLog(ledger = new StockLedger()) {
 const outcomesOf = (result: StockResult): readonly string[] =>
   result.kind === 'debited' ? result.answers.map((response) => response.outcome) : [result.kind];
 
-describe('load', () => {
+describe('the load command of StockLedger', () => {
   it('loads the initial stock in the order of the file', () => {
     const { ledger, load } = ledgerWithLog();
 
@@ -45,7 +45,7 @@ describe('load', () => {
   });
 });
 
-describe('debit', () => {
+describe('the debit command of StockLedger', () => {
   it('sells available stock and returns the cost', () => {
     const { ledger, load, debit } = ledgerWithLog();
     load();
@@ -56,7 +56,7 @@ describe('debit', () => {
     expect(ledger.find('tux')).toMatchObject({ sold: 3, current: 7, changedAt: 2 });
   });
 
-  it('sells the last unit, and nothing beyond it', () => {
+  it('sells the last unit, and rejects debits that exceed the remaining stock', () => {
     const { ledger, load, debit } = ledgerWithLog();
     load({ tux: 2 });
 
@@ -71,7 +71,7 @@ describe('debit', () => {
     expect(ledger.find('tux')).toMatchObject({ sold: 2, current: 0 });
   });
 
-  it('executes an intent once, however often it is sent', () => {
+  it('executes a debit only once, however often its id is sent', () => {
     const { ledger, load, debit } = ledgerWithLog();
     load();
     const sale = { intent: 4, name: 'tux', quantity: 3 };
@@ -87,7 +87,7 @@ describe('debit', () => {
   it.each([
     ['insufficient_stock', { intent: 4, name: 'fox', quantity: 6 }],
     ['unknown_product', { intent: 4, name: 'unicorn', quantity: 1 }],
-  ])('records %s, and returns it to a retry even if the debit could succeed by then', (outcome, rejected) => {
+  ])('records the outcome %s, and returns it to a retry even if the debit could succeed by then', (outcome, rejected) => {
     const { ledger, load, debit, restock } = ledgerWithLog();
     load();
     const first = debit([rejected]);
@@ -100,7 +100,7 @@ describe('debit', () => {
     expect(ledger.find('fox')?.current).toBe(100);
   });
 
-  it('neither executes nor confirms a known id with other contents', () => {
+  it('neither executes nor reports as sold a debit that reuses an id with different contents', () => {
     const { ledger, load, debit } = ledgerWithLog();
     load();
     debit([{ intent: 4, name: 'tux', quantity: 3 }]);
@@ -111,7 +111,7 @@ describe('debit', () => {
     expect(ledger.find('fox')?.current).toBe(5);
   });
 
-  it('matches names exactly, including the names of object properties', () => {
+  it('reports an unknown product for a name in another letter case and for the name "constructor"', () => {
     const { load, debit } = ledgerWithLog();
     load();
 
@@ -123,7 +123,7 @@ describe('debit', () => {
     expect(outcomesOf(result)).toEqual(['unknown_product', 'unknown_product']);
   });
 
-  it('keeps the digest of what was sold', () => {
+  it('adds a sale to the digest once, and leaves rejected debits out of it', () => {
     const { ledger, load, debit } = ledgerWithLog();
     load();
     const sale = { intent: 7, name: 'tux', quantity: 1 };
@@ -134,8 +134,8 @@ describe('debit', () => {
   });
 });
 
-describe('settled watermark', () => {
-  it('deletes the records at or below it', () => {
+describe('the settledThrough watermark of StockLedger (highest debit id that needs no record any more)', () => {
+  it('deletes the debit records whose ids are at or below the watermark', () => {
     const { ledger, load, debit } = ledgerWithLog();
     load();
     debit([
@@ -149,7 +149,7 @@ describe('settled watermark', () => {
     expect(ledger.settledThrough).toBe(4);
   });
 
-  it('prevents a delayed retry of a deleted id from being executed again', () => {
+  it('prevents a delayed retry of a debit from being executed again after its record was deleted', () => {
     const { ledger, load, debit } = ledgerWithLog();
     load();
     const sale = { intent: 3, name: 'tux', quantity: 1 };
@@ -162,7 +162,7 @@ describe('settled watermark', () => {
     expect(ledger.find('tux')?.current).toBe(9);
   });
 
-  it('never decreases', () => {
+  it('does not decrease when a batch carries a lower value', () => {
     const { ledger, load, debit } = ledgerWithLog();
     load();
     debit([], { settledThrough: 9 });
@@ -173,8 +173,8 @@ describe('settled watermark', () => {
   });
 });
 
-describe('fence', () => {
-  it('refuses a batch of a lower term than it has seen, whole', () => {
+describe('fencing by leader term in StockLedger', () => {
+  it('rejects a whole batch whose term is lower than the highest term seen', () => {
     const { ledger, load, debit } = ledgerWithLog();
     load();
     debit([], { term: 5 });
@@ -186,7 +186,7 @@ describe('fence', () => {
     expect(ledger.settledThrough).toBe(0);
   });
 
-  it('is remembered across a restart', () => {
+  it('still rejects a lower term after a restore from a snapshot', () => {
     const { ledger, load, debit } = ledgerWithLog();
     load();
     debit([], { term: 5 });
@@ -201,7 +201,7 @@ describe('fence', () => {
   });
 });
 
-describe('restock', () => {
+describe('the restock command of StockLedger', () => {
   it('restocks only the products that are out of stock', () => {
     const { ledger, load, debit, restock } = ledgerWithLog();
     load({ tux: 2, fox: 2 });
@@ -214,7 +214,7 @@ describe('restock', () => {
     expect(ledger.find('fox')).toMatchObject({ restocked: 0, current: 2 });
   });
 
-  it('counts once when it is repeated', () => {
+  it('adds stock only once when it is repeated', () => {
     const { ledger, load, restock } = ledgerWithLog();
     load({ tux: 0 });
 
@@ -225,8 +225,8 @@ describe('restock', () => {
   });
 });
 
-describe('the longest lease', () => {
-  it('is the one recorded last, longer or shorter, also in a snapshot', () => {
+describe('the longest cache lease duration that StockLedger stores', () => {
+  it('is the value recorded last, even if it is shorter, and survives a snapshot', () => {
     const { ledger, apply, load } = ledgerWithLog();
     load();
     expect(ledger.longestLeaseMs).toBeUndefined();
@@ -240,7 +240,7 @@ describe('the longest lease', () => {
     expect(restarted.longestLeaseMs).toBe(2_000);
   });
 
-  it('is unknown after a snapshot from before it was recorded', () => {
+  it('is undefined after restoring a snapshot that was taken before any duration was recorded', () => {
     const { ledger, apply, load } = ledgerWithLog();
     load();
     const old = ledger.snapshot();
@@ -252,14 +252,14 @@ describe('the longest lease', () => {
   });
 });
 
-describe('import', () => {
+describe('the import command of StockLedger', () => {
   const list = [
     { name: 'tux', quantity: 99, priceCents: 300 },
     { name: 'fox', quantity: 99, priceCents: 250 },
     { name: 'owl', quantity: 7, priceCents: 100 },
   ];
 
-  it('adds new toys with their stock, changes prices, and leaves stock and other toys alone', () => {
+  it('adds new toys with their stock and updates prices, but changes neither existing stock nor unlisted toys', () => {
     const { ledger, apply, load, debit } = ledgerWithLog();
     load({ tux: 10, fox: 5, ant: 1 });
     debit([{ intent: 1, name: 'tux', quantity: 3 }]);
@@ -305,7 +305,7 @@ describe('import', () => {
     expect(ledger.find('owl')).toBeUndefined();
   });
 
-  it('charges the new price from then on', () => {
+  it('makes later sales use the imported price', () => {
     const { apply, load, debit } = ledgerWithLog();
     load();
     apply({ kind: 'import', products: list, productsMax: 100 });
@@ -314,12 +314,12 @@ describe('import', () => {
   });
 });
 
-describe('snapshots', () => {
-  it('of other software are rejected', () => {
+describe('StockLedger.restore', () => {
+  it('rejects a snapshot with an unknown format version', () => {
     expect(() => new StockLedger().restore({ version: 4 })).toThrow(/version 1, 2 or 3/);
   });
 
-  it('with figures that do not add up are rejected', () => {
+  it('rejects a snapshot whose stock figures do not add up', () => {
     const { ledger, load } = ledgerWithLog();
     load({ tux: 2 });
     const snapshot = ledger.snapshot();

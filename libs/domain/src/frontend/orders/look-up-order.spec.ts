@@ -23,7 +23,7 @@ function find(...lookups: Reaction<OrderResult>[]) {
   return new LookUpOrder(new ScriptedOrderGroup({ lookups }), { deadlineMs: 10_000 }).execute(0 as OrderNumber);
 }
 
-describe('finding an order', () => {
+describe('LookUpOrder', () => {
   it('returns the leader’s response', async () => {
     await expect(find(found)).resolves.toMatchObject({ found });
     await expect(find(absent)).resolves.toMatchObject({ found: absent });
@@ -33,13 +33,13 @@ describe('finding an order', () => {
     await expect(find(refused, timedOut, notLeader, unavailable, found)).resolves.toMatchObject({ found });
   });
 
-  it('reports that there is no leader when the deadline passes', async () => {
+  it('returns no_leader when no leader has responded by the deadline', async () => {
     await expect(find()).resolves.toMatchObject({ found: { kind: 'no_leader' } });
     await expect(find(refused, notLeader)).resolves.toMatchObject({ found: { kind: 'no_leader' } });
     await expect(find(timedOut)).resolves.toMatchObject({ found: { kind: 'no_leader' } });
   });
 
-  it('does not report an internal error as a missing leader', async () => {
+  it('throws an unexpected error, such as a 401 from a replica, instead of returning no_leader', async () => {
     await expect(find(unauthenticated)).rejects.toBe(unauthenticated);
   });
 });

@@ -35,8 +35,8 @@ function place(...placements: Reaction<PlaceOrderResult>[]) {
   return { group, settled: new SubmitOrder(group, { deadlineMs: 10_000 }).execute(request) };
 }
 
-describe('placing an order', () => {
-  it('immediately rejects orders beyond its limit, and accepts orders again when one completes', async () => {
+describe('SubmitOrder (forwards an order from the frontend to the order leader)', () => {
+  it('immediately rejects orders above its concurrency limit, and accepts orders again once others complete', async () => {
     const group = new ScriptedOrderGroup({ placements: [placed, placed, placed] });
     const held: (() => void)[] = [];
     const slow = {
@@ -66,21 +66,21 @@ describe('placing an order', () => {
     await expect(settled).resolves.toEqual({ outcome: placed, attempts: 1, leader: group.leader });
   });
 
-  it('retries under the same key when the leader changes, crashes or is unreachable', async () => {
+  it('retries with the same idempotency key when the leader changes, crashes or is unreachable', async () => {
     const { group, settled } = place(refused, notLeader, broken, timedOut, noLeader, serverError, placed);
 
     await expect(settled).resolves.toMatchObject({ outcome: placed, attempts: 7 });
     expect(new Set(group.placements.map(({ key }) => key))).toEqual(new Set(['key-1']));
   });
 
-  it('forwards the leader hint to the directory', async () => {
+  it('passes the leader named in a not-leader response on to leader discovery', async () => {
     const { group, settled } = place(notLeader, placed);
     await settled;
 
     expect(group.failures[0]).toMatchObject({ leader: { id: 'order-2', url: 'http://order-2' }, term: 8 });
   });
 
-  it('sends the remaining time to the replica', async () => {
+  it('sends the time remaining until the deadline to the replica', async () => {
     const { group, settled } = place(placed);
     await settled;
 
@@ -96,7 +96,7 @@ describe('placing an order', () => {
       outcome: 'no_leader',
     },
     {
-      circumstance: 'the leader turned the order away before it did anything',
+      circumstance: 'the leader rejected the order before processing it',
       attempts: [noLeader],
       outcome: 'no_leader',
     },
@@ -107,31 +107,31 @@ describe('placing an order', () => {
       outcome: 'outcome_unknown',
     },
     { circumstance: 'an attempt timed out', attempts: [timedOut], outcome: 'outcome_unknown' },
-    { circumstance: 'the leader itself does not know', attempts: [unknown, refused], outcome: 'outcome_unknown' },
-    { circumstance: 'the leader failed inside', attempts: [serverError, notLeader], outcome: 'outcome_unknown' },
-  ])('ends with $outcome when $circumstance and time is up', async ({ attempts, outcome }) => {
+    { circumstance: 'the leader reported an unknown outcome', attempts: [unknown, refused], outcome: 'outcome_unknown' },
+    { circumstance: 'the leader responded with 500', attempts: [serverError, notLeader], outcome: 'outcome_unknown' },
+  ])('returns $outcome at the deadline when $circumstance', async ({ attempts, outcome }) => {
     await expect(place(...attempts).settled).resolves.toMatchObject({ outcome: { kind: outcome } });
   });
 
-  it('immediately reports that the leader is overloaded, if nothing can have been placed', async () => {
+  it('returns the leader’s "overloaded" response without retrying if no earlier attempt can have placed the order', async () => {
     await expect(place(notLeader, overloaded).settled).resolves.toMatchObject({ outcome: overloaded, attempts: 2 });
   });
 
-  it('immediately reports that the catalog is unreachable, without treating it as a leader failure', async () => {
+  it('returns "unavailable" without retrying when the leader cannot reach the catalog and nothing was placed', async () => {
     await expect(place(catalogGone).settled).resolves.toMatchObject({ outcome: catalogGone, attempts: 1 });
     await expect(place(broken, catalogGone, placed).settled).resolves.toMatchObject({ outcome: placed });
   });
 
-  it('does not take "overloaded" for an answer while an earlier attempt may have been placed', async () => {
+  it('keeps retrying after an "overloaded" response if an earlier attempt may have placed the order', async () => {
     await expect(place(broken, overloaded, placed).settled).resolves.toMatchObject({ outcome: placed });
     await expect(place(broken, overloaded).settled).resolves.toMatchObject({ outcome: { kind: 'outcome_unknown' } });
   });
 
-  it('accepts an outcome from the log, even after an indeterminate attempt', async () => {
+  it('returns "insufficient stock" as final, even after an earlier attempt with an unknown outcome', async () => {
     await expect(place(broken, soldOut).settled).resolves.toMatchObject({ outcome: soldOut });
   });
 
-  it('reports its own overload when too many orders are waiting for a leader', async () => {
+  it('returns "overloaded" when too many orders are waiting for a leader to be found', async () => {
     const group = new ScriptedOrderGroup({ placements: [] });
     group.call = () => Promise.reject(new BackpressureError('callsMax', 4096));
 
@@ -140,7 +140,7 @@ describe('placing an order', () => {
     });
   });
 
-  it('reports an unknown outcome when the directory times out an attempt', async () => {
+  it('returns an unknown outcome when an attempt times out in the leader discovery client', async () => {
     const group = new ScriptedOrderGroup({});
     group.call = () =>
       Promise.reject(Object.assign(new Error('the leader did not answer within 1500 ms'), { definite: false }));
@@ -150,13 +150,13 @@ describe('placing an order', () => {
     });
   });
 
-  it('retries when the server closed the idle connection before the order arrived', async () => {
+  it('retries after a 408, with which the replica closed an idle connection before the order arrived', async () => {
     const idle = new UnexpectedAnswerError(target, { status: 408, reason: 'The request did not arrive in time.' });
 
     await expect(place(idle, placed).settled).resolves.toMatchObject({ outcome: placed, attempts: 2 });
   });
 
-  it('does not report an internal error as a missing leader', async () => {
+  it('throws an unexpected error, such as a 401 or a TypeError, instead of returning no_leader', async () => {
     await expect(place(unauthenticated).settled).rejects.toBe(unauthenticated);
     await expect(place(new TypeError('a bug')).settled).rejects.toThrow('a bug');
   });

@@ -12,7 +12,7 @@ import { shop, until } from '../testing/shopper.js';
  */
 type Point = LogPoint | CatalogPoint;
 
-/** `isIntent`: the order is one that an earlier release has left open in the log. */
+/** With `isIntent`, the order starts as an intent: an earlier release has logged it, and it has no outcome yet. */
 const points: readonly { readonly point: Point; readonly isIntent: boolean }[] = [
   { point: 'debit.arrived', isIntent: true },
   { point: 'debit.recorded', isIntent: true },
@@ -43,7 +43,7 @@ async function groupOfThree({ isIntent } = { isIntent: false }) {
     ScriptedReplica,
   ];
   await group.elect(one);
-  // The faults are meant for the order, not for the opening of the first session.
+  // Wait for the first sales session, so that the injected faults hit the order and not the opening of the session.
   await until(() => one.service.leadership.sales?.isOpen === true, 'the session is open');
   return { group, catalog, one, two, three, isIntent };
 }
@@ -87,8 +87,8 @@ async function expectExactlyOnce(
   expect([...catalog.executions.values()]).toEqual([1]);
 }
 
-describe.each(points)('at $point, of an intent: $isIntent', ({ point, isIntent }) => {
-  it('survives the death of the leader', async () => {
+describe.each(points)('an order interrupted at the step $point (left unfinished by an earlier release: $isIntent)', ({ point, isIntent }) => {
+  it('is placed exactly once when the leader crashes', async () => {
     const setup = await groupOfThree({ isIntent });
     onceAt(setup, point, async () => {
       setup.group.crash(setup.one);
@@ -98,7 +98,7 @@ describe.each(points)('at $point, of an intent: $isIntent', ({ point, isIntent }
     await expectExactlyOnce(setup);
   });
 
-  it('survives the death of the leader and of its successor', async () => {
+  it('is placed exactly once when the leader and then its successor crash', async () => {
     const setup = await groupOfThree({ isIntent });
     onceAt(setup, point, async () => {
       setup.group.crash(setup.one);
@@ -110,14 +110,14 @@ describe.each(points)('at $point, of an intent: $isIntent', ({ point, isIntent }
     await expectExactlyOnce(setup);
   });
 
-  it('survives a leader change in which the old leader keeps running', async () => {
+  it('is placed exactly once when the leader changes and the old leader keeps running', async () => {
     const setup = await groupOfThree({ isIntent });
     onceAt(setup, point, () => setup.group.elect(setup.two));
 
     await expectExactlyOnce(setup);
   });
 
-  it('survives a change to another leader and back', async () => {
+  it('is placed exactly once when leadership moves to another replica and back', async () => {
     const setup = await groupOfThree({ isIntent });
     onceAt(setup, point, async () => {
       await setup.group.elect(setup.two);
@@ -127,7 +127,7 @@ describe.each(points)('at $point, of an intent: $isIntent', ({ point, isIntent }
     await expectExactlyOnce(setup);
   });
 
-  it('survives a crash of all replicas, which then recover their log', async () => {
+  it('is placed exactly once when all replicas crash and recover from their log', async () => {
     const setup = await groupOfThree({ isIntent });
     onceAt(setup, point, async () => {
       for (const replica of [...setup.group.replicas]) setup.group.crash(replica);
@@ -139,7 +139,7 @@ describe.each(points)('at $point, of an intent: $isIntent', ({ point, isIntent }
     await expectExactlyOnce(setup);
   });
 
-  it('lets a second request with the same key join the first', async () => {
+  it('is placed exactly once when a second request with the same key arrives, and both get its number', async () => {
     const setup = await groupOfThree({ isIntent });
     let second: ReturnType<typeof shop> | undefined;
     onceAt(setup, point, () => {
@@ -151,13 +151,13 @@ describe.each(points)('at $point, of an intent: $isIntent', ({ point, isIntent }
   });
 });
 
-describe.each(['debit.arrived', 'debit.recorded'] as const)('a call to the catalog, at %s,', (point) => {
+describe.each(['debit.arrived', 'debit.recorded'] as const)('an order whose call to the catalog fails at the step %s', (point) => {
   it.each(
     (['refuse', 'break', 'silence', 'unavailable'] as const).flatMap((fate) => [
       { fate, isIntent: true },
       { fate, isIntent: false },
     ]),
-  )('is retried after the catalog fault $fate, of an intent: $isIntent', async ({ fate, isIntent }) => {
+  )('is retried and placed once after the fault $fate (left unfinished by an earlier release: $isIntent)', async ({ fate, isIntent }) => {
     const setup = await groupOfThree({ isIntent });
     onceAt(setup, point, () => fate);
 
@@ -165,8 +165,8 @@ describe.each(['debit.arrived', 'debit.recorded'] as const)('a call to the catal
   });
 });
 
-describe('two leaders', () => {
-  it('that settle one intent execute it once; the older one is fenced off', async () => {
+describe('a deposed order leader that has not noticed its successor', () => {
+  it('does not cause a second sale when both leaders send the same unfinished order to the catalog', async () => {
     const setup = await groupOfThree();
     const { group, catalog, one, two } = setup;
     let release: () => void = () => undefined;
@@ -197,8 +197,8 @@ describe('two leaders', () => {
   });
 });
 
-describe('a leader whose catalog has seen a later term', () => {
-  it('steps down', async () => {
+describe('an order leader', () => {
+  it('steps down and sells nothing when the catalog has already seen a later term', async () => {
     const setup = await groupOfThree();
     const { group, catalog, one } = setup;
     await catalog.transport.request({
@@ -216,8 +216,8 @@ describe('a leader whose catalog has seen a later term', () => {
   });
 });
 
-describe('the catalog', () => {
-  it('receives the watermark up to which it may delete its records', async () => {
+describe('the catalog’s deduplication records', () => {
+  it('are deleted once the order leader reports that it has logged those sales', async () => {
     const { group, catalog } = await groupOfThree();
     for (let order = 0; order < 5; order++) await shop(group, { key: `k${order}`, name: 'fox', quantity: 1 });
 

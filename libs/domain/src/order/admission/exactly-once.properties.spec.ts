@@ -77,16 +77,16 @@ const ordersOf = (hasIntents: boolean) =>
     (orders, fates) => placeAll(orders, fates, hasIntents),
   );
 
-describe('orders under faults', () => {
+describe('concurrent orders under random crashes, leader changes and catalog faults', () => {
   it.each([true, false])(
-    'are placed exactly once, with dense numbers, on equal replicas (left open by an earlier release: %s)',
+    'are placed exactly once, numbered without gaps, on identical replicas (left unfinished by an earlier release: %s)',
     async (hasIntents) => {
       await fc.assert(ordersOf(hasIntents), { numRuns: 60, endOnFailure: true });
     },
     120_000,
   );
 
-  it('are placed when elections overlap, because the end of one term does not end a later term', async () => {
+  it('are placed when elections overlap and an old term ends after a later term has begun', async () => {
     await fc.assert(ordersOf(true), { seed: 7393692, path: '876', numRuns: 1, endOnFailure: true });
   }, 120_000);
 });

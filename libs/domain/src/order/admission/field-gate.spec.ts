@@ -22,7 +22,7 @@ const place = (order: ReturnType<typeof orderOf>) =>
   one.service.placeOrder.place({ ...order, deadline: performance.now() + 600_000 });
 
 describe('an order with a note', () => {
-  it('raises the version of both logs once, which orders without one never do', async () => {
+  it('raises the log format version of the order service and the catalog once, unlike orders without a note', async () => {
     await group.elect(one);
     await Promise.all([place(orderOf('a')), place(noted('empty', ''))]);
     expect([group.commandsNeeded, catalog.logVersion]).toEqual([2, 2]);
@@ -43,7 +43,7 @@ describe('an order with a note', () => {
     ['order-2 is of an earlier release', () => (two.knownVersion = 2)],
     ['order-2 does not respond', () => group.crash(two)],
     ['the catalog is of an earlier release', () => (catalog.knownVersion = 2)],
-  ])('is rejected while %s, and its key remains unused', async (why, arrange) => {
+  ])('is rejected while %s, and its idempotency key remains unused', async (why, arrange) => {
     arrange();
     await group.elect(one);
 
@@ -53,7 +53,7 @@ describe('an order with a note', () => {
     expect(await place(orderOf('a'))).toMatchObject({ kind: 'placed', orderNumber: 0 });
   });
 
-  it('is rejected when a member that supported notes has been rolled back', async () => {
+  it('is rejected when a replica has been rolled back to a release without notes', async () => {
     await group.elect(one);
     await place(orderOf('a'));
 
@@ -88,7 +88,7 @@ describe('an order with a note', () => {
     expect(two.machine.ledger.findOrder(0)?.note).toBe('for Ada');
   });
 
-  it('is replayed only for a request with the same note', async () => {
+  it('is replayed for a repeated idempotency key only if the request has the same note', async () => {
     await group.elect(one);
     await Promise.all([place(noted('a')), place(orderOf('b'))]);
 
@@ -97,7 +97,7 @@ describe('an order with a note', () => {
     expect(results.map(({ kind }) => kind)).toEqual(['placed', 'key_reused', 'key_reused', 'key_reused']);
   });
 
-  it('fits into the log among a thousand orders of the maximum size', async () => {
+  it('keeps each log entry below 900 kB when 1,024 orders of the maximum size arrive concurrently', async () => {
     catalog.stock.set('🧸'.repeat(64), 1_024 * orderQuantityMax);
     catalog.prices.set('🧸'.repeat(64), priceCentsMax);
     await group.elect(one);

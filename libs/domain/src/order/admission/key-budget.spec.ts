@@ -5,8 +5,8 @@ import { shop, until } from '../testing/shopper.js';
 import { admissionOptionsDefault } from './admission-options.js';
 import { KeyBudget } from './key-budget.js';
 
-describe('KeyBudget', () => {
-  it('accepts every order below the limit, and one order per second above it', () => {
+describe('KeyBudget (limits the memory used for idempotency keys)', () => {
+  it('accepts every order below the memory limit, and one order per second once the limit is reached', () => {
     const ledger = { keyBytes: 99 };
     const budget = new KeyBudget(ledger, 100);
 
@@ -22,7 +22,7 @@ describe('KeyBudget', () => {
   });
 });
 
-describe('a leader whose key memory is full', () => {
+describe('an order leader whose memory for idempotency keys is full', () => {
   let group: ScriptedGroup;
 
   afterEach(() => group.end());
@@ -39,7 +39,7 @@ describe('a leader whose key memory is full', () => {
     return { catalog, place };
   }
 
-  it('rejects new orders with the reason, and places none of them', async () => {
+  it('rejects excess new orders as overloaded, names memory as the reason, and sells nothing for them', async () => {
     const { catalog, place } = await storeWithFullMemory();
 
     const results = await Promise.all(['a', 'b', 'c', 'd', 'e'].map(place));
@@ -50,7 +50,7 @@ describe('a leader whose key memory is full', () => {
     expect(catalog.stock.get('tux')).toBe(100 - 1 - (results.length - rejected.length));
   });
 
-  it('still responds to requests with stored keys', async () => {
+  it('still replays the response for an idempotency key that it has stored', async () => {
     const { place } = await storeWithFullMemory();
 
     const results = await Promise.all(['a', 'b', 'first', 'first'].map(place));

@@ -5,14 +5,14 @@ import { FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup } from '../testing/scripted-group.js';
 import { shop } from '../testing/shopper.js';
 
-describe('an order', () => {
+describe('an order whose idempotency key may be sent quoted or unquoted', () => {
   it.each([
     { keys: ['k'], stored: ['k'] },
     { keys: ['"k"'], stored: ['"k"'] },
     { keys: ['"k"', 'k', '"k"', 'k'], stored: ['"k"'] },
     { keys: ['k', '"k"'], stored: ['k'] },
     { keys: ['k', '"my key"'], stored: ['k', '"my key"'] },
-  ])('is stored as $stored when $keys arrive before any of them is in the log', async ({ keys, stored }) => {
+  ])('is logged under the keys $stored when requests with the keys $keys arrive concurrently', async ({ keys, stored }) => {
     const group = new ScriptedGroup(new FakeCatalog({ tux: 9 }));
     await group.elect(group.addReplica('order-a'));
 
@@ -27,7 +27,7 @@ describe('an order', () => {
     ['k', 0],
     ['"k"', 1],
   ])(
-    'is found under the exact spelling %s if an old log has both spellings as two orders',
+    'is found by the exact key %s when an old log has the quoted and the unquoted key as two orders',
     async (key, orderNumber) => {
       const group = new ScriptedGroup(new FakeCatalog({ tux: 9 }));
       const order = { fingerprint: hash64('1 tux'), name: 'tux', quantity: 1 };
@@ -46,7 +46,7 @@ describe('an order', () => {
     },
   );
 
-  it('is placed once for both spellings of its key, even when they arrive concurrently', async () => {
+  it('is placed only once for the quoted and the unquoted key, even when both arrive concurrently', async () => {
     const group = new ScriptedGroup(new FakeCatalog({ tux: 9 }));
     const replica = group.addReplica('order-a');
     await group.elect(replica);

@@ -6,7 +6,7 @@ import { shop, until } from '../testing/shopper.js';
 const order = '"key":"k","fingerprint":"b19769de381accc8","name":"tux","quantity":3';
 
 describe('an order in the log', () => {
-  it('has the bytes that earlier releases write', async () => {
+  it('is serialized to the same JSON that earlier releases write', async () => {
     const entry = `{"kind":"sales","first":1,"sales":[{${order},"outcome":"sold"}]`;
     const group = new ScriptedGroup(new FakeCatalog({ tux: 9 }));
     const leader = group.addReplica('order-a');

@@ -26,7 +26,7 @@ async function costOf(key: string): Promise<number | undefined> {
 }
 
 describe('the cost of an order', () => {
-  it('is recorded from the first order of a new store, without raising the log version', async () => {
+  it('is recorded starting with a new store’s first order, without raising the log format version', async () => {
     await group.elect(one);
 
     expect(await costOf('a')).toBe(77.97);
@@ -34,7 +34,7 @@ describe('the cost of an order', () => {
     expect([group.commandsNeeded, catalog.logVersion]).toEqual([logVersionMin, logVersionMin]);
   });
 
-  it('is the same on a replay after a price change, at a leader that was restored from a snapshot', async () => {
+  it('is unchanged when the order is retried after a price change, at a leader restored from a snapshot', async () => {
     await group.elect(one);
     await costOf('a');
     catalog.prices.set('tux', 10);
@@ -47,7 +47,7 @@ describe('the cost of an order', () => {
     expect(await shop(group, order('b'))).toMatchObject({ replayed: true, cost: 0.3 });
   });
 
-  it('has the price of the sale when the leader dies before it records the sale', async () => {
+  it('uses the price at the time of the sale when the leader crashes before logging it and the price changes', async () => {
     await group.elect(one);
     catalog.at = async (point, batch) => {
       if (point !== 'debit.recorded' || !('orders' in batch) || !one.isAlive) return 'go on';

@@ -155,7 +155,10 @@ export class PlaceOrder {
     return this.keyBudget.takesOneMore(performance.now()) ? undefined : keyMemoryFull;
   }
 
-  /** Waits for the outcome of an intent that an earlier release left open. */
+  /**
+   * Waits for the outcome of an intent: an order that an earlier release logged before its sale, and that has no
+   * outcome yet.
+   */
   private async awaitSettlement(order: KeyedOrder, deadline: number): Promise<PlaceOrderResult> {
     const settlement = await this.ports.waiters.wait({ ...order, deadline });
     return settlement === undefined

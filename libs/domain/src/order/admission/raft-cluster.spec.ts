@@ -41,7 +41,7 @@ function clusterOf(catalog: FakeCatalog, clock: ManualClock) {
   return { cluster, services };
 }
 
-describe('three replicas', () => {
+describe('three order replicas with real Raft elections and logs', () => {
   it('place each order once while their leader is killed repeatedly', async () => {
     Logger.overrideLogger(false);
     const catalog = new FakeCatalog({ tux: 1_000, fox: 5 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { keyReused, notSold, outcomeUnknown, overloaded, unavailable } from './rejections.js';
 
 /** Clients display these messages and other programs compare them, so they must not change without a reason. */
-describe('the message for a rejected order', () => {
+describe('the error message for a rejected order', () => {
   const tux = { name: 'tux', quantity: 5 };
 
   it.each([
@@ -12,7 +12,7 @@ describe('the message for a rejected order', () => {
     [unavailable('the catalog does not answer'), 'The order was not placed: the catalog does not answer.'],
     [overloaded('4096 orders wait'), 'The order was not placed: 4096 orders wait.'],
     [outcomeUnknown('it was late'), 'The outcome is unknown: it was late. Retry with the same Idempotency-Key.'],
-  ])('%j', ({ detail }, message) => {
+  ])('has the expected wording for %j', ({ detail }, message) => {
     expect(detail).toBe(message);
   });
 });

@@ -8,7 +8,6 @@ import { retryDelayMs } from './retry-delay.js';
 import type { OrderCommand, OrderCommandResult } from '../ledger/order-command.js';
 import type { OrderLedger } from '../ledger/order-ledger.js';
 
-/** The dependencies of a `LeaderTerm`. */
 export interface LeaderTermPorts {
   readonly ledger: OrderLedger;
   readonly log: ReplicatedLog<OrderCommand, OrderCommandResult>;

@@ -12,8 +12,8 @@ function pending(...keys: string[]): PendingOrders {
   return orders;
 }
 
-describe('pending orders', () => {
-  it('are sent in batches, and a batch without a response is resent with the same numbers', () => {
+describe('PendingOrders (the leader’s queue of orders that are not yet in its log)', () => {
+  it('returns a batch that got no response again, with the same orders and sequence numbers', () => {
     const orders = pending('a', 'b', 'c');
 
     const sent = orders.batch(2);
@@ -27,7 +27,7 @@ describe('pending orders', () => {
     expect(orders.unrecorded(9)).toMatchObject({ first: 1, items: [{ outcome: 'sold' }, { key: 'b' }] });
   });
 
-  it('remain in the sold stage until the log contains them', () => {
+  it('lists a sold order as unrecorded until the log contains it', () => {
     const orders = pending('a', 'b', 'c');
     orders.batch(9);
     orders.responded([{ outcome: 'sold' }, { outcome: 'sold' }, { outcome: 'sold' }]);
@@ -38,7 +38,7 @@ describe('pending orders', () => {
     expect(orders.unrecorded(9)).toMatchObject({ first: 3, items: [{ key: 'c' }] });
   });
 
-  it('include the open sales of a new session, and unsold orders that were sent return to the front of the queue', () => {
+  it('adopts the catalog’s unlogged sales in a new session, and requeues sent but unsold orders first', () => {
     const orders = pending('a', 'b');
     orders.batch(2);
     orders.add(order('c'));
@@ -51,7 +51,7 @@ describe('pending orders', () => {
     expect([orders.batch(9).first, keysOf(orders.batch(9))]).toEqual([8, ['a', 'c']]);
   });
 
-  it('can be removed while they are waiting', () => {
+  it('leaves an order out of the next batch when it is removed while waiting', () => {
     const orders = pending('a', 'b');
     const taken = orders.find('a');
     if (taken !== undefined) orders.remove(taken);

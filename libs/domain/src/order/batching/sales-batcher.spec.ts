@@ -24,8 +24,8 @@ const untilOpen = ({ service }: ScriptedReplica) =>
 const orderOf = (key: string) => ({ key, name: 'tux', quantity: 1 });
 const soon = () => performance.now() + 600_000;
 
-describe('orders in a session', () => {
-  it('take one log entry each, after the entry that marks the session', async () => {
+describe('the order leader’s batching of sales to the catalog', () => {
+  it('writes one log entry when it opens a session with the catalog, and one more for a single order', async () => {
     const { group, one } = await groupOfTwo();
     await untilOpen(one);
 
@@ -37,7 +37,7 @@ describe('orders in a session', () => {
     ]);
   });
 
-  it('are looked up only once per spelling of a new key, because a lookup searches all stored keys', async () => {
+  it('looks a new idempotency key up only once unquoted and once quoted, because lookups are expensive', async () => {
     const { one } = await groupOfTwo();
     await untilOpen(one);
     const lookup = jest.spyOn(one.machine.ledger, 'lookup');
@@ -49,7 +49,7 @@ describe('orders in a session', () => {
     expect(keys).toEqual(['a', '"a"']);
   });
 
-  it('are recovered by the next leader, including unrecorded sales from before the last batch', async () => {
+  it('lets the next leader log every sale that the crashed leader had not logged, also from earlier batches', async () => {
     const { catalog, group, one, two } = await groupOfTwo();
     await untilOpen(one);
     group.at = () => new Promise(() => undefined);
@@ -67,7 +67,7 @@ describe('orders in a session', () => {
     expect(two.machine.ledger.soldDigest).toBe(catalog.soldDigest);
   });
 
-  it('that were not sent to the catalog are rejected immediately when the leader is deposed', async () => {
+  it('immediately rejects orders that were not yet sent to the catalog when the leader is deposed', async () => {
     const { catalog, group, one, two } = await groupOfTwo();
     await untilOpen(one);
     const release = catalog.holdCalls();
@@ -86,7 +86,7 @@ describe('orders in a session', () => {
     expect(catalog.stock.get('tux')).toBe(8);
   });
 
-  it('wait for more orders, or for the log, while many are being recorded', async () => {
+  it('delays a small batch while a large one is being logged, until more orders arrive or the log write ends', async () => {
     const { catalog, group, one } = await groupOfTwo();
     await untilOpen(one);
     let record = (): void => undefined;
@@ -110,10 +110,10 @@ describe('orders in a session', () => {
   });
 
   it.each([
-    { what: 'one', keys: ['a'] },
-    { what: 'several', keys: ['a', 'b'] },
-    { what: 'two requests for one', keys: ['a', 'a'] },
-  ])('are rejected and not placed when the catalog turns out to be down, with $what', async ({ keys }) => {
+    { what: 'one order', keys: ['a'] },
+    { what: 'several orders', keys: ['a', 'b'] },
+    { what: 'two requests for the same order', keys: ['a', 'a'] },
+  ])('rejects orders as unavailable and places none when the catalog is down, given $what', async ({ keys }) => {
     const { catalog, group, one } = await groupOfTwo();
     await untilOpen(one);
     catalog.isDown = true;
@@ -128,7 +128,7 @@ describe('orders in a session', () => {
     expect(catalog.stock.get('tux')).toBe(9);
   });
 
-  it('are not reported as unplaced if the catalog crashes while selling them, and complete when it is back', async () => {
+  it('keeps an order pending if the catalog crashes while selling it, and places it when the catalog is back', async () => {
     const { catalog, group, one } = await groupOfTwo();
     await untilOpen(one);
     catalog.at = (point) => {
@@ -148,7 +148,7 @@ describe('orders in a session', () => {
     expect(catalog.stock.get('tux')).toBe(9);
   });
 
-  it('reject a different order with the key of a pending one', async () => {
+  it('rejects a different order that reuses the idempotency key of a pending order', async () => {
     const { catalog, one } = await groupOfTwo();
     await untilOpen(one);
     const release = catalog.holdCalls();
@@ -162,8 +162,8 @@ describe('orders in a session', () => {
   });
 });
 
-describe('orders during a hold', () => {
-  it('wait while a client reads the store, once the log contains every sale', async () => {
+describe('hold() on the sales batcher (pauses sales for a consistent read of the store)', () => {
+  it('resolves once every completed sale is in the log, and makes new orders wait until release()', async () => {
     const { catalog, group, one } = await groupOfTwo();
     await untilOpen(one);
     const batcher = one.service.leadership.sales!;
@@ -183,7 +183,7 @@ describe('orders during a hold', () => {
     expect(await waiting).toMatchObject({ kind: 'placed' });
   });
 
-  it('resume when a hold expires, and the caller of the hold learns that it expired', async () => {
+  it('lets orders resume when its time limit expires, and release() then returns false', async () => {
     const { group, one } = await groupOfTwo();
     await untilOpen(one);
     const batcher = one.service.leadership.sales!;

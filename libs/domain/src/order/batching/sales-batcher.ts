@@ -155,9 +155,9 @@ export class SalesBatcher {
   }
 
   /**
-   * Whether to send a batch now. A batch costs the store ten times as much as one additional order in a batch. A few
-   * orders therefore wait for more while many others are being recorded. They wait at most until those are recorded,
-   * which is when their shoppers send their next orders.
+   * Whether to send a batch now. A batch costs the store ten times as much as one additional order in a batch. A small
+   * batch is therefore delayed while many sales are being recorded. The delay ends at the latest when those sales are
+   * recorded, which is when their shoppers send their next orders.
    */
   private get isWorthACall(): boolean {
     const { unsoldCount, soldCount } = this.pending;

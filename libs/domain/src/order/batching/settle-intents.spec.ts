@@ -30,8 +30,8 @@ function watchDebits(...fates: 'break'[]) {
   return calls;
 }
 
-describe('intents that an earlier release has left open', () => {
-  it('are settled when the catalog is back, and their clients receive the order numbers', async () => {
+describe('orders that an earlier release has logged but not yet debited from the stock', () => {
+  it('are completed when the catalog is reachable again, and their clients receive the order numbers', async () => {
     group.leaveIntent(orderOf('old'));
     catalog.isDown = true;
     await group.elect(one);
@@ -44,7 +44,7 @@ describe('intents that an earlier release has left open', () => {
     expect(catalog.stock.get('tux')).toBe(4_998);
   });
 
-  it('are sent in batches, oldest first, with retries and with the settled watermark', async () => {
+  it('are sent to the catalog in batches, oldest first, with retries, and the catalog deletes finished records', async () => {
     const ids = Array.from({ length: 300 }, (_, offset) => offset + 1);
     for (const id of ids) group.leaveIntent(orderOf(`k${id}`));
     const calls = watchDebits('break');
@@ -56,7 +56,7 @@ describe('intents that an earlier release has left open', () => {
     expect([catalog.stock.get('tux'), catalog.recordedCount]).toEqual([4_700, 44]);
   });
 
-  it('are not resent by the next leader once they are settled', async () => {
+  it('are not resent to the catalog by the next leader once they are completed', async () => {
     group.leaveIntent(orderOf('old'));
     const calls = watchDebits();
     await group.elect(one);
@@ -68,7 +68,7 @@ describe('intents that an earlier release has left open', () => {
     expect(calls).toEqual([[1]]);
   });
 
-  it('stay open if the catalog reports them as settled, and block no other order', async () => {
+  it('stay unfinished if the catalog claims to have deleted their records, and block no other order', async () => {
     const body = JSON.stringify({ term: 0, settledThrough: 1, debits: [] });
     await catalog.transport.request({ method: 'POST', path: '/debits', body, deadlineMs: 60_000 });
     for (const key of ['strange', 'old']) group.leaveIntent(orderOf(key));

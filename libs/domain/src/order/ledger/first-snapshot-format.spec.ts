@@ -21,7 +21,7 @@ const stored = {
   ],
 };
 
-describe('a snapshot of version 1', () => {
+describe('an OrderLedger snapshot in format version 1', () => {
   it('is restored completely, and survives another snapshot and restore', () => {
     const ledger = new OrderLedger();
     ledger.restore(stored);

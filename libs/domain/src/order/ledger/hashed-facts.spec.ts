@@ -21,8 +21,8 @@ const log: readonly { readonly command: OrderCommand; readonly hash: string }[] 
   },
 ];
 
-describe('hash compatibility with earlier releases', () => {
-  it('holds for the state hash after each kind of order entry', () => {
+describe('hashes of the order ledger', () => {
+  it('the state hash after each kind of log entry equals the hash that earlier releases compute', () => {
     const ledger = new OrderLedger();
 
     const hashes = log.map(({ command }, offset) => {
@@ -33,7 +33,7 @@ describe('hash compatibility with earlier releases', () => {
     expect(hashes).toEqual(log.map(({ hash }) => hash));
   });
 
-  it('holds for the fingerprint of an order', () => {
+  it('the fingerprint of an order equals the one that earlier releases compute', () => {
     expect(fingerprintOf({ name: 'tux', quantity: 3 })).toBe('b19769de381accc8');
   });
 });

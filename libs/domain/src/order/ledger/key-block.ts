@@ -70,7 +70,6 @@ export class KeyBlock {
     return block;
   }
 
-  /** The offset of the first record. */
   static readonly start = firstOffset;
 
   /** The offset at which the next record will be written. */

@@ -30,7 +30,7 @@ const key = fc.oneof(
 );
 const fingerprint = fc.oneof(fc.stringMatching(/^[0-9a-f]{16}$/), visible);
 
-describe('KeyMemory', () => {
+describe('KeyMemory (stores the idempotency keys of finished orders)', () => {
   it('returns the stored keys, oldest first, until they expire', () => {
     const finish = fc.record({ key, fingerprint, settlement, pauseMs: fc.nat(300) });
     fc.assert(
@@ -56,7 +56,7 @@ describe('KeyMemory', () => {
     );
   });
 
-  it('finds keys and expires them in order when they fill several blocks', () => {
+  it('finds keys and expires them in order when they fill several memory blocks', () => {
     const memory = new KeyMemory(retentionMs);
     const count = 60_000;
     const settlementOf = (number: number): Settlement => ({ kind: 'placed', number, version: `e;${number}` });
@@ -95,7 +95,7 @@ describe('KeyMemory', () => {
     expect(memory.bytes).toBe(0);
   });
 
-  it('has room for a key of any length', () => {
+  it('stores and finds a key of two million characters', () => {
     const memory = new KeyMemory(retentionMs);
     const long = 'k'.repeat(2_000_000);
     memory.remember({ key: long, fingerprint: 'f', settlement: { kind: 'placed', number: 1 }, finishedAt: 1 });

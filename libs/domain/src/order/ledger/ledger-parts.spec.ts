@@ -34,8 +34,8 @@ function sell(ledger: OrderLedger, from: number, to: number): void {
   }
 }
 
-describe('a large ledger', () => {
-  it('writes each full block to the snapshot’s parts once, and is restored from them', () => {
+describe('an OrderLedger with 70,000 orders', () => {
+  it('stores each full block of data only once across snapshots, and is restored from those blocks', () => {
     const ledger = new OrderLedger();
     const parts = new PartsInMemory();
     sell(ledger, 0, orderCount);

@@ -1,7 +1,7 @@
 import type { KeyedOrder } from '@toystore/contracts';
 import { invariant } from './invariant.js';
 
-/** An intent that has no outcome yet. */
+/** An order that an earlier release logged before its sale (an intent), and that has no outcome yet. */
 export interface OpenIntent extends KeyedOrder {
   readonly intent: number;
 }

@@ -14,8 +14,8 @@ function filled(contents: OptionalContents, some: readonly number[]) {
   return contents;
 }
 
-describe('the optional fields of orders', () => {
-  it('are found across blocks, also after a restart in the middle of one', () => {
+describe('the optional fields of orders, such as notes', () => {
+  it('are found by order number across storage blocks, also after a restart with a partly filled block', () => {
     const stored = filled(new OptionalContents(), numbers.slice(0, 5_000)).written();
 
     const contents = filled(new OptionalContents(stored.map(({ bytes }) => bytes)), numbers.slice(5_000));
@@ -25,7 +25,7 @@ describe('the optional fields of orders', () => {
     expect(contents.written()[0]?.bytes === stored[0]?.bytes).toBe(true);
   });
 
-  it('are in the hash and the snapshot of a ledger, and leave no trace where no order has one', () => {
+  it('are included in the ledger’s hash and snapshot, and add nothing to the snapshot when no order has any', () => {
     const [plain, noted] = [{}, { note: 'for Ada' }].map((optional) => {
       const ledger = new OrderLedger();
       const sale = { key: 'k', fingerprint: 'f', name: 'tux', quantity: 1, ...optional, outcome: 'sold' } as const;

@@ -38,8 +38,8 @@ function replay(commands: readonly OrderCommand[], ledger = new OrderLedger(), f
   return ledger;
 }
 
-describe('any log', () => {
-  it('gives each key at most one order, and orders dense numbers', () => {
+describe('OrderLedger with any sequence of commands', () => {
+  it('places at most one order per idempotency key, and numbers orders without gaps', () => {
     fc.assert(
       fc.property(log, (commands) => {
         const ledger = new OrderLedger();
@@ -61,7 +61,7 @@ describe('any log', () => {
     );
   });
 
-  it('gives a replica that was restored from a snapshot at any point the same state', () => {
+  it('reaches the same state when it is restored from a snapshot at any point', () => {
     fc.assert(
       fc.property(log, fc.nat(40), fc.boolean(), (generated, snapshotAt, hasSession) => {
         const commands = hasSession ? [openSession, ...generated] : generated;
@@ -79,7 +79,7 @@ describe('any log', () => {
     );
   });
 
-  it('never has an open intent at or below its watermark, and the watermark never decreases', () => {
+  it('keeps its settledThrough watermark below every pending order request, and never decreases it', () => {
     fc.assert(
       fc.property(log, (commands) => {
         const ledger = new OrderLedger();
@@ -96,8 +96,8 @@ describe('any log', () => {
   });
 });
 
-describe('repetitions', () => {
-  it('of intents and outcomes, anywhere after the first, change no order and no number', () => {
+describe('OrderLedger with duplicated log entries', () => {
+  it('places the same orders when order requests and their outcomes are repeated at any later point', () => {
     fc.assert(
       fc.property(
         fc.array(fc.constantFrom(...results), { minLength: 1, maxLength: 8 }),

@@ -22,8 +22,8 @@ function ledgerWithLog(ledger = new OrderLedger()) {
   };
 }
 
-describe('intents', () => {
-  it('identifies an intent by the log index of its entry', () => {
+describe('OrderLedger applying an intent (a logged order request that awaits its outcome)', () => {
+  it('uses the index of the log entry as the id of the request', () => {
     const { intent, skipEntries, ledger } = ledgerWithLog();
 
     skipEntries(4);
@@ -33,7 +33,7 @@ describe('intents', () => {
     expect(ledger.openIntents()[0]).toMatchObject({ key: 'a', name: 'tux', quantity: 1 });
   });
 
-  it('ignores a second intent of a key whose first is open, and lets its caller join', () => {
+  it('returns the id of the pending request, and opens no second one, when its idempotency key is repeated', () => {
     const { intent, ledger } = ledgerWithLog();
     intent('a');
 
@@ -43,7 +43,7 @@ describe('intents', () => {
     expect(ledger.openCount).toBe(1);
   });
 
-  it('returns the first outcome for a second intent with a finished key', () => {
+  it('returns the original outcome when the idempotency key of a finished request is repeated', () => {
     const { intent, outcome, ledger } = ledgerWithLog();
     intent('a');
     outcome(1);
@@ -57,7 +57,7 @@ describe('intents', () => {
   it.each([
     ['open', false],
     ['finished', true],
-  ])('reports a conflict when an %s key is used for another body', (_state, finish) => {
+  ])('reports a conflict when the idempotency key of a request that is %s is reused with another body', (_state, finish) => {
     const { intent, outcome, ledger } = ledgerWithLog();
     intent('a', 'tux', 1);
     if (finish) outcome(1);
@@ -70,8 +70,8 @@ describe('intents', () => {
   });
 });
 
-describe('outcomes', () => {
-  it('numbers orders from 0 in the order in which they are applied, not requested', () => {
+describe('OrderLedger applying the outcome of an order request', () => {
+  it('numbers orders from 0 in the order in which their outcomes are applied, not the order of the requests', () => {
     const { intent, outcome, ledger } = ledgerWithLog();
     intent('a', 'tux');
     intent('b', 'fox');
@@ -85,7 +85,7 @@ describe('outcomes', () => {
     ]);
   });
 
-  it('lets the first outcome of an intent win', () => {
+  it('keeps the first outcome of a request and ignores a later one', () => {
     const { intent, outcome, ledger } = ledgerWithLog();
     intent('a');
     outcome(1, 'insufficient_stock');
@@ -100,7 +100,7 @@ describe('outcomes', () => {
     });
   });
 
-  it('uses no order number for a rejected intent', () => {
+  it('uses no order number for a rejected request', () => {
     const { intent, outcome, ledger } = ledgerWithLog();
     intent('a');
     intent('b');
@@ -112,7 +112,7 @@ describe('outcomes', () => {
     expect(ledger.orderCount).toBe(1);
   });
 
-  it('ignores an outcome of an id that never was an intent', () => {
+  it('ignores an outcome whose id belongs to no request', () => {
     const { outcome, ledger } = ledgerWithLog();
 
     outcome(77);
@@ -120,7 +120,7 @@ describe('outcomes', () => {
     expect(ledger.orderCount).toBe(0);
   });
 
-  it('keeps the digest and the units of what was sold', () => {
+  it('updates the digest of sales and the units sold per product, leaving out rejected requests', () => {
     const { intent, outcome, ledger } = ledgerWithLog();
     intent('a', 'tux', 3);
     intent('b', 'fox', 2);
@@ -144,8 +144,8 @@ describe('outcomes', () => {
   });
 });
 
-describe('settled watermark', () => {
-  it('is one less than the oldest open intent', () => {
+describe('the settledThrough watermark of OrderLedger', () => {
+  it('is one less than the log index of the oldest pending order request', () => {
     const { intent, outcome, ledger } = ledgerWithLog();
     intent('a');
     intent('b');
@@ -158,7 +158,7 @@ describe('settled watermark', () => {
     expect(ledger.settledThrough).toBe(2);
   });
 
-  it('reaches the last applied entry when nothing is open', () => {
+  it('is the index of the last applied entry when no order request is pending', () => {
     const { intent, outcome, ledger } = ledgerWithLog();
     intent('a');
 
@@ -168,8 +168,8 @@ describe('settled watermark', () => {
   });
 });
 
-describe('idempotency keys', () => {
-  it('are remembered for 25 hours of log time after the order ended', () => {
+describe('idempotency keys in OrderLedger', () => {
+  it('are remembered for 25 hours after the order’s outcome, measured by log timestamps', () => {
     const { intent, outcome, wait, ledger } = ledgerWithLog();
     intent('a');
     wait(30 * hourMs);
@@ -181,7 +181,7 @@ describe('idempotency keys', () => {
     expect(ledger.lookup('a', 'tux/1').kind).toBe('finished');
   });
 
-  it('are new again after that, from the next entry on', () => {
+  it('can be used for a new order 25 hours after the first order’s outcome', () => {
     const { intent, outcome, wait, ledger } = ledgerWithLog();
     intent('a');
     outcome(1);
@@ -193,7 +193,7 @@ describe('idempotency keys', () => {
     expect(ledger.orderCount).toBe(1);
   });
 
-  it('of open intents never expire', () => {
+  it('never expire while their order request is pending', () => {
     const { intent, wait } = ledgerWithLog();
     intent('a');
 
@@ -204,8 +204,8 @@ describe('idempotency keys', () => {
   });
 });
 
-describe('sales', () => {
-  it('are opened without expiring a key, so that an imported store has the hash of its file', () => {
+describe('OrderLedger applying a batch of sales', () => {
+  it('expires no idempotency key for an empty batch, so that an imported store keeps the hash of its export', () => {
     const { apply, wait, ledger } = ledgerWithLog();
     apply({ kind: 'sales', first: 1, sales: [sale('a')] });
     const { hash } = ledger;
@@ -221,7 +221,7 @@ describe('sales', () => {
   const sale = (key: string, outcome: DebitOutcome = 'sold') =>
     ({ key, fingerprint: 'tux/1', name: 'tux', quantity: 1, outcome }) as const;
 
-  it('place orders in one entry, and are found under their keys', () => {
+  it('places all orders of the batch with one log entry, and finds each by its idempotency key', () => {
     const { ledger, apply } = ledgerWithLog();
 
     const { settled } = apply({
@@ -240,7 +240,7 @@ describe('sales', () => {
     expect([ledger.orderCount, ledger.salesThrough]).toEqual([2, 3]);
   });
 
-  it('count once, however often and in whichever batches they are proposed', () => {
+  it('counts each sale once, however often and in whichever batches it is proposed', () => {
     const { ledger, apply } = ledgerWithLog();
     apply({ kind: 'sales', first: 1, sales: [sale('a'), sale('b')] });
     const { hash } = ledger;
@@ -254,7 +254,7 @@ describe('sales', () => {
     expect(longer.settled.map(({ key }) => key)).toEqual(['c']);
   });
 
-  it('are restored from a snapshot that earlier releases reject, and an unused session does not change the hash', () => {
+  it('switches to snapshot format 3 and restores the sales from it, while an empty batch leaves the hash unchanged', () => {
     const { ledger, apply, intent, outcome } = ledgerWithLog();
     intent('old');
     outcome(1);
@@ -272,7 +272,7 @@ describe('sales', () => {
   });
 });
 
-describe('snapshots', () => {
+describe('OrderLedger snapshots', () => {
   function busyLedger() {
     const log = ledgerWithLog();
     log.intent('a', 'tux', 3);
@@ -283,7 +283,7 @@ describe('snapshots', () => {
     return log;
   }
 
-  it('restore an equal ledger through JSON', () => {
+  it('restore an equal ledger after a round trip through JSON', () => {
     const { ledger } = busyLedger();
 
     const copy = new OrderLedger();
@@ -296,7 +296,7 @@ describe('snapshots', () => {
     expect(copy.lookup('c', 'unicorn/1')).toMatchObject({ settlement: { reason: 'unknown_product' } });
   });
 
-  it('preserve the catalog’s version of each sale, which a retry also receives', () => {
+  it('preserve the catalog version of each sale, which a retry of the order also receives', () => {
     const { ledger, intent, apply } = ledgerWithLog();
     const plain = ledgerWithLog();
     for (const log of [{ intent, apply }, plain]) for (const key of ['a', 'b']) log.intent(key);
@@ -321,7 +321,7 @@ describe('snapshots', () => {
     expect([copy.hash === ledger.hash, plain.ledger.hash === ledger.hash]).toEqual([true, false]);
   });
 
-  it('replace everything that the ledger held before', () => {
+  it('replace the ledger’s whole previous state when they are restored', () => {
     const { ledger } = busyLedger();
     const other = ledgerWithLog();
     other.intent('z', 'lego', 9);
@@ -340,13 +340,13 @@ describe('snapshots', () => {
     expect(() => new OrderLedger().restore(snapshot)).toThrow(/hashes to/);
   });
 
-  it('of other software are rejected', () => {
+  it('are rejected when their format version is unknown', () => {
     expect(() => new OrderLedger().restore({ version: 4 })).toThrow(/version 1 to 3/);
   });
 });
 
-describe('hash', () => {
-  it('differs when one fact differs', () => {
+describe('the state hash of OrderLedger', () => {
+  it('differs between two ledgers that differ only in the quantity of one order request', () => {
     const one = ledgerWithLog();
     const two = ledgerWithLog();
     one.intent('a', 'tux', 1);
@@ -355,7 +355,7 @@ describe('hash', () => {
     expect(one.ledger.hash).not.toBe(two.ledger.hash);
   });
 
-  it('does not change for commands that change nothing', () => {
+  it('does not change when a duplicate request or outcome is applied', () => {
     const { ledger, intent, outcome } = ledgerWithLog();
     intent('a');
     outcome(1);

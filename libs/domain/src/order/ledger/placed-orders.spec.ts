@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import { ordersPerBlock } from './order-block.js';
 import { PlacedOrders } from './placed-orders.js';
 
-describe('placed orders', () => {
-  it('are found by their numbers, whatever was ordered', () => {
+describe('PlacedOrders', () => {
+  it('numbers orders from 0 and returns them unchanged, for any product name and quantity', () => {
     const order = fc.record({
       name: fc.constantFrom('tux', 'Ente 🦆', '__proto__', ''),
       quantity: fc.oneof(fc.integer({ min: 1, max: 100_000 }), fc.constantFrom(65_535, 65_536, 2 ** 32 - 1)),
@@ -22,14 +22,14 @@ describe('placed orders', () => {
     );
   });
 
-  it.each([-1, 0.5, 3, NaN])('do not include the number %p', (number) => {
+  it.each([-1, 0.5, 3, NaN])('returns undefined for the invalid or unassigned order number %p', (number) => {
     const orders = new PlacedOrders();
     for (let count = 0; count < 3; count++) orders.place({ name: 'tux', quantity: 1 });
 
     expect(orders.find(number)).toBeUndefined();
   });
 
-  it('continue across a block boundary', () => {
+  it('numbers and finds orders across the boundary between two storage blocks', () => {
     const orders = new PlacedOrders();
     for (let number = 0; number <= ordersPerBlock; number++)
       orders.place({ name: `toy ${number % 7}`, quantity: 1 + (number % 9) });

@@ -34,12 +34,12 @@ const history: readonly Sale[] = [
 ];
 const costs = [undefined, 0.3, 0, 0.1, undefined, 181.93, 1.15];
 
-describe('the costs in the ledger', () => {
-  it('follow the price of each product, and are absent where a sale had none', () => {
+describe('order costs in OrderLedger', () => {
+  it('match the cost of each sale as prices change, and are absent for a sale without a cost', () => {
     expect(costsOf(record(history))).toEqual(costs);
   });
 
-  it('survive a snapshot, and continue after it', () => {
+  it('survive a snapshot, and are still recorded for sales after the restore', () => {
     const ledger = restored(snapshotOf(record(history.slice(0, 4))));
 
     expect(costsOf(record(history.slice(4), ledger))).toEqual(costs);
@@ -69,7 +69,7 @@ describe('the costs in the ledger', () => {
     expect([ledger.hasCosts, ...costsOf(ledger)]).toEqual([false, undefined, undefined]);
   });
 
-  it('take one run for any number of orders at one price', () => {
+  it('are stored as a single run-length entry for any number of orders at the same unit price', () => {
     const ledger = record(Array.from({ length: 1_000 }, (_, count): Sale => ['tux', count + 1, (count + 1) * 2_599]));
 
     expect(ledger.snapshot()).toMatchObject({ orders: { prices: [['tux', [[0, 2_599]]]] } });
@@ -81,7 +81,7 @@ describe('the costs in the ledger', () => {
     expect(JSON.stringify(costsOf(record([['tux', quantity, quantity * priceCentsMax]])))).toBe('[9999899999000.01]');
   });
 
-  it('omit a cost that is not a multiple of the quantity instead of rounding it', () => {
+  it('are omitted instead of rounded when the cost in cents is not a multiple of the quantity', () => {
     expect(costsOf(record([['tux', 3, 100]]))).toEqual([undefined]);
   });
 });

@@ -1,4 +1,7 @@
-/** From order `first` until the next run, a product sold for `priceCents` each. Null: the price was not recorded. */
+/**
+ * A run of orders of one product with the same unit price. It starts at order number `first` and ends where the next
+ * run starts. `priceCents` is null if the price was not recorded.
+ */
 type PriceRun = readonly [first: number, priceCents: number | null];
 
 /** The runs of each product that has any, as a snapshot stores them. */

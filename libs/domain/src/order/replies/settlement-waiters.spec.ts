@@ -20,8 +20,8 @@ function replica() {
   return { machine, open, sell };
 }
 
-describe('SettlementWaiters', () => {
-  it('resolves every request for a key as soon as its outcome is applied', async () => {
+describe('SettlementWaiters (requests that wait for the outcome of an order)', () => {
+  it('resolves every request for an idempotency key as soon as the order’s outcome is applied', async () => {
     const { open, sell } = replica();
     open('a');
     const results = [1, 2].map(() => waiters.wait({ key: 'a', fingerprint: 'f', deadline: never }));
@@ -32,7 +32,7 @@ describe('SettlementWaiters', () => {
     expect(waiters.count).toBe(0);
   });
 
-  it('resolves immediately for a key that already has an outcome', async () => {
+  it('resolves immediately for an idempotency key whose order already has an outcome', async () => {
     const { open, sell } = replica();
     open('a');
     sell(1);
@@ -40,7 +40,7 @@ describe('SettlementWaiters', () => {
     expect(await waiters.wait({ key: 'a', fingerprint: 'f', deadline: never })).toEqual(placed);
   });
 
-  it('resolves to undefined at the deadline', async () => {
+  it('resolves to undefined when the deadline passes without an outcome', async () => {
     const { open } = replica();
     open('a');
 
@@ -48,7 +48,7 @@ describe('SettlementWaiters', () => {
     expect(waiters.count).toBe(0);
   });
 
-  it('finds outcomes that came in a snapshot', async () => {
+  it('resolves a waiting request when its outcome arrives in a snapshot', async () => {
     const ahead = replica();
     ahead.open('a');
     ahead.sell(1);
@@ -61,7 +61,7 @@ describe('SettlementWaiters', () => {
     expect(await result).toEqual(placed);
   });
 
-  it('brings later deadlines forward and leaves earlier ones', async () => {
+  it('resolves a waiting request to undefined when shortenDeadlines moves its deadline to the present', async () => {
     const { open } = replica();
     open('a');
     const late = waiters.wait({ key: 'a', fingerprint: 'f', deadline: never });

@@ -20,7 +20,6 @@ export type CatalogPoint = 'debit.arrived' | 'debit.recorded';
 /** The fault to inject at a point. `'go on'` injects no fault. */
 export type CatalogFate = 'go on' | 'refuse' | 'break' | 'silence' | 'unavailable';
 
-/** The body of a request from the order leader. */
 type Batch = DebitBatch | SalesBatch | { readonly term: number };
 
 const noSuchRoute: MemoryAnswer = { kind: 'answer', status: 404, json: { type: 'urn:toystore:problem:not-found' } };

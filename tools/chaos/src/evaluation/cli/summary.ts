@@ -5,7 +5,6 @@ import { loadWarning } from '../load-warning.js';
 const tooFew = 'too few';
 const columnWidth = 19;
 
-/** Summarizes the evaluation for the terminal. */
 export function summary({ verdict, calm, disturbed, seed, machine }: Evaluation): string {
   const warning = loadWarning(machine);
   const rows = calm.map(({ prob, withCache, withoutCache }) =>

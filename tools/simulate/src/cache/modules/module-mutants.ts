@@ -7,7 +7,7 @@ const renewer = 'lease/lease-renewer.js';
 const publisher = 'publishing/cache-publisher.js';
 const readThrough = 'serving/read-through.js';
 
-/** Bugs in what carries out the core's decisions. */
+/** Planted bugs in the modules that execute the decisions of the cache's core. */
 const wiring = mutantsIn('libs/cache/dist', { source: 'docs/cache/instances.md#invalidation-by-another-service', breaks: 'Fresh Reads' }, [
   {
     name: 'counts the lease from the arrival of the answer, in the lease renewer',
@@ -141,7 +141,10 @@ const wiring = mutantsIn('libs/cache/dist', { source: 'docs/cache/instances.md#i
 
 const ofCore = (name: string): Mutant => mutantCalled(cacheMutants, name);
 
-/** The real modules must show bugs of the core too. Those of the owning service are planted in this campaign's. */
+/**
+ * The planted bugs of the core, which must also be caught through the real modules. Bugs of the service that owns the
+ * data are planted in this campaign's own version of that service.
+ */
 export const moduleMutants: readonly Mutant[] = [
   ofCore('stores whatever a load brings, whether an invalidation overtook it or not'),
   ofCore('knows a load by the placeholder under the key, not by its own identity'),

@@ -11,7 +11,6 @@ const stepsMin = 10;
 const stepsMax = 60;
 const shrinkRunsMax = 300;
 
-/** The plan of one schedule. */
 export interface Plan {
   readonly theme: string;
   readonly steps: readonly Step[];

@@ -2,7 +2,6 @@ import { settled } from '@quorumkit/cache/internal/testing';
 import type { Hindrance, Traffic } from './pooled-network.js';
 import type { RealStore } from './real-store.js';
 
-/** One step of a schedule. */
 export type Step =
   | { readonly kind: 'get'; readonly frontend: string; readonly name: string; readonly asBuyer: boolean }
   | {
@@ -79,7 +78,6 @@ export async function take(step: Step, store: RealStore): Promise<void> {
   store.recorder?.look();
 }
 
-/** Describes a step as one line of a counterexample. */
 export function describeStep(step: Step): string {
   switch (step.kind) {
     case 'get':

@@ -9,7 +9,6 @@ import { recovery } from './recovery.js';
 import { replicatedState } from './replicated-state.js';
 import { starts } from './starts.js';
 
-/** All mutants of @quorumkit/leader. */
 export const leaderMutants: readonly Mutant[] = [
   ...disk,
   ...recovery,

@@ -234,7 +234,7 @@ export class Truth {
       if (ended?.kind === 'refused')
         this.world.violate('Placed If Sold', `intent ${sale.intent} is sold after it was refused`);
       const intent = this.intents.get(sale.intent);
-      // The leader has applied the intent before it sends the debit.
+      // The leader applies an order's intent entry before it sends the debit, so the intent must be known.
       if (intent === undefined)
         this.world.violate('Sold Once', `intent ${sale.intent} is sold, and nobody has applied it`);
       else if (intent.name !== sale.name || intent.quantity !== sale.quantity) {

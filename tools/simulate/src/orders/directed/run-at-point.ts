@@ -170,7 +170,8 @@ function hit(store: Store, fault: DirectedFault, at: string): void {
       for (const name of names) restartLater(store, name);
       return;
     case 'cut frontend-1 off and kill the leader':
-      // The sale waits for the lease of a cache that shoppers still read, and the next leader repeats the same debit.
+      // The sale now waits for the lease of a partitioned cache that shoppers still read, and the next leader repeats
+      // the same debit.
       network.cut('catalog', 'frontend-1', world.now + troubleMs);
       network.cut('frontend-1', 'catalog', world.now + troubleMs);
       return restartLater(store, store.leader?.name ?? replicaNames[2]);
@@ -200,7 +201,6 @@ function restartLater(store: Store, name: string): void {
 }
 
 export interface DirectedChoice {
-  /** Seed of the first run. */
   readonly seed: number;
   /** The number of seeds for each fault at each point. Default 1. */
   readonly seeds?: number;

@@ -6,7 +6,7 @@ const catalog = 'domain/dist/catalog';
 const frontend = 'domain/dist/frontend';
 const publisher = 'cache/dist/publishing/cache-publisher.js';
 
-const source = 'docs/decisions.md#an-order-is-sold-first-recorded-once-and-only-rolls-forward';
+const source = 'docs/internals/decisions.md#an-order-is-sold-first-recorded-once-and-only-rolls-forward';
 
 /** The order protocol's bugs that the simulation must catch, each by itself. */
 export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
@@ -158,7 +158,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     name: 'DELETE not awaited',
     sentence: 'A sale is acknowledged while its DELETE requests are still in flight.',
     rule: 'A sale is acknowledged only when no cache can serve the stock from before it.',
-    source: 'docs/cache-coherence.md',
+    source: 'docs/cache/instances.md#invalidation-by-another-service',
     breaks: 'Fresh Reads',
     likelySeed: 57,
     edits: [[publisher, 'if (!awaited)\n            return 0;', 'return 0;']],
@@ -167,7 +167,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     name: 'restocking not invalidated',
     sentence: 'A restock does not invalidate the caches.',
     rule: 'A restock is complete only when no cache can serve the stock from before it.',
-    source: 'docs/cache-coherence.md',
+    source: 'docs/cache/instances.md#invalidation-by-another-service',
     breaks: 'Fresh Reads',
     likelySeed: 6,
     edits: [
@@ -182,7 +182,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     name: 'no grace after a restart',
     sentence: 'A restarted catalog sells while caches that it has forgotten still serve their entries.',
     rule: 'A restarted catalog waits until the leases from before the restart have expired.',
-    source: 'docs/cache-coherence.md',
+    source: 'docs/cache/instances.md#invalidation-by-another-service',
     breaks: 'Fresh Reads',
     likelySeed: 57,
     edits: [[publisher, 'const graceMs = options.graceMs ?? config.leaseMs;', 'const graceMs = 0;']],
@@ -191,7 +191,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     name: 'leases forgotten in a later term',
     sentence: 'A catalog erases the record of leases that another catalog granted.',
     rule: 'A re-elected catalog keeps the record of leases that another leader granted in between.',
-    source: 'docs/cache-coherence.md',
+    source: 'docs/cache/instances.md#invalidation-by-another-service',
     breaks: 'Fresh Reads',
     likelySeed: 1,
     where: 'elected again',
@@ -201,7 +201,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     name: 'version ahead of the read',
     sentence: 'A read is labelled with the version of the next write.',
     rule: 'A value and its version are read in the same turn of the event loop.',
-    source: 'docs/cache-coherence.md',
+    source: 'docs/cache/instances.md#invalidation-by-another-service',
     breaks: 'Fresh Reads',
     likelySeed: 1,
     edits: [
@@ -216,7 +216,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     name: 'repetitions not invalidated',
     sentence: 'The catalog responds to a repeated debit before the caches are invalidated.',
     rule: 'The catalog responds to a repeated debit only after its invalidation is acknowledged.',
-    source: 'docs/cache-coherence.md',
+    source: 'docs/cache/instances.md#invalidation-by-another-service',
     breaks: 'Fresh Reads',
     likelySeed: 137,
     where: 'intents',
@@ -265,7 +265,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     name: 'log time is a wall clock',
     sentence: 'A clock that jumps ahead makes idempotency keys expire.',
     rule: 'A jump of the wall clock never expires an idempotency key while its client may still retry.',
-    source: 'docs/decisions.md#log-time-is-measured-by-leaders-monotonic-clocks',
+    source: 'docs/internals/decisions.md#log-time-is-measured-by-leaders-monotonic-clocks',
     breaks: 'Keys Remembered',
     likelySeed: 147,
     edits: [
@@ -280,7 +280,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     name: 'keys remembered for half the time',
     sentence: 'Idempotency keys expire after half of the retention period.',
     rule: 'An idempotency key is kept for the whole retention period, measured in log time.',
-    source: 'docs/guarantees.md#limits',
+    source: 'docs/store/README.md#limits',
     breaks: 'Keys Remembered',
     likelySeed: 6,
     edits: [

@@ -3,15 +3,18 @@ import { type Edit, mutantsIn } from '../../mutants/mutant.js';
 const order = 'domain/dist/order';
 const catalog = 'domain/dist/catalog';
 
-/** A new session would reveal the outcome of the sale, and so hide these bugs. */
+/**
+ * An edit that stops the leader from opening a new sales session after a catalog outage. A new session would reveal the
+ * outcome of the sale, and so hide the bugs that use this edit.
+ */
 const noNewSession: Edit = [
   `${order}/batching/sales-batcher.js`,
   'giveUp() {\n        this.session = undefined;',
   'giveUp() {',
 ];
 
-const source = 'docs/decisions.md#an-order-is-sold-first-recorded-once-and-only-rolls-forward';
-const costSource = 'docs/decisions.md#costs-never-raise-the-log-version';
+const source = 'docs/internals/decisions.md#an-order-is-sold-first-recorded-once-and-only-rolls-forward';
+const costSource = 'docs/internals/decisions.md#costs-never-raise-the-log-version';
 
 /** Bugs on the request path of an order that is sold in a sales session and recorded in one consensus round. */
 export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Key' }, [
@@ -177,7 +180,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     name: 'sales written for members that cannot apply them',
     sentence: 'A new field is logged while an earlier release still reads the log.',
     rule: 'An order includes a new field only when every order replica supports it.',
-    source: 'docs/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
+    source: 'docs/internals/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
     breaks: 'No Crash',
     likelySeed: 4,
     edits: [[`${order}/admission/field-gate.js`, 'if (blocker !== undefined)', 'if (false)']],
@@ -186,7 +189,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     name: 'new field sold before the catalog knows it',
     sentence: 'A new field is sent to a catalog of an earlier release.',
     rule: 'An order includes a new field only when every catalog supports it.',
-    source: 'docs/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
+    source: 'docs/internals/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
     breaks: 'Same Log',
     likelySeed: 52,
     edits: [[`${order}/admission/field-gate.js`, "if (reply?.kind !== 'raised')", 'if (false)']],
@@ -195,7 +198,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     name: 'silent member taken for a new one',
     sentence: 'An unresponsive member is assumed to be upgraded.',
     rule: 'A member that has never responded is not assumed to support a new field.',
-    source: 'docs/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
+    source: 'docs/internals/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
     breaks: 'No Crash',
     likelySeed: 38,
     where: 'upgrade',

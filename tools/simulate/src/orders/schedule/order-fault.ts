@@ -62,7 +62,6 @@ export interface TimedOrderFault {
   readonly fault: OrderFault;
 }
 
-/** Describes a fault in one line. */
 export function describeOrderFault({ atMs, fault }: TimedOrderFault): string {
   const { kind, ...about } = fault;
   const details = Object.entries(about).map(([name, value]) => `${name} ${JSON.stringify(value)}`);

@@ -27,7 +27,6 @@ export interface OrderFailure {
   readonly atMs: number;
 }
 
-/** The result of one schedule. */
 export interface PlanOutcome {
   readonly report: OrderReport;
   /** Undefined if every guarantee held. */

@@ -58,7 +58,6 @@ export class CatalogRoute {
     });
   }
 
-  /** Starts tracking the leader. */
   start(): void {
     this.directory?.start();
   }

@@ -52,7 +52,6 @@ import type { Service } from './service.js';
 import type { Store } from './store.js';
 import { timing } from './timing.js';
 
-/** The level to which a sold-out product is restocked. */
 const restockLevel = 6;
 
 class WatchedStock extends StockStateMachine {
@@ -354,7 +353,6 @@ export class Catalog implements Service {
     });
   }
 
-  /** Runs one restock round. */
   private async restock(): Promise<void> {
     const { life: incarnation } = this.process;
     const round = await this.run?.restock.round(restockLevel);

@@ -72,7 +72,8 @@ export class Disk {
       open: async () => {
         const stored = await log.open();
         if (!this.isReplaced) return stored;
-        // As after a damaged store was set aside, the new store knows that it replaces a lost one.
+        // The new log store reports that it replaces a lost one, as a real store does after a damaged one was moved
+        // away.
         const storeId = await log.identify();
         this.isReplaced = false;
         return { ...stored, storeId };

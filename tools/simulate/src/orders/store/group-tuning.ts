@@ -8,7 +8,6 @@ export interface GroupTuning {
   readonly raft: RaftTuning;
 }
 
-/** The order group of one schedule. */
 export interface OrderGroupPlan {
   /** The priority of each initial member. */
   readonly priorities: readonly number[];

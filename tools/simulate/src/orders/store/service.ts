@@ -1,6 +1,5 @@
 import type { VirtualProcess } from '../../world/virtual-process.js';
 
-/** One of the store's processes. */
 export interface Service {
   readonly process: VirtualProcess;
   /** Starts a new incarnation. Runs inside the process. */

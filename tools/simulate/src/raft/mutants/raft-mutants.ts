@@ -5,7 +5,6 @@ import type { Mutant } from '../../mutants/mutant.js';
 import { replication } from './replication.js';
 import { snapshots } from './snapshots.js';
 
-/** Every bug that is put into the consensus core. */
 export const raftMutants: readonly Mutant[] = [
   ...elections,
   ...replication,

@@ -7,10 +7,10 @@ import { checkAccurate } from './request-rules.js';
  * on another node and under another name, but a student needs the location of the mistake.
  */
 export class NodeRules {
-  /** The term that the next four fields are about. */
+  /** The term to which the next four fields apply. */
   private term = 0;
   private voters = new Set<string>();
-  /** The end of the longest request that was accepted. */
+  /** The highest log index that an AppendEntries request of this term has proven to match the leader's log. */
   private proven = 0;
   private confirmed = 0;
   private leaderCommit = 0;

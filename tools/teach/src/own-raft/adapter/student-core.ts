@@ -149,7 +149,8 @@ export class StudentCore implements SimulatedCore {
       () => 'tick()',
       () => node.tick(),
     );
-    // Figure 2 commits older entries only along with a new one, and the clients may all have finished.
+    // Figure 2 commits entries of older terms only along with a new entry. The clients may all have finished, so
+    // propose a no-op if the leader is stuck.
     const isStuck = node.commitIndex < node.log.length && this.termAt(node.log.length) !== node.currentTerm;
     if (isStuck && this.visible.role === 'leader' && this.now - this.electedAt > this.options.electionTimeoutMaxMs) {
       this.propose({ id: 0, data: new Uint8Array() });

@@ -39,7 +39,10 @@ export interface JobResult {
 }
 
 const shrinkRunsMax = 100;
-/** Candidates that start at nearly one moment may replace each other. */
+/**
+ * The most leaders that a schedule without faults may elect. Candidates that start almost simultaneously may depose
+ * each other.
+ */
 const calmLeadersMax = 2;
 
 /** Figure 2 has no reads: a read is a command like any other. */

@@ -23,7 +23,7 @@ function expectFirstHeartbeats(group: Group): void {
   const requestedAt = voter.now;
   const reply = group.request(request);
   if (!isGrant(reply)) return group.blocked('r2 does not vote for r1');
-  // A program that delays even its replies sends all messages at its ticks.
+  // If the program delayed even its reply until a tick, allow one tick for its heartbeats too.
   const waitMs = voter.now > requestedAt ? tickMs : 0;
   group.deliver(reply);
   awaitLeadership(group, 'r1');

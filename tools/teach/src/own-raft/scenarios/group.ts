@@ -150,7 +150,7 @@ export class Group {
     return this.take(sent.to, sent.from, type);
   }
 
-  /** A message that the sender could have sent as well, based on one that it did send. */
+  /** Creates a modified copy of a sent message, which its sender could also have sent. */
   variant<M extends Message>({ from, to, message }: Sent<M>, changes: Partial<M>): Sent<M> {
     return this.recorded(from, to, { ...message, ...changes });
   }

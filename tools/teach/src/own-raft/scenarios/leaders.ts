@@ -61,7 +61,7 @@ export const leaders: readonly Scenario[] = [
       for (const reached of [[], ['r3']]) {
         group.startEmpty(3);
         elect(group, 'r1', 'r2');
-        // Entries must arrive when nothing is lost, or else the mistake is not in resending them.
+        // First check that entries arrive when no message is lost. Otherwise the mistake is not in resending them.
         group.propose('r1');
         replicate(group, 'r1', 'r2');
         const index = group.propose('r1');

@@ -58,7 +58,10 @@ export function appendRequest(group: Group, leader: string, follower: string): S
   return sent ?? group.blocked(`${leader} sends no AppendEntries to ${follower}`);
 }
 
-/** A request with the leader's entries after one index and through another, as it would send with another nextIndex. */
+/**
+ * Builds the AppendEntries request with the leader's entries from index `after + 1` to `through`, as the leader would
+ * send it with another `nextIndex`.
+ */
 export function requestFor(
   group: Group,
   template: Sent<AppendEntries>,

@@ -86,7 +86,7 @@ export const timers: readonly Scenario[] = [
   },
 ];
 
-/** Needs the election restriction, so it runs after the scenarios for that. */
+/** This scenario depends on the election restriction, so it runs after the scenarios that test that rule. */
 export const deniedVoteLeavesTimer: Scenario = {
   name: 'denied-vote-leaves-timer',
   promise: 'Timer Resets',

@@ -25,19 +25,19 @@ export interface RaftNode {
 /** The machine around a node. */
 export interface Host {
   readonly id: string;
-  /** The other nodes: none to four. */
+  /** The ids of the other nodes, of which there are zero to four. */
   readonly peers: readonly string[];
   /** The interval between a leader's heartbeats. Both timing settings differ between runs. */
   readonly heartbeatMs: number;
   /** Pick each election timeout at random between this value and twice this value. */
   readonly electionTimeoutMs: number;
-  /** What the disk held at this start; at first term 0, no vote and no entries. */
+  /** The state on disk when the node started. At the first start, it is term 0, no vote and no entries. */
   readonly saved: PersistentState;
-  /** Milliseconds. May stand still, drift or jump ahead; never goes back. */
+  /** The time in milliseconds. The clock may stand still, drift or jump ahead, but never goes back. */
   now(): number;
-  /** From 0 to below 1, seeded. */
+  /** Returns a seeded random number in [0, 1). */
   random(): number;
-  /** Sends a copy, as JSON. Messages are lost, delayed, reordered and repeated. */
+  /** Sends a copy of the message as JSON. Messages may be lost, delayed, reordered and duplicated. */
   send(to: string, message: Message): void;
   /** Returns when the state is on disk. The node may die before that. */
   save(state: PersistentState): void;
@@ -51,7 +51,7 @@ export interface PersistentState {
 
 export interface LogEntry {
   readonly term: number;
-  /** As given to `propose`; null for a no-op of the leader's own. */
+  /** The command that was passed to `propose`, or null for a no-op entry that the leader added itself. */
   readonly command: string | null;
 }
 
@@ -85,8 +85,8 @@ export interface AppendEntriesReply {
   readonly term: number;
   readonly success: boolean;
   /**
-   * With success: `prevLogIndex + entries.length` of the request, since a reply does not identify its request.
-   * Without: yours to use, or to leave at 0.
+   * On success, `prevLogIndex + entries.length` of the request, because a reply does not identify its request. On
+   * failure, you may use it for your own purposes or leave it at 0.
    */
   readonly matchIndex: number;
 }

@@ -24,12 +24,12 @@ interface Progress {
 }
 
 class Server implements RaftNode {
-  // On disk.
+  // Persistent state, which is saved to disk.
   currentTerm: number;
   votedFor: string | null;
   log: LogEntry[];
 
-  // Lost with the process.
+  // Volatile state, which is lost in a crash.
   role: RaftNode['role'] = 'follower';
   commitIndex = 0;
   private votes = new Set<string>();
@@ -150,7 +150,7 @@ class Server implements RaftNode {
     let index = request.prevLogIndex;
     for (const entry of request.entries) {
       index += 1;
-      // Only a conflict cuts the log: this request may be older than entries that are here already.
+      // Truncate the log only at a conflict, because this request may be older than entries that the log already has.
       if (this.termAt(index) === entry.term) continue;
       this.log.length = index - 1;
       this.log.push(entry);
@@ -178,7 +178,7 @@ class Server implements RaftNode {
     return 2 * count > this.host.peers.length + 1;
   }
 
-  /** 0 where the log has no entry. */
+  /** Returns 0 if the log has no entry at this index. */
   private termAt(index: number): number {
     return this.log[index - 1]?.term ?? 0;
   }
