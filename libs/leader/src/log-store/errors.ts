@@ -75,8 +75,8 @@ export type DamageReason =
  * The data folder does not contain the data that was acknowledged, for example because a file is corrupted, missing or
  * from another log. Nothing was changed.
  *
- * A member must not vote or serve from a damaged folder. Do not empty the folder and restart the member under the same
- * id either, because the member would forget the votes that it has cast. The error message describes how to recover.
+ * A member must not vote or serve from a damaged folder. Do not delete or repair single files either, because the
+ * member could forget the votes that it has cast. The error message describes how to recover.
  */
 export class StorageDamagedError extends Error {
   override readonly name = 'StorageDamagedError';

@@ -20,7 +20,7 @@ export interface JobOptions {
   readonly record?: boolean;
   /**
    * If runs were missed because there was no leader, the most recent one still runs, provided it is at most this many
-   * ms late. Range: 0 to 366 days. Default: 60000.
+   * ms late. Range: 0 to 366 days. Default: 60000, and no limit for a one-off run.
    */
   readonly catchUpMs?: number;
   /**
