@@ -87,16 +87,19 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
       ['a singleton controller', Scope.DEFAULT, Scope.DEFAULT],
       ['a request-scoped controller', Scope.REQUEST, Scope.DEFAULT],
       ['a request-scoped global interceptor', Scope.DEFAULT, Scope.REQUEST],
-    ])('runs the cache after global interceptors and before controller and handler interceptors, with %s', async (_, scope, globalScope) => {
-      const global = signing('global');
-      const providers = [{ provide: APP_INTERCEPTOR, scope: globalScope, useFactory: () => global }];
-      const controllers = [shopController({ scope, interceptors: [signing('class')] })];
-      const get = await start({ controllers, providers });
+    ])(
+      'runs the cache after global interceptors and before controller and handler interceptors, with %s',
+      async (_, scope, globalScope) => {
+        const global = signing('global');
+        const providers = [{ provide: APP_INTERCEPTOR, scope: globalScope, useFactory: () => global }];
+        const controllers = [shopController({ scope, interceptors: [signing('class')] })];
+        const get = await start({ controllers, providers });
 
-      await get('inner');
+        await get('inner');
 
-      expect(await get('inner')).toEqual(['method 1', 'class 1', 'global 2']);
-    });
+        expect(await get('inner')).toEqual(['method 1', 'class 1', 'global 2']);
+      },
+    );
 
     it("runs the cache before a handler's interceptors when the controller has no interceptors", async () => {
       const get = await start({ controllers: [shopController()] });

@@ -234,11 +234,14 @@ const setups: Record<string, Setup> = {
     expect([hit.headers.get('cache-status'), serializations]).toEqual([expect.stringContaining('; hit'), count]);
   });
 
-  it.each(Object.entries(setups))('gives the same response with and without the fast path that reuses serialized JSON, given %s', async (_, setup) => {
-    const { paths = ['plain', 'scoped'] } = setup;
-    const transcriptsAt = (url: string) => Promise.all(paths.map((path) => transcriptOf(`${url}/${path}`)));
-    const expected = await transcriptsAt(await start({ ...setup, fastPath: false }));
+  it.each(Object.entries(setups))(
+    'gives the same response with and without the fast path that reuses serialized JSON, given %s',
+    async (_, setup) => {
+      const { paths = ['plain', 'scoped'] } = setup;
+      const transcriptsAt = (url: string) => Promise.all(paths.map((path) => transcriptOf(`${url}/${path}`)));
+      const expected = await transcriptsAt(await start({ ...setup, fastPath: false }));
 
-    expect(await transcriptsAt(await start(setup))).toEqual(expected);
-  });
+      expect(await transcriptsAt(await start(setup))).toEqual(expected);
+    },
+  );
 });

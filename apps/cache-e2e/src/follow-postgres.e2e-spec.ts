@@ -108,18 +108,23 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect([unrelated.isHit, (await get('total')).value]).toEqual([true, '10']);
   });
 
-  it.each(['module', 'route'])('caches a route whose guard writes to a table that the %s lists in ignoreTables', async (where) => {
-    const ignoreTables = ['sessions'];
-    const { get, warm } = await bed.start({
-      guard: () => bed.read('update sessions set seen = seen + 1 returning seen'),
-      ...(where === 'module' && { ignoreTables }),
-      routes: { price: { handler: 'select price from toys where id = 1', ...(where === 'route' && { ignoreTables }) } },
-    });
+  it.each(['module', 'route'])(
+    'caches a route whose guard writes to a table that the %s lists in ignoreTables',
+    async (where) => {
+      const ignoreTables = ['sessions'];
+      const { get, warm } = await bed.start({
+        guard: () => bed.read('update sessions set seen = seen + 1 returning seen'),
+        ...(where === 'module' && { ignoreTables }),
+        routes: {
+          price: { handler: 'select price from toys where id = 1', ...(where === 'route' && { ignoreTables }) },
+        },
+      });
 
-    await warm('price');
+      await warm('price');
 
-    expect((await get('price')).isHit).toBe(true);
-  });
+      expect((await get('price')).isHit).toBe(true);
+    },
+  );
 
   it("invalidates a private route that returns a row read by its guard only on writes to that row's table", async () => {
     const me: Route = { handler: ({ row }) => row, scope: 'private', user: () => 1 };
@@ -252,21 +257,24 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       await expect(bed.sql(postgres.installSql({ tables: ['theirs'] }))).rejects.toThrow('permission denied');
     });
 
-    it.each(['module', 'route'])('lets ignoreTables of the %s exclude a whole schema, and a parent table with its child tables', async (where) => {
-      await bed.sql(`create schema auth; create table auth.users (); create table events ();
+    it.each(['module', 'route'])(
+      'lets ignoreTables of the %s exclude a whole schema, and a parent table with its child tables',
+      async (where) => {
+        await bed.sql(`create schema auth; create table auth.users (); create table events ();
         create table clicks () inherits (events); create table double_clicks () inherits (clicks)`);
-      const ignoreTables = ['auth.*', 'events'];
-      const handler = 'select count(*) from users, double_clicks';
-      const { cache, warm } = await bed.start({
-        ...(where === 'module' && { ignoreTables }),
-        routes: { count: { handler, ...(where === 'route' && { ignoreTables }) } },
-      });
+        const ignoreTables = ['auth.*', 'events'];
+        const handler = 'select count(*) from users, double_clicks';
+        const { cache, warm } = await bed.start({
+          ...(where === 'module' && { ignoreTables }),
+          routes: { count: { handler, ...(where === 'route' && { ignoreTables }) } },
+        });
 
-      await warm('count');
+        await warm('count');
 
-      expect(cache.explain('count/index').database?.tables).toEqual(['public.users']);
-      expect((await bed.sql(triggers)) === 'sessions toys users').toBe(where === 'module');
-    });
+        expect(cache.explain('count/index').database?.tables).toEqual(['public.users']);
+        expect((await bed.sql(triggers)) === 'sessions toys users').toBe(where === 'module');
+      },
+    );
 
     it('is repeated automatically after the schema was dropped', async () => {
       const { get, warm } = await bed.start();

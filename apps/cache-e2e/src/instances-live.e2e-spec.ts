@@ -3,17 +3,20 @@ import { hasEtcd, hasPostgres } from '@quorumkit/leader/internal/testing';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 
 // apps/packages-e2e covers the PostgreSQL engine by running the manual's program.
-(hasPostgres ? describe : describe.skip)('five application processes with coherent caches over one PostgreSQL database', () => {
-  it.each(hasEtcd ? ['folders', 'etcd'] : ['folders'])(
-    'serve no stale price while faults are injected into their leader (consensus engine: %s)',
-    async (engine) => {
-      const { output } = await runTool(`instances-live --engine ${engine} --reads 1 --minutes 8 --json`.split(' '));
+(hasPostgres ? describe : describe.skip)(
+  'five application processes with coherent caches over one PostgreSQL database',
+  () => {
+    it.each(hasEtcd ? ['folders', 'etcd'] : ['folders'])(
+      'serve no stale price while faults are injected into their leader (consensus engine: %s)',
+      async (engine) => {
+        const { output } = await runTool(`instances-live --engine ${engine} --reads 1 --minutes 8 --json`.split(' '));
 
-      // The hit ratio depends on the machine. The number of hits does not, because each fault waits for enough of them.
-      const { stale, hits } = JSON.parse(output) as Record<string, number>;
-      expect(stale).toBe(0);
-      expect(hits).toBeGreaterThanOrEqual(80_000);
-    },
-    600_000,
-  );
-});
+        // The hit ratio depends on the machine. The number of hits does not, because each fault waits for enough of them.
+        const { stale, hits } = JSON.parse(output) as Record<string, number>;
+        expect(stale).toBe(0);
+        expect(hits).toBeGreaterThanOrEqual(80_000);
+      },
+      600_000,
+    );
+  },
+);

@@ -15,7 +15,10 @@ import * as postgres from '@quorumkit/cache/postgres';
   });
   afterAll(() => server?.dispose());
 
-  it.each(traps.map((trap) => [trap.title, trap] as const))('serves no stale response and fails no write when %s', async (_, trap) => {
-    await expect(attempt(trap, { ...cache, ...postgres }, servers())).resolves.toBeUndefined();
-  });
+  it.each(traps.map((trap) => [trap.title, trap] as const))(
+    'serves no stale response and fails no write when %s',
+    async (_, trap) => {
+      await expect(attempt(trap, { ...cache, ...postgres }, servers())).resolves.toBeUndefined();
+    },
+  );
 });

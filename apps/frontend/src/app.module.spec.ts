@@ -33,33 +33,39 @@ async function post(app: INestApplication, type: string | undefined, order: obje
   return reply.status;
 }
 
-describe.each(['application/json', 'application/x-www-form-urlencoded', undefined])('an order request with the content type %s', (type) => {
-  it('passes middleware, guards, interceptors and pipes, and reaches the exception filter when a guard denies it', async () => {
-    const probe = new PipelineProbe();
-    const group = new ScriptedOrderGroup({ placements: [placed, placed] });
-    application = await publicApp({ group, builder: Test.createTestingModule({ imports: [probe.around(AppModule)] }) });
-    await application.listen(0, '127.0.0.1');
+describe.each(['application/json', 'application/x-www-form-urlencoded', undefined])(
+  'an order request with the content type %s',
+  (type) => {
+    it('passes middleware, guards, interceptors and pipes, and reaches the exception filter when a guard denies it', async () => {
+      const probe = new PipelineProbe();
+      const group = new ScriptedOrderGroup({ placements: [placed, placed] });
+      application = await publicApp({
+        group,
+        builder: Test.createTestingModule({ imports: [probe.around(AppModule)] }),
+      });
+      await application.listen(0, '127.0.0.1');
 
-    const accepted = await post(application, type);
-    probe.denies = true;
-    const denied = await post(application, type);
+      const accepted = await post(application, type);
+      probe.denies = true;
+      const denied = await post(application, type);
 
-    expect([accepted, denied, group.placements.length]).toEqual([200, 418, 1]);
-    expect(probe.seen).toEqual(['middleware', 'guard', 'interceptor', 'pipe', 'middleware', 'guard', 'filter']);
-  });
+      expect([accepted, denied, group.placements.length]).toEqual([200, 418, 1]);
+      expect(probe.seen).toEqual(['middleware', 'guard', 'interceptor', 'pipe', 'middleware', 'guard', 'filter']);
+    });
 
-  it('gets 403 and is not placed when a guard on the controller denies it', async () => {
-    let denies = true;
-    UseGuards({ canActivate: () => !denies })(OrdersController);
-    const group = new ScriptedOrderGroup({ placements: [placed] });
-    application = await publicApp({ group });
-    await application.listen(0, '127.0.0.1');
+    it('gets 403 and is not placed when a guard on the controller denies it', async () => {
+      let denies = true;
+      UseGuards({ canActivate: () => !denies })(OrdersController);
+      const group = new ScriptedOrderGroup({ placements: [placed] });
+      application = await publicApp({ group });
+      await application.listen(0, '127.0.0.1');
 
-    const status = await post(application, type).finally(() => (denies = false));
+      const status = await post(application, type).finally(() => (denies = false));
 
-    expect([status, group.placements]).toEqual([403, []]);
-  });
-});
+      expect([status, group.placements]).toEqual([403, []]);
+    });
+  },
+);
 
 describe('request validation in the frontend', () => {
   it.each([
@@ -113,20 +119,23 @@ it.each([
   [422, 'Unprocessable Entity'],
   [503, 'The service is not available'],
   [504, 'The outcome is not known'],
-])('the frontend preserves the status %i and the message of an HttpException from an added controller', async (status, title) => {
-  @Controller('failing')
-  class FailingController {
-    @Get() fail() {
-      throw new HttpException('My message.', status);
+])(
+  'the frontend preserves the status %i and the message of an HttpException from an added controller',
+  async (status, title) => {
+    @Controller('failing')
+    class FailingController {
+      @Get() fail() {
+        throw new HttpException('My message.', status);
+      }
     }
-  }
-  const builder = Test.createTestingModule({ imports: [AppModule], controllers: [FailingController] });
-  application = await publicApp({ builder });
+    const builder = Test.createTestingModule({ imports: [AppModule], controllers: [FailingController] });
+    application = await publicApp({ builder });
 
-  const response = await application.inject('/failing');
+    const response = await application.inject('/failing');
 
-  expect([response.statusCode, response.json()]).toMatchObject([status, { status, title, detail: 'My message.' }]);
-});
+    expect([response.statusCode, response.json()]).toMatchObject([status, { status, title, detail: 'My message.' }]);
+  },
+);
 
 it('the frontend boots on a plain FastifyAdapter with only its config overridden, and reads via HttpService', async () => {
   const stock = { name: 'tux', priceCents: 2599, quantity: 3, epoch: 1, sequence: 1 };

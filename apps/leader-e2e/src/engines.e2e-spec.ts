@@ -153,16 +153,19 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
     ['fsync=off', /fsync is off/],
     ['full_page_writes=off', /full_page_writes is off/],
     ['default_transaction_read_only=on', /standby or read-only/],
-  ])('is rejected, with an error that names the setting, if it cannot store writes durably: %s', async (setting, message) => {
-    await server.restart(['-c', setting]);
-    const log = postgres(server.url).open('refused');
+  ])(
+    'is rejected, with an error that names the setting, if it cannot store writes durably: %s',
+    async (setting, message) => {
+      await server.restart(['-c', setting]);
+      const log = postgres(server.url).open('refused');
 
-    const rejection = log.open();
+      const rejection = log.open();
 
-    await expect(rejection).rejects.toThrow(SharedLogRefusedError);
-    await expect(rejection).rejects.toThrow(message);
-    await log.close();
-  });
+      await expect(rejection).rejects.toThrow(SharedLogRefusedError);
+      await expect(rejection).rejects.toThrow(message);
+      await log.close();
+    },
+  );
 });
 
 describe('a server address for the PostgreSQL or etcd engine', () => {

@@ -57,7 +57,12 @@ describe('POST /orders', () => {
     ['a name with a line break', { name: 'a\nb', quantity: 1 }, 400, 'validation-failed'],
     ['a note of 201 characters', { name: 'fox', quantity: 1, note: 'x'.repeat(201) }, 400, 'validation-failed'],
     ['a note that is not a string', { name: 'fox', quantity: 1, note: 7 }, 400, 'validation-failed'],
-    ['a terminal escape sequence in the note', { name: 'fox', quantity: 1, note: '\u001b[2J' }, 400, 'validation-failed'],
+    [
+      'a terminal escape sequence in the note',
+      { name: 'fox', quantity: 1, note: '\u001b[2J' },
+      400,
+      'validation-failed',
+    ],
     ['a lone surrogate in the note', { name: 'fox', quantity: 1, note: '\ud83c' }, 400, 'validation-failed'],
     ['unknown properties', { name: 'fox', quantity: 1, price: 0 }, 400, 'validation-failed'],
   ])('rejects an order with %s', async (_what, body, status, code) => {
@@ -67,13 +72,16 @@ describe('POST /orders', () => {
     expect((await order.get('/audit')).body).toMatchObject({ orders: 0, openIntents: 0 });
   });
 
-  it.each(['', '""', '"  "', 'two words', 'x'.repeat(256)])('responds with 400 to the invalid Idempotency-Key %p', async (key) => {
-    await start();
+  it.each(['', '""', '"  "', 'two words', 'x'.repeat(256)])(
+    'responds with 400 to the invalid Idempotency-Key %p',
+    async (key) => {
+      await start();
 
-    const response = await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': key });
+      const response = await order.place({ name: 'tux', quantity: 1 }, { 'idempotency-key': key });
 
-    expect(response).toMatchObject({ status: 400, body: problem('invalid-idempotency-key') });
-  });
+      expect(response).toMatchObject({ status: 400, body: problem('invalid-idempotency-key') });
+    },
+  );
 
   it('responds with 400 to a Deadline-Ms header that is not a number', async () => {
     await start();
@@ -199,11 +207,14 @@ describe('GET /orders', () => {
     expect(await order.get('/orders/1')).toMatchObject({ status: 404, body: problem('order-not-found') });
   });
 
-  it.each(['01', '-1', '1e3', '1.0', 'abc', '9007199254740993'])('responds with 400 to the invalid order number %s', async (number) => {
-    await start();
+  it.each(['01', '-1', '1e3', '1.0', 'abc', '9007199254740993'])(
+    'responds with 400 to the invalid order number %s',
+    async (number) => {
+      await start();
 
-    expect(await order.get(`/orders/${number}`)).toMatchObject({ status: 400 });
-  });
+      expect(await order.get(`/orders/${number}`)).toMatchObject({ status: 400 });
+    },
+  );
 
   it('returns an order’s 200-character note, but omits it for a caller whose release does not support notes', async () => {
     await start();

@@ -2,7 +2,10 @@ import { describe, expect, it } from '@jest/globals';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 
 describe('the simulation of caches on several instances of one application', () => {
-  it.each(['instances', 'instances --interleaved'])('simulate %s finds no violation of a guarantee in 200 random fault schedules', async (command) => {
-    expect(await runTool(`${command} --seed 1 --schedules 200`.split(' '))).toMatchObject({ exitCode: 0 });
-  });
+  it.each(['instances', 'instances --interleaved'])(
+    'simulate %s finds no violation of a guarantee in 200 random fault schedules',
+    async (command) => {
+      expect(await runTool(`${command} --seed 1 --schedules 200`.split(' '))).toMatchObject({ exitCode: 0 });
+    },
+  );
 });

@@ -3,14 +3,20 @@ import { generateOrderPlan } from '@toystore/simulate/orders/schedule/generate-o
 import { runOrderPlan } from '@toystore/simulate/orders/schedule/run-order-plan';
 
 describe('the random fault schedules of the order service simulation', () => {
-  it.each(['bare', 'module'] as const)('are deterministic for a given seed (Raft groups hosted as: %s)', async (host) => {
-    for (const seed of [3, 17]) {
-      const plan = generateOrderPlan(seed, host);
-      const [first, second] = [await runOrderPlan(plan, { record: true }), await runOrderPlan(plan, { record: true })];
+  it.each(['bare', 'module'] as const)(
+    'are deterministic for a given seed (Raft groups hosted as: %s)',
+    async (host) => {
+      for (const seed of [3, 17]) {
+        const plan = generateOrderPlan(seed, host);
+        const [first, second] = [
+          await runOrderPlan(plan, { record: true }),
+          await runOrderPlan(plan, { record: true }),
+        ];
 
-      expect(second).toEqual(first);
-    }
-  });
+        expect(second).toEqual(first);
+      }
+    },
+  );
 
   it('produce a different trace for each seed', async () => {
     const digests = new Set<string>();

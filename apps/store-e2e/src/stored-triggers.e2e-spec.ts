@@ -31,26 +31,29 @@ afterEach(async () => {
   await server?.dispose();
 });
 
-(hasPostgres ? describe : describe.skip)('the PostgreSQL trigger that the earlier release f488cf2 has installed', () => {
-  it('invalidates the current release’s cache entries without being reinstalled', async () => {
-    server = await startPostgres();
-    restoreReleasedDatabase(server);
-    pool = new pg.Pool({ connectionString: server.url });
-    const imports = [CoherentCacheModule.forRoot({ database: followPostgres(server.url, { tables: 'all' }) })];
-    const options = { logger: false, abortOnError: false, forceCloseConnections: true } as const;
-    app = await NestFactory.create({ module: ToysModule, imports }, options);
-    await app.listen(0, '127.0.0.1');
-    const url = await app.getUrl();
-    let cached: unknown;
-    await until('the response is a hit', async () => {
-      const response = await fetch(url);
-      cached = await response.json();
-      return response.headers.get('cache-status')?.includes('; hit') === true;
-    });
+(hasPostgres ? describe : describe.skip)(
+  'the PostgreSQL trigger that the earlier release f488cf2 has installed',
+  () => {
+    it('invalidates the current release’s cache entries without being reinstalled', async () => {
+      server = await startPostgres();
+      restoreReleasedDatabase(server);
+      pool = new pg.Pool({ connectionString: server.url });
+      const imports = [CoherentCacheModule.forRoot({ database: followPostgres(server.url, { tables: 'all' }) })];
+      const options = { logger: false, abortOnError: false, forceCloseConnections: true } as const;
+      app = await NestFactory.create({ module: ToysModule, imports }, options);
+      await app.listen(0, '127.0.0.1');
+      const url = await app.getUrl();
+      let cached: unknown;
+      await until('the response is a hit', async () => {
+        const response = await fetch(url);
+        cached = await response.json();
+        return response.headers.get('cache-status')?.includes('; hit') === true;
+      });
 
-    psql(server, 'update toys set price = 13');
+      psql(server, 'update toys set price = 13');
 
-    expect(cached).toEqual([{ name: 'tux', price: 12 }]);
-    expect(await (await fetch(url)).json()).toEqual([{ name: 'tux', price: 13 }]);
-  }, 120_000);
-});
+      expect(cached).toEqual([{ name: 'tux', price: 12 }]);
+      expect(await (await fetch(url)).json()).toEqual([{ name: 'tux', price: 13 }]);
+    }, 120_000);
+  },
+);

@@ -107,19 +107,22 @@ it("the quick start application injects the Election into a feature module's con
   expect(await response.json()).toEqual({ leader: 'a' });
 });
 
-(hasPostgres ? it : it.skip)('the quick start application also lists its job when it uses PostgreSQL [needs a POSIX shell]', async () => {
-  const server = await startPostgres();
-  Object.assign(process.env, { DATABASE_URL: server.url, LEADER_MEMBERS: '' });
-  const onPostgres = await NestFactory.create(rootModuleOnPostgres(), { logger: false });
-  try {
-    await onPostgres.listen(0, '127.0.0.1');
-    await firstValueFrom(onPostgres.get<Election>(electionToken()).state$.pipe(filter(({ inOffice }) => inOffice)));
+(hasPostgres ? it : it.skip)(
+  'the quick start application also lists its job when it uses PostgreSQL [needs a POSIX shell]',
+  async () => {
+    const server = await startPostgres();
+    Object.assign(process.env, { DATABASE_URL: server.url, LEADER_MEMBERS: '' });
+    const onPostgres = await NestFactory.create(rootModuleOnPostgres(), { logger: false });
+    try {
+      await onPostgres.listen(0, '127.0.0.1');
+      await firstValueFrom(onPostgres.get<Election>(electionToken()).state$.pipe(filter(({ inOffice }) => inOffice)));
 
-    const response = await fetch(`${await onPostgres.getUrl()}/jobs/list`);
+      const response = await fetch(`${await onPostgres.getUrl()}/jobs/list`);
 
-    expect(await response.json()).toMatchObject([{ name: 'report', isOnLeader: true }]);
-  } finally {
-    await onPostgres.close();
-    await server.dispose();
-  }
-});
+      expect(await response.json()).toMatchObject([{ name: 'report', isOnLeader: true }]);
+    } finally {
+      await onPostgres.close();
+      await server.dispose();
+    }
+  },
+);

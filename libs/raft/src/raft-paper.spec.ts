@@ -404,7 +404,11 @@ describe('Raft §5.3, log replication', () => {
     ['passes at the start of the log', [0, 0], undefined],
     ['passes where the logs agree', [2, 2], undefined],
     ['fails beyond the end of the log', [4, 3], { index: 4, term: undefined }],
-    ['fails where the terms differ, and returns the first index of the conflicting term', [3, 4], { index: 2, term: 2 }],
+    [
+      'fails where the terms differ, and returns the first index of the conflicting term',
+      [3, 4],
+      { index: 2, term: 2 },
+    ],
   ] as const)('the AppendEntries consistency check %s', (_name, prev, conflict) => {
     const a = new DrivenReplica({ log: [1, 2, 2] });
 
@@ -421,14 +425,17 @@ describe('Raft §5.3, log replication', () => {
     ['keeps its entries when the request has no new ones', [0, 0], [1], [1, 2, 3]],
     ['keeps later entries when an older request arrives late', [1, 1], [2], [1, 2, 3]],
     ['replaces everything', [0, 0], [4, 4], [4, 4]],
-  ] as const)('on AppendEntries, a follower whose log has entries of terms 1, 2 and 3 %s', (_name, prev, entries, expected) => {
-    const a = new DrivenReplica({ log: [1, 2, 3] });
+  ] as const)(
+    'on AppendEntries, a follower whose log has entries of terms 1, 2 and 3 %s',
+    (_name, prev, entries, expected) => {
+      const a = new DrivenReplica({ log: [1, 2, 3] });
 
-    const response = a.append('b', { term: 4, prev, entries });
+      const response = a.append('b', { term: 4, prev, entries });
 
-    expect(a.logTerms).toEqual(expected);
-    expect(response.matchIndex).toBe(prev[0] + entries.length);
-  });
+      expect(a.logTerms).toEqual(expected);
+      expect(response.matchIndex).toBe(prev[0] + entries.length);
+    },
+  );
 
   it('an append is acknowledged when its entries are durable', () => {
     const a = new DrivenReplica({ term: 1, instantDisk: false });

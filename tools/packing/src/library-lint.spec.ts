@@ -22,11 +22,20 @@ const cases: readonly Case[] = [
   ['reject a re-export from a higher layer', wire, "export { b } from '../../group/b.js';", upwards],
   ['reject a dynamic import from a higher layer', wire, "await import('../../group/b.js');", upwards],
   ['reject bypassing the layers through index.ts', wire, "import '../../index.js';", 'wire may not import index'],
-  ['reject an import between folders of the same layer', 'leader/src/engines/a.ts', "import '../directory/b.js';", 'engines may not'],
+  [
+    'reject an import between folders of the same layer',
+    'leader/src/engines/a.ts',
+    "import '../directory/b.js';",
+    'engines may not',
+  ],
   ['reject Date.now() in the consensus core', 'raft/src/election/a.ts', 'Date.now();', "Unexpected use of 'Date'"],
   ['reject Date.now() in the core of the cache', 'cache/src/core/a.ts', 'Date.now();', "Unexpected use of 'Date'"],
   ['reject importing the demo package in a service', '../apps/order/src/a.ts', demonstration, 'does not know the demo'],
-  ['allow importing the demo package in the root module of a service', '../apps/order/src/app.module.ts', demonstration],
+  [
+    'allow importing the demo package in the root module of a service',
+    '../apps/order/src/app.module.ts',
+    demonstration,
+  ],
   ['allow importing a supported public export', tool, "export { Election } from '@quorumkit/leader';"],
   ['allow a name from an internal entry point', tool, "export { SystemClock } from '@quorumkit/leader/internal';"],
   [
@@ -45,7 +54,12 @@ const cases: readonly Case[] = [
     "export const { SystemClock } = await import('@quorumkit/leader');",
     deprecated,
   ],
-  ...libraries.map((name): Case => [`reject a folder that is assigned to no layer in ${name}`, `${name}/src/new/a.ts`, '', 'no layer']),
+  ...libraries.map((name): Case => [
+    `reject a folder that is assigned to no layer in ${name}`,
+    `${name}/src/new/a.ts`,
+    '',
+    'no layer',
+  ]),
 ];
 
 // The script runs in a separate process, so that ESLint loads the configurations as it does for `npm run lint`.

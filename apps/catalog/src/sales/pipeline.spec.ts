@@ -65,22 +65,28 @@ describe.each([
   ['over HTTP', byHttp],
   ['over a persistent stream', byStream],
 ])('a sale request sent to the catalog %s', (_transport, send) => {
-  it.each(['/sales', '/debits'] as const)('passes the global middleware and the global and controller-level guards, interceptors and pipes at %s', async (url) => {
-    const response = await send(url, bodies[url]);
+  it.each(['/sales', '/debits'] as const)(
+    'passes the global middleware and the global and controller-level guards, interceptors and pipes at %s',
+    async (url) => {
+      const response = await send(url, bodies[url]);
 
-    expect(response.status).toBe(200);
-    expect(probe.seen).toEqual(['middleware', 'guard', 'interceptor', 'pipe']);
-    expect(onController.seen).toEqual(['guard', 'interceptor', 'pipe']);
-    expect(await catalog.quantityOf('tux')).toBe(8);
-  });
+      expect(response.status).toBe(200);
+      expect(probe.seen).toEqual(['middleware', 'guard', 'interceptor', 'pipe']);
+      expect(onController.seen).toEqual(['guard', 'interceptor', 'pipe']);
+      expect(await catalog.quantityOf('tux')).toBe(8);
+    },
+  );
 
-  it.each(['/sales', '/debits'] as const)('sells nothing and gets the exception filter’s response when a guard denies it at %s', async (url) => {
-    probe.denies = true;
-    const response = await send(url, bodies[url]);
-    probe.denies = false;
+  it.each(['/sales', '/debits'] as const)(
+    'sells nothing and gets the exception filter’s response when a guard denies it at %s',
+    async (url) => {
+      probe.denies = true;
+      const response = await send(url, bodies[url]);
+      probe.denies = false;
 
-    expect([response.status, await catalog.quantityOf('tux')]).toEqual([418, 10]);
-  });
+      expect([response.status, await catalog.quantityOf('tux')]).toEqual([418, 10]);
+    },
+  );
 });
 
 it('the catalog returns the same responses over a persistent stream connection as over HTTP', async () => {

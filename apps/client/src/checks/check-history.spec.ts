@@ -85,13 +85,16 @@ describe('checkHistory with a simulated store', () => {
     ],
     ['number-reused', 'unique-order-numbers', soldOut, {}],
     ['order-lost', 'durable-orders', soldOut, {}],
-  ])('reports the injected bug %s as a violation of %s only, with the restock rule %j and the options %j', (bug, id, rule, more) => {
-    const failed = seeds(4).map((seed) =>
-      failures(checkHistory(simulateHistory({ ...busy, ...more, seed, bug }), rule)).map((result) => result.id),
-    );
+  ])(
+    'reports the injected bug %s as a violation of %s only, with the restock rule %j and the options %j',
+    (bug, id, rule, more) => {
+      const failed = seeds(4).map((seed) =>
+        failures(checkHistory(simulateHistory({ ...busy, ...more, seed, bug }), rule)).map((result) => result.id),
+      );
 
-    expect(failed).toEqual(seeds(4).map(() => [id]));
-  });
+      expect(failed).toEqual(seeds(4).map(() => [id]));
+    },
+  );
 });
 
 const read = (quantity: number, sentMs: number): ReadEvent => ({ toy: 'Tux', quantity, sentMs, endedMs: sentMs + 1 });
@@ -145,11 +148,14 @@ describe('checkHistory with a hand-written history of reads and orders', () => {
     ['failed', { kind: 'sold-out', level: 100 }],
     ['passed', { kind: 'sold-out', level: 2 }],
     ['not-checked', { kind: 'any' }],
-  ])('marks the no-overselling requirement as %s when 5 items are sold from a stock of 3 with the restock rule %j', (status, rule) => {
-    const observed = history([read(3, 10), read(0, 40)], [sale(1, 3, 20), sale(2, 2, 20)]);
+  ])(
+    'marks the no-overselling requirement as %s when 5 items are sold from a stock of 3 with the restock rule %j',
+    (status, rule) => {
+      const observed = history([read(3, 10), read(0, 40)], [sale(1, 3, 20), sale(2, 2, 20)]);
 
-    expect(statusOf(observed, 'no-overselling', rule)).toBe(status);
-  });
+      expect(statusOf(observed, 'no-overselling', rule)).toBe(status);
+    },
+  );
 
   it.each<[string, number, History['otherOrders']]>([
     ['failed', 0, []],
@@ -183,9 +189,12 @@ describe('checkHistory with a hand-written history of reads and orders', () => {
   it.each([
     ['passed', [unknown(1, 10), sale(1, 1, 20)]],
     ['not-checked', [sale(1, 1, 10), unknown(1, 20)]],
-  ])('marks the recovery requirement as %s, depending on whether an order succeeds after the outage', (status, orders) => {
-    expect(statusOf(history([], orders), 'recovery')).toBe(status);
-  });
+  ])(
+    'marks the recovery requirement as %s, depending on whether an order succeeds after the outage',
+    (status, orders) => {
+      expect(statusOf(history([], orders), 'recovery')).toBe(status);
+    },
+  );
 
   it('fails the valid-responses requirement when a response could not be parsed', () => {
     expect(statusOf(history([], [], { wrongAnswers: ['not JSON'] }), 'valid-responses')).toBe('failed');

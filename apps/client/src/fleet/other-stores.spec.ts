@@ -167,9 +167,12 @@ describe('runFleet (the load-testing client) against a third-party implementatio
   it.each([
     [undefined, /name its toys with --toys/],
     [['tux'], /none of the toys tux/],
-  ])('throws an error that explains what to change when it finds no toy with the toys option %j', async (toys, message) => {
-    await expect(shop({ toys })).rejects.toThrow(message);
-  });
+  ])(
+    'throws an error that explains what to change when it finds no toy with the toys option %j',
+    async (toys, message) => {
+      await expect(shop({ toys })).rejects.toThrow(message);
+    },
+  );
 });
 
 describe('runFleet (the load-testing client) against a store whose requests fail', () => {
@@ -233,12 +236,15 @@ describe('runFleet (the load-testing client) against a store whose requests fail
     expect(reportText(report)).not.toMatch(/(?!\n)\p{Cc}|x{1000}/u);
   });
 
-  it.each([500, 400])('lists a single response with status %i in the report without failing the run', async (status) => {
-    let orders = 0;
-    respond = (call) => (call.method === 'POST' && (orders += 1) === 2 ? error(status) : store.answer(call));
+  it.each([500, 400])(
+    'lists a single response with status %i in the report without failing the run',
+    async (status) => {
+      let orders = 0;
+      respond = (call) => (call.method === 'POST' && (orders += 1) === 2 ? error(status) : store.answer(call));
 
-    expect(await shop({ requests: 3 })).toMatchObject({ ok: true, failedRequests: [{ status, count: 1 }] });
-  });
+      expect(await shop({ requests: 3 })).toMatchObject({ ok: true, failedRequests: [{ status, count: 1 }] });
+    },
+  );
 
   it('lists failed product reads and order look-ups', async () => {
     Object.assign(store, { readsOrders: false, unknownToy: error(503) });

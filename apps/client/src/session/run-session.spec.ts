@@ -81,20 +81,23 @@ describe('runSession (one simulated shopper)', () => {
     [77.97, []],
     [undefined, []],
     [77.98, ['order 0 was acknowledged with a cost of 77.97, but the store reports 77.98']],
-  ])('records the acknowledged cost of an order, and checks it against the cost %s that is read back', async (stored, details) => {
-    const store = new FakeStore();
-    store.priceCents = 2_599;
-    const respond: FakeStore['answer'] = (call) => {
-      if (stored === undefined) store.costs.delete(0);
-      else store.costs.set(0, stored);
-      return store.answer(call);
-    };
+  ])(
+    'records the acknowledged cost of an order, and checks it against the cost %s that is read back',
+    async (stored, details) => {
+      const store = new FakeStore();
+      store.priceCents = 2_599;
+      const respond: FakeStore['answer'] = (call) => {
+        if (stored === undefined) store.costs.delete(0);
+        else store.costs.set(0, stored);
+        return store.answer(call);
+      };
 
-    const { report, records } = await shop({ answer: respond }, [buy('tux', 3)]);
+      const { report, records } = await shop({ answer: respond }, [buy('tux', 3)]);
 
-    expect(records.acknowledged()).toMatchObject([{ number: 0, cost: 77.97 }]);
-    expect(report.mismatches.map(({ detail }) => detail)).toEqual(details);
-  });
+      expect(records.acknowledged()).toMatchObject([{ number: 0, cost: 77.97 }]);
+      expect(report.mismatches.map(({ detail }) => detail)).toEqual(details);
+    },
+  );
 
   it('does not order a product whose query returned 404', async () => {
     const store = new FakeStore();

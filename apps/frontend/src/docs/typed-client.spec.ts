@@ -14,8 +14,16 @@ const good = `${order}
   return quantity;`;
 
 const bad = [
-  ['a string as the order number', `await call('GET /orders/{number}', { path: { number: '0' } });`, /'string' is not assignable/],
-  ['a string as the quantity', `await call('POST /orders', { body: { name: 'tux', quantity: '3' } });`, /not assignable/],
+  [
+    'a string as the order number',
+    `await call('GET /orders/{number}', { path: { number: '0' } });`,
+    /'string' is not assignable/,
+  ],
+  [
+    'a string as the quantity',
+    `await call('POST /orders', { body: { name: 'tux', quantity: '3' } });`,
+    /not assignable/,
+  ],
   ['an order without a quantity', `await call('POST /orders', { body: { name: 'tux' } });`, /'quantity' is missing/],
   [
     'an order with a price field',

@@ -53,19 +53,22 @@ describe('a cache invalidation request (DELETE) from the catalog to the frontend
   it.each([
     ['HTTP', injectSigned],
     ['a stream', callOnStream],
-  ])('passes guards and interceptors, evicts the toy and is logged when it is sent over %s', async (_transport, send) => {
-    const response = await send(internal, {
-      method: 'DELETE',
-      url: sale,
-      headers: { ...capability, 'session-id': 's1' },
-    });
+  ])(
+    'passes guards and interceptors, evicts the toy and is logged when it is sent over %s',
+    async (_transport, send) => {
+      const response = await send(internal, {
+        method: 'DELETE',
+        url: sale,
+        headers: { ...capability, 'session-id': 's1' },
+      });
 
-    expect(response.headers).toMatchObject({ 'cache-applied': 'dropped', 'cache-session': cache.stats().session });
-    expect(cache.get('products/tux')).toBeUndefined();
-    expect(probe.seen).toEqual(['guard', 'interceptor']);
-    while (!lines.join('').includes('"request"')) await new Promise((resolve) => setImmediate(resolve));
-    expect(JSON.parse(lines.at(-1) ?? '')).toMatchObject({ level: 'debug', session: 's1', path: sale, status: 204 });
-  });
+      expect(response.headers).toMatchObject({ 'cache-applied': 'dropped', 'cache-session': cache.stats().session });
+      expect(cache.get('products/tux')).toBeUndefined();
+      expect(probe.seen).toEqual(['guard', 'interceptor']);
+      while (!lines.join('').includes('"request"')) await new Promise((resolve) => setImmediate(resolve));
+      expect(JSON.parse(lines.at(-1) ?? '')).toMatchObject({ level: 'debug', session: 's1', path: sale, status: 204 });
+    },
+  );
 
   it('gets 404 and evicts nothing on the public port', async () => {
     const response = await shop.inject({ method: 'DELETE', url: sale, headers: { ...capability, ...signed(sale) } });

@@ -134,13 +134,16 @@ describe('POST /orders', () => {
     expect(group.placements).toMatchObject([{ key: '"my key"' }]);
   });
 
-  it.each([[''], ['""'], ['"  "'], ["''"], ['two words'], ['x'.repeat(256)]])('responds with 400 to the invalid Idempotency-Key %j', async (key) => {
-    const response = await post([], { headers: { 'idempotency-key': key } });
+  it.each([[''], ['""'], ['"  "'], ["''"], ['two words'], ['x'.repeat(256)]])(
+    'responds with 400 to the invalid Idempotency-Key %j',
+    async (key) => {
+      const response = await post([], { headers: { 'idempotency-key': key } });
 
-    expect(response.statusCode).toBe(400);
-    expect(response.json()).toMatchObject({ type: 'urn:toystore:problem:invalid-idempotency-key' });
-    expect(group.placements).toEqual([]);
-  });
+      expect(response.statusCode).toBe(400);
+      expect(response.json()).toMatchObject({ type: 'urn:toystore:problem:invalid-idempotency-key' });
+      expect(group.placements).toEqual([]);
+    },
+  );
 });
 
 describe('GET /metrics', () => {

@@ -142,15 +142,18 @@ describe('a request for a cached toy', () => {
           .addHook('preHandler', async (_request, reply) => reply.code(403).send()),
       { statusCode: 403 },
     ],
-  ])('is served through Nest instead of the fast path when the application has %s', async (_what, configure, expected) => {
-    await start({ configure });
+  ])(
+    'is served through Nest instead of the fast path when the application has %s',
+    async (_what, configure, expected) => {
+      await start({ configure });
 
-    const { message } = await request('/products/tux');
+      const { message } = await request('/products/tux');
 
-    expect({ statusCode: message.statusCode, headers: message.headers }).toMatchObject(expected);
-    expect(fastHits).toBe(0);
-    expect(lines.join('')).toContain('Cached products are served through Nest');
-  });
+      expect({ statusCode: message.statusCode, headers: message.headers }).toMatchObject(expected);
+      expect(fastHits).toBe(0);
+      expect(lines.join('')).toContain('Cached products are served through Nest');
+    },
+  );
 
   it('is still a cache hit after passing the guard, interceptor and middleware that a module registers', async () => {
     const probe = new PipelineProbe();

@@ -84,18 +84,24 @@ describe('GET /products with 2,001 toys', () => {
     ['/toys', '</toys/products?page=2>; rel="next"'],
     ['/a>; rel="prev", <b', '</products?page=2>; rel="next"'],
     ['https://elsewhere.example', '</products?page=2>; rel="next"'],
-  ])('builds the link to the next page from X-Forwarded-Prefix only if that is a valid path: %j', async (prefix, link) => {
-    const headers = { 'x-forwarded-prefix': prefix };
+  ])(
+    'builds the link to the next page from X-Forwarded-Prefix only if that is a valid path: %j',
+    async (prefix, link) => {
+      const headers = { 'x-forwarded-prefix': prefix };
 
-    expect((await application.inject({ url: '/products?page=1', headers })).headers.link).toBe(link);
-  });
+      expect((await application.inject({ url: '/products?page=1', headers })).headers.link).toBe(link);
+    },
+  );
 
-  it.each(['0', '11', '1.5', '-1', 'two', '', '1&page=2'])('responds with 400 to the invalid page number %j', async (page) => {
-    const response = await application.inject(`/products?page=${page}`);
+  it.each(['0', '11', '1.5', '-1', 'two', '', '1&page=2'])(
+    'responds with 400 to the invalid page number %j',
+    async (page) => {
+      const response = await application.inject(`/products?page=${page}`);
 
-    expect(response.statusCode).toBe(400);
-    expect(response.json()).toMatchObject({ detail: 'The page must be a whole number from 1 to 10.' });
-  });
+      expect(response.statusCode).toBe(400);
+      expect(response.json()).toMatchObject({ detail: 'The page must be a whole number from 1 to 10.' });
+    },
+  );
 
   it.each([
     ['gzip', gunzipSync],

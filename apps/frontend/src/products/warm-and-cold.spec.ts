@@ -58,11 +58,31 @@ describe('a product request to a frontend with a warm cache and to a frontend wi
       status: 200,
       isHit: true,
     },
-    { what: 'when the final slash of the name is omitted', line: 'GET /products/ball HTTP/1.1', status: 404, isHit: false },
-    { what: 'with a percent-encoded letter in the name', line: 'GET /products/%74ux HTTP/1.1', status: 200, isHit: true },
+    {
+      what: 'when the final slash of the name is omitted',
+      line: 'GET /products/ball HTTP/1.1',
+      status: 404,
+      isHit: false,
+    },
+    {
+      what: 'with a percent-encoded letter in the name',
+      line: 'GET /products/%74ux HTTP/1.1',
+      status: 200,
+      isHit: true,
+    },
     { what: 'with a bad percent sign', line: 'GET /products/tux% HTTP/1.1', status: 400, isHit: false },
-    { what: 'with an absolute URL as the target', line: 'GET http://b/products/tux HTTP/1.1', status: 200, isHit: true },
-    { what: 'with a user name in an absolute URL', line: 'GET http://a@b/products/tux HTTP/1.1', status: 400, isHit: false },
+    {
+      what: 'with an absolute URL as the target',
+      line: 'GET http://b/products/tux HTTP/1.1',
+      status: 200,
+      isHit: true,
+    },
+    {
+      what: 'with a user name in an absolute URL',
+      line: 'GET http://a@b/products/tux HTTP/1.1',
+      status: 400,
+      isHit: false,
+    },
     { what: 'for HEAD', line: 'HEAD /products/tux HTTP/1.1', status: 200, isHit: false },
     { what: 'over HTTP/1.0', line: 'GET /products/tux HTTP/1.0', headers: [], status: 200, isHit: true },
     { what: 'without Host', headers: [], status: 400, isHit: false },
@@ -80,14 +100,17 @@ describe('a product request to a frontend with a warm cache and to a frontend wi
     },
     { what: 'with an unsupported Expect header', headers: [host, 'Expect: more'], status: 417, isHit: false },
     { what: 'with too many headers', headers: [host, ...Array<string>(100).fill('A: b')], status: 431, isHit: false },
-  ])('gets the same status, headers and body $what', async ({ line = 'GET /products/tux HTTP/1.1', headers = [host], status, isHit }) => {
-    const hitsBefore = warmHits;
+  ])(
+    'gets the same status, headers and body $what',
+    async ({ line = 'GET /products/tux HTTP/1.1', headers = [host], status, isHit }) => {
+      const hitsBefore = warmHits;
 
-    const fromCache = await get(warm, line, headers);
-    const fromCatalog = await get(cold, line, headers);
+      const fromCache = await get(warm, line, headers);
+      const fromCatalog = await get(cold, line, headers);
 
-    expect(fromCache).toEqual(fromCatalog);
-    expect(fromCache.status).toContain(` ${status} `);
-    expect(warmHits - hitsBefore).toBe(isHit ? 1 : 0);
-  });
+      expect(fromCache).toEqual(fromCatalog);
+      expect(fromCache.status).toContain(` ${status} `);
+      expect(warmHits - hitsBefore).toBe(isHit ? 1 : 0);
+    },
+  );
 });

@@ -66,13 +66,16 @@ import { postgres } from '@quorumkit/leader/postgres';
     ['its session is terminated', 'ended', async () => process.kill(await holderPid(), 'SIGTERM')],
     ['the server recovers from a crashed backend', 'unknown', async () => process.kill(await holderPid(), 'SIGKILL')],
     ['the server restarts', 'unknown', () => server.restart()],
-  ])('is seen as lost by its holder when %s, and other members then poll it as "%s"', async (_when, expected, fault) => {
-    const [leader, follower] = [await open('faults'), await open('faults')];
-    const { presence, noticed } = await hold(leader);
+  ])(
+    'is seen as lost by its holder when %s, and other members then poll it as "%s"',
+    async (_when, expected, fault) => {
+      const [leader, follower] = [await open('faults'), await open('faults')];
+      const { presence, noticed } = await hold(leader);
 
-    await fault();
+      await fault();
 
-    await noticed;
-    expect(await afterEnd(follower, presence)).toBe(expected);
-  });
+      await noticed;
+      expect(await afterEnd(follower, presence)).toBe(expected);
+    },
+  );
 });

@@ -88,19 +88,22 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
     it.each([
       ['test', 'quorumkit'],
       ['app', 'public'],
-    ])('as the role "%s", creates its tables in the schema "%s", inaccessible to others despite default privileges', async (role, schema) => {
-      await admin.query(`ALTER DEFAULT PRIVILEGES FOR ROLE ${role} GRANT ALL ON TABLES TO anon;
+    ])(
+      'as the role "%s", creates its tables in the schema "%s", inaccessible to others despite default privileges',
+      async (role, schema) => {
+        await admin.query(`ALTER DEFAULT PRIVILEGES FOR ROLE ${role} GRANT ALL ON TABLES TO anon;
         ALTER DEFAULT PRIVILEGES FOR ROLE ${role} GRANT ALL ON SCHEMAS TO anon;
         ALTER DEFAULT PRIVILEGES FOR ROLE ${role} IN SCHEMA public GRANT ALL ON TABLES TO PUBLIC`);
 
-      expect(await appendFirst(await opened('jobs', engineOf({}, role)))).toBe('appended');
+        expect(await appendFirst(await opened('jobs', engineOf({}, role)))).toBe('appended');
 
-      expect(await schemas()).toEqual([schema]);
-      expect(
-        await column(`SELECT has_table_privilege('anon', oid, 'SELECT, INSERT, UPDATE, DELETE, TRUNCATE')
+        expect(await schemas()).toEqual([schema]);
+        expect(
+          await column(`SELECT has_table_privilege('anon', oid, 'SELECT, INSERT, UPDATE, DELETE, TRUNCATE')
           OR has_schema_privilege('anon', relnamespace, 'USAGE') FROM pg_class WHERE relname LIKE 'quorumkit%' AND relkind = 'r'`),
-      ).toEqual([false, false, false]);
-    });
+        ).toEqual([false, false, false]);
+      },
+    );
 
     it('creates a single log when several instances start concurrently', async () => {
       // An `open` that waits more than a second for the others fails with a lock timeout. The test retries it, as a

@@ -47,7 +47,10 @@ export function describeBlog(trial: () => Trial): void {
       }
     });
 
-  test('the cache lists as an entry’s dependencies exactly the tables that the route and its guard read', async ({ blog, writes }) => {
+  test('the cache lists as an entry’s dependencies exactly the tables that the route and its guard read', async ({
+    blog,
+    writes,
+  }) => {
     const [url = ''] = blog.cached;
     await writes.toAllRows('articles');
     await writes.toAllRows('categories');
@@ -98,7 +101,11 @@ export function describeBlog(trial: () => Trial): void {
     expect(comparison.hits).toBeGreaterThan(hitsBefore);
   });
 
-  test('cached responses equal uncached ones when the response depends on request headers', async ({ comparison, writes, random }) => {
+  test('cached responses equal uncached ones when the response depends on request headers', async ({
+    comparison,
+    writes,
+    random,
+  }) => {
     await comparison.using(headerProbes(random), async () => {
       await comparison.untilAllHit('requests with different headers');
 
@@ -112,7 +119,11 @@ export function describeBlog(trial: () => Trial): void {
     'two URLs of a route': { starter: '/digests/1', joiner: '/digests/2' },
     'an uncached and a cached route': { starter: '/digests/uncached', joiner: '/digests/latest' },
   })) {
-    test(`cached responses equal uncached ones after ${title} shared an in-flight promise`, async ({ blog, comparison, writes }) => {
+    test(`cached responses equal uncached ones after ${title} shared an in-flight promise`, async ({
+      blog,
+      comparison,
+      writes,
+    }) => {
       await comparison.using([{ path: sharers.joiner }], async () => {
         // The promise reads the categories before the second request arrives, and the authors after that.
         for (const table of ['categories', 'authors'] as const) {
@@ -125,7 +136,11 @@ export function describeBlog(trial: () => Trial): void {
       });
     });
 
-    test(`cached responses equal uncached ones after ${title} shared a promise created before a write`, async ({ blog, comparison, writes }) => {
+    test(`cached responses equal uncached ones after ${title} shared a promise created before a write`, async ({
+      blog,
+      comparison,
+      writes,
+    }) => {
       await comparison.using([{ path: sharers.joiner }], async () => {
         await writes.toAllRows('articles');
 
@@ -140,7 +155,11 @@ export function describeBlog(trial: () => Trial): void {
     });
   }
 
-  test('cached responses equal uncached ones after concurrent loads shared a batch and exhausted the connection pool', async ({ blog, comparison, writes }) => {
+  test('cached responses equal uncached ones after concurrent loads shared a batch and exhausted the connection pool', async ({
+    blog,
+    comparison,
+    writes,
+  }) => {
     for (const table of tables) {
       await writes.toAllRows('articles');
       await writes.toAllRows('categories');
@@ -159,7 +178,11 @@ export function describeBlog(trial: () => Trial): void {
     expect(traffic.hits).toBeGreaterThan(0);
   });
 
-  test('the cache serves no stale response while an instance is killed and restarted', async ({ blog, comparison, traffic }) => {
+  test('the cache serves no stale response while an instance is killed and restarted', async ({
+    blog,
+    comparison,
+    traffic,
+  }) => {
     const [, victim = ''] = blog.cached;
 
     await traffic.runDuring(async () => {

@@ -66,18 +66,21 @@ export function describeFollowingPostgres(installed: () => Installed): void {
     describe('with ORMs installed', () => {
       beforeAll(() => buildOnNest11(application()));
 
-      it.each(['followPostgres', 'installSql', 'uninstallSql'])('can load %s from @quorumkit/cache/postgres with both require and import', async (name) => {
-        expect(has('@quorumkit/leader')).toBe(false);
-        expect(await typesOf('@quorumkit/cache/postgres', name)).toBe('function function\n');
-      });
+      it.each(['followPostgres', 'installSql', 'uninstallSql'])(
+        'can load %s from @quorumkit/cache/postgres with both require and import',
+        async (name) => {
+          expect(has('@quorumkit/leader')).toBe(false);
+          expect(await typesOf('@quorumkit/cache/postgres', name)).toBe('function function\n');
+        },
+      );
 
       it('has a second copy of pg nested under MikroORM 7, as the tests with MikroORM 7 require', () => {
         expect([has('pg'), has('@mikro-orm/postgresql/node_modules/pg')]).toEqual([true, true]);
       });
 
       describeStacks(application, {
-'MikroORM 7': { store: 'mikro-orm', platform: 'Express', role: 'an ordinary role', ttlMs: 600_000 },
-});
+        'MikroORM 7': { store: 'mikro-orm', platform: 'Express', role: 'an ordinary role', ttlMs: 600_000 },
+      });
     });
   });
 }

@@ -68,9 +68,12 @@ const mistakes: [mistake: string, scenario: string, promise: string, ...changes:
 ];
 
 describe("the scripted scenarios that grade a student's Raft implementation", () => {
-  it.each(mistakes)('catch a node that %s, first in the scenario %s, as a violation of %s', (_mistake, name, promise, ...changes) => {
-    expect(firstFailure(changes)).toMatchObject({ name, promise });
-  });
+  it.each(mistakes)(
+    'catch a node that %s, first in the scenario %s, as a violation of %s',
+    (_mistake, name, promise, ...changes) => {
+      expect(firstFailure(changes)).toMatchObject({ name, promise });
+    },
+  );
 
   it.each(Object.entries({ 'is the solved exercise': [], ...correctVariants }))(
     'all pass for a correct Raft that %s',

@@ -23,130 +23,133 @@ class AppModule {}
 const current: Build = { ...cache, ...postgres };
 const run = promisify(execFile);
 
-(hasPostgres ? describe : describe.skip)('the cache’s change log in PostgreSQL, shared with instances of the earlier release f488cf2', () => {
-  const apps: INestApplicationContext[] = [];
-  let release: EarlierRelease;
-  let earlier: Build;
-  let server: TestServer;
-  let pool: pg.Pool;
+(hasPostgres ? describe : describe.skip)(
+  'the cache’s change log in PostgreSQL, shared with instances of the earlier release f488cf2',
+  () => {
+    const apps: INestApplicationContext[] = [];
+    let release: EarlierRelease;
+    let earlier: Build;
+    let server: TestServer;
+    let pool: pg.Pool;
 
-  beforeAll(async () => {
-    release = await EarlierRelease.install(previousRelease, []);
-    const load = (entry: string) => import(release.fileOf('@quorumkit/cache', entry)) as Promise<object>;
-    earlier = { ...(await load('dist/index.js')), ...(await load('dist/postgres/index.js')) } as Build;
-    server = await startPostgres({ settings: ['fsync=off'] });
-    pool = new pg.Pool({ connectionString: server.url });
-  }, 60_000);
-  beforeEach(() =>
-    psql(
-      server,
-      `set client_min_messages = warning; ${current.uninstallSql()}
-      drop table if exists toys; create table toys as select 1 as price`,
-    ),
-  );
-  afterEach(async () => {
-    for (const app of apps.splice(0).reverse()) await app.close();
-  });
-  afterAll(async () => {
-    await pool?.end();
-    await server?.dispose();
-    await release?.remove();
-  });
-
-  async function valueOf(text: string): Promise<unknown> {
-    return (await pool.query<unknown[]>({ text, rowMode: 'array' })).rows[0]?.[0];
-  }
-
-  async function start(build: Build, options = { install: true }): Promise<Reader> {
-    const database = build.followPostgres(server.url, { tables: 'all', ...options });
-    const imports = [build.CoherentCacheModule.forRoot({ database, metrics: false })];
-    const app = await NestFactory.createApplicationContext(
-      { module: AppModule, imports },
-      { logger: false, abortOnError: false },
-    );
-    apps.push(app);
-    return async () => {
-      let isHit = true;
-      const price = await app.get(build.CoherentCache).wrap('toys/price', () => {
-        isHit = false;
-        return valueOf('select price from toys');
-      });
-      return { price, isHit };
-    };
-  }
-
-  async function expectToFollow(readers: readonly Reader[], price: number): Promise<void> {
-    for (const read of readers) await until('the price is cached', async () => (await read()).isHit);
-    psql(server, `update toys set price = ${price}`);
-    for (const read of readers) expect((await read()).price).toBe(price);
-  }
-
-  const definitions = `select array_agg(xmin::text order by oid) from pg_proc
-    where pronamespace = 'quorumkit_cache'::regnamespace`;
-  const logsWriteOfNoRows = async (): Promise<boolean> => {
-    const rows = 'select count(*) from quorumkit_cache.changes where relation <> 0 and xid = pg_current_xact_id()';
-    const results = (await pool.query(`delete from toys where false; ${rows}`)) as unknown as pg.QueryResult[];
-    return (results[1]?.rows[0] as { readonly count: string }).count === '1';
-  };
-
-  it('is upgraded only by a current instance with install: true, and both releases keep seeing writes', async () => {
-    const readers = [await start(earlier), await start(current, { install: false })];
-    await expectToFollow(readers, 2);
-    expect(await logsWriteOfNoRows()).toBe(true);
-
-    readers.push(await start(current));
-    const upgraded = await valueOf(definitions);
-    readers.push(await start(earlier), await start(current));
-
-    await expectToFollow(readers, 3);
-    expect([await logsWriteOfNoRows(), await valueOf(definitions)]).toEqual([false, upgraded]);
-  }, 60_000);
-
-  it('keeps invalidating entries, and is upgraded again, after the earlier release’s install SQL has run', async () => {
-    const readers = [await start(current), await start(earlier)];
-
-    await pool.query(earlier.installSql({ tables: 'all' }));
-
-    await expectToFollow(readers, 2);
-    await until('the change log is upgraded', async () => !(await logsWriteOfNoRows()));
-    await expectToFollow(readers, 3);
-  }, 60_000);
-
-  it.each([true, false])(
-    'is repaired at startup when a failed restore has left a duplicate row in last_trim (install: %s)',
-    async (install) => {
+    beforeAll(async () => {
+      release = await EarlierRelease.install(previousRelease, []);
+      const load = (entry: string) => import(release.fileOf('@quorumkit/cache', entry)) as Promise<object>;
+      earlier = { ...(await load('dist/index.js')), ...(await load('dist/postgres/index.js')) } as Build;
+      server = await startPostgres({ settings: ['fsync=off'] });
+      pool = new pg.Pool({ connectionString: server.url });
+    }, 60_000);
+    beforeEach(() =>
       psql(
         server,
-        `${earlier.installSql({ tables: 'all' })} select quorumkit_cache.trim_log();
+        `set client_min_messages = warning; ${current.uninstallSql()}
+      drop table if exists toys; create table toys as select 1 as price`,
+      ),
+    );
+    afterEach(async () => {
+      for (const app of apps.splice(0).reverse()) await app.close();
+    });
+    afterAll(async () => {
+      await pool?.end();
+      await server?.dispose();
+      await release?.remove();
+    });
+
+    async function valueOf(text: string): Promise<unknown> {
+      return (await pool.query<unknown[]>({ text, rowMode: 'array' })).rows[0]?.[0];
+    }
+
+    async function start(build: Build, options = { install: true }): Promise<Reader> {
+      const database = build.followPostgres(server.url, { tables: 'all', ...options });
+      const imports = [build.CoherentCacheModule.forRoot({ database, metrics: false })];
+      const app = await NestFactory.createApplicationContext(
+        { module: AppModule, imports },
+        { logger: false, abortOnError: false },
+      );
+      apps.push(app);
+      return async () => {
+        let isHit = true;
+        const price = await app.get(build.CoherentCache).wrap('toys/price', () => {
+          isHit = false;
+          return valueOf('select price from toys');
+        });
+        return { price, isHit };
+      };
+    }
+
+    async function expectToFollow(readers: readonly Reader[], price: number): Promise<void> {
+      for (const read of readers) await until('the price is cached', async () => (await read()).isHit);
+      psql(server, `update toys set price = ${price}`);
+      for (const read of readers) expect((await read()).price).toBe(price);
+    }
+
+    const definitions = `select array_agg(xmin::text order by oid) from pg_proc
+    where pronamespace = 'quorumkit_cache'::regnamespace`;
+    const logsWriteOfNoRows = async (): Promise<boolean> => {
+      const rows = 'select count(*) from quorumkit_cache.changes where relation <> 0 and xid = pg_current_xact_id()';
+      const results = (await pool.query(`delete from toys where false; ${rows}`)) as unknown as pg.QueryResult[];
+      return (results[1]?.rows[0] as { readonly count: string }).count === '1';
+    };
+
+    it('is upgraded only by a current instance with install: true, and both releases keep seeing writes', async () => {
+      const readers = [await start(earlier), await start(current, { install: false })];
+      await expectToFollow(readers, 2);
+      expect(await logsWriteOfNoRows()).toBe(true);
+
+      readers.push(await start(current));
+      const upgraded = await valueOf(definitions);
+      readers.push(await start(earlier), await start(current));
+
+      await expectToFollow(readers, 3);
+      expect([await logsWriteOfNoRows(), await valueOf(definitions)]).toEqual([false, upgraded]);
+    }, 60_000);
+
+    it('keeps invalidating entries, and is upgraded again, after the earlier release’s install SQL has run', async () => {
+      const readers = [await start(current), await start(earlier)];
+
+      await pool.query(earlier.installSql({ tables: 'all' }));
+
+      await expectToFollow(readers, 2);
+      await until('the change log is upgraded', async () => !(await logsWriteOfNoRows()));
+      await expectToFollow(readers, 3);
+    }, 60_000);
+
+    it.each([true, false])(
+      'is repaired at startup when a failed restore has left a duplicate row in last_trim (install: %s)',
+      async (install) => {
+        psql(
+          server,
+          `${earlier.installSql({ tables: 'all' })} select quorumkit_cache.trim_log();
       alter table quorumkit_cache.last_trim drop constraint last_trim_pkey;
       update quorumkit_cache.last_trim set trimmed_at = 'epoch';
       insert into quorumkit_cache.last_trim table quorumkit_cache.last_trim`,
-      );
+        );
 
-      const read = await start(current, { install });
+        const read = await start(current, { install });
 
-      expect(await valueOf('select count(*) from quorumkit_cache.last_trim')).toBe('1');
-      await expectToFollow([read], 2);
-    },
-    60_000,
-  );
+        expect(await valueOf('select count(*) from quorumkit_cache.last_trim')).toBe('1');
+        await expectToFollow([read], 2);
+      },
+      60_000,
+    );
 
-  it.each([true, false])(
-    'keeps invalidating entries after an earlier release’s dump is restored under a running instance (install: %s)',
-    async (install) => {
-      const dump = join(server.folder, 'dump');
-      // The CHECK constraint slows the restore down, so that it spans two of the cache's periodic checks of the system
-      // catalog.
-      const slow = `check (current_setting('application_name') = 'psql' or pg_sleep(2.2) is not null)`;
-      psql(server, `alter table toys add ${slow}; ${earlier.installSql({ tables: 'all' })}`);
-      psql(server, 'select quorumkit_cache.trim_log()');
-      await run('pg_dump', ['--format=custom', '-f', dump, server.url]);
-      const read = await start(current, { install });
+    it.each([true, false])(
+      'keeps invalidating entries after an earlier release’s dump is restored under a running instance (install: %s)',
+      async (install) => {
+        const dump = join(server.folder, 'dump');
+        // The CHECK constraint slows the restore down, so that it spans two of the cache's periodic checks of the system
+        // catalog.
+        const slow = `check (current_setting('application_name') = 'psql' or pg_sleep(2.2) is not null)`;
+        psql(server, `alter table toys add ${slow}; ${earlier.installSql({ tables: 'all' })}`);
+        psql(server, 'select quorumkit_cache.trim_log()');
+        await run('pg_dump', ['--format=custom', '-f', dump, server.url]);
+        const read = await start(current, { install });
 
-      await run('pg_restore', ['--clean', '-d', server.url, dump]);
+        await run('pg_restore', ['--clean', '-d', server.url, dump]);
 
-      await expectToFollow([read], 2);
-    },
-    60_000,
-  );
-});
+        await expectToFollow([read], 2);
+      },
+      60_000,
+    );
+  },
+);

@@ -10,31 +10,34 @@ const engines: readonly [string, boolean, (() => Promise<TestServer>) | undefine
 ];
 
 for (const [place, isInstalled, startServer] of engines) {
-  (isInstalled ? describe : describe.skip)(`a replica group that runs the previous release, with its log on ${place}`, () => {
-    let server: TestServer | undefined;
-    let group: UpgradedGroup | undefined;
-    afterEach(async () => {
-      await group?.dispose();
-      await server?.dispose();
-    });
+  (isInstalled ? describe : describe.skip)(
+    `a replica group that runs the previous release, with its log on ${place}`,
+    () => {
+      let server: TestServer | undefined;
+      let group: UpgradedGroup | undefined;
+      afterEach(async () => {
+        await group?.dispose();
+        await server?.dispose();
+      });
 
-    it('is upgraded member by member and rolled back: no command is lost or applied twice, and all members agree', async () => {
-      server = await startServer?.();
-      group = await UpgradedGroup.start(previousRelease, server?.url);
-      await group.progress();
-      const [first, second, third] = group.members as [Member, Member, Member];
+      it('is upgraded member by member and rolled back: no command is lost or applied twice, and all members agree', async () => {
+        server = await startServer?.();
+        group = await UpgradedGroup.start(previousRelease, server?.url);
+        await group.progress();
+        const [first, second, third] = group.members as [Member, Member, Member];
 
-      await group.replace(second, 'tested');
-      await group.replace(third, 'tested');
-      await group.replace(first, 'tested', { losesDisk: true });
-      await group.replace(third, 'earlier');
-      await group.replace(first, 'earlier');
-      await group.replace(second, 'earlier', { losesDisk: true });
-      const { acknowledged, ledgers } = await group.end();
+        await group.replace(second, 'tested');
+        await group.replace(third, 'tested');
+        await group.replace(first, 'tested', { losesDisk: true });
+        await group.replace(third, 'earlier');
+        await group.replace(first, 'earlier');
+        await group.replace(second, 'earlier', { losesDisk: true });
+        const { acknowledged, ledgers } = await group.end();
 
-      expect(ledgers[0]?.faults).toEqual([]);
-      expect(ledgers[0]?.last).toMatchObject(acknowledged);
-      expect(ledgers).toEqual([ledgers[0], ledgers[0], ledgers[0]]);
-    }, 400_000);
-  });
+        expect(ledgers[0]?.faults).toEqual([]);
+        expect(ledgers[0]?.last).toMatchObject(acknowledged);
+        expect(ledgers).toEqual([ledgers[0], ledgers[0], ledgers[0]]);
+      }, 400_000);
+    },
+  );
 }

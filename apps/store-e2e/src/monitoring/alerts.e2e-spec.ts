@@ -29,11 +29,14 @@ const alertsThatLinkedToOldPage = [
 if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here. Debian: apt-get install prometheus.');
 
 (hasPrometheus ? describe : describe.skip)('the Prometheus configuration and alert rules', () => {
-  it.each(['prometheus.yml', 'prometheus-three-machines.yml'])('%s and its alert rules pass promtool check config', async (file) => {
-    const { stdout } = await run('promtool', ['check', 'config', join(monitoringFolder, file)]);
+  it.each(['prometheus.yml', 'prometheus-three-machines.yml'])(
+    '%s and its alert rules pass promtool check config',
+    async (file) => {
+      const { stdout } = await run('promtool', ['check', 'config', join(monitoringFolder, file)]);
 
-    expect(stdout).toMatch(/SUCCESS: \d+ rules found/);
-  });
+      expect(stdout).toMatch(/SUCCESS: \d+ rules found/);
+    },
+  );
 
   it('the alert rules fire only when an operator has to act, as the cases in alerts.test.yml specify', async () => {
     const tests = fileURLToPath(new URL('./alerts.test.yml', import.meta.url));

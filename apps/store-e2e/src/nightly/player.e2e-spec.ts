@@ -76,26 +76,29 @@ const foreign = writeRecording({
   it.each([
     [360, 'dark'],
     [1280, 'light'],
-  ] as const)('compares runs with and without a Raft safety rule by keyboard alone, at %d px in %s mode', async (width, colorScheme) => {
-    await page.setViewportSize({ width, height: 800 });
-    await page.emulateMedia({ colorScheme });
-    await page.goto(url);
-    await page.locator('.rule-list a').first().waitFor();
+  ] as const)(
+    'compares runs with and without a Raft safety rule by keyboard alone, at %d px in %s mode',
+    async (width, colorScheme) => {
+      await page.setViewportSize({ width, height: 800 });
+      await page.emulateMedia({ colorScheme });
+      await page.goto(url);
+      await page.locator('.rule-list a').first().waitFor();
 
-    await press('Tab', 'Tab', 'Tab', 'Enter');
-    await page.getByRole('heading', { name: 'With the rule' }).waitFor();
+      await press('Tab', 'Tab', 'Tab', 'Enter');
+      await page.getByRole('heading', { name: 'With the rule' }).waitFor();
 
-    expect(new Set(await press('d')).size).toBe(2);
-    expect(new Set(await press('ArrowLeft')).size).toBe(1);
-    const pictureBefore = await page.locator('#runs').textContent();
-    expect(await press('b')).toEqual([expect.stringMatching(/^Broken: /), expect.not.stringMatching(/^Broken: /)]);
-    expect(await pageWidth()).toBe(width);
-    await press('d', 'ArrowLeft');
-    expect(await page.locator('#runs').textContent()).toBe(pictureBefore);
+      expect(new Set(await press('d')).size).toBe(2);
+      expect(new Set(await press('ArrowLeft')).size).toBe(1);
+      const pictureBefore = await page.locator('#runs').textContent();
+      expect(await press('b')).toEqual([expect.stringMatching(/^Broken: /), expect.not.stringMatching(/^Broken: /)]);
+      expect(await pageWidth()).toBe(width);
+      await press('d', 'ArrowLeft');
+      expect(await page.locator('#runs').textContent()).toBe(pictureBefore);
 
-    await page.goBack();
-    await page.locator('.rule-list a:focus').waitFor();
-  });
+      await page.goBack();
+      await page.locator('.rule-list a:focus').waitFor();
+    },
+  );
 
   /** Opens a lesson, and returns a function that reads the texts of a part of its picture in both halves. */
   const openLesson = async (rule: string): Promise<(selector: string) => Promise<string[][]>> => {

@@ -44,15 +44,21 @@ function run(tool: string, args: readonly string[], nodeArguments: readonly stri
 }
 
 describe('backward compatibility with earlier releases', () => {
-  it.each(Object.entries(listed<string[]>('exports.json')))('%s still exports every value that it has exported in a release', (entry, names) => {
-    const values = exportsOf(entryFile(entry)).filter(({ isValue }) => isValue);
+  it.each(Object.entries(listed<string[]>('exports.json')))(
+    '%s still exports every value that it has exported in a release',
+    (entry, names) => {
+      const values = exportsOf(entryFile(entry)).filter(({ isValue }) => isValue);
 
-    expect(values.map(({ name }) => name)).toEqual(expect.arrayContaining(names));
-  });
+      expect(values.map(({ name }) => name)).toEqual(expect.arrayContaining(names));
+    },
+  );
 
-  it.each(Object.entries(listed<string[]>('types.json')))('%s still exports every type that it has exported in a release', (entry, names) => {
-    expect(exportsOf(entryFile(entry)).map(({ name }) => name)).toEqual(expect.arrayContaining(names));
-  });
+  it.each(Object.entries(listed<string[]>('types.json')))(
+    '%s still exports every type that it has exported in a release',
+    (entry, names) => {
+      expect(exportsOf(entryFile(entry)).map(({ name }) => name)).toEqual(expect.arrayContaining(names));
+    },
+  );
 
   it.each(Object.entries(listed<Record<string, string[]>>('flags.json')))(
     'the %s CLI still accepts every command and flag that it has accepted in a release',

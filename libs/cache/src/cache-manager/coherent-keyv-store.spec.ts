@@ -124,13 +124,16 @@ describe("Nest's CACHE_MANAGER backed by a CoherentCache of another service's da
   it.each([
     { sequence: 4, stored: false, why: 'older than the last invalidation' },
     { sequence: 5, stored: true, why: 'as new as the last invalidation' },
-  ])('stores a versioned value only if it is not older than the last invalidation: $why', async ({ sequence, stored }) => {
-    cache.invalidate('products/tux', at(5));
+  ])(
+    'stores a versioned value only if it is not older than the last invalidation: $why',
+    async ({ sequence, stored }) => {
+      cache.invalidate('products/tux', at(5));
 
-    await manager.set('products/tux', versioned('given', at(sequence)));
+      await manager.set('products/tux', versioned('given', at(sequence)));
 
-    expect(await manager.get('products/tux')).toBe(stored ? 'given' : undefined);
-  });
+      expect(await manager.get('products/tux')).toBe(stored ? 'given' : undefined);
+    },
+  );
 });
 
 describe("Nest's CACHE_MANAGER backed by a CoherentCache of the process’s own data", () => {

@@ -115,18 +115,21 @@ describe.each([
     expect(reader.get(key)).toBe(11);
   });
 
-  it.each([key, 'toys/'])('does not store a background refresh that began before a write invalidated %s', async (name) => {
-    const { time, reader, write, wrap } = await shop(caches);
-    const refresh = createGate();
-    await wrap();
-    await wrap(refresh.passed);
+  it.each([key, 'toys/'])(
+    'does not store a background refresh that began before a write invalidated %s',
+    async (name) => {
+      const { time, reader, write, wrap } = await shop(caches);
+      const refresh = createGate();
+      await wrap();
+      await wrap(refresh.passed);
 
-    await write(name);
-    refresh.open();
-    await time.advance(1);
+      await write(name);
+      refresh.open();
+      await time.advance(1);
 
-    expect(reader.get(key)).toBeUndefined();
-  });
+      expect(reader.get(key)).toBeUndefined();
+    },
+  );
 
   it('does not store an outdated background refresh, even if a hit joins the refresh after the write', async () => {
     const { time, reader, write, wrap } = await shop(caches);
@@ -143,21 +146,24 @@ describe.each([
     expect(reader.get(key)).toBe(12);
   });
 
-  it.each(['before', 'after'])('does not keep the stale result of a 7 s load that spans a write and ends %s a newer load', async (order) => {
-    const { time, reader, write, getOrLoad } = await shop(caches);
-    const [slow, quick] = [createGate(), createGate()];
-    const slowLoad = getOrLoad(slow.passed);
-    await time.advance(300);
-    await write();
-    await time.advance(6_700);
-    const quickLoad = getOrLoad(quick.passed);
-    await time.advance(1);
+  it.each(['before', 'after'])(
+    'does not keep the stale result of a 7 s load that spans a write and ends %s a newer load',
+    async (order) => {
+      const { time, reader, write, getOrLoad } = await shop(caches);
+      const [slow, quick] = [createGate(), createGate()];
+      const slowLoad = getOrLoad(slow.passed);
+      await time.advance(300);
+      await write();
+      await time.advance(6_700);
+      const quickLoad = getOrLoad(quick.passed);
+      await time.advance(1);
 
-    if (order === 'after') await Promise.all([quick.open(), quickLoad]);
-    await Promise.all([slow.open(), slowLoad]);
+      if (order === 'after') await Promise.all([quick.open(), quickLoad]);
+      await Promise.all([slow.open(), slowLoad]);
 
-    expect(reader.get(key)).not.toBe(10);
-  });
+      expect(reader.get(key)).not.toBe(10);
+    },
+  );
 
   it('does not store a value read before a write, even if the request has read more than 10,000 keys', async () => {
     const { reader, manager, write } = await shop(caches);

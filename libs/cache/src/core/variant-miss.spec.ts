@@ -31,9 +31,24 @@ function cacheOf(...held: readonly (readonly [CacheKey, Entry<number>])[]) {
 describe('the Cache-Status miss reason for a key that has no entry', () => {
   it.each([
     { because: 'uri-miss', circumstance: 'the cache is empty', cache: cacheOf(), key: german },
-    { because: 'vary-miss', circumstance: 'another variant of the key is cached', cache: cacheOf([english, entry()]), key: german },
-    { because: 'uri-miss', circumstance: 'the base key is requested and only a variant is cached', cache: cacheOf([english, entry()]), key: tux },
-    { because: 'uri-miss', circumstance: 'a variant is requested and only the base key is cached', cache: cacheOf([tux, entry()]), key: german },
+    {
+      because: 'vary-miss',
+      circumstance: 'another variant of the key is cached',
+      cache: cacheOf([english, entry()]),
+      key: german,
+    },
+    {
+      because: 'uri-miss',
+      circumstance: 'the base key is requested and only a variant is cached',
+      cache: cacheOf([english, entry()]),
+      key: tux,
+    },
+    {
+      because: 'uri-miss',
+      circumstance: 'a variant is requested and only the base key is cached',
+      cache: cacheOf([tux, entry()]),
+      key: german,
+    },
     {
       because: 'uri-miss',
       circumstance: 'only private variants of other users are cached',

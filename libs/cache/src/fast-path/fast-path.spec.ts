@@ -224,17 +224,20 @@ describe("the fast path, which serves cache hits from a Fastify hook without run
   it.each([
     [true, ['"products/tux" hit: The entry of version 1.4 is fresh and the lease is valid.']],
     [false, []],
-  ])('logs a hit like the interceptor does, and only if logDecisions is on (logDecisions: %s)', async (logDecisions, expected) => {
-    const { get } = await start([FastController], { logDecisions });
-    await get('/products/tux');
-    const debug = jest.spyOn(Logger.prototype, 'debug');
+  ])(
+    'logs a hit like the interceptor does, and only if logDecisions is on (logDecisions: %s)',
+    async (logDecisions, expected) => {
+      const { get } = await start([FastController], { logDecisions });
+      await get('/products/tux');
+      const debug = jest.spyOn(Logger.prototype, 'debug');
 
-    const { headers } = await get('/products/tux');
+      const { headers } = await get('/products/tux');
 
-    expect(headers['cache-status']).toBe('frontend; hit; ttl=60');
-    expect(debug.mock.calls.map(([line]: readonly unknown[]) => line)).toEqual(expected);
-    debug.mockRestore();
-  });
+      expect(headers['cache-status']).toBe('frontend; hit; ttl=60');
+      expect(debug.mock.calls.map(([line]: readonly unknown[]) => line)).toEqual(expected);
+      debug.mockRestore();
+    },
+  );
 
   it('keeps one entry per value of a Vary header, sends Vary, and respects the Min-Version header', async () => {
     const { get } = await start([FastController]);

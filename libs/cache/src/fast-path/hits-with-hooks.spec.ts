@@ -111,16 +111,19 @@ describe('cache hits in an application with Fastify hooks', () => {
         }),
     },
     { what: 'a serializer', add: (fastify) => void fastify.setReplySerializer((body) => JSON.stringify(body)) },
-  ])('are served by the interceptor, not the fast path, if Fastify has $what, so that hits match misses', async ({ add, header }) => {
-    const { get } = await start({ prepare: add });
-    const miss = await get('/products/tux');
+  ])(
+    'are served by the interceptor, not the fast path, if Fastify has $what, so that hits match misses',
+    async ({ add, header }) => {
+      const { get } = await start({ prepare: add });
+      const miss = await get('/products/tux');
 
-    const hit = await get('/products/tux');
+      const hit = await get('/products/tux');
 
-    expect(hit.headers['cache-status']).toContain('; hit;');
-    expect([miss.headers['x-hook'], hit.headers['x-hook']]).toEqual([header, header]);
-    expect(intercepted).toHaveBeenCalledTimes(2);
-  });
+      expect(hit.headers['cache-status']).toContain('; hit;');
+      expect([miss.headers['x-hook'], hit.headers['x-hook']]).toEqual([header, header]);
+      expect(intercepted).toHaveBeenCalledTimes(2);
+    },
+  );
 
   it("are served by the interceptor if a preHandler hook was added after the fast path's own hook", async () => {
     const { get } = await start({ providers: [LateHook] });

@@ -307,7 +307,10 @@ describe('a route that varies by a header', () => {
 
   it.each<{ circumstance: string; headers: Record<string, string> }>([
     { circumstance: 'the header value is too long', headers: { 'accept-language': 'x'.repeat(257) } },
-    { circumstance: 'the request has an Authorization header', headers: { authorization: 'Bearer ann', 'accept-language': 'de' } },
+    {
+      circumstance: 'the request has an Authorization header',
+      headers: { authorization: 'Bearer ann', 'accept-language': 'de' },
+    },
     { circumstance: 'the request is a miss', headers: { 'accept-language': 'de' } },
   ])('sends Vary and Cache-Control: no-cache when $circumstance', async ({ headers }) => {
     for (const [fails, status] of [
@@ -341,12 +344,15 @@ describe('cache groups (tags for invalidating several entries together)', () => 
     expect(cache.invalidate(cacheGroup('shelf-f'), { epoch: 3, sequence: 3 })).toBe('raised');
   });
 
-  it.each([cacheGroup('plüsch'), 'groups/plüsch'])('may have a non-ASCII name, and are then invalidated by the key %s', async (key) => {
-    owner.groups = ['plüsch'];
+  it.each([cacheGroup('plüsch'), 'groups/plüsch'])(
+    'may have a non-ASCII name, and are then invalidated by the key %s',
+    async (key) => {
+      owner.groups = ['plüsch'];
 
-    expect((await get('/grouped/tux')).statusCode).toBe(200);
-    expect(cache.invalidate(key, { epoch: 3, sequence: 2 })).toBe('dropped');
-  });
+      expect((await get('/grouped/tux')).statusCode).toBe(200);
+      expect(cache.invalidate(key, { epoch: 3, sequence: 2 })).toBe('dropped');
+    },
+  );
 
   it('do not prevent routes with the same key from sharing an entry', async () => {
     await get('/grouped/tux');

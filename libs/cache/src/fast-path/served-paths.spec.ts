@@ -169,25 +169,28 @@ async function create(adapter = new FastifyAdapter()): Promise<NestFastifyApplic
 }
 
 describe('the URL paths of cached routes, computed before app.init()', () => {
-  it.each(applications)('match the paths that Fastify registers, for a route $what', async ({ prepare, plain, shelves }) => {
-    const app = await create();
-    const registered = new Set<string>();
-    app
-      .getHttpAdapter()
-      .getInstance()
-      .addHook('onRoute', (route) => {
-        const { config } = route as unknown as FastifyRouteLike;
-        if (config?.[cachedRouteConfigKey] !== undefined) registered.add(route.url);
-      });
-    prepare(app);
+  it.each(applications)(
+    'match the paths that Fastify registers, for a route $what',
+    async ({ prepare, plain, shelves }) => {
+      const app = await create();
+      const registered = new Set<string>();
+      app
+        .getHttpAdapter()
+        .getInstance()
+        .addHook('onRoute', (route) => {
+          const { config } = route as unknown as FastifyRouteLike;
+          if (config?.[cachedRouteConfigKey] !== undefined) registered.add(route.url);
+        });
+      prepare(app);
 
-    const known = app.get(RouteSurvey, { strict: false }).cachedRoutes();
-    await app.init();
+      const known = app.get(RouteSurvey, { strict: false }).cachedRoutes();
+      await app.init();
 
-    expect(pathsOf(known, 'PlainController')).toEqual(plain);
-    expect(pathsOf(known, 'VersionedController', 'NeutralController')).toEqual(shelves);
-    expect(known.flatMap(({ paths }) => paths).sort()).toEqual([...registered].sort());
-  });
+      expect(pathsOf(known, 'PlainController')).toEqual(plain);
+      expect(pathsOf(known, 'VersionedController', 'NeutralController')).toEqual(shelves);
+      expect(known.flatMap(({ paths }) => paths).sort()).toEqual([...registered].sort());
+    },
+  );
 });
 
 describe('createRawFastPath in an application with a global prefix or versioning', () => {
@@ -197,17 +200,20 @@ describe('createRawFastPath in an application with a global prefix or versioning
     before: app,
   });
 
-  it.each(applications)('accepts only a prefix at which the route is really served, for a route $what', async ({ prepare, plain }) => {
-    const app = await create();
-    prepare(app);
-    const cache = app.get(CoherentCache, { strict: false });
-    const servedPrefixes = plain.map((path) => path.slice(0, -':name'.length));
-    const elsewhere = ['/products/', '/api/products/', '/v3/products/', '/x/products/', 'products/', '/products'];
+  it.each(applications)(
+    'accepts only a prefix at which the route is really served, for a route $what',
+    async ({ prepare, plain }) => {
+      const app = await create();
+      prepare(app);
+      const cache = app.get(CoherentCache, { strict: false });
+      const servedPrefixes = plain.map((path) => path.slice(0, -':name'.length));
+      const elsewhere = ['/products/', '/api/products/', '/v3/products/', '/x/products/', 'products/', '/products'];
 
-    for (const prefix of servedPrefixes) expect(() => createRawFastPath(cache, route(app, prefix))).not.toThrow();
-    for (const prefix of elsewhere.filter((each) => !servedPrefixes.includes(each)))
-      expect(() => createRawFastPath(cache, route(app, prefix))).toThrow(UnknownFastRouteError);
-  });
+      for (const prefix of servedPrefixes) expect(() => createRawFastPath(cache, route(app, prefix))).not.toThrow();
+      for (const prefix of elsewhere.filter((each) => !servedPrefixes.includes(each)))
+        expect(() => createRawFastPath(cache, route(app, prefix))).toThrow(UnknownFastRouteError);
+    },
+  );
 
   it('throws an error that lists the paths of the cached routes when the prefix matches none', async () => {
     const app = await create();

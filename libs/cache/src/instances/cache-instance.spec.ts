@@ -105,15 +105,18 @@ describe('a cache instance that cannot reach the leader, which coordinates inval
   it.each([
     [false, 12],
     [true, expect.objectContaining({ code: 'cache_change_refused' })],
-  ])('may write under a leader that runs without acrossInstances only if its own caching is off (serve: %s)', async (serve, outcome) => {
-    const { time, link, writer } = await twoInstances({ serve });
-    link.failure = new LeaderTakesNoPartError('404');
+  ])(
+    'may write under a leader that runs without acrossInstances only if its own caching is off (serve: %s)',
+    async (serve, outcome) => {
+      const { time, link, writer } = await twoInstances({ serve });
+      link.failure = new LeaderTakesNoPartError('404');
 
-    const change = caught(writer.mutate('toys/tux', () => 12));
-    await time.advance(5_000);
+      const change = caught(writer.mutate('toys/tux', () => 12));
+      await time.advance(5_000);
 
-    expect(await change).toEqual(outcome);
-  });
+      expect(await change).toEqual(outcome);
+    },
+  );
 });
 
 describe('mutate() on a cache that runs on several instances', () => {
@@ -130,13 +133,16 @@ describe('mutate() on a cache that runs on several instances', () => {
   it.each([
     [1_000, 10],
     [1_001, undefined],
-  ])('clears unrelated entries only above 1,000 keys: after a write of %i keys, an unrelated entry is %s', async (count, held) => {
-    const { writer, reader } = await twoInstances();
+  ])(
+    'clears unrelated entries only above 1,000 keys: after a write of %i keys, an unrelated entry is %s',
+    async (count, held) => {
+      const { writer, reader } = await twoInstances();
 
-    await writer.mutate(keys(count), () => undefined);
+      await writer.mutate(keys(count), () => undefined);
 
-    expect(reader.get('toys/tux')).toBe(held);
-  });
+      expect(reader.get('toys/tux')).toBe(held);
+    },
+  );
 
   it('is rejected while writes to 10,000 keys are already in flight', async () => {
     const { writer } = await twoInstances();
@@ -242,16 +248,19 @@ describe('a write to a collection whose earlier writes took 2 ms, so that it can
   it.each([
     [3, true],
     [25, false],
-  ])('is announced and confirmed in two leader calls if the previous write took %i ms (starts immediately: %s)', async (tookMs, isImmediate) => {
-    const { link, writer } = await afterOneChange({}, tookMs);
-    let hasWritten = false;
+  ])(
+    'is announced and confirmed in two leader calls if the previous write took %i ms (starts immediately: %s)',
+    async (tookMs, isImmediate) => {
+      const { link, writer } = await afterOneChange({}, tookMs);
+      let hasWritten = false;
 
-    const change = writer.mutate('toys/tux', () => (hasWritten = true));
+      const change = writer.mutate('toys/tux', () => (hasWritten = true));
 
-    expect(hasWritten).toBe(isImmediate);
-    await change;
-    expect(link.calls).toEqual(['note', 'tell']);
-  });
+      expect(hasWritten).toBe(isImmediate);
+      await change;
+      expect(link.calls).toEqual(['note', 'tell']);
+    },
+  );
 
   it('prevents CACHE_MANAGER from storing a load that began before the commit', async () => {
     const { time, reader, begin } = await afterOneChange();
@@ -278,16 +287,19 @@ describe('a write to a collection whose earlier writes took 2 ms, so that it can
     [0, true, 'cache_change_unacknowledged'],
     [600, true, 'cache_change_refused'],
     [0, false, 'cache_change_refused'],
-  ])('fails when started %i ms after the leader became unreachable (overlap: %s), with the code %s', async (ms, overlap, code) => {
-    const { time, link, begin } = await afterOneChange({ overlap });
-    link.failure = new Error('the cable is cut');
-    await time.advance(ms);
+  ])(
+    'fails when started %i ms after the leader became unreachable (overlap: %s), with the code %s',
+    async (ms, overlap, code) => {
+      const { time, link, begin } = await afterOneChange({ overlap });
+      link.failure = new Error('the cable is cut');
+      await time.advance(ms);
 
-    const change = caught(begin(2));
-    await time.advance(5_100);
+      const change = caught(begin(2));
+      await time.advance(5_100);
 
-    expect(await change).toMatchObject({ code });
-  });
+      expect(await change).toMatchObject({ code });
+    },
+  );
 
   it.each([
     ['keeps running', 0, false, false, 12],

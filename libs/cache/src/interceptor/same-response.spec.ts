@@ -283,18 +283,21 @@ describe.each(adapters)('a route with @Cached on $platform', ({ createAdapter })
     },
   );
 
-  it.each(pathsOf('for-one', UnshareableController))('runs the handler again for each request to %s, whose response must not be cached', async (path) => {
-    const name = path.split('/').at(-1) as string;
-    const expected = await request(plain, path);
-    runs.delete(name);
+  it.each(pathsOf('for-one', UnshareableController))(
+    'runs the handler again for each request to %s, whose response must not be cached',
+    async (path) => {
+      const name = path.split('/').at(-1) as string;
+      const expected = await request(plain, path);
+      runs.delete(name);
 
-    const responses = await Promise.all([request(cached, path), request(cached, path), request(cached, path)]);
-    responses.push(await request(cached, path));
+      const responses = await Promise.all([request(cached, path), request(cached, path), request(cached, path)]);
+      responses.push(await request(cached, path));
 
-    expect(responses.map(({ observed }) => observed.status)).toEqual(responses.map(() => expected.observed.status));
-    expect(responses.some(({ how }) => how?.includes('; hit;'))).toBe(false);
-    expect(runs.get(name)).toBe(4);
-    if (!expected.observed.body.includes('"run"'))
-      expect(responses.map(({ observed }) => observed.body)).toEqual(responses.map(() => expected.observed.body));
-  });
+      expect(responses.map(({ observed }) => observed.status)).toEqual(responses.map(() => expected.observed.status));
+      expect(responses.some(({ how }) => how?.includes('; hit;'))).toBe(false);
+      expect(runs.get(name)).toBe(4);
+      if (!expected.observed.body.includes('"run"'))
+        expect(responses.map(({ observed }) => observed.body)).toEqual(responses.map(() => expected.observed.body));
+    },
+  );
 });

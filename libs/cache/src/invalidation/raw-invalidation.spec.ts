@@ -147,7 +147,11 @@ describe('the raw HTTP handler that applies invalidation requests (DELETE) befor
         status: 401,
       },
       { what: 'a malformed version', sent: { ...good, path: '/cache/products/tux?epoch=01&sequence=4' }, status: 400 },
-      { what: 'an epoch without a sequence number', sent: { ...good, path: '/cache/products/tux?epoch=1' }, status: 400 },
+      {
+        what: 'an epoch without a sequence number',
+        sent: { ...good, path: '/cache/products/tux?epoch=1' },
+        status: 400,
+      },
       {
         what: 'a version above the largest safe integer',
         sent: { ...good, path: '/cache/products/tux?epoch=1&sequence=9007199254740993' },
@@ -184,14 +188,17 @@ describe('the raw HTTP handler that applies invalidation requests (DELETE) befor
       { what: 'a whole collection', path: '/cache/products?epoch=1&sequence=4' },
       { what: 'no version', path: '/cache/products/tux' },
       { what: 'additional query parameters', path: '/cache/products/tux?epoch=1&sequence=4&x=1' },
-    ])('passes a request on to the framework, which applies the invalidation, in the case of $what', async ({ path: other }) => {
-      const [ordinary, early] = await both({ ...good, path: other });
+    ])(
+      'passes a request on to the framework, which applies the invalidation, in the case of $what',
+      async ({ path: other }) => {
+        const [ordinary, early] = await both({ ...good, path: other });
 
-      expect(early).toEqual(ordinary);
-      expect(early.status).toBe(204);
-      expect(held()).toEqual([undefined, undefined]);
-      expect(raw.inFront).toEqual([]);
-    });
+        expect(early).toEqual(ordinary);
+        expect(early.status).toBe(204);
+        expect(held()).toEqual([undefined, undefined]);
+        expect(raw.inFront).toEqual([]);
+      },
+    );
 
     it('rejects a replayed call', async () => {
       await both(good);
@@ -225,13 +232,16 @@ describe('the raw HTTP handler that applies invalidation requests (DELETE) befor
     it.each<{ headers: Record<string, string> }>([
       { headers: {} },
       { headers: { 'cache-capability': 'x'.repeat(64) } },
-    ])('passes a request with a missing or wrong token on to the framework, which rejects it: $headers', async ({ headers }) => {
-      const [ordinary, early] = await both({ ...good, headers });
+    ])(
+      'passes a request with a missing or wrong token on to the framework, which rejects it: $headers',
+      async ({ headers }) => {
+        const [ordinary, early] = await both({ ...good, headers });
 
-      expect(early).toEqual(ordinary);
-      expect([early.status, raw.inFront.length]).toEqual([401, 0]);
-      expect(held()).toEqual(['old', 'old']);
-    });
+        expect(early).toEqual(ordinary);
+        expect([early.status, raw.inFront.length]).toEqual([401, 0]);
+        expect(held()).toEqual(['old', 'old']);
+      },
+    );
   });
 
   describe("with verify: 'none', in a process that signs its own calls", () => {

@@ -179,22 +179,26 @@ describe.each([
     ['guard', 'guard/index'],
     ['middleware', 'middleware/'],
     ['grouped', cacheGroup('prices')],
-  ])('does not cache a value that /%s read before the interceptor ran if a write happened in between', async (route, key) => {
-    const middleware = (request: Request, __: unknown, next: () => void) => void readEarly(request).then(() => next());
-    await start({}, () => route === 'middleware' && app.use(middleware));
-    const pause = (slow = { reached: createGate(), proceed: createGate() });
-    const early = get(`/${route}`);
-    await pause.reached.passed;
+  ])(
+    'does not cache a value that /%s read before the interceptor ran if a write happened in between',
+    async (route, key) => {
+      const middleware = (request: Request, __: unknown, next: () => void) =>
+        void readEarly(request).then(() => next());
+      await start({}, () => route === 'middleware' && app.use(middleware));
+      const pause = (slow = { reached: createGate(), proceed: createGate() });
+      const early = get(`/${route}`);
+      await pause.reached.passed;
 
-    await cache.mutate(key, () => (price = 12));
-    pause.proceed.open();
-    await early;
+      await cache.mutate(key, () => (price = 12));
+      pause.proceed.open();
+      await early;
 
-    expect([await get(`/${route}`), await get(`/${route}`)]).toMatchObject([
-      { body: '{"price":12}', isHit: false },
-      { body: '{"price":12}', isHit: true },
-    ]);
-  });
+      expect([await get(`/${route}`), await get(`/${route}`)]).toMatchObject([
+        { body: '{"price":12}', isHit: false },
+        { body: '{"price":12}', isHit: true },
+      ]);
+    },
+  );
 
   it('caches a route separately for each Host header, and invalidates the entries of all hosts together', async () => {
     await start();

@@ -125,7 +125,11 @@ describe('a cache of the process’s own data', () => {
     { what: 'a toy', key: 'toys/tux', ended: ['/toys/tux', '/toys/tux?lang=de'] },
     { what: 'a list route with all its query strings', key: 'toys/index', ended: ['/toys', '/toys?page=2'] },
     { what: 'a group that the route declares', key: cacheGroup('prices'), ended: ['/toys', '/toys?page=2'] },
-    { what: 'a group that the returned value declares', key: cacheGroup('plush'), ended: ['/toys/tux', '/toys/tux?lang=de'] },
+    {
+      what: 'a group that the returned value declares',
+      key: cacheGroup('plush'),
+      ended: ['/toys/tux', '/toys/tux?lang=de'],
+    },
     {
       what: 'the collection',
       key: wholeCollection('toys'),

@@ -98,7 +98,11 @@ export class HitRate {
     }
     if (this.pauseMs === 0 && now - startedAt < observationMsMin) return undefined;
     this.pauseMs = Math.min(Math.max(2 * this.pauseMs, pauseMsMin), pauseMsMax);
-    [this.observation, this.evaluateAtLoads, this.pausedUntil] = [undefined, lostLoadsMinAfterPause, now + this.pauseMs];
+    [this.observation, this.evaluateAtLoads, this.pausedUntil] = [
+      undefined,
+      lostLoadsMinAfterPause,
+      now + this.pauseMs,
+    ];
     return { hitRate: hits / (hits + loads), ...causeOf(observation, lost) };
   }
 }

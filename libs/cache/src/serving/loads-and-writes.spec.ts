@@ -40,24 +40,27 @@ describe('a write through mutate() or invalidate()', () => {
     ['mutate', (cache) => cache.mutate('toys/tux', () => undefined)],
     ['invalidate', (cache) => cache.invalidate('toys/tux')],
     ['clear', (cache) => cache.clear()],
-  ])('repeats a nested call of %s when the outer mutate() finishes, so that no value from before the commit stays cached', async (_, inner) => {
-    const cache = ownCache();
-    const [done, commit] = [createGate(), createGate()];
-    let price = 10;
-    const write = cache.mutate([], async () => {
-      await inner(cache);
-      done.open();
-      await commit.passed;
-      price = 12;
-    });
-    await done.passed;
+  ])(
+    'repeats a nested call of %s when the outer mutate() finishes, so that no value from before the commit stays cached',
+    async (_, inner) => {
+      const cache = ownCache();
+      const [done, commit] = [createGate(), createGate()];
+      let price = 10;
+      const write = cache.mutate([], async () => {
+        await inner(cache);
+        done.open();
+        await commit.passed;
+        price = 12;
+      });
+      await done.passed;
 
-    await cache.wrap('toys/tux', () => price);
-    commit.open();
-    await write;
+      await cache.wrap('toys/tux', () => price);
+      commit.open();
+      await write;
 
-    expect(await cache.wrap('toys/tux', () => price)).toBe(12);
-  });
+      expect(await cache.wrap('toys/tux', () => price)).toBe(12);
+    },
+  );
 
   it('bypasses the cache for reads inside the mutate() callback: they are not hits, not stored and not shared', async () => {
     const cache = ownCache();

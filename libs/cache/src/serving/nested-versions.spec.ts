@@ -56,15 +56,18 @@ describe.each(['wrap', 'get', 'CACHE_MANAGER'])('a cached page whose load reads 
     expect(await page()).toBe(12);
   });
 
-  it.each(['pages/tux', cacheGroup('pages')])('is cached again after a write that invalidates only %s and not the price', async (key) => {
-    const { cache, owner, price, page, commit } = subscriber(readWith);
-    await price();
+  it.each(['pages/tux', cacheGroup('pages')])(
+    'is cached again after a write that invalidates only %s and not the price',
+    async (key) => {
+      const { cache, owner, price, page, commit } = subscriber(readWith);
+      await price();
 
-    commit(10);
-    cache.invalidate(key, owner.version);
-    await page();
+      commit(10);
+      cache.invalidate(key, owner.version);
+      await page();
 
-    expect(cache.explain('pages/tux').wouldServe).toBe('hit');
-    expect(cache.stats().regressions).toBe(0);
-  });
+      expect(cache.explain('pages/tux').wouldServe).toBe('hit');
+      expect(cache.stats().regressions).toBe(0);
+    },
+  );
 });

@@ -55,7 +55,10 @@ describe('the cost of an order', () => {
     expect(await new CatalogClient(opening).openSession(1)).toMatchObject({ till: { open: [sale] } });
   });
 
-  it.each([undefined, '3'])('is omitted from the catalog’s response to an older order leader that sends Log-Version %s', (header) => {
-    expect(internalSaleViews([sale], header)).toStrictEqual([{ ...keyed, outcome: 'sold' }]);
-  });
+  it.each([undefined, '3'])(
+    'is omitted from the catalog’s response to an older order leader that sends Log-Version %s',
+    (header) => {
+      expect(internalSaleViews([sale], header)).toStrictEqual([{ ...keyed, outcome: 'sold' }]);
+    },
+  );
 });

@@ -53,11 +53,14 @@ describe('the result of placing an order', () => {
     },
   );
 
-  it.each<OrderOutcome>(Object.values(outcomes))('survives the round trip from the frontend’s HTTP response to StoreClient: $kind', async (outcome) => {
-    const response = responseWith(outcome, (orderNumber) => ({ data: { order_number: orderNumber } }));
+  it.each<OrderOutcome>(Object.values(outcomes))(
+    'survives the round trip from the frontend’s HTTP response to StoreClient: $kind',
+    async (outcome) => {
+      const response = responseWith(outcome, (orderNumber) => ({ data: { order_number: orderNumber } }));
 
-    expect(await new StoreClient(new MemoryTransport(() => response)).placeOrder(order)).toEqual(outcome);
-  });
+      expect(await new StoreClient(new MemoryTransport(() => response)).placeOrder(order)).toEqual(outcome);
+    },
+  );
 
   it('gets a default retry delay of 1 s when it is "overloaded" and specifies no delay', () => {
     expect(writeRefusal({ kind: 'overloaded', detail })).toEqual({ code: 'overloaded', detail, retryAfterMs: 1_000 });

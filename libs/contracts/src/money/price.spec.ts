@@ -35,7 +35,10 @@ describe('price conversion', () => {
     );
   });
 
-  it.each([[0.001], [-1], [1.005], [Number.NaN], [Number.POSITIVE_INFINITY]])('returns undefined when converting the invalid price %d to cents', (price) => {
-    expect(toCents(price)).toBeUndefined();
-  });
+  it.each([[0.001], [-1], [1.005], [Number.NaN], [Number.POSITIVE_INFINITY]])(
+    'returns undefined when converting the invalid price %d to cents',
+    (price) => {
+      expect(toCents(price)).toBeUndefined();
+    },
+  );
 });

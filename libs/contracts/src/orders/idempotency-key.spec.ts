@@ -48,9 +48,12 @@ describe('an empty idempotency key, as sent by a client with an unset variable',
     },
   );
 
-  it.each(['a b', 'x'.repeat(256), '"", ""', '"a", "a"', undefined])('is not given as the reason for rejecting %j, which is invalid in another way', (key) => {
-    expect(describeKeyProblem(key)).toMatch(/must be sent once, as/);
-  });
+  it.each(['a b', 'x'.repeat(256), '"", ""', '"a", "a"', undefined])(
+    'is not given as the reason for rejecting %j, which is invalid in another way',
+    (key) => {
+      expect(describeKeyProblem(key)).toMatch(/must be sent once, as/);
+    },
+  );
 });
 
 describe('otherSpellingOf (converts an idempotency key between its quoted and unquoted forms)', () => {

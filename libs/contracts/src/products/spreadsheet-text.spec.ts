@@ -32,9 +32,12 @@ describe('toSpreadsheetName', () => {
     },
   );
 
-  it.each(['tux', 'marbles', 'R2-D2', 'Lego 42100', "'67 Mustang"])('returns the ordinary name %j unchanged', (name) => {
-    expect(toSpreadsheetName(name)).toBe(name);
-  });
+  it.each(['tux', 'marbles', 'R2-D2', 'Lego 42100', "'67 Mustang"])(
+    'returns the ordinary name %j unchanged',
+    (name) => {
+      expect(toSpreadsheetName(name)).toBe(name);
+    },
+  );
 
   it('prefixes a name that looks like a formula with an apostrophe, and adds no tab', () => {
     expect(toSpreadsheetName('-5')).toBe("'-5");

@@ -19,9 +19,12 @@ const recording: Recording = {
 const text = writeRecording(recording);
 
 describe('readRecording (parses a recorded simulation run)', () => {
-  it.each([text, `\uFEFF${text.replaceAll('\n', '\r\n')}`])('returns the recording that was written, with or without a byte-order mark and CRLF', (file) => {
-    expect(readRecording(file)).toEqual({ recording, problems: [] });
-  });
+  it.each([text, `\uFEFF${text.replaceAll('\n', '\r\n')}`])(
+    'returns the recording that was written, with or without a byte-order mark and CRLF',
+    (file) => {
+      expect(readRecording(file)).toEqual({ recording, problems: [] });
+    },
+  );
 
   it.each([
     ['"text":"Vote?"', '"text":"Vote?","label":7', '"label" is 7'],
@@ -59,9 +62,12 @@ describe('readRecording (parses a recorded simulation run)', () => {
     expect(read.problems.join()).toContain(problem);
   });
 
-  it.each(['', 'name,price\ntux,3', '[]', '{"seed":1}'])('returns no recording and a hint about --record for the file content %j', (file) => {
-    expect(readRecording(file)).toEqual({ recording: undefined, problems: [expect.stringContaining('--record')] });
-  });
+  it.each(['', 'name,price\ntux,3', '[]', '{"seed":1}'])(
+    'returns no recording and a hint about --record for the file content %j',
+    (file) => {
+      expect(readRecording(file)).toEqual({ recording: undefined, problems: [expect.stringContaining('--record')] });
+    },
+  );
 
   it('stops reading at the size limit, and reports a bounded number of problems', () => {
     const read = readRecording(text + 'x\n'.repeat(recordingLimits.eventsMax));

@@ -152,9 +152,12 @@ describe('decideLeader', () => {
       ['r3', 'r2', 'r1'],
     ],
   ];
-  it.each(nominated)('picks the electable members as election candidates, in priority order, when %s', (_, replies, candidates) => {
-    expect(decide(replies)).toMatchObject({ kind: 'nominate', candidates });
-  });
+  it.each(nominated)(
+    'picks the electable members as election candidates, in priority order, when %s',
+    (_, replies, candidates) => {
+      expect(decide(replies)).toMatchObject({ kind: 'nominate', candidates });
+    },
+  );
 
   const waited: [string, Record<string, MemberReply>, number, RegExp][] = [
     [

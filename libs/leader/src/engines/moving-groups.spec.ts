@@ -81,62 +81,73 @@ async function alone(engine?: GroupOptions['engine']): Promise<GroupOptions> {
   return { name: 'toys', nodeId: 'a', members, dataDir, auth: 'none', ...(engine && { engine }) };
 }
 
-(hasPostgres && hasEtcd ? describe : describe.skip)('groups on the PostgreSQL and etcd engines [needs a POSIX shell]', () => {
-  let onPostgres: TestServer;
-  let onEtcd: TestServer;
-  beforeAll(async () => {
-    [onPostgres, onEtcd] = await Promise.all([startPostgres(), startEtcd()]);
-    servers.push(onPostgres, onEtcd);
-  });
+(hasPostgres && hasEtcd ? describe : describe.skip)(
+  'groups on the PostgreSQL and etcd engines [needs a POSIX shell]',
+  () => {
+    let onPostgres: TestServer;
+    let onEtcd: TestServer;
+    beforeAll(async () => {
+      [onPostgres, onEtcd] = await Promise.all([startPostgres(), startEtcd()]);
+      servers.push(onPostgres, onEtcd);
+    });
 
-  it('a group migrates from embedded Raft to PostgreSQL, to etcd and back, and keeps its state', async () => {
-    const places = [await alone(), await alone(postgres(onPostgres.url)), await alone(etcd(onEtcd.url)), await alone()];
-    let exported: Uint8Array | undefined;
-    const terms: number[] = [];
-    const indexes: number[] = [];
+    it('a group migrates from embedded Raft to PostgreSQL, to etcd and back, and keeps its state', async () => {
+      const places = [
+        await alone(),
+        await alone(postgres(onPostgres.url)),
+        await alone(etcd(onEtcd.url)),
+        await alone(),
+      ];
+      let exported: Uint8Array | undefined;
+      const terms: number[] = [];
+      const indexes: number[] = [];
 
-    for (const [place, options] of places.entries()) {
-      if (exported !== undefined) await foundGroup(options, exported);
-      exported = await inApplication(options, async (app, log) => {
-        const repeated = await propose(log, 'tux', 'first');
-        const { index } = await propose(log, `toy-${place}`, `toy-${place}`);
+      for (const [place, options] of places.entries()) {
+        if (exported !== undefined) await foundGroup(options, exported);
+        exported = await inApplication(options, async (app, log) => {
+          const repeated = await propose(log, 'tux', 'first');
+          const { index } = await propose(log, `toy-${place}`, `toy-${place}`);
 
-        expect(repeated).toMatchObject({ result: 1, replayed: place > 0 });
-        terms.push(app.get<Election>(electionToken('toys')).state().term);
-        indexes.push(index);
-        return app.get(LeaderGroups).find('toys')?.exportState();
+          expect(repeated).toMatchObject({ result: 1, replayed: place > 0 });
+          terms.push(app.get<Election>(electionToken('toys')).state().term);
+          indexes.push(index);
+          return app.get(LeaderGroups).find('toys')?.exportState();
+        });
+      }
+
+      await inApplication(places.at(-1) as GroupOptions, async (app, log) => {
+        await propose(log, 'last', 'last');
+        expect(app.get(Toys).names).toEqual(['tux', 'toy-0', 'toy-1', 'toy-2', 'toy-3', 'last']);
       });
-    }
-
-    await inApplication(places.at(-1) as GroupOptions, async (app, log) => {
-      await propose(log, 'last', 'last');
-      expect(app.get(Toys).names).toEqual(['tux', 'toy-0', 'toy-1', 'toy-2', 'toy-3', 'last']);
-    });
-    expect(terms).toEqual([...new Set(terms)].sort((a, b) => a - b));
-    expect(indexes).toEqual([...new Set(indexes)].sort((a, b) => a - b));
-    for (const options of places) {
-      await expect(foundGroup(options, exported as Uint8Array)).rejects.toThrow(GroupExistsError);
-    }
-  });
-
-  it.each([
-    ['PostgreSQL', () => postgres(onPostgres.url)],
-    ['etcd', () => etcd(onEtcd.url)],
-  ])('a service that stores its log on %s still rejects an outdated fencing token after a restart', async (_, engine) => {
-    const options = { ...(await alone(engine())), name: 'toys', dataDir: '/dev/null/unused' };
-    const fenceStoreOf = (app: INestApplicationContext): FenceStore => app.get<FenceStore>(groupFenceStoreToken);
-
-    await inApplication(options, async (app) => {
-      const fences = fenceStoreOf(app);
-      await Promise.all([7, 7, 7].map((term) => fences.admit({ group: 'orders', term })));
+      expect(terms).toEqual([...new Set(terms)].sort((a, b) => a - b));
+      expect(indexes).toEqual([...new Set(indexes)].sort((a, b) => a - b));
+      for (const options of places) {
+        await expect(foundGroup(options, exported as Uint8Array)).rejects.toThrow(GroupExistsError);
+      }
     });
 
-    await inApplication(options, async (app) => {
-      const fences = fenceStoreOf(app);
-      await expect(fences.admit({ group: 'orders', term: 6 })).rejects.toThrow(StaleFenceError);
-      await fences.admit({ group: 'orders', term: 7 });
-      await fences.admit({ group: 'others', term: 1 });
-      expect(fences.highest('orders')).toBe(7);
-    });
-  });
-});
+    it.each([
+      ['PostgreSQL', () => postgres(onPostgres.url)],
+      ['etcd', () => etcd(onEtcd.url)],
+    ])(
+      'a service that stores its log on %s still rejects an outdated fencing token after a restart',
+      async (_, engine) => {
+        const options = { ...(await alone(engine())), name: 'toys', dataDir: '/dev/null/unused' };
+        const fenceStoreOf = (app: INestApplicationContext): FenceStore => app.get<FenceStore>(groupFenceStoreToken);
+
+        await inApplication(options, async (app) => {
+          const fences = fenceStoreOf(app);
+          await Promise.all([7, 7, 7].map((term) => fences.admit({ group: 'orders', term })));
+        });
+
+        await inApplication(options, async (app) => {
+          const fences = fenceStoreOf(app);
+          await expect(fences.admit({ group: 'orders', term: 6 })).rejects.toThrow(StaleFenceError);
+          await fences.admit({ group: 'orders', term: 7 });
+          await fences.admit({ group: 'others', term: 1 });
+          expect(fences.highest('orders')).toBe(7);
+        });
+      },
+    );
+  },
+);

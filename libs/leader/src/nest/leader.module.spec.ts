@@ -513,7 +513,12 @@ describe('the routes of LeaderModule', () => {
       { nominee: 'n1' },
       /observedTerm: must be a non-negative integer/,
     ],
-    ['an election request for a non-member', '/leader/nominations', { observedTerm: 1, nominee: 'n9' }, /nominee: not a member/],
+    [
+      'an election request for a non-member',
+      '/leader/nominations',
+      { observedTerm: 1, nominee: 'n9' },
+      /nominee: not a member/,
+    ],
     ['an unknown property', '/leader/hints', { term: 1, leader: 'n1', extra: true }, /extra: unknown property/],
     ['a fractional term', '/leader/hints', { term: 1.5, leader: 'n1' }, /term: must be a non-negative integer/],
     [

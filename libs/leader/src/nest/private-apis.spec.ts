@@ -79,18 +79,24 @@ describe('when a private API of a dependency is missing', () => {
     expect(() => new FirstDestroyedModule(modules, {} as never)).toThrow('does not expose the order of its modules');
   });
 
-  it.each([[undefined], [new Set([3])], [[3]]])('reading a cron expression throws if the internal CronTime.hour is %p', (hour) => {
-    const time = Object.assign(new CronTime('0 3 * * *'), { hour });
+  it.each([[undefined], [new Set([3])], [[3]]])(
+    'reading a cron expression throws if the internal CronTime.hour is %p',
+    (hour) => {
+      const time = Object.assign(new CronTime('0 3 * * *'), { hour });
 
-    expect(() => cronFieldsOf(time)).toThrow('does not expose CronTime.hour');
-  });
+      expect(() => cronFieldsOf(time)).toThrow('does not expose CronTime.hour');
+    },
+  );
 
-  it.each(['processID', 'connection'])('the check of the pg client throws if the client has no "%s" property', (name) => {
-    const client = new Client();
-    requirePgInternals(client);
+  it.each(['processID', 'connection'])(
+    'the check of the pg client throws if the client has no "%s" property',
+    (name) => {
+      const client = new Client();
+      requirePgInternals(client);
 
-    Reflect.deleteProperty(client, name);
+      Reflect.deleteProperty(client, name);
 
-    expect(() => requirePgInternals(client)).toThrow(`has no ${name}`);
-  });
+      expect(() => requirePgInternals(client)).toThrow(`has no ${name}`);
+    },
+  );
 });

@@ -116,23 +116,26 @@ describe('CheckQuorum', () => {
     expect(cluster.committed.commands).toHaveLength(5);
   });
 
-  it.each([1, 2, 3])('the leader is stable in a chain topology whose end replicas cannot reach each other (seed %i)', (seed) => {
-    const cluster = new SimulatedCluster({ seed });
-    cluster.elect();
-    cluster.network.cut('r1', 'r3');
-    cluster.runFor(5000);
-    const { leader } = cluster;
-    const term = leader?.status.term;
+  it.each([1, 2, 3])(
+    'the leader is stable in a chain topology whose end replicas cannot reach each other (seed %i)',
+    (seed) => {
+      const cluster = new SimulatedCluster({ seed });
+      cluster.elect();
+      cluster.network.cut('r1', 'r3');
+      cluster.runFor(5000);
+      const { leader } = cluster;
+      const term = leader?.status.term;
 
-    for (let second = 0; second < 60; second += 1) {
-      cluster.propose(leader?.id ?? '');
-      cluster.runFor(1000);
-    }
+      for (let second = 0; second < 60; second += 1) {
+        cluster.propose(leader?.id ?? '');
+        cluster.runFor(1000);
+      }
 
-    expect(cluster.leader?.id).toBe(leader?.id);
-    expect(cluster.leader?.status.term).toBe(term);
-    expect(cluster.committed.commands).toHaveLength(60);
-  });
+      expect(cluster.leader?.id).toBe(leader?.id);
+      expect(cluster.leader?.status.term).toBe(term);
+      expect(cluster.committed.commands).toHaveLength(60);
+    },
+  );
 
   it.each([
     ['it can send but not receive', 'in'],

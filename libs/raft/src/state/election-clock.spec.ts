@@ -33,33 +33,39 @@ describe('ElectionClock', () => {
   it.each([
     ['high', 0, 125],
     ['low', 250, 375],
-  ])('with campaignsAtStart, the replica "%s" first campaigns after %i to %i ms, unless a leader contacts it', (id, min, max) => {
-    const clock = startClock(
-      parseRaftOptions({ id: toReplicaId(id), voters, seed: 1, campaignsAtStart: true }),
-      new Prng(1),
-      0,
-    );
-    const first = clock.campaignAt;
+  ])(
+    'with campaignsAtStart, the replica "%s" first campaigns after %i to %i ms, unless a leader contacts it',
+    (id, min, max) => {
+      const clock = startClock(
+        parseRaftOptions({ id: toReplicaId(id), voters, seed: 1, campaignsAtStart: true }),
+        new Prng(1),
+        0,
+      );
+      const first = clock.campaignAt;
 
-    clock.recordLeaderContact(0, toReplicaId('middle'));
+      clock.recordLeaderContact(0, toReplicaId('middle'));
 
-    expect(first).toBeGreaterThanOrEqual(min);
-    expect(first).toBeLessThan(max);
-    expect(clock.campaignAt).toBeGreaterThanOrEqual(500 + min);
-  });
+      expect(first).toBeGreaterThanOrEqual(min);
+      expect(first).toBeLessThan(max);
+      expect(clock.campaignAt).toBeGreaterThanOrEqual(500 + min);
+    },
+  );
 
   it.each([
     ['high', 600, 700],
     ['middle', 700, 800],
     ['low', 800, 900],
     ['last', 1900, 2000],
-  ])('gives the replica "%s" a timeout of %i to %i ms: each priority rank has its own range, and priority 0 is last', (id, min, max) => {
-    const timeouts = Array.from({ length: 200 }, (_unused, seed) => clockOf(id, seed).campaignAt);
+  ])(
+    'gives the replica "%s" a timeout of %i to %i ms: each priority rank has its own range, and priority 0 is last',
+    (id, min, max) => {
+      const timeouts = Array.from({ length: 200 }, (_unused, seed) => clockOf(id, seed).campaignAt);
 
-    expect(Math.min(...timeouts)).toBeGreaterThanOrEqual(min);
-    expect(Math.max(...timeouts)).toBeLessThanOrEqual(max);
-    expect(Math.max(...timeouts) - Math.min(...timeouts)).toBeGreaterThan(80);
-  });
+      expect(Math.min(...timeouts)).toBeGreaterThanOrEqual(min);
+      expect(Math.max(...timeouts)).toBeLessThanOrEqual(max);
+      expect(Math.max(...timeouts) - Math.min(...timeouts)).toBeGreaterThan(80);
+    },
+  );
 
   it('times out immediately in a single-voter group', () => {
     const options = parseRaftOptions({

@@ -36,8 +36,18 @@ const inputs: readonly [number | string, string, string | Buffer, number][] = [
   [5, 'no content type', post(order, ''), 200],
   ['5b', 'no content type, from a cross-origin page', post(order, 'Origin: null\r\n'), 415],
   [6, 'JSON as text', post(order, 'Content-Type: text/plain\r\n'), 200],
-  ['6b', 'JSON as text, from a cross-origin page', post(order, 'Content-Type: text/plain\r\nOrigin: http://a.example\r\n'), 415],
-  ['6c', 'JSON as text, from a cross-origin page', post(order, 'Content-Type: text/plain\r\nSec-Fetch-Site: cross-site\r\n'), 415],
+  [
+    '6b',
+    'JSON as text, from a cross-origin page',
+    post(order, 'Content-Type: text/plain\r\nOrigin: http://a.example\r\n'),
+    415,
+  ],
+  [
+    '6c',
+    'JSON as text, from a cross-origin page',
+    post(order, 'Content-Type: text/plain\r\nSec-Fetch-Site: cross-site\r\n'),
+    415,
+  ],
   ['6d', 'JSON as a form', post(order, 'Content-Type: application/x-www-form-urlencoded\r\n'), 200],
   [
     '6e',
@@ -63,7 +73,12 @@ const inputs: readonly [number | string, string, string | Buffer, number][] = [
   ['7b', 'the content type application/jsonx', post(order, 'Content-Type: application/jsonx\r\n'), 200],
   ['7c', 'a content type that ends in +json', post(order, 'Content-Type: application/vnd.api+json\r\n'), 200],
   ['7d', 'a malformed content type', post(order, 'Content-Type: json\r\n'), 200],
-  ['7e', 'JSON with an unknown content type parameter', post(order, 'Content-Type: application/json; profile=x\r\n'), 200],
+  [
+    '7e',
+    'JSON with an unknown content type parameter',
+    post(order, 'Content-Type: application/json; profile=x\r\n'),
+    200,
+  ],
   ['7f', 'JSON in UTF-8', post(order, 'Content-Type: Application/JSON; Charset="UTF-8"\r\n'), 200],
   ['7g', 'JSON as bytes', post(order, 'Content-Type: application/octet-stream\r\n'), 200],
   ['7h', 'multipart', post('--x\r\n\r\n--x--', 'Content-Type: multipart/form-data; boundary=x\r\n'), 415],
@@ -125,7 +140,12 @@ const inputs: readonly [number | string, string, string | Buffer, number][] = [
   [42, 'a double slash', get('//products/tux'), 404],
   [43, 'an empty name', get('/products/'), 404],
   ['43b', 'a slash at the end', get('/products/tux/'), 200],
-  ['43d', 'a trailing slash in POST /orders/', `POST /orders/ HTTP/1.1\r\n${host}Content-Length: 27\r\n\r\n${order}`, 200],
+  [
+    '43d',
+    'a trailing slash in POST /orders/',
+    `POST /orders/ HTTP/1.1\r\n${host}Content-Length: 27\r\n\r\n${order}`,
+    200,
+  ],
   ['43e', 'a slash before a query', get('/products/tux/?a=/'), 200],
   ['43f', 'two slashes at the end', get('/products/tux//'), 404],
   ['43g', 'an encoded slash at the end, which belongs to the name', get('/products/tux%2F'), 404],
@@ -159,7 +179,12 @@ const inputs: readonly [number | string, string, string | Buffer, number][] = [
   ['52d', 'an invalid Host header', 'GET /products/tux HTTP/1.1\r\nHost: a b\r\n\r\n', 400],
   ['52e', 'an empty Host', 'GET /products/tux HTTP/1.1\r\nHost:\r\n\r\n', 200],
   ['52f', 'an IPv6 Host', 'GET /products/tux HTTP/1.1\r\nHost: [::1]:8080\r\n\r\n', 200],
-  [53, 'both Content-Length and chunked encoding', framed('Content-Length: 27\r\nTransfer-Encoding: chunked\r\n', '0\r\n\r\n'), 400],
+  [
+    53,
+    'both Content-Length and chunked encoding',
+    framed('Content-Length: 27\r\nTransfer-Encoding: chunked\r\n', '0\r\n\r\n'),
+    400,
+  ],
   [55, 'two Content-Length headers', framed('Content-Length: 27\r\nContent-Length: 26\r\n', order), 400],
   [56, 'a negative Content-Length', framed('Content-Length: -1\r\n', order), 400],
   [57, 'a hexadecimal Content-Length', framed('Content-Length: 0x1b\r\n', order), 400],
@@ -317,7 +342,10 @@ describe('a public HTTP app that receives raw requests', () => {
   it.each([
     ['an incomplete header (case 76)', 'GET /products/tux HTTP/1.1\r\nHost: x\r\nX-'],
     ['nothing (case 77)', ''],
-    ['an incomplete body', `POST /orders HTTP/1.1\r\n${host}Content-Type: application/json\r\nContent-Length: 27\r\n\r\n{"na`],
+    [
+      'an incomplete body',
+      `POST /orders HTTP/1.1\r\n${host}Content-Type: application/json\r\nContent-Length: 27\r\n\r\n{"na`,
+    ],
   ])('disconnects a client that sends %s and then stalls', async (_label, bytes) => {
     const { responses, isEnded } = await exchangeRaw(port, bytes, { count: 2 });
 

@@ -32,7 +32,12 @@ describe('problemOf (maps errors to problem+json responses)', () => {
       'unavailable',
       503,
     ],
-    ['a timeout after sending', new DeadlineExceededError(target, { deadlineMs: 1, definite: false }), 'outcome-unknown', 504],
+    [
+      'a timeout after sending',
+      new DeadlineExceededError(target, { deadlineMs: 1, definite: false }),
+      'outcome-unknown',
+      504,
+    ],
     ['an aborted call', new CallAbortedError(target, { definite: false }), 'outcome-unknown', 504],
     [
       'an invalid response',

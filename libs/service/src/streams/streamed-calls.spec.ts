@@ -43,14 +43,18 @@ describe('calls that arrive over a persistent stream (serveStreamedCalls)', () =
     ['none', 503, 'Not now.'],
     ['bug', 500, 'The server failed. Its log has the details.'],
     ['', 400, undefined],
-  ])('fail with a problem+json response as over HTTP: the product name %j gets status %i', async (name, status, detail) => {
-    const response = await call('/orders', { name, quantity: 1 });
+  ])(
+    'fail with a problem+json response as over HTTP: the product name %j gets status %i',
+    async (name, status, detail) => {
+      const response = await call('/orders', { name, quantity: 1 });
 
-    expect(response.status).toBe(status);
-    expect(response.headers['content-type']).toBe('application/problem+json');
-    expect(response.headers['retry-after']).toBe(status === 503 ? '2' : undefined);
-    if (detail !== undefined) expect(JSON.parse(response.body)).toMatchObject({ status, detail, instance: '/orders' });
-  });
+      expect(response.status).toBe(status);
+      expect(response.headers['content-type']).toBe('application/problem+json');
+      expect(response.headers['retry-after']).toBe(status === 503 ? '2' : undefined);
+      if (detail !== undefined)
+        expect(JSON.parse(response.body)).toMatchObject({ status, detail, instance: '/orders' });
+    },
+  );
 
   it('get status 0, meaning unsupported, when their route is not served on streams', async () => {
     expect((await call('/elsewhere', {})).status).toBe(0);

@@ -25,16 +25,19 @@ describe('a CSV column that the toy import does not recognize', () => {
     ['Stock Costa Mesa', '3 boxes|', 'a second stock count'],
     ['Utrecht', '14|n/a', 'a second stock count'],
     ['', '14|3', 'a second stock count'],
-  ])('stops the import as a possible status, price or stock column when it is named "%s" and has the values %s', (header, values, likeness) => {
-    const list = listWith(header, values);
+  ])(
+    'stops the import as a possible status, price or stock column when it is named "%s" and has the values %s',
+    (header, values, likeness) => {
+      const list = listWith(header, values);
 
-    const message = messageOf(list);
+      const message = messageOf(list);
 
-    expect(message).toContain(`looks like ${likeness}`);
-    expect(message).toContain(`"${values.split('|')[0]}"`);
-    for (const options of ['--ignore #4', '--ignore-others'])
-      expect(toysOf(list, options)).toEqual(['Top 3 200', 'Drum 1 500']);
-  });
+      expect(message).toContain(`looks like ${likeness}`);
+      expect(message).toContain(`"${values.split('|')[0]}"`);
+      for (const options of ['--ignore #4', '--ignore-others'])
+        expect(toysOf(list, options)).toEqual(['Top 3 200', 'Drum 1 500']);
+    },
+  );
 
   it.each([
     ['Product ID', '17|4'],
@@ -73,12 +76,15 @@ describe('a CSV column that the toy import does not recognize', () => {
     ['Fragile', 'no|yes', []],
     ['Status', 'active|seasonal', []],
     ['Status', 'draft|draft', []],
-  ])('gets a suggested import option only if its header "%s" and its values %s indicate the same meaning', (header, values, suggestions) => {
-    const list = listWith(header, values);
+  ])(
+    'gets a suggested import option only if its header "%s" and its values %s indicate the same meaning',
+    (header, values, suggestions) => {
+      const list = listWith(header, values);
 
-    expect(messageOf(list)).toMatch(/lines? \d/);
-    expect(suggestionsFor(list)).toEqual(suggestions);
-  });
+      expect(messageOf(list)).toMatch(/lines? \d/);
+      expect(suggestionsFor(list)).toEqual(suggestions);
+    },
+  );
 
   it('does not stop the import if it affects only rows that are skipped', () => {
     expect(toysOf('Name,Stock,Price,Sale price,Published\nTop,3,2,,1\nDrum,1,5,4,0\n')).toEqual(['Top 3 200']);

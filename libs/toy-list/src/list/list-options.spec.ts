@@ -73,9 +73,12 @@ describe('the toy list import with options', () => {
     expect(messageOf('name,quantity,price\nTop,3,2\n', options)).toContain(message);
   });
 
-  it.each(['--ignor x', '--ignore Sale price', '--ignore "Sale'])('rejects the malformed TOYS_CSV_OPTIONS value %s', (setting) => {
-    expect(() => optionsInSetting(setting)).toThrow(/^TOYS_CSV_OPTIONS/);
-  });
+  it.each(['--ignor x', '--ignore Sale price', '--ignore "Sale'])(
+    'rejects the malformed TOYS_CSV_OPTIONS value %s',
+    (setting) => {
+      expect(() => optionsInSetting(setting)).toThrow(/^TOYS_CSV_OPTIONS/);
+    },
+  );
 });
 
 describe('the report of a toy list import', () => {

@@ -180,8 +180,11 @@ describe('the import of product CSV files exported by shop systems', () => {
       'Item Name,Price,Current Quantity Mall,Current Quantity Pier\nTop,1.50,1,2\nDrum,5,,1\n',
       '--column "quantity=Current Quantity Mall" --column "quantity=Current Quantity Pier"',
     ],
-  ])('stops at ambiguous price or stock columns in an export of %s, and succeeds with the suggested options', (_shop, list, options) => {
-    expect(messageOf(list)).toContain(`      ${options}   (`);
-    expect(toysOf(list, options)).toEqual(['Top 3 150', 'Drum 1 500']);
-  });
+  ])(
+    'stops at ambiguous price or stock columns in an export of %s, and succeeds with the suggested options',
+    (_shop, list, options) => {
+      expect(messageOf(list)).toContain(`      ${options}   (`);
+      expect(toysOf(list, options)).toEqual(['Top 3 150', 'Drum 1 500']);
+    },
+  );
 });

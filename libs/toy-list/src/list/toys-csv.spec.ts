@@ -77,9 +77,12 @@ describe('parseToys', () => {
     ['windows-1252', 'Lego® café', 'Lego\xae caf\xe9'],
     ['windows-1250', 'żółta kolejka', '\xbf\xf3\xb3ta kolejka'],
     ['macintosh', 'Teddybär', 'Teddyb\x8ar'],
-  ])('reads a file in %s without an explicit encoding when every plausible code page decodes the name as %s', (_page, name, bytes) => {
-    expect(toysOf(latin(`name,quantity,price\n${bytes},1,1\n`))).toEqual([`${name} 1 100`]);
-  });
+  ])(
+    'reads a file in %s without an explicit encoding when every plausible code page decodes the name as %s',
+    (_page, name, bytes) => {
+      expect(toysOf(latin(`name,quantity,price\n${bytes},1,1\n`))).toEqual([`${name} 1 100`]);
+    },
+  );
 
   it('requires an explicit encoding if the bytes are ambiguous, and decodes the file with the given encoding', () => {
     const list = latin('name,quantity,price\ntux,1,1\nch\xe8vre,1,1\n');

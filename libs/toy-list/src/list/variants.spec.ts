@@ -26,7 +26,10 @@ describe('a CSV row for a parent product with variant rows, when no type column 
       'shares a handle and its name is a prefix of the variant names',
       'handle,title,price,qty / k,Kite,2,0 / k,Kite (red),,4 / k,Kite (blue),,5',
     ],
-    ['is referenced by its id', 'id,parent_id,name,price,qty / 2,1,Kite (red),,4 / 3,1.0,Kite (blue),,5 / 1,0,Kite,2,9'],
+    [
+      'is referenced by its id',
+      'id,parent_id,name,price,qty / 2,1,Kite (red),,4 / 3,1.0,Kite (blue),,5 / 1,0,Kite,2,9',
+    ],
     ['is referenced by its SKU', 'sku,Parent SKU,name,price,qty,colour / K,K,Kite,2,, / A,K,,,4,red / B,k,,,5,blue'],
     ['is referenced by its name', 'name,variant of,price,qty / Kite,,2,9 / Kite (red),Kite,2,4 / Kite (blue),Kite,2,5'],
     ['has a parent itself', 'id,parent,name,price,qty,colour / a,,Kite,2,9, / b,a,,,9, / c,b,,,4,red / d,b,,,5,blue'],
@@ -47,7 +50,10 @@ describe('a CSV row for a parent product with variant rows, when no type column 
       'id,parent,status,qty,name,price / t,,active,3,Top,2 / r,m,active,4,Red,2 / m,k,,,Mid, / k,,draft,,Kite,',
     ],
     ['its name', 'name,visible,qty,price,colour / Top,1,3,2, / Kite,0,9,2, / Kite,1,4,2,red / Kite,1,5,2,blue'],
-    ['a parent column with a German header', 'Nr,Vaterartikel,Aktiv,Menge,Name,Preis / T,,ja,3,Top,2 / K,,nein,0,Kite,2 / R,K,ja,4,Red,2'],
+    [
+      'a parent column with a German header',
+      'Nr,Vaterartikel,Aktiv,Menge,Name,Preis / T,,ja,3,Top,2 / K,,nein,0,Kite,2 / R,K,ja,4,Red,2',
+    ],
     [
       'a parent SKU in a file with product types',
       'sku,type,parent sku,active,qty,name,price / T,simple,,1,3,Top,2 / R,simple,K,1,4,Red,2 / K,configurable,,0,,Kite,',
@@ -57,10 +63,19 @@ describe('a CSV row for a parent product with variant rows, when no type column 
   });
 
   it.each([
-    ['has a stock other than the sum of its variants', 'name,price,qty,colour / Kite,2,8, / Kite,2,4,red / Kite,2,5,blue'],
-    ['is referenced but its stock is not the sum of its variants', 'id,parent,name,price,qty / k,,Kite,2,8 / r,k,Red,2,4 / b,k,Blue,2,5'],
+    [
+      'has a stock other than the sum of its variants',
+      'name,price,qty,colour / Kite,2,8, / Kite,2,4,red / Kite,2,5,blue',
+    ],
+    [
+      'is referenced but its stock is not the sum of its variants',
+      'id,parent,name,price,qty / k,,Kite,2,8 / r,k,Red,2,4 / b,k,Blue,2,5',
+    ],
     ['is related only by a name prefix', 'name,price,qty,brand / Kite,2,9,A / Kite red,2,4,A / Kite - blue,2,5,A'],
-    ['is related only by a name prefix and has no stock', 'name,price,quantity / Kite,2, / Kite red,2,4 / Kite blue,2,5'],
+    [
+      'is related only by a name prefix and has no stock',
+      'name,price,quantity / Kite,2, / Kite red,2,4 / Kite blue,2,5',
+    ],
     [
       'is related only by a name prefix and lacks a colour',
       'name,price,qty,colour / Kite,2,0, / Kite A,2,4,red / Kite B,2,5,blue',
@@ -93,9 +108,12 @@ describe('a CSV row for a parent product with variant rows, when no type column 
     ]);
   });
 
-  it.each(['--skip id=1', '--skip name=Kite', '--skip parent='])('does not exclude its variants from the import when it is skipped with %s', (options) => {
-    expect(toysOf(csv('id,parent,name,price,qty / 1,,Kite,2,8 / 2,1,Red,2,4'), options)).toEqual(['Red 4 200']);
-  });
+  it.each(['--skip id=1', '--skip name=Kite', '--skip parent='])(
+    'does not exclude its variants from the import when it is skipped with %s',
+    (options) => {
+      expect(toysOf(csv('id,parent,name,price,qty / 1,,Kite,2,8 / 2,1,Red,2,4'), options)).toEqual(['Red 4 200']);
+    },
+  );
 });
 
 describe('CSV rows that only resemble a parent product and its variants', () => {

@@ -157,7 +157,10 @@ export function labProgram(ports: ProgramPorts): Command {
       .command(nameAndArguments)
       .description(description)
       .option('--data-dir <dir>', 'the data folder of the running store', typedPath, defaultDataDir)
-      .option('--env <file>', 'the environment file of a store that the lab did not start (status, verify, export, toys)')
+      .option(
+        '--env <file>',
+        'the environment file of a store that the lab did not start (status, verify, export, toys)',
+      )
       .option('--json', 'print one JSON document on stdout');
   const clientCommand = (nameAndArguments: string, description: string): Command =>
     clientCommandIn(program, nameAndArguments, description);

@@ -65,12 +65,15 @@ describe('the CLI commands lab toys set and lab toys remove', () => {
     [true, true],
     [undefined, true],
     [false, false],
-  ])('mention a rollback only if an earlier release may have run the store (hasEarlierRelease: %s, mentioned: %s)', async (hasEarlierRelease, isMentioned) => {
-    // The same object is the response to the correction and to `status`.
-    const output = await run('remove tux', { ...removed, endedRollback: true, hasEarlierRelease });
+  ])(
+    'mention a rollback only if an earlier release may have run the store (hasEarlierRelease: %s, mentioned: %s)',
+    async (hasEarlierRelease, isMentioned) => {
+      // The same object is the response to the correction and to `status`.
+      const output = await run('remove tux', { ...removed, endedRollback: true, hasEarlierRelease });
 
-    expect(output.includes('rollback')).toBe(isMentioned);
-  });
+      expect(output.includes('rollback')).toBe(isMentioned);
+    },
+  );
 
   it('print the idempotency key for a retry when the lab process exits during the command', async () => {
     const interrupted = new LabError('no-store', 'The lab does not answer.', { definite: false });

@@ -44,12 +44,15 @@ describe('a fault injection request', () => {
     [{ kind: 'show' }, 'GET /faults'],
     [{ kind: 'clear' }, 'DELETE /faults'],
     [{ kind: 'kill', at: 'before-reply', hit: 2 }, 'POST /faults {"kind":"kill","at":"before-reply","hit":2}'],
-  ])("is forwarded to the target process, and returns that process's report and name: %j", async (faultRequest, call) => {
-    const { settled, calls } = await inject(faultRequest);
+  ])(
+    "is forwarded to the target process, and returns that process's report and name: %j",
+    async (faultRequest, call) => {
+      const { settled, calls } = await inject(faultRequest);
 
-    expect(calls).toEqual([call]);
-    expect(settled).toEqual({ name: 'order-2', pid: 4711, faults: report });
-  });
+      expect(calls).toEqual([call]);
+      expect(settled).toEqual({ name: 'order-2', pid: 4711, faults: report });
+    },
+  );
 
   it.each<[string, Parameters<typeof inject>[1], string, RegExp]>([
     ['a frontend', { name: 'frontend' }, 'invalid-command', /frontend stores no data/],

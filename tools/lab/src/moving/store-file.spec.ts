@@ -31,11 +31,14 @@ describe('the export file of a store', () => {
     [{ currency: 'EUR' }, 'EUR'],
     [{ currency: 'not a code' }, undefined],
     [{}, undefined],
-  ])('keeps only a valid currency code: written with %j, it is read back with the currency %s', async (more, currency) => {
-    await writeStoreFile(file, { ...head, ...more }, states());
+  ])(
+    'keeps only a valid currency code: written with %j, it is read back with the currency %s',
+    async (more, currency) => {
+      await writeStoreFile(file, { ...head, ...more }, states());
 
-    expect(await readExportedCurrency(file)).toBe(currency);
-  });
+      expect(await readExportedCurrency(file)).toBe(currency);
+    },
+  );
 
   it('is read back with the content that was written', async () => {
     await writeStoreFile(file, head, states());
@@ -71,7 +74,11 @@ describe('the export file of a store', () => {
 
   it.each([
     ['a changed byte', (text: string) => text.replace('two', 'ten'), /checksum does not match/],
-    ['a later format version', (text: string) => text.replace('"version":1', '"version":2'), /has version 2.*reads version 1/],
+    [
+      'a later format version',
+      (text: string) => text.replace('"version":1', '"version":2'),
+      /has version 2.*reads version 1/,
+    ],
     ['the content of a CSV toy list', () => 'name,quantity,price\ntux,1,9.99\n', /not written by lab export/],
   ])('is rejected with a reason when the file has %s', async (_, change, reason) => {
     await writeStoreFile(file, head, states());

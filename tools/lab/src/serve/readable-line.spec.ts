@@ -25,7 +25,10 @@ describe('readableLine, which formats a JSON log line for the terminal', () => {
     expect(format({ message: '\u001b[2J', name: '\u009b' })).toBe('order-1  09:05:07 warn  \\x1b[2J name=\\x9b');
   });
 
-  it.each(['plain text', '{"a":1}', '7', 'null'])('only adds the process name to the line %s, which is not a log entry', (line) => {
-    expect(readableLine('catalog', line)).toBe(`catalog  ${line}`);
-  });
+  it.each(['plain text', '{"a":1}', '7', 'null'])(
+    'only adds the process name to the line %s, which is not a log entry',
+    (line) => {
+      expect(readableLine('catalog', line)).toBe(`catalog  ${line}`);
+    },
+  );
 });

@@ -10,9 +10,12 @@ describe('parseSignal', () => {
     expect(parseSignal(text)).toBe(signal);
   });
 
-  it.each(['STOP', 'SIGCONT', 'TSTP'])('rejects the signal %s, and suggests the pause and resume commands instead', (text) => {
-    expect(() => parseSignal(text)).toThrow(/pause <name>/);
-  });
+  it.each(['STOP', 'SIGCONT', 'TSTP'])(
+    'rejects the signal %s, and suggests the pause and resume commands instead',
+    (text) => {
+      expect(() => parseSignal(text)).toThrow(/pause <name>/);
+    },
+  );
 
   it.each(['', '9', 'HARD', '__proto__'])('rejects %p, which is not a signal', (text) => {
     expect(() => parseSignal(text)).toThrow(/Unknown signal/);

@@ -58,9 +58,12 @@ describe("the import and export of the catalog's toy list", () => {
     ['a response is lost before an outage', applying, [lost, 'no_leader'], false],
     ['the catalog is deposed before an outage', applying, [deposed, 'no_leader'], false],
     ['a response is lost and the next catalog rejects the list', applying, [lost, rejected], false],
-  ])('fails with an error that says whether anything may have changed when %s', async (_, command, replies, definite) => {
-    const message = expect.stringMatching(definite ? /Nothing was changed\.$/ : /^It is not known/);
+  ])(
+    'fails with an error that says whether anything may have changed when %s',
+    async (_, command, replies, definite) => {
+      const message = expect.stringMatching(definite ? /Nothing was changed\.$/ : /^It is not known/);
 
-    expect(await run(command, replies)).toMatchObject({ definite, message });
-  });
+      expect(await run(command, replies)).toMatchObject({ definite, message });
+    },
+  );
 });

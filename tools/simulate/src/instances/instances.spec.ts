@@ -3,11 +3,14 @@ import { runSeeds } from '../campaign/run-seeds.js';
 import { simulation } from './simulation.js';
 
 describe('the caches of several application instances, simulated in virtual time', () => {
-  it.each([undefined, 'interleaved'])('violate no coherence guarantee and behave deterministically (variant: %s)', async (variant) => {
-    const { failures, totals } = await runSeeds(simulation, { first: 1, count: 5, repeatEvery: 5, variant });
+  it.each([undefined, 'interleaved'])(
+    'violate no coherence guarantee and behave deterministically (variant: %s)',
+    async (variant) => {
+      const { failures, totals } = await runSeeds(simulation, { first: 1, count: 5, repeatEvery: 5, variant });
 
-    expect(failures).toEqual([]);
-    expect(totals['hits']).toBeGreaterThan(0);
-    expect(totals['acknowledged']).toBeGreaterThan(0);
-  });
+      expect(failures).toEqual([]);
+      expect(totals['hits']).toBeGreaterThan(0);
+      expect(totals['acknowledged']).toBeGreaterThan(0);
+    },
+  );
 });

@@ -31,13 +31,16 @@ describe('the list of known bugs of other systems that this project is tested ag
     expect(new Set(tests.map(({ file, title }) => `${file} ${title}`)).size).toBeGreaterThanOrEqual(60);
   });
 
-  it.each(tests)('cites the test $title, which exists in $file and is the only match of its name pattern there', ({ file, title }) => {
-    const pattern = new RegExp(titlePattern(title), 'i');
-    const titles = file.startsWith(scenarioFolder) ? scenarios.map(({ name }) => name) : titlesIn(file);
+  it.each(tests)(
+    'cites the test $title, which exists in $file and is the only match of its name pattern there',
+    ({ file, title }) => {
+      const pattern = new RegExp(titlePattern(title), 'i');
+      const titles = file.startsWith(scenarioFolder) ? scenarios.map(({ name }) => name) : titlesIn(file);
 
-    expect(titlesIn(file)).toContain(title);
-    expect(titles.filter((each) => pattern.test(each))).toEqual([title]);
-  });
+      expect(titlesIn(file)).toContain(title);
+      expect(titles.filter((each) => pattern.test(each))).toEqual([title]);
+    },
+  );
 
   it.each(mutants)('cites the mutant $mutant, which exists in the simulation $campaign', ({ campaign, mutant }) => {
     expect(campaignCalled(campaign).mutants.map(({ name }) => name)).toContain(mutant);

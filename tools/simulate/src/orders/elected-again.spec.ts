@@ -4,10 +4,13 @@ import { runOrderPlan } from './schedule/run-order-plan.js';
 
 describe('a catalog leader that is re-elected just when it would forget that longer cache leases were once granted', () => {
   // The mutant "leases forgotten in a later term" shows that this test can fail.
-  it.each([1, 2])('keeps the longer lease duration on record, so that the next leader waits for those leases (seed %i)', async (seed) => {
-    const { report, failure } = await runOrderPlan(electedAgain(seed));
+  it.each([1, 2])(
+    'keeps the longer lease duration on record, so that the next leader waits for those leases (seed %i)',
+    async (seed) => {
+      const { report, failure } = await runOrderPlan(electedAgain(seed));
 
-    expect(failure).toBeUndefined();
-    expect(report.placed).toBeGreaterThan(10);
-  });
+      expect(failure).toBeUndefined();
+      expect(report.placed).toBeGreaterThan(10);
+    },
+  );
 });

@@ -9,13 +9,16 @@ export function describeMutants(campaigns: readonly Campaign[]): void {
   describe.each(campaigns.filter(({ mutants }) => mutants.length > 0))(
     'the injected bugs (mutants) of the simulation $name',
     ({ mutants, guarantees }) => {
-      it.each(mutants)('$name still applies to the built code, and names the guarantee that it violates and where it is documented', (mutant) => {
-        const page = /^docs\/[\w/-]+\.md/.exec(mutant.source)?.[0];
+      it.each(mutants)(
+        '$name still applies to the built code, and names the guarantee that it violates and where it is documented',
+        (mutant) => {
+          const page = /^docs\/[\w/-]+\.md/.exec(mutant.source)?.[0];
 
-        expect(() => plant(mutant)).not.toThrow();
-        expect(Object.keys(guarantees)).toContain(mutant.breaks);
-        expect(page === undefined ? mutant.source !== '' : existsSync(inWorkspace(page))).toBe(true);
-      });
+          expect(() => plant(mutant)).not.toThrow();
+          expect(Object.keys(guarantees)).toContain(mutant.breaks);
+          expect(page === undefined ? mutant.source !== '' : existsSync(inWorkspace(page))).toBe(true);
+        },
+      );
 
       it('have unique names', () => {
         expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);

@@ -14,6 +14,9 @@ it.each<[boolean, string, Call[], number]>([
   [false, 'the run ends before the isolation does', [], 150],
   [true, 'only the isolated node acknowledges writes', [write('n0', 150, 160)], 900],
   [true, 'writes succeed only before and after the isolation', [write('n1', 90, 110), write('n1', 150, 210)], 900],
-])('stalledByIsolation, which detects that isolating one node stopped all progress, returns %s when %s', (expected, _what, calls, endMs) => {
-  expect(stalledByIsolation(isolation, calls, endMs)).toBe(expected);
-});
+])(
+  'stalledByIsolation, which detects that isolating one node stopped all progress, returns %s when %s',
+  (expected, _what, calls, endMs) => {
+    expect(stalledByIsolation(isolation, calls, endMs)).toBe(expected);
+  },
+);

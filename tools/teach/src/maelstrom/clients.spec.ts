@@ -93,7 +93,10 @@ describe('the simulated Maelstrom clients', () => {
   });
 
   it.each<[string, Program]>([
-    ['ignores the expected value of a cas', ({ body }, apply) => apply({ ...body, from: apply({ ...body, type: 'read' })['value'] })],
+    [
+      'ignores the expected value of a cas',
+      ({ body }, apply) => apply({ ...body, from: apply({ ...body, type: 'read' })['value'] }),
+    ],
     ['creates a missing key on cas', ({ body }, apply) => apply({ ...body, create_if_not_exists: true })],
   ])('produce a non-linearizable history for a program that %s', (_what, program) => {
     expect(checkHistory(run(program).clients.history)?.promise).toBe('Linearizability');

@@ -25,7 +25,10 @@ describe('the linearizability check of a Maelstrom lin-kv history', () => {
   it.each<[string, Step[]]>([
     ['a missing key as an error or as null', [missing, read(null), cas(1, error(20)), cas(1, error(22))]],
     ['a cas that fails and one that succeeds', [write(1), cas(2, error(22)), cas(1), read(9)]],
-    ['a write without a response that takes effect late', [[{ type: 'write', value: 1 }, undefined], write(2), read(1)]],
+    [
+      'a write without a response that takes effect late',
+      [[{ type: 'write', value: 1 }, undefined], write(2), read(1)],
+    ],
     ['an error without a code that took effect', [write(1, { type: 'error' }), read(1)]],
     ['indefinite errors with and without effect', [write(1, error(13)), write(2, error(1000)), read(1)]],
   ])('accepts a history with %s', (_what, steps) => {

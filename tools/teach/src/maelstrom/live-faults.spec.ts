@@ -56,12 +56,15 @@ function strike(seed: number, count: number, faults = allFamilies): { fault: Fau
 }
 
 describe('the faults planned for a Maelstrom run', () => {
-  it.each([1, 2, 3, 4, 5, 7])('each have an effect on a process or a network link in a cluster of %i nodes', (count) => {
-    const struck = seeds.flatMap((seed) => strike(seed, count));
+  it.each([1, 2, 3, 4, 5, 7])(
+    'each have an effect on a process or a network link in a cluster of %i nodes',
+    (count) => {
+      const struck = seeds.flatMap((seed) => strike(seed, count));
 
-    expect(struck.length).toBeGreaterThan(5 * seeds.length);
-    expect(struck.filter(({ hasEffect }) => !hasEffect)).toEqual([]);
-  });
+      expect(struck.length).toBeGreaterThan(5 * seeds.length);
+      expect(struck.filter(({ hasEffect }) => !hasEffect)).toEqual([]);
+    },
+  );
 
   it('begin by isolating the leader for longer than an election', () => {
     for (const seed of seeds) {

@@ -19,7 +19,12 @@ const explain = (calls: readonly Call[]): StaleRead | undefined => explainStaleR
 
 describe('a stale read in a Maelstrom history', () => {
   it.each<[string, Call[], number, number]>([
-    ['a newer write that completed before the read', [write(1, 0, 1), write(2, 2, 3), write(3, 4, 6), read(1, 5, 7)], 1, 1],
+    [
+      'a newer write that completed before the read',
+      [write(1, 0, 1), write(2, 2, 3), write(3, 4, 6), read(1, 5, 7)],
+      1,
+      1,
+    ],
     ['any completed write, if the read finds no key', [write(1, 0, 1), read(null, 2, 3)], 0, 0],
     ['a cas that overlaps the older write', [write(1, 0, 9), cas(1, 2, 1, 2), read(1, 3, 4)], 1, 1],
     ['a read of an unacknowledged write', [write(1, 0, 1), write(2, 2), read(2, 3, 4), read(1, 5, 6)], 1, 2],

@@ -8,8 +8,18 @@ const stage = (...guarantees: string[]) => ({
 const scenario = (name: string, promise: string) => ({ name, promise, rule: '', result: 'failed' as const });
 
 it.each([
-  ['a later seed that violates a specific Raft rule to earlier seeds with general failures', [], [stage('Liveness', 'Linearizability', 'Honest Match')], { seed: 3 }],
-  ['a scripted scenario to a random seed', [scenario('a', 'Leader Completeness')], [stage('Honest Match')], { scenario: 'a' }],
+  [
+    'a later seed that violates a specific Raft rule to earlier seeds with general failures',
+    [],
+    [stage('Liveness', 'Linearizability', 'Honest Match')],
+    { seed: 3 },
+  ],
+  [
+    'a scripted scenario to a random seed',
+    [scenario('a', 'Leader Completeness')],
+    [stage('Honest Match')],
+    { scenario: 'a' },
+  ],
   [
     'a failed scenario to one whose setup failed',
     [scenario('a', 'Scenario Setup'), scenario('b', 'Commit Rule')],

@@ -22,8 +22,11 @@ it.each([
   expect(passedText(notRun)).not.toContain('guarantee');
 });
 
-it.each([200, 1000])('the summary of the Raft exercise says that every guarantee held after all tests ran with %i schedules', (count) => {
-  const notRun = after(scenarios, { calm: 20, elections: count, replication: count });
+it.each([200, 1000])(
+  'the summary of the Raft exercise says that every guarantee held after all tests ran with %i schedules',
+  (count) => {
+    const notRun = after(scenarios, { calm: 20, elections: count, replication: count });
 
-  expect([notRunText(notRun), passedText(notRun)]).toEqual([undefined, 'Your Raft upheld every guarantee.']);
-});
+    expect([notRunText(notRun), passedText(notRun)]).toEqual([undefined, 'Your Raft upheld every guarantee.']);
+  },
+);

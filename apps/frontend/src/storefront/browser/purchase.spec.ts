@@ -91,14 +91,17 @@ describe('a purchase that the page has stopped retrying', () => {
   it.each([
     { mayBePlaced: false, key: 'other' },
     { mayBePlaced: true, key: 'first' },
-  ])('is replaced when the shopper presses Buy, unless it may have been placed (mayBePlaced: $mayBePlaced)', ({ mayBePlaced, key }) => {
-    const first = { name: 'tux', quantity: 1, key: 'first' };
+  ])(
+    'is replaced when the shopper presses Buy, unless it may have been placed (mayBePlaced: $mayBePlaced)',
+    ({ mayBePlaced, key }) => {
+      const first = { name: 'tux', quantity: 1, key: 'first' };
 
-    const next = nextPurchase(
-      { kind: 'unanswered', purchase: first, mayBePlaced },
-      { kind: 'buy', purchase: { ...first, key: 'other' } },
-    );
+      const next = nextPurchase(
+        { kind: 'unanswered', purchase: first, mayBePlaced },
+        { kind: 'buy', purchase: { ...first, key: 'other' } },
+      );
 
-    expect(next).toMatchObject({ purchase: { key } });
-  });
+      expect(next).toMatchObject({ purchase: { key } });
+    },
+  );
 });

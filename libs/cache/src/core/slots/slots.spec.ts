@@ -114,9 +114,12 @@ describe(`eviction policies compared with naive models, seed ${seed}`, () => {
   it.each([
     { name: 'lru', policy: evictionPolicies.lru, other: (capacity: number): NaiveModel => new NaiveSieve(capacity) },
     { name: 'sieve', policy: evictionPolicies.sieve, other: (capacity: number): NaiveModel => new NaiveLru(capacity) },
-  ])('the $name policy differs from the model of the other policy, which shows that the comparison can fail', ({ policy, other }) => {
-    expect(fc.check(equalsModel(policy, other), { numRuns: 500, seed, endOnFailure: true }).failed).toBe(true);
-  });
+  ])(
+    'the $name policy differs from the model of the other policy, which shows that the comparison can fail',
+    ({ policy, other }) => {
+      expect(fc.check(equalsModel(policy, other), { numRuns: 500, seed, endOnFailure: true }).failed).toBe(true);
+    },
+  );
 
   it('SIEVE keeps seven popular entries through a scan of new keys, whereas LRU evicts all seven', () => {
     const survivors = names.map((name) => {

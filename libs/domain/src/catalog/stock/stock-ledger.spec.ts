@@ -87,18 +87,21 @@ describe('the debit command of StockLedger', () => {
   it.each([
     ['insufficient_stock', { intent: 4, name: 'fox', quantity: 6 }],
     ['unknown_product', { intent: 4, name: 'unicorn', quantity: 1 }],
-  ])('records the outcome %s, and returns it to a retry even if the debit could succeed by then', (outcome, rejected) => {
-    const { ledger, load, debit, restock } = ledgerWithLog();
-    load();
-    const first = debit([rejected]);
-    debit([{ intent: 5, name: 'fox', quantity: 5 }]);
-    restock('fox');
+  ])(
+    'records the outcome %s, and returns it to a retry even if the debit could succeed by then',
+    (outcome, rejected) => {
+      const { ledger, load, debit, restock } = ledgerWithLog();
+      load();
+      const first = debit([rejected]);
+      debit([{ intent: 5, name: 'fox', quantity: 5 }]);
+      restock('fox');
 
-    const again = debit([rejected]);
+      const again = debit([rejected]);
 
-    expect([outcomesOf(first), outcomesOf(again)]).toEqual([[outcome], [outcome]]);
-    expect(ledger.find('fox')?.current).toBe(100);
-  });
+      expect([outcomesOf(first), outcomesOf(again)]).toEqual([[outcome], [outcome]]);
+      expect(ledger.find('fox')?.current).toBe(100);
+    },
+  );
 
   it('neither executes nor reports as sold a debit that reuses an id with different contents', () => {
     const { ledger, load, debit } = ledgerWithLog();

@@ -107,7 +107,11 @@ describe('SubmitOrder (forwards an order from the frontend to the order leader)'
       outcome: 'outcome_unknown',
     },
     { circumstance: 'an attempt timed out', attempts: [timedOut], outcome: 'outcome_unknown' },
-    { circumstance: 'the leader reported an unknown outcome', attempts: [unknown, refused], outcome: 'outcome_unknown' },
+    {
+      circumstance: 'the leader reported an unknown outcome',
+      attempts: [unknown, refused],
+      outcome: 'outcome_unknown',
+    },
     { circumstance: 'the leader responded with 500', attempts: [serverError, notLeader], outcome: 'outcome_unknown' },
   ])('returns $outcome at the deadline when $circumstance', async ({ attempts, outcome }) => {
     await expect(place(...attempts).settled).resolves.toMatchObject({ outcome: { kind: outcome } });

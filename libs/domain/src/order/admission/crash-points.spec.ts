@@ -87,83 +87,92 @@ async function expectExactlyOnce(
   expect([...catalog.executions.values()]).toEqual([1]);
 }
 
-describe.each(points)('an order interrupted at the step $point (left unfinished by an earlier release: $isIntent)', ({ point, isIntent }) => {
-  it('is placed exactly once when the leader crashes', async () => {
-    const setup = await groupOfThree({ isIntent });
-    onceAt(setup, point, async () => {
-      setup.group.crash(setup.one);
-      await setup.group.elect(setup.two);
+describe.each(points)(
+  'an order interrupted at the step $point (left unfinished by an earlier release: $isIntent)',
+  ({ point, isIntent }) => {
+    it('is placed exactly once when the leader crashes', async () => {
+      const setup = await groupOfThree({ isIntent });
+      onceAt(setup, point, async () => {
+        setup.group.crash(setup.one);
+        await setup.group.elect(setup.two);
+      });
+
+      await expectExactlyOnce(setup);
     });
 
-    await expectExactlyOnce(setup);
-  });
+    it('is placed exactly once when the leader and then its successor crash', async () => {
+      const setup = await groupOfThree({ isIntent });
+      onceAt(setup, point, async () => {
+        setup.group.crash(setup.one);
+        await setup.group.elect(setup.two);
+        setup.group.crash(setup.two);
+        await setup.group.elect(setup.three);
+      });
 
-  it('is placed exactly once when the leader and then its successor crash', async () => {
-    const setup = await groupOfThree({ isIntent });
-    onceAt(setup, point, async () => {
-      setup.group.crash(setup.one);
-      await setup.group.elect(setup.two);
-      setup.group.crash(setup.two);
-      await setup.group.elect(setup.three);
+      await expectExactlyOnce(setup);
     });
 
-    await expectExactlyOnce(setup);
-  });
+    it('is placed exactly once when the leader changes and the old leader keeps running', async () => {
+      const setup = await groupOfThree({ isIntent });
+      onceAt(setup, point, () => setup.group.elect(setup.two));
 
-  it('is placed exactly once when the leader changes and the old leader keeps running', async () => {
-    const setup = await groupOfThree({ isIntent });
-    onceAt(setup, point, () => setup.group.elect(setup.two));
-
-    await expectExactlyOnce(setup);
-  });
-
-  it('is placed exactly once when leadership moves to another replica and back', async () => {
-    const setup = await groupOfThree({ isIntent });
-    onceAt(setup, point, async () => {
-      await setup.group.elect(setup.two);
-      await setup.group.elect(setup.one);
+      await expectExactlyOnce(setup);
     });
 
-    await expectExactlyOnce(setup);
-  });
+    it('is placed exactly once when leadership moves to another replica and back', async () => {
+      const setup = await groupOfThree({ isIntent });
+      onceAt(setup, point, async () => {
+        await setup.group.elect(setup.two);
+        await setup.group.elect(setup.one);
+      });
 
-  it('is placed exactly once when all replicas crash and recover from their log', async () => {
-    const setup = await groupOfThree({ isIntent });
-    onceAt(setup, point, async () => {
-      for (const replica of [...setup.group.replicas]) setup.group.crash(replica);
-      const restarted = setup.group.addReplica('order-1');
-      setup.group.addReplica('order-2');
-      await setup.group.elect(restarted);
+      await expectExactlyOnce(setup);
     });
 
-    await expectExactlyOnce(setup);
-  });
+    it('is placed exactly once when all replicas crash and recover from their log', async () => {
+      const setup = await groupOfThree({ isIntent });
+      onceAt(setup, point, async () => {
+        for (const replica of [...setup.group.replicas]) setup.group.crash(replica);
+        const restarted = setup.group.addReplica('order-1');
+        setup.group.addReplica('order-2');
+        await setup.group.elect(restarted);
+      });
 
-  it('is placed exactly once when a second request with the same key arrives, and both get its number', async () => {
-    const setup = await groupOfThree({ isIntent });
-    let second: ReturnType<typeof shop> | undefined;
-    onceAt(setup, point, () => {
-      second = shop(setup.group, orderOf);
+      await expectExactlyOnce(setup);
     });
 
-    await expectExactlyOnce(setup);
-    expect(await second).toMatchObject({ kind: 'placed', orderNumber: 0 });
-  });
-});
+    it('is placed exactly once when a second request with the same key arrives, and both get its number', async () => {
+      const setup = await groupOfThree({ isIntent });
+      let second: ReturnType<typeof shop> | undefined;
+      onceAt(setup, point, () => {
+        second = shop(setup.group, orderOf);
+      });
 
-describe.each(['debit.arrived', 'debit.recorded'] as const)('an order whose call to the catalog fails at the step %s', (point) => {
-  it.each(
-    (['refuse', 'break', 'silence', 'unavailable'] as const).flatMap((fate) => [
-      { fate, isIntent: true },
-      { fate, isIntent: false },
-    ]),
-  )('is retried and placed once after the fault $fate (left unfinished by an earlier release: $isIntent)', async ({ fate, isIntent }) => {
-    const setup = await groupOfThree({ isIntent });
-    onceAt(setup, point, () => fate);
+      await expectExactlyOnce(setup);
+      expect(await second).toMatchObject({ kind: 'placed', orderNumber: 0 });
+    });
+  },
+);
 
-    await expectExactlyOnce(setup);
-  });
-});
+describe.each(['debit.arrived', 'debit.recorded'] as const)(
+  'an order whose call to the catalog fails at the step %s',
+  (point) => {
+    it.each(
+      (['refuse', 'break', 'silence', 'unavailable'] as const).flatMap((fate) => [
+        { fate, isIntent: true },
+        { fate, isIntent: false },
+      ]),
+    )(
+      'is retried and placed once after the fault $fate (left unfinished by an earlier release: $isIntent)',
+      async ({ fate, isIntent }) => {
+        const setup = await groupOfThree({ isIntent });
+        onceAt(setup, point, () => fate);
+
+        await expectExactlyOnce(setup);
+      },
+    );
+  },
+);
 
 describe('a deposed order leader that has not noticed its successor', () => {
   it('does not cause a second sale when both leaders send the same unfinished order to the catalog', async () => {

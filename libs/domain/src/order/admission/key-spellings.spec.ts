@@ -12,16 +12,19 @@ describe('an order whose idempotency key may be sent quoted or unquoted', () => 
     { keys: ['"k"', 'k', '"k"', 'k'], stored: ['"k"'] },
     { keys: ['k', '"k"'], stored: ['k'] },
     { keys: ['k', '"my key"'], stored: ['k', '"my key"'] },
-  ])('is logged under the keys $stored when requests with the keys $keys arrive concurrently', async ({ keys, stored }) => {
-    const group = new ScriptedGroup(new FakeCatalog({ tux: 9 }));
-    await group.elect(group.addReplica('order-a'));
+  ])(
+    'is logged under the keys $stored when requests with the keys $keys arrive concurrently',
+    async ({ keys, stored }) => {
+      const group = new ScriptedGroup(new FakeCatalog({ tux: 9 }));
+      await group.elect(group.addReplica('order-a'));
 
-    await Promise.all(keys.map((key) => shop(group, { key, name: 'tux', quantity: 1 })));
-    group.end();
+      await Promise.all(keys.map((key) => shop(group, { key, name: 'tux', quantity: 1 })));
+      group.end();
 
-    const sales = group.entries.flatMap(({ command }) => (command.kind === 'sales' ? command.sales : []));
-    expect(sales.map(({ key }) => key)).toEqual(stored);
-  });
+      const sales = group.entries.flatMap(({ command }) => (command.kind === 'sales' ? command.sales : []));
+      expect(sales.map(({ key }) => key)).toEqual(stored);
+    },
+  );
 
   it.each([
     ['k', 0],

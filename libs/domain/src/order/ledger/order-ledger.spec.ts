@@ -57,17 +57,20 @@ describe('OrderLedger applying an intent (a logged order request that awaits its
   it.each([
     ['open', false],
     ['finished', true],
-  ])('reports a conflict when the idempotency key of a request that is %s is reused with another body', (_state, finish) => {
-    const { intent, outcome, ledger } = ledgerWithLog();
-    intent('a', 'tux', 1);
-    if (finish) outcome(1);
+  ])(
+    'reports a conflict when the idempotency key of a request that is %s is reused with another body',
+    (_state, finish) => {
+      const { intent, outcome, ledger } = ledgerWithLog();
+      intent('a', 'tux', 1);
+      if (finish) outcome(1);
 
-    const second = intent('a', 'tux', 2);
+      const second = intent('a', 'tux', 2);
 
-    expect(second).toEqual({ kind: 'conflict' });
-    expect(ledger.lookup('a', 'tux/2')).toEqual({ kind: 'conflict' });
-    expect(ledger.openCount).toBe(finish ? 0 : 1);
-  });
+      expect(second).toEqual({ kind: 'conflict' });
+      expect(ledger.lookup('a', 'tux/2')).toEqual({ kind: 'conflict' });
+      expect(ledger.openCount).toBe(finish ? 0 : 1);
+    },
+  );
 });
 
 describe('OrderLedger applying the outcome of an order request', () => {

@@ -59,7 +59,10 @@ describe('connection options in the format of the pg driver', () => {
     [{ host: 'db', schema: 'jobs' }, /second argument/],
     [{ host: 'db', port: 'db' }, /port must be a number/],
     [new Pool(), /not the instance/],
-  ])('are rejected if a missing, misnamed or invalid option could select the wrong server or log (case %#)', (options, message) => {
-    expect(() => parseConnectionOptions(options, {})).toThrow(message);
-  });
+  ])(
+    'are rejected if a missing, misnamed or invalid option could select the wrong server or log (case %#)',
+    (options, message) => {
+      expect(() => parseConnectionOptions(options, {})).toThrow(message);
+    },
+  );
 });

@@ -9,70 +9,36 @@ import { hasPostgres, startPostgres, type TestServer } from '../testing/server-p
 import type { PostgresConnectionOptions } from './connection-options.js';
 import { postgres } from './index.js';
 
-(hasPostgres ? describe : describe.skip)('the client of a PostgreSQL server that requires TLS [needs a POSIX shell]', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'certificates-'));
-  let authority: TestAuthority;
-  let server: TestServer;
-  beforeAll(async () => {
-    authority = new TestAuthority(folder);
-    const { certFile, keyFile } = authority.sign('db');
-    server = await startPostgres({ access: ['hostnossl all app all reject', 'hostssl all app all scram-sha-256'] });
-    // PostgreSQL accepts a key file only if no other user has access to it.
-    chmodSync(folder, 0o755);
-    chmodSync(keyFile, 0o600);
-    const { uid, gid } = statSync(server.folder);
-    chownSync(keyFile, uid, gid);
-    await server.restart(['-c', 'ssl=on', '-c', `ssl_cert_file=${certFile}`, '-c', `ssl_key_file=${keyFile}`]);
-    const admin = new Client({ connectionString: server.url });
-    await admin.connect();
-    await admin.query(`SET password_encryption = 'scram-sha-256';
+(hasPostgres ? describe : describe.skip)(
+  'the client of a PostgreSQL server that requires TLS [needs a POSIX shell]',
+  () => {
+    const folder = mkdtempSync(join(tmpdir(), 'certificates-'));
+    let authority: TestAuthority;
+    let server: TestServer;
+    beforeAll(async () => {
+      authority = new TestAuthority(folder);
+      const { certFile, keyFile } = authority.sign('db');
+      server = await startPostgres({ access: ['hostnossl all app all reject', 'hostssl all app all scram-sha-256'] });
+      // PostgreSQL accepts a key file only if no other user has access to it.
+      chmodSync(folder, 0o755);
+      chmodSync(keyFile, 0o600);
+      const { uid, gid } = statSync(server.folder);
+      chownSync(keyFile, uid, gid);
+      await server.restart(['-c', 'ssl=on', '-c', `ssl_cert_file=${certFile}`, '-c', `ssl_key_file=${keyFile}`]);
+      const admin = new Client({ connectionString: server.url });
+      await admin.connect();
+      await admin.query(`SET password_encryption = 'scram-sha-256';
       CREATE ROLE app LOGIN PASSWORD 's/c?r#t@%'; GRANT CREATE ON SCHEMA public TO app`);
-    await admin.end();
-  });
-  afterAll(async () => {
-    await server?.dispose();
-    rmSync(folder, { recursive: true });
-  });
+      await admin.end();
+    });
+    afterAll(async () => {
+      await server?.dispose();
+      rmSync(folder, { recursive: true });
+    });
 
-  const opened = async (query: string, password = encodeURIComponent('s/c?r#t@%')): Promise<string> => {
-    const url = server.url.replace('test@', `app:${password}@`);
-    const log = postgres(`${url}?${query.replace('ROOT', authority.caFile)}`).open('encrypted');
-    try {
-      await log.open();
-      return 'opened';
-    } catch (error) {
-      return (error as Error).message;
-    } finally {
-      await log.close();
-    }
-  };
-
-  it.each(['', 'sslmode=allow', 'sslmode=require', 'sslmode=verify-full&sslrootcert=ROOT', 'channel_binding=require'])(
-    'connects, as psql does, with the query string "?%s"',
-    async (query) => {
-      expect(await opened(query)).toBe('opened');
-    },
-  );
-
-  it.each([
-    ['sslmode=disable', /pg_hba.conf rejects/],
-    ['sslmode=verify-full', /certificate/],
-  ])('fails to connect with the query string "?%s"', async (query, reason) => {
-    expect(await opened(query)).toMatch(reason);
-  });
-
-  it('explains how to percent-encode a password that the server rejected, without revealing the password', async () => {
-    const message = await opened('', 'wrong');
-
-    expect(message).toMatch(/password authentication failed.*write \/ as %2F/);
-    expect(message).not.toMatch(/wrong/);
-  });
-
-  describe('with connection options in the format of the pg driver', () => {
-    const password = 's/c?r#t@%';
-    const openedWith = async (options: PostgresConnectionOptions): Promise<string> => {
-      const { hostname: host, port } = new URL(server.url);
-      const log = postgres({ host, port, user: 'app', database: 'postgres', password, ...options }).open('encrypted');
+    const opened = async (query: string, password = encodeURIComponent('s/c?r#t@%')): Promise<string> => {
+      const url = server.url.replace('test@', `app:${password}@`);
+      const log = postgres(`${url}?${query.replace('ROOT', authority.caFile)}`).open('encrypted');
       try {
         await log.open();
         return 'opened';
@@ -83,35 +49,75 @@ import { postgres } from './index.js';
       }
     };
 
-    it('verifies the certificate according to the ssl option', async () => {
-      expect(await openedWith({ ssl: { ca: readFileSync(authority.caFile) } })).toBe('opened');
-      expect(await openedWith({ ssl: { rejectUnauthorized: false } })).toBe('opened');
-      expect(await openedWith({ ssl: true })).toMatch(/certificate/);
-      expect(await openedWith({ ssl: {} })).toMatch(/certificate/);
-      expect(await openedWith({ ssl: false })).toMatch(/pg_hba.conf rejects/);
+    it.each([
+      '',
+      'sslmode=allow',
+      'sslmode=require',
+      'sslmode=verify-full&sslrootcert=ROOT',
+      'channel_binding=require',
+    ])('connects, as psql does, with the query string "?%s"', async (query) => {
+      expect(await opened(query)).toBe('opened');
     });
 
-    it('calls the password function again for each connection', async () => {
-      const passwords = ['expired', password, password];
-      const options = { password: () => Promise.resolve(passwords.shift() ?? '') };
-
-      expect(await openedWith(options)).toMatch(/password authentication failed for user "app"\)/);
-      expect(await openedWith(options)).toBe('opened');
-      expect(passwords).toEqual([]);
+    it.each([
+      ['sslmode=disable', /pg_hba.conf rejects/],
+      ['sslmode=verify-full', /certificate/],
+    ])('fails to connect with the query string "?%s"', async (query, reason) => {
+      expect(await opened(query)).toMatch(reason);
     });
 
-    it('reports a failure of the password function, and does not fall back to an unencrypted connection', async () => {
-      const message = await openedWith({ password: () => Promise.reject(new Error('no token')) });
+    it('explains how to percent-encode a password that the server rejected, without revealing the password', async () => {
+      const message = await opened('', 'wrong');
 
-      expect(message).toMatch(/: the password function failed: no token\)/);
+      expect(message).toMatch(/password authentication failed.*write \/ as %2F/);
+      expect(message).not.toMatch(/wrong/);
     });
 
-    it('connects through the sockets that a custom connector provides', async () => {
-      const sockets: Socket[] = [];
-      const stream = (): Socket => sockets[sockets.push(new Socket()) - 1] as Socket;
+    describe('with connection options in the format of the pg driver', () => {
+      const password = 's/c?r#t@%';
+      const openedWith = async (options: PostgresConnectionOptions): Promise<string> => {
+        const { hostname: host, port } = new URL(server.url);
+        const log = postgres({ host, port, user: 'app', database: 'postgres', password, ...options }).open('encrypted');
+        try {
+          await log.open();
+          return 'opened';
+        } catch (error) {
+          return (error as Error).message;
+        } finally {
+          await log.close();
+        }
+      };
 
-      expect(await openedWith({ stream, ssl: { rejectUnauthorized: false } })).toBe('opened');
-      expect(sockets).toHaveLength(2);
+      it('verifies the certificate according to the ssl option', async () => {
+        expect(await openedWith({ ssl: { ca: readFileSync(authority.caFile) } })).toBe('opened');
+        expect(await openedWith({ ssl: { rejectUnauthorized: false } })).toBe('opened');
+        expect(await openedWith({ ssl: true })).toMatch(/certificate/);
+        expect(await openedWith({ ssl: {} })).toMatch(/certificate/);
+        expect(await openedWith({ ssl: false })).toMatch(/pg_hba.conf rejects/);
+      });
+
+      it('calls the password function again for each connection', async () => {
+        const passwords = ['expired', password, password];
+        const options = { password: () => Promise.resolve(passwords.shift() ?? '') };
+
+        expect(await openedWith(options)).toMatch(/password authentication failed for user "app"\)/);
+        expect(await openedWith(options)).toBe('opened');
+        expect(passwords).toEqual([]);
+      });
+
+      it('reports a failure of the password function, and does not fall back to an unencrypted connection', async () => {
+        const message = await openedWith({ password: () => Promise.reject(new Error('no token')) });
+
+        expect(message).toMatch(/: the password function failed: no token\)/);
+      });
+
+      it('connects through the sockets that a custom connector provides', async () => {
+        const sockets: Socket[] = [];
+        const stream = (): Socket => sockets[sockets.push(new Socket()) - 1] as Socket;
+
+        expect(await openedWith({ stream, ssl: { rejectUnauthorized: false } })).toBe('opened');
+        expect(sockets).toHaveLength(2);
+      });
     });
-  });
-});
+  },
+);

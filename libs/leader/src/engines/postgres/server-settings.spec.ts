@@ -4,93 +4,98 @@ import { Client } from 'pg';
 import { hasPostgres, program, startPostgres, startStandby, type TestServer } from '../testing/server-process.js';
 import { postgres, type PostgresOptions } from './index.js';
 
-(hasPostgres ? describe : describe.skip)('the engine, under a PostgreSQL role without special privileges [needs a POSIX shell]', () => {
-  let server: TestServer;
-  let standby: TestServer | undefined;
-  let admin: Client;
-  beforeAll(async () => {
-    server = await startPostgres({ settings: ['wal_level=logical'] });
-    admin = new Client({ connectionString: server.url });
-    await admin.connect();
-    await admin.query('CREATE ROLE app LOGIN; GRANT CREATE ON SCHEMA public TO app');
-  });
-  afterAll(async () => {
-    await admin?.end();
-    await standby?.dispose();
-    await server?.dispose();
-  });
+(hasPostgres ? describe : describe.skip)(
+  'the engine, under a PostgreSQL role without special privileges [needs a POSIX shell]',
+  () => {
+    let server: TestServer;
+    let standby: TestServer | undefined;
+    let admin: Client;
+    beforeAll(async () => {
+      server = await startPostgres({ settings: ['wal_level=logical'] });
+      admin = new Client({ connectionString: server.url });
+      await admin.connect();
+      await admin.query('CREATE ROLE app LOGIN; GRANT CREATE ON SCHEMA public TO app');
+    });
+    afterAll(async () => {
+      await admin?.end();
+      await standby?.dispose();
+      await server?.dispose();
+    });
 
-  const opened = async (options?: PostgresOptions, query = '', group = 'jobs'): Promise<string> => {
-    const log = postgres(`${server.url.replace('test@', 'app@')}${query}`, options).open(group);
-    try {
-      await log.open();
-      return 'opened';
-    } catch (error) {
-      return (error as Error).message;
-    } finally {
-      await log.close();
-    }
-  };
-  const untilFollowedBy = async (count: number, condition = 'true'): Promise<void> => {
-    const deadline = performance.now() + 45_000;
-    for (;;) {
-      const { rowCount } = await admin.query(
-        `SELECT FROM pg_stat_replication WHERE state = 'streaming' AND ${condition}`,
-      );
-      if (rowCount === count) return;
-      if (performance.now() > deadline) throw new Error(`${rowCount} connections take the log, not ${count}.`);
-    }
-  };
-
-  it('keeps working while other clients archive and read the write-ahead log', async () => {
-    await admin.query(`SELECT pg_create_logical_replication_slot('changes', 'test_decoding')`);
-    const takers = [
-      ['pg_receivewal', '-D', server.folder],
-      ['pg_recvlogical', '--slot=changes', '--start', '-f', '/dev/null'],
-    ].map(([name = '', ...args]) => spawn(program(name) ?? name, ['-d', server.url, ...args]));
-    await untilFollowedBy(2);
-
-    expect(await opened()).toBe('opened');
-
-    for (const taker of takers) taker.kill('SIGKILL');
-    await untilFollowedBy(0);
-  });
-
-  it('keeps its connections, regardless of the timeouts that are configured for the role', async () => {
-    await admin.query(`ALTER ROLE app SET idle_session_timeout = '100ms'; ALTER ROLE app SET statement_timeout = '1s'`);
-    const log = postgres(server.url.replace('test@', 'app@')).open('idle');
-    await log.open();
-    const idle = async (): Promise<number> => {
-      const { rowCount } = await admin.query(
-        `SELECT FROM pg_stat_activity WHERE usename = 'app' AND state_change < now() - interval '300 ms'`,
-      );
-      return rowCount ?? 0;
+    const opened = async (options?: PostgresOptions, query = '', group = 'jobs'): Promise<string> => {
+      const log = postgres(`${server.url.replace('test@', 'app@')}${query}`, options).open(group);
+      try {
+        await log.open();
+        return 'opened';
+      } catch (error) {
+        return (error as Error).message;
+      } finally {
+        await log.close();
+      }
+    };
+    const untilFollowedBy = async (count: number, condition = 'true'): Promise<void> => {
+      const deadline = performance.now() + 45_000;
+      for (;;) {
+        const { rowCount } = await admin.query(
+          `SELECT FROM pg_stat_replication WHERE state = 'streaming' AND ${condition}`,
+        );
+        if (rowCount === count) return;
+        if (performance.now() > deadline) throw new Error(`${rowCount} connections take the log, not ${count}.`);
+      }
     };
 
-    const deadline = performance.now() + 20_000;
-    while ((await idle()) < 2 && performance.now() < deadline);
+    it('keeps working while other clients archive and read the write-ahead log', async () => {
+      await admin.query(`SELECT pg_create_logical_replication_slot('changes', 'test_decoding')`);
+      const takers = [
+        ['pg_receivewal', '-D', server.folder],
+        ['pg_recvlogical', '--slot=changes', '--start', '-f', '/dev/null'],
+      ].map(([name = '', ...args]) => spawn(program(name) ?? name, ['-d', server.url, ...args]));
+      await untilFollowedBy(2);
 
-    expect(await idle()).toBe(2);
-    await log.close();
-  });
+      expect(await opened()).toBe('opened');
 
-  it('does not start a new group if a failover could lose writes, or if the role lacks the privilege to check', async () => {
-    standby = await startStandby(server);
-    // A standby starts streaming before it sends its first progress report, and only that report distinguishes it from
-    // a tool that copies the log.
-    await untilFollowedBy(1, 'replay_lsn IS NOT NULL');
+      for (const taker of takers) taker.kill('SIGKILL');
+      await untilFollowedBy(0);
+    });
 
-    const rejection = await opened({}, '', 'new');
+    it('keeps its connections, regardless of the timeouts that are configured for the role', async () => {
+      await admin.query(
+        `ALTER ROLE app SET idle_session_timeout = '100ms'; ALTER ROLE app SET statement_timeout = '1s'`,
+      );
+      const log = postgres(server.url.replace('test@', 'app@')).open('idle');
+      await log.open();
+      const idle = async (): Promise<number> => {
+        const { rowCount } = await admin.query(
+          `SELECT FROM pg_stat_activity WHERE usename = 'app' AND state_change < now() - interval '300 ms'`,
+        );
+        return rowCount ?? 0;
+      };
 
-    expect(rejection).toMatch(
-      /the role "app" lacks the privilege to check whether.*pg_read_all_stats.*acceptLoss: true/,
-    );
-    await admin.query('GRANT pg_read_all_stats TO app');
-    expect(await opened({}, '', 'new')).toMatch(/1 standby, none of them synchronous/);
-    expect(await opened({ acceptLoss: true }, '', 'new')).toBe('opened');
-    expect(await opened({}, '?acceptLoss=true', 'newer')).toBe('opened');
-  });
-});
+      const deadline = performance.now() + 20_000;
+      while ((await idle()) < 2 && performance.now() < deadline);
+
+      expect(await idle()).toBe(2);
+      await log.close();
+    });
+
+    it('does not start a new group if a failover could lose writes, or if the role lacks the privilege to check', async () => {
+      standby = await startStandby(server);
+      // A standby starts streaming before it sends its first progress report, and only that report distinguishes it from
+      // a tool that copies the log.
+      await untilFollowedBy(1, 'replay_lsn IS NOT NULL');
+
+      const rejection = await opened({}, '', 'new');
+
+      expect(rejection).toMatch(
+        /the role "app" lacks the privilege to check whether.*pg_read_all_stats.*acceptLoss: true/,
+      );
+      await admin.query('GRANT pg_read_all_stats TO app');
+      expect(await opened({}, '', 'new')).toMatch(/1 standby, none of them synchronous/);
+      expect(await opened({ acceptLoss: true }, '', 'new')).toBe('opened');
+      expect(await opened({}, '?acceptLoss=true', 'newer')).toBe('opened');
+    });
+  },
+);
 
 (hasPostgres ? it : it.skip)(
   'given two PostgreSQL servers, the engine uses the server that is not read-only [needs a POSIX shell]',

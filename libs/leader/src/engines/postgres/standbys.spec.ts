@@ -20,7 +20,11 @@ describe('the check whether a PostgreSQL failover could lose writes', () => {
   it.each<[string, string, readonly ReplicationClient[]]>([
     ['there are no replication clients', '', []],
     ['the only replication clients are a WAL archiver and a logical subscriber', '', [archive, subscriber]],
-    ['an unprivileged role sees only a WAL archiver and a logical subscriber', '', [masked(archive), masked(subscriber)]],
+    [
+      'an unprivileged role sees only a WAL archiver and a logical subscriber',
+      '',
+      [masked(archive), masked(subscriber)],
+    ],
     [
       'a backup is taken',
       '',
@@ -33,8 +37,16 @@ describe('the check whether a PostgreSQL failover could lose writes', () => {
     ['a synchronous standby is configured but the role may not see its state', 's1', [masked(standby)]],
     ['the synchronous standby is disconnected', 's2', [standby]],
     ['a WAL archiver is synchronous and there is no standby', '*', [seen(archive, 'sync')]],
-    ['commits wait for two replication clients, one of which is a standby', 'FIRST 2 (*)', [seen(archive, 'sync'), seen(standby, 'sync')]],
-    ['commits wait for any two of a WAL archiver and two standbys', 'ANY 2 (*)', [archive, standby, standby].map((each) => seen(each, 'quorum'))],
+    [
+      'commits wait for two replication clients, one of which is a standby',
+      'FIRST 2 (*)',
+      [seen(archive, 'sync'), seen(standby, 'sync')],
+    ],
+    [
+      'commits wait for any two of a WAL archiver and two standbys',
+      'ANY 2 (*)',
+      [archive, standby, standby].map((each) => seen(each, 'quorum')),
+    ],
   ])('reports no risk when %s', (_what, synchronous, clients) => {
     expect(risk(synchronous, ...clients)).toBeUndefined();
   });

@@ -53,18 +53,21 @@ class QuietGroup {
 }
 
 describe('a shared-log group whose leader has the long lease for jobs and a liveness signal on the server', () => {
-  it.each([jobsLeaseMs, 1000])('makes few calls to the server while idle, if the lease of the follower is %d ms', (leaseMs) => {
-    const group = new QuietGroup();
-    group.startLeader();
-    group.start('follower', { leaseMs });
-    group.pass(1000);
-    group.calls = [];
+  it.each([jobsLeaseMs, 1000])(
+    'makes few calls to the server while idle, if the lease of the follower is %d ms',
+    (leaseMs) => {
+      const group = new QuietGroup();
+      group.startLeader();
+      group.start('follower', { leaseMs });
+      group.pass(1000);
+      group.calls = [];
 
-    group.pass(60_000);
+      group.pass(60_000);
 
-    expect(group.calls.filter(({ kind }) => kind === 'append')).toHaveLength(9);
-    expect(group.calls.filter(({ kind }) => kind === 'read').length).toBeLessThanOrEqual(120);
-  });
+      expect(group.calls.filter(({ kind }) => kind === 'append')).toHaveLength(9);
+      expect(group.calls.filter(({ kind }) => kind === 'read').length).toBeLessThanOrEqual(120);
+    },
+  );
 
   it('reports the leader to a new member without waiting for a heartbeat', () => {
     const group = new QuietGroup();
@@ -76,19 +79,22 @@ describe('a shared-log group whose leader has the long lease for jobs and a live
     expect(follower.status().leader).toBe('leader');
   });
 
-  it.each([0, 200, 400])('replaces a killed leader within a second, even if a member that prefers not to lead polls %d ms earlier', (lagMs) => {
-    const group = new QuietGroup();
-    const kill = group.startLeader();
-    group.start('api', { isReluctant: true });
-    group.pass(lagMs);
-    const worker = group.start('worker');
-    group.pass(1190 - lagMs);
+  it.each([0, 200, 400])(
+    'replaces a killed leader within a second, even if a member that prefers not to lead polls %d ms earlier',
+    (lagMs) => {
+      const group = new QuietGroup();
+      const kill = group.startLeader();
+      group.start('api', { isReluctant: true });
+      group.pass(lagMs);
+      const worker = group.start('worker');
+      group.pass(1190 - lagMs);
 
-    kill();
-    group.pass(1000);
+      kill();
+      group.pass(1000);
 
-    expect(worker.status().role).toBe('leader');
-  });
+      expect(worker.status().role).toBe('leader');
+    },
+  );
 
   it('lets a member that starts after the leader was killed take over within a second', () => {
     const group = new QuietGroup();

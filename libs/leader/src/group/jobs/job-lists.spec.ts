@@ -27,7 +27,12 @@ it.each<[string, StoredJob, string[], number?]>([
   ['waits for its retry delay', { open: [{ ...failed, retryAt: now + 1 }] }, ['waiting']],
   ['waits for a concurrency slot to retry', { open: [{ ...failed, retryAt: now - 40 }] }, ['waiting'], 40],
   ['is paused with the hold option', { open: [queued], paused: true, isHeld: true }, ['waiting', 'paused']],
-  ['was paused with hold, and resumed by an older version that lacks that option', { open: [queued], isHeld: true }, ['waiting'], 5000],
+  [
+    'was paused with hold, and resumed by an older version that lacks that option',
+    { open: [queued], isHeld: true },
+    ['waiting'],
+    5000,
+  ],
   ['is due while paused without hold', { nextDueAt: now - 1, paused: true }, ['paused']],
 ])('the job list filters and counts by the correct status a schedule that %s', (_, schedule, expected, ...[waitMs]) => {
   const lists = listsWith({ sync: { isHandler: true }, 'sync/a': schedule, 'sync/b': { history: [done] } }, now);

@@ -247,38 +247,41 @@ for (const [name, isInstalled, start] of [
   ['PostgreSQL', hasPostgres, startPostgres],
   ['etcd', hasEtcd, startEtcd],
 ] as const) {
-  (isInstalled ? describe : describe.skip)(`a one-off script whose group stores its log on ${name} [needs a POSIX shell]`, () => {
-    let server: TestServer;
-    beforeAll(async () => {
-      server = await start();
-    });
-    afterAll(() => server.dispose());
+  (isInstalled ? describe : describe.skip)(
+    `a one-off script whose group stores its log on ${name} [needs a POSIX shell]`,
+    () => {
+      let server: TestServer;
+      beforeAll(async () => {
+        server = await start();
+      });
+      afterAll(() => server.dispose());
 
-    it('can read and propose commands, and leaves leadership to the running application', async () => {
-      const [member] = (await membersOf('a')) as [MemberOptions];
-      const instance = (id: string): DynamicModule =>
-        appModule(id, [{ ...member, id }], { engine: engineAt(server.url) });
-      const application = await listen(instance('a'), member);
-      await leaderOf([application]);
-      await logOf(application).propose({ add: 1 });
+      it('can read and propose commands, and leaves leadership to the running application', async () => {
+        const [member] = (await membersOf('a')) as [MemberOptions];
+        const instance = (id: string): DynamicModule =>
+          appModule(id, [{ ...member, id }], { engine: engineAt(server.url) });
+        const application = await listen(instance('a'), member);
+        await leaderOf([application]);
+        await logOf(application).propose({ add: 1 });
 
-      const app = await command(instance('command'));
-      const atStart = app.get(Counter).total;
-      const { result } = await logOf(app).propose({ add: 2 });
-      await electionOf(application).resign();
-      await until('the next term', () => electionOf(application).state().serving === true);
+        const app = await command(instance('command'));
+        const atStart = app.get(Counter).total;
+        const { result } = await logOf(app).propose({ add: 2 });
+        await electionOf(application).resign();
+        await until('the next term', () => electionOf(application).state().serving === true);
 
-      expect([atStart, result, app.get(Counter).total]).toEqual([1, 3, 3]);
-      expect(worked).toEqual(new Set([application.get(Jobs)]));
-    });
+        expect([atStart, result, app.get(Counter).total]).toEqual([1, 3, 3]);
+        expect(worked).toEqual(new Set([application.get(Jobs)]));
+      });
 
-    it('leads like any member if no application is running', async () => {
-      const [member] = (await membersOf('a')) as [MemberOptions];
-      const app = await command(appModule('a', [member], { name: 'alone', engine: engineAt(server.url) }));
+      it('leads like any member if no application is running', async () => {
+        const [member] = (await membersOf('a')) as [MemberOptions];
+        const app = await command(appModule('a', [member], { name: 'alone', engine: engineAt(server.url) }));
 
-      await until('its jobs to run', () => worked.size > 0);
+        await until('its jobs to run', () => worked.size > 0);
 
-      expect(await logOf(app).propose({ add: 1 })).toMatchObject({ result: 1 });
-    });
-  });
+        expect(await logOf(app).propose({ add: 1 })).toMatchObject({ result: 1 });
+      });
+    },
+  );
 }

@@ -70,7 +70,11 @@ describe('parseGroupOptions', () => {
       { heartbeatIntervalMs: 200 },
       /at least 3 × heartbeatIntervalMs \(600\), got 500/,
     ],
-    ['a maximum election timeout below the minimum', { electionTimeoutMs: [900, 800] }, /maximum \(800\) is below the minimum \(900\)/],
+    [
+      'a maximum election timeout below the minimum',
+      { electionTimeoutMs: [900, 800] },
+      /maximum \(800\) is below the minimum \(900\)/,
+    ],
     [
       'two members with the same id',
       { members: [...good.members, { id: 'a', url: 'http://c', priority: 1 }] },

@@ -293,11 +293,27 @@ describe('decideFirstStart, which determines whether an empty store means a new 
 
   const cases: [string, (PeerHistory | undefined)[][], unknown][] = [
     ['decides on a new group when all other members are empty', [[none(), none()]], newGroup()],
-    ['decides on a new group and records the boot ids that the other empty members report', [[none(0, 'b1'), none(0, 'c1')]], newGroup(0, 'b1', 'c1')],
-    ['decides on a new group when all other members are empty and one is already campaigning', [[none(), none(3)]], newGroup(3)],
+    [
+      'decides on a new group and records the boot ids that the other empty members report',
+      [[none(0, 'b1'), none(0, 'c1')]],
+      newGroup(0, 'b1', 'c1'),
+    ],
+    [
+      'decides on a new group when all other members are empty and one is already campaigning',
+      [[none(), none(3)]],
+      newGroup(3),
+    ],
     ['decides on a lost disk when another member has a log', [[none(), some]], { kind: 'lostStore', witness: 'c' }],
-    ['decides on a lost disk when one member has a log and the other does not respond', [[some, undefined]], { kind: 'lostStore', witness: 'b' }],
-    ['decides on a new group when a member started its log after seeing this same process empty', [[undefined, someSince('a1', 'b1')]], newGroup(4, 'a1', 'b1')],
+    [
+      'decides on a lost disk when one member has a log and the other does not respond',
+      [[some, undefined]],
+      { kind: 'lostStore', witness: 'b' },
+    ],
+    [
+      'decides on a new group when a member started its log after seeing this same process empty',
+      [[undefined, someSince('a1', 'b1')]],
+      newGroup(4, 'a1', 'b1'),
+    ],
     [
       'decides on a lost disk when a member started its log after seeing an earlier run of this member empty',
       [[none(), someSince('a0', 'b1')]],

@@ -20,7 +20,13 @@ describe('classifyHolder, which classifies the holder of a lock file as alive, d
     ['a running local holder from before the host name changed', { host: 'old' }, running('7'), 'alive'],
     ['a killed local holder from before the host name changed', { host: 'old' }, gone, 'dead'],
     ['another machine', { host: 'x', boot: 'x' }, gone, 'elsewhere'],
-    ['another machine whose disk is now attached to this machine', { host: 'x', boot: 'x' }, running('7'), 'dead', { isOnOwnDisk: true }],
+    [
+      'another machine whose disk is now attached to this machine',
+      { host: 'x', boot: 'x' },
+      running('7'),
+      'dead',
+      { isOnOwnDisk: true },
+    ],
     ['another machine that holds the lock over the network', { boot: 'x' }, gone, 'alive', { kernelLock: 'held' }],
     [
       'another machine whose kernel lock is not visible on this machine',

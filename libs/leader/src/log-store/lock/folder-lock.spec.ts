@@ -138,21 +138,24 @@ describe('takeFolderLock', () => {
   it.each([
     ['before this machine started', 1000, true],
     ['while this machine ran', -1000, false],
-  ])('takes over an earlier version’s lock from another host only if it predates this boot (lock taken %s)', async (_, bootedLaterMs, isTaken) => {
-    const machine = new Machine();
-    const since = '2026-01-01T00:00:00.000Z';
-    const record = { pid: 11, host: 'name-of-yesterday', started: '11', boot: 'earlier', since, released: false };
-    machine.disk.overwrite('/data/log.lock-1', Buffer.from(JSON.stringify(record)));
-    const bootedAt = (): number => Date.parse(since) + bootedLaterMs;
+  ])(
+    'takes over an earlier version’s lock from another host only if it predates this boot (lock taken %s)',
+    async (_, bootedLaterMs, isTaken) => {
+      const machine = new Machine();
+      const since = '2026-01-01T00:00:00.000Z';
+      const record = { pid: 11, host: 'name-of-yesterday', started: '11', boot: 'earlier', since, released: false };
+      machine.disk.overwrite('/data/log.lock-1', Buffer.from(JSON.stringify(record)));
+      const bootedAt = (): number => Date.parse(since) + bootedLaterMs;
 
-    const taking = machine.take(12, machine.disk, {
-      ...machine.table(12),
-      bootedAt,
-      isOwnDisk: () => Promise.resolve(true),
-    });
+      const taking = machine.take(12, machine.disk, {
+        ...machine.table(12),
+        bootedAt,
+        isOwnDisk: () => Promise.resolve(true),
+      });
 
-    expect(await taking.then(Boolean, (error: unknown) => !(error instanceof StoreInUseError))).toBe(isTaken);
-  });
+      expect(await taking.then(Boolean, (error: unknown) => !(error instanceof StoreInUseError))).toBe(isTaken);
+    },
+  );
 
   it('checks whether a holder on Windows is alive by its named pipe, even if its pid was reused', async () => {
     const machine = new Machine();

@@ -12,7 +12,12 @@ describe('parseProcStat', () => {
     ['reports a sleeping process as running', 'S', 1, running('123456')],
     ['reports a stopped process as running', 'T', 1, running('123456')],
     ['reports a zombie process as gone', 'Z', 1, gone],
-    ['reports a zombie process as running while another of its threads may still be writing', 'Z', 2, running('123456')],
+    [
+      'reports a zombie process as running while another of its threads may still be writing',
+      'Z',
+      2,
+      running('123456'),
+    ],
   ])('%s', (_, state, threads, expected) => {
     expect(parseProcStat(stat(state), () => threads)).toEqual(expected);
   });

@@ -30,16 +30,27 @@ describe('LogReplay', () => {
     ['a longer log', { ...begin, lastIndex: 3 }],
     ['a shorter log', { ...begin, lastIndex: 1 }],
     ['a log with another term', { ...begin, hardState: { ...begin.hardState, term: 4 as Term }, lastIndex: 2 }],
-    ['a log with another vote', { ...begin, hardState: { ...begin.hardState, votedFor: 'b' as ReplicaId }, lastIndex: 2 }],
+    [
+      'a log with another vote',
+      { ...begin, hardState: { ...begin.hardState, votedFor: 'b' as ReplicaId }, lastIndex: 2 },
+    ],
     ['the log of another store', { ...begin, lastIndex: 2, storeId: 9 }],
   ])('rejects a segment whose header says that it continues %s', (_, mark) => {
     expect(() => twoEntries().checkMark(mark)).toThrow(/it follows a log that ends at index/);
   });
 
   it.each<[string, (replay: LogReplay) => void, RegExp]>([
-    ['a gap between entry indexes', (replay) => run(4, 4, 3).forEach((entry) => replay.entry(entry)), /entry 4 follows entry 2/],
+    [
+      'a gap between entry indexes',
+      (replay) => run(4, 4, 3).forEach((entry) => replay.entry(entry)),
+      /entry 4 follows entry 2/,
+    ],
     ['a term that decreases', (replay) => replay.hardState({ ...begin.hardState, term: 2 as Term }), /from 3 to 2/],
-    ['a truncation beyond the end of the log', (replay) => replay.truncate(4 as LogIndex), /truncates the log from entry 4/],
+    [
+      'a truncation beyond the end of the log',
+      (replay) => replay.truncate(4 as LogIndex),
+      /truncates the log from entry 4/,
+    ],
   ])('rejects %s', (_, replayed, why) => {
     expect(() => replayed(twoEntries())).toThrow(why);
   });

@@ -140,22 +140,28 @@ describe('the startup warnings', () => {
     [3_599_999, {}, 0],
     [86_400_000, { record: true }, 0],
     [86_400_000, { record: false }, 0],
-  ])('for a @LeaderInterval of %d ms with the options %j include %d warning(s) that the job may never run', async (intervalMs, options, count) => {
-    await start([provider(LeaderInterval(intervalMs, options))]);
+  ])(
+    'for a @LeaderInterval of %d ms with the options %j include %d warning(s) that the job may never run',
+    async (intervalMs, options, count) => {
+      await start([provider(LeaderInterval(intervalMs, options))]);
 
-    expect(warnings.filter((text) => /Reports.write may never run.*Set record: true/.test(text))).toHaveLength(count);
-  });
+      expect(warnings.filter((text) => /Reports.write may never run.*Set record: true/.test(text))).toHaveLength(count);
+    },
+  );
 
   it.each([
     ['no ignoreSchema', { dbName: 'shop' }, true],
     ['another schema in ignoreSchema', { dbName: 'shop', schemaGenerator: { ignoreSchema: ['auth'] } }, true],
     ["the group's schema in ignoreSchema", { dbName: 'shop', schemaGenerator: { ignoreSchema: ['jobs'] } }, false],
     ['another database', { dbName: 'archive' }, false],
-  ])("advise ignoreSchema only if MikroORM would manage the group's schema (MikroORM with %s)", (_what, options: Record<string, unknown>, warns) => {
-    const config = { get: (name: string) => options[name], getDriver: fail, getNamingStrategy: fail };
+  ])(
+    "advise ignoreSchema only if MikroORM would manage the group's schema (MikroORM with %s)",
+    (_what, options: Record<string, unknown>, warns) => {
+      const config = { get: (name: string) => options[name], getDriver: fail, getNamingStrategy: fail };
 
-    const warning = mikroOrmWarning(discovering(hostileProxy(), { config }), { database: 'shop', schema: 'jobs' });
+      const warning = mikroOrmWarning(discovering(hostileProxy(), { config }), { database: 'shop', schema: 'jobs' });
 
-    expect(warning).toEqual(warns ? expect.stringContaining('ignoreSchema: ["jobs"]') : undefined);
-  });
+      expect(warning).toEqual(warns ? expect.stringContaining('ignoreSchema: ["jobs"]') : undefined);
+    },
+  );
 });

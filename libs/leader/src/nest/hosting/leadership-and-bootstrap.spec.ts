@@ -158,16 +158,19 @@ describe('leadership during application startup and shutdown', () => {
     expect(events).toEqual(['bootstrap begins', 'bootstrap ends', 'service destroyed', 'connections destroyed']);
   });
 
-  it.each(['serveFrom', 'takeOffice'])('leadership hooks run without an HTTP listener if the option %s is "bootstrap"', async (option) => {
-    const clock = new ManualClock();
-    const started = await newApplication(clock, { [option]: 'bootstrap' });
-    bootstrap.resolve();
+  it.each(['serveFrom', 'takeOffice'])(
+    'leadership hooks run without an HTTP listener if the option %s is "bootstrap"',
+    async (option) => {
+      const clock = new ManualClock();
+      const started = await newApplication(clock, { [option]: 'bootstrap' });
+      bootstrap.resolve();
 
-    await started.init();
-    await clock.advance(2500);
+      await started.init();
+      await clock.advance(2500);
 
-    expect(events).toContain('elected');
-  });
+      expect(events).toContain('elected');
+    },
+  );
 
   it('leadership ends before the providers with hooks and their dependencies are destroyed', async () => {
     const clock = new ManualClock();

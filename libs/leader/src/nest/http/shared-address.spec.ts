@@ -132,7 +132,10 @@ describe.each([
     ['no proof of the secret', () => ({})],
     ["only a follower's header", (bootId) => ({ [colocatedHeader]: bootId })],
     ['another secret', (bootId) => ({ [socketProofHeader]: socketProofs(sharedSecret('x'.repeat(16)), bootId)[0] })],
-    ['a proof of the secret that was made for another process', () => ({ [socketProofHeader]: socketProofs(sharedSecret(oldSecret), 'b')[0] })],
+    [
+      'a proof of the secret that was made for another process',
+      () => ({ [socketProofHeader]: socketProofs(sharedSecret(oldSecret), 'b')[0] }),
+    ],
     ['an incomplete upgrade', () => ({ upgrade: 'quorumkit-stream/1' })],
   ])('rejects a request with %s', async (_name, headersOf) => {
     const response = await post({ socketPath, headers: headersOf(pair.leader.bootId) });

@@ -75,14 +75,17 @@ it.each<[string, Record<string, StoredJob>, boolean?]>([
   ['held by a pause', { sync: { isHandler: true, paused: true, isHeld: true } }],
   ['because the leader does not have this handler', { sync: { isHandler: true, absentSince: now } }],
   ['because there is no leader', {}, false],
-])('the jobs page shows, on both the handler row and the schedule row, that a run is waiting: %s', (reason, records, ...[hasLeader]) => {
-  const lists = listsWith({ sync: { isHandler: true, concurrency: 2 }, 'sync/a': queued, ...records }, now);
+])(
+  'the jobs page shows, on both the handler row and the schedule row, that a run is waiting: %s',
+  (reason, records, ...[hasLeader]) => {
+    const lists = listsWith({ sync: { isHandler: true, concurrency: 2 }, 'sync/a': queued, ...records }, now);
 
-  const page = render(lists, open, { hasLeader });
+    const page = render(lists, open, { hasLeader });
 
-  expect(page).toContain(`>1 ${reason}<`);
-  expect(page).toContain(` min, ${reason}<`);
-});
+    expect(page).toContain(`>1 ${reason}<`);
+    expect(page).toContain(` min, ${reason}<`);
+  },
+);
 
 const absurd = [1e20, -1e20, null, 'soon'].map((value) => {
   const at = value as number;

@@ -57,13 +57,16 @@ describe('a job whose runs are recorded in the history', () => {
     ['a long error', new Error(`x${'🧸'.repeat(400)}`), `x${'🧸'.repeat(249)}`],
     ['a string', 'no paper', 'no paper'],
     ['the value undefined', undefined, 'undefined'],
-  ])('keeps only historyMax history rows, and stores an error text when its method throws %s', async (_, thrown, error) => {
-    await start([everyTenSeconds({ historyMax: 1 }, () => Promise.reject(thrown as Error))]);
+  ])(
+    'keeps only historyMax history rows, and stores an error text when its method throws %s',
+    async (_, thrown, error) => {
+      await start([everyTenSeconds({ historyMax: 1 }, () => Promise.reject(thrown as Error))]);
 
-    await clock.advance(21_000);
+      await clock.advance(21_000);
 
-    expect(await finished(jobs.history('report'))).toMatchObject([{ outcome: 'failed', error }]);
-  });
+      expect(await finished(jobs.history('report'))).toMatchObject([{ outcome: 'failed', error }]);
+    },
+  );
 
   it('fails at its timeout, and starts no further attempt until the timed-out method has settled', async () => {
     const signals: AbortSignal[] = [];
@@ -80,16 +83,19 @@ describe('a job whose runs are recorded in the history', () => {
   it.each([
     [60_000, 'done #1'],
     [0, 'no leader'],
-  ])('with catchUpMs %d, records the most recent run that was due while there was no leader as "%s"', async (catchUpMs, outcome) => {
-    await start([everyTenSeconds({ catchUpMs })]);
-    await stop();
+  ])(
+    'with catchUpMs %d, records the most recent run that was due while there was no leader as "%s"',
+    async (catchUpMs, outcome) => {
+      await start([everyTenSeconds({ catchUpMs })]);
+      await stop();
 
-    clock.jump(22_000);
-    await start([everyTenSeconds({ catchUpMs })]);
-    await clock.advance(100);
+      clock.jump(22_000);
+      await start([everyTenSeconds({ catchUpMs })]);
+      await clock.advance(100);
 
-    expect(await history()).toEqual(['00:00:10 no leader', `00:00:20 ${outcome}`]);
-  });
+      expect(await history()).toEqual(['00:00:10 no leader', `00:00:20 ${outcome}`]);
+    },
+  );
 
   it.each([
     [3_600_000, 359],
@@ -110,16 +116,19 @@ describe('a job whose runs are recorded in the history', () => {
     ['ends in time', () => sleep(2000), 'done #1'],
     ['throws on its abort signal', (_, signal) => sleep(2000).then(() => signal.throwIfAborted()), 'done #2'],
     ['hangs', () => new Promise(nothing), 'done #2'],
-  ])('that %s during a shutdown is retried after the restart only if it was interrupted', async (_, method, outcome) => {
-    await start([everyTenSeconds({ retries: 1 }, method)]);
-    await clock.advance(10_500);
+  ])(
+    'that %s during a shutdown is retried after the restart only if it was interrupted',
+    async (_, method, outcome) => {
+      await start([everyTenSeconds({ retries: 1 }, method)]);
+      await clock.advance(10_500);
 
-    await stop();
-    await start([everyTenSeconds({ retries: 1 })]);
-    await clock.advance(1500);
+      await stop();
+      await start([everyTenSeconds({ retries: 1 })]);
+      await clock.advance(1500);
 
-    expect((await history())[0]).toBe(`00:00:10 ${outcome}`);
-  });
+      expect((await history())[0]).toBe(`00:00:10 ${outcome}`);
+    },
+  );
 
   it('does not run twice when a leader starts during the hour that repeats as daylight saving time ends', async () => {
     const nightly = provider(LeaderCron('30 2 * * *', { name: 'report', timeZone: 'Europe/Berlin' }));
@@ -187,9 +196,12 @@ describe('a job whose runs are recorded in the history', () => {
     ['retries to be an integer from 0 to 1000, got NaN', [everyTenSeconds({ retries: Number.NaN })]],
     ['needs a name of 1–200 characters', [everyTenSeconds({ name: '' })]],
     ['like another recorded job', [everyTenSeconds(), everyTenSeconds()]],
-  ])('fails application startup if its options are invalid, with an error that contains "%s"', async (problem, providers) => {
-    await expect(start(providers)).rejects.toThrow(problem);
-  });
+  ])(
+    'fails application startup if its options are invalid, with an error that contains "%s"',
+    async (problem, providers) => {
+      await expect(start(providers)).rejects.toThrow(problem);
+    },
+  );
 });
 
 const tenSeconds = '*/10 * * * * *';
@@ -347,21 +359,24 @@ describe('job decorators', () => {
 it.each([
   ['stop', false, '00:00:10 stopped'],
   ['start', true, '00:00:10 done #1'],
-] as const)('a job respects a call to %s() through the SchedulerRegistry that is made before the process becomes leader', async (call, disabled, row) => {
-  @Injectable()
-  class Settings {
-    constructor(private readonly registry: SchedulerRegistry) {}
+] as const)(
+  'a job respects a call to %s() through the SchedulerRegistry that is made before the process becomes leader',
+  async (call, disabled, row) => {
+    @Injectable()
+    class Settings {
+      constructor(private readonly registry: SchedulerRegistry) {}
 
-    onApplicationBootstrap() {
-      void this.registry.getCronJob('report')[call]();
+      onApplicationBootstrap() {
+        void this.registry.getCronJob('report')[call]();
+      }
     }
-  }
-  await start([everyTenSeconds({ disabled }), Settings]);
+    await start([everyTenSeconds({ disabled }), Settings]);
 
-  await clock.advance(10_500);
+    await clock.advance(10_500);
 
-  expect(await history()).toEqual([row]);
-});
+    expect(await history()).toEqual([row]);
+  },
+);
 
 describe('LeaderJobs', () => {
   it('runs a job once per idempotency key, even with concurrent requests and after a restart', async () => {

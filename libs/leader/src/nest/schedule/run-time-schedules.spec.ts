@@ -227,39 +227,45 @@ describe('replacing a job schedule', () => {
     ['one-off', { at: at(10_000) }, false],
     ['recurring', { cron: '10 0 * * * *', timeZone: 'UTC' }, false],
     ['manual', { at: nextWeek }, true],
-  ])('does not change the data passed to retries of a %s run that already started, even after a restart', async (_, timing, isManual) => {
-    const providers = [handler({ retries: 2, retryDelayMs: 5000 }, failing)];
-    await start(providers);
-    await schedule({ id: 'a', ...timing, data: 'old' } as ScheduleOptions);
-    await clock.advance(10_500);
-    if (isManual) await finished(jobs.run('report', { id: 'a' }));
-    await clock.advance(500);
+  ])(
+    'does not change the data passed to retries of a %s run that already started, even after a restart',
+    async (_, timing, isManual) => {
+      const providers = [handler({ retries: 2, retryDelayMs: 5000 }, failing)];
+      await start(providers);
+      await schedule({ id: 'a', ...timing, data: 'old' } as ScheduleOptions);
+      await clock.advance(10_500);
+      if (isManual) await finished(jobs.run('report', { id: 'a' }));
+      await clock.advance(500);
 
-    await schedule({ id: 'a', ...timing, data: 'new' } as ScheduleOptions);
-    await stop();
-    await start(providers);
-    await clock.advance(20_000);
+      await schedule({ id: 'a', ...timing, data: 'new' } as ScheduleOptions);
+      await stop();
+      await start(providers);
+      await clock.advance(20_000);
 
-    expect(seen).toEqual(['old', 'old', 'old']);
-  });
+      expect(seen).toEqual(['old', 'old', 'old']);
+    },
+  );
 
   it.each<[string, object]>([
     ['one-off', { at: at(2000) }],
     ['recurring', { cron: '2 0 * * * *', timeZone: 'UTC' }],
-  ])("from within a failing run keeps that run's retries, even if the new %s schedule is due before them", async (_, timing) => {
-    const step: JobMethod = async (fence, signal, run) => {
-      if (run.data === 'second') return;
-      await jobs.schedule('report', { id: 'a', ...timing, data: 'second' } as ScheduleOptions);
-      failing(fence, signal, run);
-    };
-    await start([handler({ retries: 2, retryDelayMs: 5000 }, step)]);
+  ])(
+    "from within a failing run keeps that run's retries, even if the new %s schedule is due before them",
+    async (_, timing) => {
+      const step: JobMethod = async (fence, signal, run) => {
+        if (run.data === 'second') return;
+        await jobs.schedule('report', { id: 'a', ...timing, data: 'second' } as ScheduleOptions);
+        failing(fence, signal, run);
+      };
+      await start([handler({ retries: 2, retryDelayMs: 5000 }, step)]);
 
-    await schedule({ id: 'a', at: at(1000), data: 'first' });
-    await clock.advance(20_000);
+      await schedule({ id: 'a', at: at(1000), data: 'first' });
+      await clock.advance(20_000);
 
-    expect(seen).toEqual(['first', 'first', 'first']);
-    expect(await history('a')).toEqual(['00:00:01 failed #3', '00:00:02 done #1']);
-  });
+      expect(seen).toEqual(['first', 'first', 'first']);
+      expect(await history('a')).toEqual(['00:00:01 failed #3', '00:00:02 done #1']);
+    },
+  );
 
   it('after it was unscheduled does not revive the retries of its earlier run', async () => {
     await start([handler({ retries: 2 }, (...run) => sleep(2000).then(() => failing(...run)))]);
@@ -320,27 +326,30 @@ describe('a job run that waits for a concurrency slot', () => {
 });
 
 describe('pausing a job', () => {
-  it.each([undefined, 'a'])('with hold: true and the id %p defers a pending retry and a due one-off run until the job is resumed', async (id) => {
-    const failsFirst: JobMethod = (_, __, { attempt, dueAt }) => {
-      if (attempt === 1 && dueAt < at(2000)) throw new Error('declined');
-    };
-    const providers = [handler({ retries: 1, retryDelayMs: 3000, catchUpMs: 2000 }, failsFirst)];
-    await start(providers);
-    await schedule({ id: 'a', at: at(1000) });
-    await schedule({ id: 'b', at: at(5000) });
-    await clock.advance(2000);
+  it.each([undefined, 'a'])(
+    'with hold: true and the id %p defers a pending retry and a due one-off run until the job is resumed',
+    async (id) => {
+      const failsFirst: JobMethod = (_, __, { attempt, dueAt }) => {
+        if (attempt === 1 && dueAt < at(2000)) throw new Error('declined');
+      };
+      const providers = [handler({ retries: 1, retryDelayMs: 3000, catchUpMs: 2000 }, failsFirst)];
+      await start(providers);
+      await schedule({ id: 'a', at: at(1000) });
+      await schedule({ id: 'b', at: at(5000) });
+      await clock.advance(2000);
 
-    await finished(Promise.all([id, id && 'b'].map((each) => jobs.pause('report', { id: each, hold: true }))));
-    await clock.advance(10_000);
-    await stop();
-    await start(providers);
-    const whilePaused = [...calls];
-    await finished(Promise.all([id, id && 'b'].map((each) => jobs.resume('report', { id: each }))));
-    await clock.advance(1000);
+      await finished(Promise.all([id, id && 'b'].map((each) => jobs.pause('report', { id: each, hold: true }))));
+      await clock.advance(10_000);
+      await stop();
+      await start(providers);
+      const whilePaused = [...calls];
+      await finished(Promise.all([id, id && 'b'].map((each) => jobs.resume('report', { id: each }))));
+      await clock.advance(1000);
 
-    expect(whilePaused).toEqual(['a 00:00:01 #1']);
-    expect([await history(), warnings]).toEqual([['00:00:01 done #2', '00:00:05 done #1'], []]);
-  });
+      expect(whilePaused).toEqual(['a 00:00:01 #1']);
+      expect([await history(), warnings]).toEqual([['00:00:01 done #2', '00:00:05 done #1'], []]);
+    },
+  );
 
   it('with hold: true defers the pending retry of a cron job, but skips the runs that are due during the pause', async () => {
     const failsFirst: JobMethod = (_, __, { attempt }) => (attempt === 1 ? Promise.reject(new Error('no')) : undefined);

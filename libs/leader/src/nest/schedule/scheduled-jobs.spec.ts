@@ -49,16 +49,19 @@ describe('the scheduler for cron jobs that record no history', () => {
     ['30 2,3 * * *', '01:10', ['02:30']],
     ['30 2 * * *', '01:10', []],
     ['30 * * * *', '00:00', ['00:30', '01:30', '02:30']],
-  ])('runs "%s" at the expected times when daylight saving time ends, under a leader elected at %s UTC', async (cron, elected, expected) => {
-    jest.setSystemTime(new Date(`2025-10-26T${elected}Z`));
-    const runs: string[] = [];
-    const jobs = jobsOf(cron, () => runs.push(new Date().toISOString().slice(11, 16)), { timeZone: 'Europe/Berlin' });
+  ])(
+    'runs "%s" at the expected times when daylight saving time ends, under a leader elected at %s UTC',
+    async (cron, elected, expected) => {
+      jest.setSystemTime(new Date(`2025-10-26T${elected}Z`));
+      const runs: string[] = [];
+      const jobs = jobsOf(cron, () => runs.push(new Date().toISOString().slice(11, 16)), { timeZone: 'Europe/Berlin' });
 
-    jobs.begin(fence, new AbortController().signal);
-    await jest.advanceTimersByTimeAsync(Date.parse('2025-10-26T03:00Z') - Date.now());
+      jobs.begin(fence, new AbortController().signal);
+      await jest.advanceTimersByTimeAsync(Date.parse('2025-10-26T03:00Z') - Date.now());
 
-    expect(runs).toEqual(expected);
-  });
+      expect(runs).toEqual(expected);
+    },
+  );
 
   it('runs a cron method at its due times, only while serving as leader, with the fencing token of the term', async () => {
     const runs: string[] = [];

@@ -62,14 +62,17 @@ describe('batches of frames on a stream between members', () => {
 });
 
 describe('FrameMac', () => {
-  it.each([0, 1, 5_000, 70_000])('computes the HMAC-SHA256 of the sequence number and a payload of %i bytes', (bytes) => {
-    const body = randomBytes(bytes);
-    const sequence = Buffer.alloc(8);
-    sequence.writeDoubleBE(1);
-    const expected = createHmac('sha256', key).update(sequence).update(body).digest().subarray(0, 16);
-    const mac = new FrameMac(key);
-    mac.fits(Buffer.from('the first one'), Buffer.alloc(16));
+  it.each([0, 1, 5_000, 70_000])(
+    'computes the HMAC-SHA256 of the sequence number and a payload of %i bytes',
+    (bytes) => {
+      const body = randomBytes(bytes);
+      const sequence = Buffer.alloc(8);
+      sequence.writeDoubleBE(1);
+      const expected = createHmac('sha256', key).update(sequence).update(body).digest().subarray(0, 16);
+      const mac = new FrameMac(key);
+      mac.fits(Buffer.from('the first one'), Buffer.alloc(16));
 
-    expect(mac.fits(body, expected)).toBe(true);
-  });
+      expect(mac.fits(body, expected)).toBe(true);
+    },
+  );
 });

@@ -76,14 +76,17 @@ describe('a multiplexed stream connection between two processes', () => {
     expect(caller.inFlight).toBe(0);
   });
 
-  it.each([7, 8])('accepts a caller with either the old or the new secret during a rotation (secret %i)', async (byte) => {
-    const { server, baseUrl } = await listen();
-    serveAt(server, echo, { secondSecret: Buffer.alloc(32, 8) });
-    const { caller } = callerOf(baseUrl, { secret: Buffer.alloc(32, byte) });
-    await until(() => caller.isReady);
+  it.each([7, 8])(
+    'accepts a caller with either the old or the new secret during a rotation (secret %i)',
+    async (byte) => {
+      const { server, baseUrl } = await listen();
+      serveAt(server, echo, { secondSecret: Buffer.alloc(32, 8) });
+      const { caller } = callerOf(baseUrl, { secret: Buffer.alloc(32, byte) });
+      await until(() => caller.isReady);
 
-    expect(await call(caller, 'hello')).toBe('hello of a 0');
-  });
+      expect(await call(caller, 'hello')).toBe('hello of a 0');
+    },
+  );
 
   const strangers: [string, object][] = [
     ['has another secret', { secret: Buffer.alloc(32, 8) }],
@@ -217,29 +220,32 @@ describe('a multiplexed stream connection between two processes', () => {
 });
 
 describe('an HTTP server that accepts stream connections from members', () => {
-  it.each(['GET', 'POST'])('serves a %s request that offers an upgrade to another protocol (h2c) as an ordinary request', async (method) => {
-    const server = createServer((message, response) => {
-      const chunks: Buffer[] = [];
-      message.on('data', (chunk: Buffer) => chunks.push(chunk));
-      message.on('end', () => response.end(`${message.method} ${message.url} ${Buffer.concat(chunks).length}`));
-    });
-    const { baseUrl } = await listen(server);
-    serveAt(server, echo);
-    const body = method === 'POST' ? 'x'.repeat(100_000) : '';
-
-    const result = await new Promise<string>((resolve, reject) => {
-      const headers = { connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': 'AAMAAABkAAQAAP__' };
-      const sent = request(`${baseUrl}/anything`, { method, headers }, (response: IncomingMessage) => {
-        let text = '';
-        response.on('data', (chunk) => (text += String(chunk)));
-        response.on('end', () => resolve(text));
+  it.each(['GET', 'POST'])(
+    'serves a %s request that offers an upgrade to another protocol (h2c) as an ordinary request',
+    async (method) => {
+      const server = createServer((message, response) => {
+        const chunks: Buffer[] = [];
+        message.on('data', (chunk: Buffer) => chunks.push(chunk));
+        message.on('end', () => response.end(`${message.method} ${message.url} ${Buffer.concat(chunks).length}`));
       });
-      sent.on('error', reject);
-      sent.end(body);
-    });
+      const { baseUrl } = await listen(server);
+      serveAt(server, echo);
+      const body = method === 'POST' ? 'x'.repeat(100_000) : '';
 
-    expect(result).toBe(`${method} /anything ${body.length}`);
-  });
+      const result = await new Promise<string>((resolve, reject) => {
+        const headers = { connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': 'AAMAAABkAAQAAP__' };
+        const sent = request(`${baseUrl}/anything`, { method, headers }, (response: IncomingMessage) => {
+          let text = '';
+          response.on('data', (chunk) => (text += String(chunk)));
+          response.on('end', () => resolve(text));
+        });
+        sent.on('error', reject);
+        sent.end(body);
+      });
+
+      expect(result).toBe(`${method} /anything ${body.length}`);
+    },
+  );
 
   it('serves an HTTPS request that offers an upgrade to another protocol [needs OpenSSL]', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'streams-'));

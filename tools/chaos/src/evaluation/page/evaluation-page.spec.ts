@@ -123,13 +123,16 @@ describe('the report of a performance evaluation that ran on a busy machine', ()
     });
   });
 
-  it.each([{ loadBefore: 7.5 }, { loadBefore: 0, cpuShareBefore: 0.98 }])('begins with a warning that the machine was busy, given the load %j', (load) => {
-    const busy = { ...evaluation, machine: { ...evaluation.machine, ...load } };
+  it.each([{ loadBefore: 7.5 }, { loadBefore: 0, cpuShareBefore: 0.98 }])(
+    'begins with a warning that the machine was busy, given the load %j',
+    (load) => {
+      const busy = { ...evaluation, machine: { ...evaluation.machine, ...load } };
 
-    expect(evaluationPage(busy)).toMatch(/<\/h1><p[^>]*>Warning: the machine was busy/);
-    expect(summary(busy)).toMatch(/^Warning: the machine was busy/);
-    expect(evaluationPage(evaluation) + summary(evaluation)).not.toMatch(/Warning|too few/);
-  });
+      expect(evaluationPage(busy)).toMatch(/<\/h1><p[^>]*>Warning: the machine was busy/);
+      expect(summary(busy)).toMatch(/^Warning: the machine was busy/);
+      expect(evaluationPage(evaluation) + summary(evaluation)).not.toMatch(/Warning|too few/);
+    },
+  );
 });
 
 describe('the HTML report of a performance evaluation', () => {

@@ -8,136 +8,140 @@ const publisher = 'publishing/cache-publisher.js';
 const readThrough = 'serving/read-through.js';
 
 /** Planted bugs in the modules that execute the decisions of the cache's core. */
-const wiring = mutantsIn('libs/cache/dist', { source: 'docs/cache/instances.md#invalidation-by-another-service', breaks: 'Fresh Reads' }, [
-  {
-    name: 'counts the lease from the arrival of the answer, in the lease renewer',
-    sentence: 'The lease renewer starts the lease when the response arrives.',
-    rule: 'A lease starts when the cache requested it, not when the response arrived.',
-    edits: [
-      [
-        renewer,
-        'applyLeaseResponse(state, { session, sentAt,',
-        'applyLeaseResponse(state, { session, sentAt: scheduler.now(),',
+const wiring = mutantsIn(
+  'libs/cache/dist',
+  { source: 'docs/cache/instances.md#invalidation-by-another-service', breaks: 'Fresh Reads' },
+  [
+    {
+      name: 'counts the lease from the arrival of the answer, in the lease renewer',
+      sentence: 'The lease renewer starts the lease when the response arrives.',
+      rule: 'A lease starts when the cache requested it, not when the response arrived.',
+      edits: [
+        [
+          renewer,
+          'applyLeaseResponse(state, { session, sentAt,',
+          'applyLeaseResponse(state, { session, sentAt: scheduler.now(),',
+        ],
       ],
-    ],
-  },
-  {
-    name: 'acknowledges what a heartbeat’s answer brought and does not apply it',
-    sentence: 'A cache skips the invalidations in a heartbeat response.',
-    rule: 'A cache applies an invalidation before it acknowledges the invalidation.',
-    edits: [
-      [
-        'core/cache-session.js',
-        'for (const { key, sequence } of cache.rules.appliesAnswers() ? response.invalidations : []) {',
-        'for (const { key, sequence } of []) {',
+    },
+    {
+      name: 'acknowledges what a heartbeat’s answer brought and does not apply it',
+      sentence: 'A cache skips the invalidations in a heartbeat response.',
+      rule: 'A cache applies an invalidation before it acknowledges the invalidation.',
+      edits: [
+        [
+          'core/cache-session.js',
+          'for (const { key, sequence } of cache.rules.appliesAnswers() ? response.invalidations : []) {',
+          'for (const { key, sequence } of []) {',
+        ],
       ],
-    ],
-  },
-  {
-    name: 'acknowledges in a heartbeat what its answer is still to bring',
-    sentence: 'A heartbeat acknowledges invalidations that the cache has not received.',
-    rule: 'A cache acknowledges only what it has applied.',
-    edits: [
-      [
-        renewer,
-        'acknowledged: this.acknowledge }',
-        "acknowledged: ['tux', 'fox', 'owl'].map((name) => ({ key: `products/${name}`, sequence: 1_000_000 })) }",
+    },
+    {
+      name: 'acknowledges in a heartbeat what its answer is still to bring',
+      sentence: 'A heartbeat acknowledges invalidations that the cache has not received.',
+      rule: 'A cache acknowledges only what it has applied.',
+      edits: [
+        [
+          renewer,
+          'acknowledged: this.acknowledge }',
+          "acknowledged: ['tux', 'fox', 'owl'].map((name) => ({ key: `products/${name}`, sequence: 1_000_000 })) }",
+        ],
       ],
-    ],
-  },
-  {
-    name: 'answers the DELETE before it is applied',
-    sentence: 'An entry is still cached after the response to its DELETE.',
-    rule: 'A cache applies an invalidation before it acknowledges the invalidation.',
-    edits: [
-      [
-        'invalidation/apply-invalidation.js',
-        'const applied = cache.invalidate(key, version);',
-        "cache.runtime.scheduler.after(1, () => cache.invalidate(key, version)); const applied = 'raised';",
+    },
+    {
+      name: 'answers the DELETE before it is applied',
+      sentence: 'An entry is still cached after the response to its DELETE.',
+      rule: 'A cache applies an invalidation before it acknowledges the invalidation.',
+      edits: [
+        [
+          'invalidation/apply-invalidation.js',
+          'const applied = cache.invalidate(key, version);',
+          "cache.runtime.scheduler.after(1, () => cache.invalidate(key, version)); const applied = 'raised';",
+        ],
       ],
-    ],
-  },
-  {
-    name: 'takes any answer to a DELETE for an acknowledgement',
-    sentence: 'A failed DELETE counts as acknowledged, and the sale completes.',
-    rule: 'Only a response with status 204 acknowledges a DELETE.',
-    edits: [
-      ['publishing/subscriber-calls.js', 'if (response.status !== 204)', 'if (false)'],
-      [
-        'publishing/subscriber-calls.js',
-        "return { kind: 'failed', why: error instanceof Error ? error.message : String(error) };",
-        "return { kind: 'acknowledged' };",
+    },
+    {
+      name: 'takes any answer to a DELETE for an acknowledgement',
+      sentence: 'A failed DELETE counts as acknowledged, and the sale completes.',
+      rule: 'Only a response with status 204 acknowledges a DELETE.',
+      edits: [
+        ['publishing/subscriber-calls.js', 'if (response.status !== 204)', 'if (false)'],
+        [
+          'publishing/subscriber-calls.js',
+          "return { kind: 'failed', why: error instanceof Error ? error.message : String(error) };",
+          "return { kind: 'acknowledged' };",
+        ],
       ],
-    ],
-  },
-  {
-    name: 'waits after a restart for its own lease, whatever is on record',
-    sentence: 'An owner that restarts with a shorter lease duration acknowledges sales too early.',
-    rule: 'A restarted owner waits for the longest lease duration that it has recorded.',
-    edits: [[publisher, 'this.open(epoch, { graceMs });', 'this.open(epoch);']],
-  },
-  {
-    name: 'grants its first lease before that is on record',
-    sentence: 'A restarted owner does not know the duration of its earlier leases.',
-    rule: 'The owner records the lease duration before it grants a lease.',
-    edits: [[publisher, 'if (longestMs !== recordedMs)', 'if (false)']],
-  },
-  {
-    name: 'resolves a mutation when its DELETEs are sent',
-    sentence: 'A sale is acknowledged while its DELETE requests are still in flight.',
-    rule: 'A write waits until each cache has acknowledged the invalidation or its lease has expired.',
-    edits: [
-      [
-        publisher,
-        'this.thisTick.push({ mutation, keys, sequence, awaited });',
-        'this.thisTick.push({ mutation, keys, sequence, awaited: false });',
+    },
+    {
+      name: 'waits after a restart for its own lease, whatever is on record',
+      sentence: 'An owner that restarts with a shorter lease duration acknowledges sales too early.',
+      rule: 'A restarted owner waits for the longest lease duration that it has recorded.',
+      edits: [[publisher, 'this.open(epoch, { graceMs });', 'this.open(epoch);']],
+    },
+    {
+      name: 'grants its first lease before that is on record',
+      sentence: 'A restarted owner does not know the duration of its earlier leases.',
+      rule: 'The owner records the lease duration before it grants a lease.',
+      edits: [[publisher, 'if (longestMs !== recordedMs)', 'if (false)']],
+    },
+    {
+      name: 'resolves a mutation when its DELETEs are sent',
+      sentence: 'A sale is acknowledged while its DELETE requests are still in flight.',
+      rule: 'A write waits until each cache has acknowledged the invalidation or its lease has expired.',
+      edits: [
+        [
+          publisher,
+          'this.thisTick.push({ mutation, keys, sequence, awaited });',
+          'this.thisTick.push({ mutation, keys, sequence, awaited: false });',
+        ],
       ],
-    ],
-  },
-  {
-    name: 'takes no notice of what the client has seen acknowledged',
-    sentence: 'The interceptor ignores the version that the client requires.',
-    rule: 'A cache serves an entry only if it is at least as new as the version that the client requires.',
-    edits: [
-      [
-        'interceptor/cache.interceptor.js',
-        'minimum: parseMinimumVersion(request.headers[runtime.config.minimumVersionHeader]),',
-        'minimum: undefined,',
+    },
+    {
+      name: 'takes no notice of what the client has seen acknowledged',
+      sentence: 'The interceptor ignores the version that the client requires.',
+      rule: 'A cache serves an entry only if it is at least as new as the version that the client requires.',
+      edits: [
+        [
+          'interceptor/cache.interceptor.js',
+          'minimum: parseMinimumVersion(request.headers[runtime.config.minimumVersionHeader]),',
+          'minimum: undefined,',
+        ],
       ],
-    ],
-  },
-  {
-    name: 'answers who joined a load without a look at what it brought',
-    sentence: 'A buyer shares a load that began before their own order.',
-    rule: 'A shared load must be at least as new as the version that the client requires.',
-    edits: [[readThrough, 'if (request.round === 2 ||', 'if (true ||']],
-  },
-  {
-    name: 'starts a load at once that others may join until it starts',
-    sentence: 'Requests join a load without a lease after it has already read its value.',
-    rule: 'Without a lease, a request can join a load only before the load starts.',
-    edits: [
-      [
-        readThrough,
-        'turn.then(() => this.perform(ticket, this.latest.get(ticket.id) ?? request))',
-        'this.perform(ticket, request)',
+    },
+    {
+      name: 'answers who joined a load without a look at what it brought',
+      sentence: 'A buyer shares a load that began before their own order.',
+      rule: 'A shared load must be at least as new as the version that the client requires.',
+      edits: [[readThrough, 'if (request.round === 2 ||', 'if (true ||']],
+    },
+    {
+      name: 'starts a load at once that others may join until it starts',
+      sentence: 'Requests join a load without a lease after it has already read its value.',
+      rule: 'Without a lease, a request can join a load only before the load starts.',
+      edits: [
+        [
+          readThrough,
+          'turn.then(() => this.perform(ticket, this.latest.get(ticket.id) ?? request))',
+          'this.perform(ticket, request)',
+        ],
       ],
-    ],
-  },
-  {
-    name: 'goes on with a session that the owner has voided',
-    sentence: 'A cache never registers again.',
-    rule: 'A cache whose session is no longer valid begins a new session.',
-    breaks: 'Liveness',
-    edits: [
-      [
-        renewer,
-        'return this.loseSession(sentAt);\n        const renewal',
-        'return this.untilNext(sentAt);\n        const renewal',
+    },
+    {
+      name: 'goes on with a session that the owner has voided',
+      sentence: 'A cache never registers again.',
+      rule: 'A cache whose session is no longer valid begins a new session.',
+      breaks: 'Liveness',
+      edits: [
+        [
+          renewer,
+          'return this.loseSession(sentAt);\n        const renewal',
+          'return this.untilNext(sentAt);\n        const renewal',
+        ],
       ],
-    ],
-  },
-]);
+    },
+  ],
+);
 
 const ofCore = (name: string): Mutant => mutantCalled(cacheMutants, name);
 

@@ -152,17 +152,20 @@ describe('the job scheduler of a leader that is elected but not serving yet', ()
     expect([calls, record()?.history]).toMatchObject([[], [{ dueAt: origin + 1000, reason: 'cancelled' }]]);
   });
 
-  it.each([true, undefined] as const)('runs an overdue one-off run once after pause and resume (hold: %p; scheduled again if not held)', (hold) => {
-    const { advance, lead, request, calls } = group({ schedule: once(1000) });
-    advance(5000);
-    lead('notServing');
+  it.each([true, undefined] as const)(
+    'runs an overdue one-off run once after pause and resume (hold: %p; scheduled again if not held)',
+    (hold) => {
+      const { advance, lead, request, calls } = group({ schedule: once(1000) });
+      advance(5000);
+      lead('notServing');
 
-    request({ kind: 'pause', job: 'mail', hold });
-    request({ kind: 'resume', job: 'mail' });
-    if (!hold) request({ kind: 'schedule', ...target, schedule: once(1000) });
-    lead('serving');
-    advance(10);
+      request({ kind: 'pause', job: 'mail', hold });
+      request({ kind: 'resume', job: 'mail' });
+      if (!hold) request({ kind: 'schedule', ...target, schedule: once(1000) });
+      lead('serving');
+      advance(10);
 
-    expect(calls).toHaveLength(1);
-  });
+      expect(calls).toHaveLength(1);
+    },
+  );
 });
