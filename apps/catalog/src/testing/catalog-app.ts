@@ -5,7 +5,7 @@ import { Test, type TestingModuleBuilder } from '@nestjs/testing';
 import { LeaderModule } from '@quorumkit/leader';
 import { SystemClock } from '@quorumkit/leader/internal';
 import { InMemoryNetwork, type MemoryLogStore } from '@quorumkit/leader/internal/testing';
-import { type InjectedCall, injectSigned } from '@toystore/cluster/testing';
+import { type InjectedCall, type InjectedResponse, injectSigned } from '@toystore/cluster/testing';
 import { toyListBytesMax } from '@toystore/contracts';
 import { CatalogOpening } from '@toystore/domain/catalog';
 import { METRICS_REGISTRY, ServiceAdapter } from '@toystore/service';
@@ -124,7 +124,7 @@ export class CatalogApp {
     return metric?.values[0]?.value;
   }
 
-  call(request: InjectedCall) {
+  call(request: InjectedCall): Promise<InjectedResponse> {
     return injectSigned(this.app, request);
   }
 

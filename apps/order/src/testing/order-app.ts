@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test, type TestingModuleBuilder } from '@nestjs/testing';
 import { LeaderTestingModule } from '@quorumkit/leader/testing';
-import { type InjectedCall, injectSigned } from '@toystore/cluster/testing';
+import { type InjectedCall, type InjectedResponse, injectSigned } from '@toystore/cluster/testing';
 import { CatalogClient } from '@toystore/contracts';
 import {
   type AdmissionOptions,
@@ -73,7 +73,7 @@ export class OrderApp {
     return { status: statusCode, body: json<Record<string, unknown>>() };
   }
 
-  call(request: InjectedCall) {
+  call(request: InjectedCall): Promise<InjectedResponse> {
     return injectSigned(this.app, request);
   }
 

@@ -1,2 +1,2 @@
-export { callOnStream, type InjectedCall, injectSigned } from './internal-calls.js';
+export { callOnStream, type InjectedCall, type InjectedResponse, injectSigned } from './internal-calls.js';
 export { PipelineProbe } from './pipeline-probe.js';

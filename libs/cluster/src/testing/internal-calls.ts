@@ -11,10 +11,10 @@ export interface InjectedCall {
   readonly payload?: string | Buffer;
 }
 
-type Injected = Awaited<ReturnType<NestFastifyApplication['inject']>>;
+export type InjectedResponse = Awaited<ReturnType<NestFastifyApplication['inject']>>;
 
 /** Injects an HTTP request into an internal application, signed with the application's own secret. */
-export async function injectSigned(app: NestFastifyApplication, call: InjectedCall): Promise<Injected> {
+export async function injectSigned(app: NestFastifyApplication, call: InjectedCall): Promise<InjectedResponse> {
   const { method, url, headers, payload = '' } = call;
   const receiver = app.get<ServiceSettings>(SERVICE_SETTINGS).nodeId;
   const signature = app.get(HmacAuthenticator).sign({ method, path: url, receiver, body: Buffer.from(payload) });
