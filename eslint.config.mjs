@@ -46,7 +46,7 @@ const noAmbient = [
 
 const bannedSyntax = [
   { selector: 'ExportDefaultDeclaration', message: 'Use a named export.' },
-  { selector: 'TSAsExpression > TSAnyKeyword', message: 'Say the type.' },
+  { selector: 'TSAsExpression > TSAnyKeyword', message: 'Use a specific type.' },
 ];
 
 export default tseslint.config(
@@ -125,7 +125,7 @@ export default tseslint.config(
         ...bannedSyntax,
         {
           selector: 'Literal.source[value=/^@toystore.demo/]',
-          message: 'A service does not know the demonstration. Tell its Observer a ServiceEvent instead.',
+          message: 'A service must not import the demo. Send a ServiceEvent to its Observer instead.',
         },
       ],
     },

@@ -23,7 +23,7 @@ export function coherenceLines(report: CoherenceReport): string[] {
     `seed ${seed}: ${ok ? 'ok' : 'BROKEN'} · ${checked} reads checked in ${seconds} s, ${stale} wrong · ${sales} sales, ${restocks} restockings · ${faults.length} faults`,
     ...Object.entries(byFrontend).map(
       ([name, reads]) =>
-        `  ${name}: ${reads.checked} checked, ${reads.hits} from its cache, ${reads.afterChange} right after a change, ${reads.late} answered late; ` +
+        `  ${name}: ${reads.checked} checked, ${reads.hits} from its cache, ${reads.afterChange} right after a change, ${reads.late} served late; ` +
         `${reads.refused} refused, ${reads.unanswered} unanswered`,
     ),
     `  ${cacheWaitLine(cacheWaits)}`,

@@ -211,7 +211,7 @@ const timeoutMs = 60_000;
       .locator('.badge', { hasText: /^(follower|leader)$/ })
       .waitFor();
 
-    const gap = marked('cut', /^order-\d cut off( \d+\.\d\d s)?$/);
+    const gap = marked('cut', /^order-\d partitioned( \d+\.\d\d s)?$/);
     expect(await take('Partition the leader instead')).toMatch(
       /^order-\d was partitioned\. No order was acknowledged for \d+\.\d\d s/,
     );

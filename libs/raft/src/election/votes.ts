@@ -63,7 +63,7 @@ export function handleVote(raft: RaftState, from: ReplicaId, request: VoteReques
   const sticks = !request.leadershipTransfer && hasLiveLeader(raft);
   if (request.leadershipTransfer && request.term > raft.term) raft.election.releaseLeader();
   if (request.term > raft.term && !sticks) {
-    becomeFollower(raft, { term: request.term, leader: undefined, why: `${from} stands for election` });
+    becomeFollower(raft, { term: request.term, leader: undefined, why: `${from} has started an election` });
   }
   const rejection = sticks ? leaderContactReason(raft) : voteRejection(raft, from, request);
   if (rejection === undefined) {

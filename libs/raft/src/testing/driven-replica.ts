@@ -157,7 +157,7 @@ export class DrivenReplica {
       entries: entriesFrom(about.entries ?? [], prevIndex + 1),
       commitIndex: toLogIndex(about.commit ?? 0),
     });
-    invariant(response?.kind === 'appendResponse', 'an append that is durable is answered');
+    invariant(response?.kind === 'appendResponse', 'a durable append gets a response');
     return response;
   }
 
@@ -168,7 +168,7 @@ export class DrivenReplica {
       term: toTerm(about.term),
       commitIndex: toLogIndex(about.commit ?? 0),
     });
-    invariant(response?.kind === 'heartbeatResponse', 'a heartbeat is answered at once');
+    invariant(response?.kind === 'heartbeatResponse', 'a heartbeat gets a response immediately');
     return response;
   }
 

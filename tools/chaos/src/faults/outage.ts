@@ -11,7 +11,7 @@ export interface Outage {
   readonly untilMs: number;
 }
 
-/** One line of the report: `12.3 s: catalog cut off from frontend-2, from-victim, 4.1 s`. */
+/** One line of the report: `12.3 s: catalog partitioned from frontend-2, from-victim, 4.1 s`. */
 export function describeOutage({ fault, names, counterparts, fromMs }: Outage, startMs: number): string {
   const at = `${((fromMs - startMs) / 1000).toFixed(1)} s: ${names.join(', ')}`;
   const long = `${(fault.downMs / 1000).toFixed(1)} s`;
@@ -21,8 +21,8 @@ export function describeOutage({ fault, names, counterparts, fromMs }: Outage, s
     case 'pause':
       return `${at} paused for ${long}`;
     case 'suffer':
-      return `${at} told to suffer ${JSON.stringify(fault.ailment)} for ${long}`;
+      return `${at} has the fault ${JSON.stringify(fault.ailment)} for ${long}`;
     case 'cut':
-      return `${at} cut off from ${counterparts.join(', ')} (${fault.loss}${fault.refuse ? ', refused' : ''}) for ${long}`;
+      return `${at} partitioned from ${counterparts.join(', ')} (${fault.loss}${fault.refuse ? ', refused' : ''}) for ${long}`;
   }
 }

@@ -55,7 +55,7 @@ const isolating: Breakage = {
 
 const killBeforeResponse: Breakage = {
   key: 'a',
-  title: 'Kill it before it answers',
+  title: 'Kill it before it responds',
   what: 'The leader places the next order and dies before it responds. The shopper retries and gets the same order number.',
   command: 'npm run lab -- fault leader kill --at before-reply',
   order: { kind: 'fault', name: 'leader', order: { kind: 'kill', at: 'before-reply' } },

@@ -181,7 +181,7 @@ export class LocalStore {
           await network.cut({ a: from, b: other, oneWay: how.oneWay ?? false, refuse: how.refuse ?? false });
         return { cut: network.cuts };
       },
-      () => `${from} cut off${others.length > 1 ? '' : ` from ${others[0]}`}`,
+      () => `${from} partitioned${others.length > 1 ? '' : ` from ${others[0]}`}`,
     );
   }
 

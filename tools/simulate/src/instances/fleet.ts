@@ -182,7 +182,7 @@ export class Fleet {
     if (isLost()) return lost;
     await this.hop(from);
     onResponse?.();
-    this.world.note(() => `${from.process.name}: ${call} to ${to.process.name} is answered ${describe(response)}`);
+    this.world.note(() => `${from.process.name}: ${call} to ${to.process.name} returns ${describe(response)}`);
     return response;
   }
 }

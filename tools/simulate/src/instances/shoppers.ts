@@ -100,7 +100,7 @@ export class Shoppers {
     world.trace(`${member.process.name}: the change of ${step.toy} (${step.manner}) is ${outcome}`);
     if (outcome !== 'failed') this.counts[outcome] += 1;
     if (attempt.price === undefined) return;
-    if (outcome === 'refused') world.violate('Refused', `${step.toy} = ${attempt.price} was refused, and is written`);
+    if (outcome === 'refused') world.violate('Refused', `${step.toy} = ${attempt.price} was rejected, but is written`);
     // A write that throws does not reveal whether its invalidation was confirmed. An unconfirmed invalidation takes
     // seconds, so a write that failed quickly counts as confirmed.
     const wasQuick = world.now - attempt.beganAt < step.lastsMs + leaseMs;

@@ -78,8 +78,8 @@ export function describeCall({ client, node, request, sentMs, answer: response }
   const mark = label === undefined ? '' : `  <-- ${label}`;
   const { type, value, from, to } = request;
   const requested = type === 'read' ? 'read' : type === 'write' ? `write ${value}` : `cas ${from} to ${to}`;
-  const start = `  ${client} asks ${node} at ${sentMs.toFixed(0)} ms: ${requested}`;
-  if (response === undefined) return `${start} → no answer${mark}`;
+  const start = `  ${client} calls ${node} at ${sentMs.toFixed(0)} ms: ${requested}`;
+  if (response === undefined) return `${start} → no response${mark}`;
   const { body, atMs } = response;
   const got =
     body['type'] === 'error'

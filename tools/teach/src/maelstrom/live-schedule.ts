@@ -117,7 +117,7 @@ export class LiveSchedule {
     const { group } = this;
     for (const node of group.replicas) node.start();
     this.watchMemory();
-    await this.awaitNodes('did not answer init', (node) => node.isReady);
+    await this.awaitNodes('did not respond to init', (node) => node.isReady);
     const error = group.replicas[0]?.startError;
     if (error !== undefined) {
       throw new UsageError(

@@ -164,7 +164,7 @@ export class NodeProcess {
     }
     if (packet.body['in_reply_to'] !== initId) return this.around.warn(unknownRequest, `${this.id} sent ${shown}`);
     if (this.isReady) return this.around.warn(secondResponse, `${this.id} sent ${shown}`);
-    if (packet.body['type'] !== 'init_ok') return this.fail('Protocol', `answered init with ${shown}`);
+    if (packet.body['type'] !== 'init_ok') return this.fail('Protocol', `responded to init with ${shown}`);
     this.inbox?.advance('ready');
   }
 

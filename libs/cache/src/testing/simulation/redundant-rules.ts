@@ -50,13 +50,13 @@ export const redundantRules: readonly RedundantRule[] = [
   redundant(
     'stores values of another life of the owner',
     { frontend: { mayStore: storeRule(compareVersions, ['epoch']) } },
-    'the floors, for earlier lives; the grace, for later ones',
+    'the version floors for earlier epochs, and the grace period for later ones',
     { frontend: { mayStore: storeRule(compareVersions, ['epoch', 'floor']) }, breaks: stale },
   ),
   redundant(
     'answers with a load that was overtaken instead of repeating it',
     { frontend: { mayAnswer: () => true } },
-    'nobody who comes later joins it',
+    'no later request joins the load',
     { frontend: { mayAnswer: () => true, groupEndsFlights: () => false }, breaks: stale },
   ),
   redundant(
@@ -68,13 +68,13 @@ export const redundantRules: readonly RedundantRule[] = [
   redundant(
     'takes answers of another life of the owner',
     { frontend: { isOfThisEpoch: () => true } },
-    'the owner voids heartbeats that were meant for another life',
+    'the owner ignores heartbeats for another epoch',
     { frontend: { isOfThisEpoch: () => true }, owner: { isOfThisLife: () => true }, breaks: /^(S\d|liveness)/ },
   ),
   redundant(
     'has an owner that knows heartbeats meant for another life',
     { owner: { isOfThisLife: () => true } },
-    'the cache begins a new session when the epoch of an answer is another',
+    'the cache begins a new session when a response has a different epoch',
     { owner: { isOfThisLife: () => true }, frontend: { isOfThisEpoch: () => true }, breaks: /^(S\d|liveness)/ },
   ),
 ];

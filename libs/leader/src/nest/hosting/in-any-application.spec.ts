@@ -279,7 +279,7 @@ it('a member whose URL leads to an unrelated server is logged as an error, with 
 
   expect(errors).toEqual([
     expect.stringContaining(
-      `member n2 does not work as one: ${url}/leader/status?group=counter answered 404: <h1>No such page</h1>. Is this`,
+      `member n2 does not respond like a member: ${url}/leader/status?group=counter responded with 404: <h1>No such page</h1>. Is this`,
     ),
   ]);
   await stopAll();

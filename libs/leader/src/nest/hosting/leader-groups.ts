@@ -288,27 +288,27 @@ export class LeaderGroups
         else if (group.isObserver) return;
         else if (group.config.sharedLog !== undefined)
           this.logger.warn(
-            `[${name}] this replica is not fit to lead (${unfitReason}), and leaves that to others until it is`,
+            `[${name}] this replica is not fit to lead (${unfitReason}), and will not seek leadership until it is`,
           );
         else
           this.logger.warn(
-            `[${name}] this replica leads and is not fit to (${unfitReason}); leadership passes to a member that is, where there is one`,
+            `[${name}] this replica is the leader but is not fit to lead (${unfitReason}); it transfers leadership if another member is fit`,
           );
       },
       memberRejects: ({ member, url, status, answer: response }) =>
         this.logger.error(
-          `[${name}] member ${member} does not work as one: ${url} answered ${status}: ${response.replace(/\.$/, '')}. ${adviceAbout(status, group.config.auth)}`,
+          `[${name}] member ${member} does not respond like a member: ${url} responded with ${status}: ${response.replace(/\.$/, '')}. ${adviceAbout(status, group.config.auth)}`,
         ),
       waitingForMembers: (all) => {
         const silent = all.filter((id) => !group.refusals.isRejecting(id));
         if (silent.length === 0) return;
         this.logger.warn(
-          `[${name}] the folder is empty: whether this group is new or a disk was lost is not known before ${silent.join(', ')} ${silent.length === 1 ? 'answers' : 'answer'}; until then this replica neither votes nor campaigns`,
+          `[${name}] the folder is empty: this replica needs a response from ${silent.join(', ')} to know whether the group is new or a disk was lost; until then it neither votes nor starts elections`,
         );
       },
       storeLost: (why) =>
         this.logger.error(
-          `[${name}] THE STORE OF THIS REPLICA IS LOST: ${why}. It does not vote before it has fetched everything from the leader.`,
+          `[${name}] THE STORE OF THIS REPLICA IS LOST: ${why}. It does not vote until it has fetched all data from the leader.`,
         ),
       secondProcess: ({ peer, boots }) =>
         this.logger.error(

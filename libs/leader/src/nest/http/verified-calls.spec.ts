@@ -345,12 +345,12 @@ describe('a group that cannot authenticate its members', () => {
     [
       'rejects requests from members',
       { providers: [{ provide: APP_GUARD, useValue: rejecting }] },
-      /answered 401: no key\. .* set LEADER_SECRET on all members/,
+      /responded with 401: no key\. .* set LEADER_SECRET on all members/,
     ],
     [
       'has a global prefix for only some of the member routes',
       { bind: (app) => app.setGlobalPrefix('api', { exclude: ['leader/{*rest}'] }) },
-      /raft\/g\/messages answered 404: .* excluded from a global prefix must be both/,
+      /raft\/g\/messages responded with 404: .* excluded from a global prefix must be both/,
     ],
   ])('logs the cause if the application %s', async (_, bound, expected) => {
     const groups = await groupOf(2, 'none');

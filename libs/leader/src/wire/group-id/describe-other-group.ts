@@ -8,7 +8,7 @@ export function describeOtherGroup({ peer, url, theirs, own }: OtherGroup, self:
   const name = (id: string | undefined): string => (id === undefined ? 'a group that has no id yet' : `group ${id}`);
   return (
     `ANOTHER GROUP: ${peer}${url === undefined ? '' : ` at ${url}`} belongs to ${name(theirs)}, this is ${self} of ${name(own)}. ` +
-    'They refuse each other, and neither took anything from the other. One of the two has a wrong address among its members: ' +
+    'They reject each other’s messages, and no data was exchanged. One of the two has a wrong address among its members: ' +
     'correct it there and restart that process.'
   );
 }

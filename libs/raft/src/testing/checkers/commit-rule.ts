@@ -10,7 +10,7 @@ export class CommitRule implements Checker {
     if (after.commitIndex < before.commitIndex) {
       throw new PropertyViolation(
         'Commit Rule',
-        `${replica.id} had committed ${before.commitIndex} and now says ${after.commitIndex}`,
+        `${replica.id} had committed ${before.commitIndex} and now reports ${after.commitIndex}`,
       );
     }
     const last = effects.committed[effects.committed.length - 1];

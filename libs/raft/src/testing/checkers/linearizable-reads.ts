@@ -18,14 +18,14 @@ export class LinearizableReads implements Checker {
   observe({ replica, effects }: Observation): void {
     for (const { id, index } of effects.reads) {
       const required = this.committedAtRequest.get(id);
-      if (required === undefined) throw new PropertyViolation('Linearizable Reads', `read ${id} was answered twice`);
+      if (required === undefined) throw new PropertyViolation('Linearizable Reads', `read ${id} was completed twice`);
       this.committedAtRequest.delete(id);
       if (index === undefined) continue;
       this.answered += 1;
       if (index < required) {
         throw new PropertyViolation(
           'Linearizable Reads',
-          `${replica.id} answers ${index}, but ${required} was committed when it was asked`,
+          `${replica.id} returns ${index}, but ${required} was committed when the read began`,
         );
       }
     }

@@ -17,7 +17,7 @@ export class OneResponse implements Checker {
     if (responses + drops !== 1) {
       throw new PropertyViolation(
         'One Response',
-        `${replica.id} gives ${responses} answers to a ${message.kind} and ${drops} reasons for none`,
+        `${replica.id} sends ${responses} responses to a ${message.kind} and ${drops} reasons for none`,
       );
     }
   }

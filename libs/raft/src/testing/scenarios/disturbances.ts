@@ -4,7 +4,7 @@ import { expectThat, type Scenario } from './scenario.js';
 /** Scenarios with link, disk and clock faults that have caused outages or data loss in other Raft groups. */
 export const disturbances: readonly Scenario[] = [
   {
-    name: 'a leader whose disk hangs makes way although its group commits without it',
+    name: 'a leader whose disk hangs transfers leadership, although the followers can still commit',
     run: () => {
       const cluster = new SimulatedCluster({ seed: 12, raft: { storageStallMs: 1000 } });
       const old = cluster.elect();
@@ -13,27 +13,27 @@ export const disturbances: readonly Scenario[] = [
       cluster.runFor(3000);
       expectThat(
         cluster.leader !== undefined && cluster.leader !== old,
-        `${old.id} hears everybody and writes nothing`,
+        `${old.id} receives all messages but cannot write`,
       );
     },
   },
   {
-    name: 'a ring, in which each replica sees another majority, keeps a leader',
+    name: 'the leader is stable in a ring topology, where each replica reaches a different majority',
     run: () => {
       const cluster = new SimulatedCluster({ seed: 14, priorities: [5, 4, 3, 2, 1] });
       cluster.elect();
       for (const [left, right] of pairsOf(cluster)) if (!areNeighbours(left, right)) cluster.network.cut(left, right);
       cluster.runFor(10_000);
       const { leader } = cluster;
-      expectThat(leader !== undefined, 'somebody leads a majority that it sees');
+      expectThat(leader !== undefined, 'a replica that reaches a majority is the leader');
       const { term } = leader?.status ?? {};
       for (let second = 0; second < 60; second += 1) proposeAndWait(cluster, 1000);
-      expectThat(cluster.leader === leader && leader?.status.term === term, 'nobody who does not see it deposes it');
-      expectThat(cluster.committed.commands.length === 60, 'and it goes on committing');
+      expectThat(cluster.leader === leader && leader?.status.term === term, 'replicas that cannot reach the leader do not depose it');
+      expectThat(cluster.committed.commands.length === 60, 'the leader continues to commit');
     },
   },
   {
-    name: 'a leader that reaches nothing but a bridge to the majority makes way',
+    name: 'a leader that reaches only one replica steps down, so that this replica can join the majority',
     run: () => {
       // Disable priority takeovers. Otherwise, leadership would be offered back to the highest-priority replica, which
       // the bridge can still reach.
@@ -46,14 +46,14 @@ export const disturbances: readonly Scenario[] = [
       cluster.runFor(5000);
       expectThat(
         cluster.leader !== undefined && cluster.leader !== old,
-        'its heartbeats do not keep the bridge for it',
+        'the heartbeats of the old leader do not prevent an election',
       );
       for (let second = 0; second < 30; second += 1) proposeAndWait(cluster, 1000);
-      expectThat(cluster.committed.commands.length === 30, 'and whoever leads now is not deposed by it');
+      expectThat(cluster.committed.commands.length === 30, 'the old leader does not depose the new one');
     },
   },
   {
-    name: 'the best replica, which reaches the leader and no majority, is offered the lead less and less often',
+    name: 'transfers to a higher-priority replica that cannot reach a majority become less and less frequent',
     run: () => {
       const raft = { priorityTakeoverStableMs: 1000 };
       const cluster = new SimulatedCluster({ seed: 18, priorities: [5, 4, 3, 2, 1], raft });
@@ -65,13 +65,13 @@ export const disturbances: readonly Scenario[] = [
       const before = cluster.leader?.status.term ?? 0;
       for (let second = 0; second < 300; second += 1) proposeAndWait(cluster, 1000);
       const offers = ((cluster.leader?.status.term ?? 0) - before) / 2;
-      expectThat(offers >= 2 && offers <= 15, `each vain offer doubles the time until the next; there were ${offers}`);
+      expectThat(offers >= 2 && offers <= 15, `each failed transfer doubles the time until the next; there were ${offers}`);
       cluster.network.heal();
       cluster.runUntil(() => cluster.leader?.id === 'r1', { withinMs: 33_000 });
     },
   },
   {
-    name: 'links that stop one after the other and come back in another order leave a group that works',
+    name: 'the group recovers when its links fail one by one and are restored in a different order',
     run: () => {
       const cluster = new SimulatedCluster({ seed: 15, priorities: [5, 4, 3, 2, 1] });
       cluster.elect();
@@ -81,13 +81,13 @@ export const disturbances: readonly Scenario[] = [
       }
       const before = cluster.committed.commands.length;
       proposeAndWait(cluster, 1000);
-      expectThat(cluster.committed.commands.length === before + 1, 'with all links back it commits');
+      expectThat(cluster.committed.commands.length === before + 1, 'the group commits when all links are restored');
       const isBehind = cluster.replicas.some(({ applied }) => applied.index < cluster.committed.lastIndex);
-      expectThat(!isBehind, 'and everybody learns of it');
+      expectThat(!isBehind, 'every replica learns of the commit');
     },
   },
   {
-    name: 'clocks that jump and run at other speeds make no read stale',
+    name: 'clock jumps and clock drift cause no stale read',
     run: () => {
       const cluster = new SimulatedCluster({ seed: 16, noticesGoneProcesses: false });
       const old = cluster.elect();
@@ -107,7 +107,7 @@ export const disturbances: readonly Scenario[] = [
       expectThat(old.role === 'leader', 'by its own clock the old leader has not been alone for long');
       const read = cluster.read(old.id);
       cluster.runFor(10_000);
-      expectThat(old.role !== 'leader' && cluster.readAnswers.get(read) === undefined, 'no lease answers for a quorum');
+      expectThat(old.role !== 'leader' && cluster.readAnswers.get(read) === undefined, 'a lease does not replace the confirmation by a quorum');
     },
   },
 ];

@@ -7,29 +7,29 @@ import { expectThat, type Scenario } from './scenario.js';
 /** Scenarios in which a vote, a pre-vote or a nomination must be rejected. */
 export const elections: readonly Scenario[] = [
   {
-    name: 'a longer log of older terms gets no vote',
+    name: 'a candidate whose log is longer but ends in an older term gets no vote',
     run: () => {
       const a = new DrivenReplica({ log: [1, 2], term: 2 });
-      expectThat(a.vote('b', { term: 3, last: [9, 1] }) === false, 'a refuses a log that ends in term 1');
+      expectThat(a.vote('b', { term: 3, last: [9, 1] }) === false, 'a rejects a log that ends in term 1');
       expectThat(a.vote('c', { term: 3, last: [2, 2] }) === true, 'a votes for a log like its own');
     },
   },
   {
-    name: 'a shorter log gets no vote',
+    name: 'a candidate with a shorter log gets no vote',
     run: () => {
       const a = new DrivenReplica({ log: [1, 1], term: 1 });
-      expectThat(a.vote('b', { term: 2, last: [1, 1] }) === false, 'a refuses a log that lacks its last entry');
+      expectThat(a.vote('b', { term: 2, last: [1, 1] }) === false, 'a rejects a log that lacks its last entry');
     },
   },
   {
-    name: 'a late answer from before a restart is no vote of this term',
+    name: 'a delayed vote from before a restart does not count in the current term',
     run: () => {
       const a = new DrivenReplica({ term: 4 });
       a.tick();
       for (const peer of a.peers) if (a.status.role === 'preCandidate') a.answer(peer, 'preVote', true);
       const { requestId } = a.latest('voteRequest', 'b');
       a.receive('b', { kind: 'voteResponse', requestId, term: toTerm(4), granted: true });
-      expectThat(a.status.role === 'candidate', 'a vote of term 4 elects nobody in term 5');
+      expectThat(a.status.role === 'candidate', 'a vote of term 4 does not count in term 5');
     },
   },
   {
@@ -39,17 +39,17 @@ export const elections: readonly Scenario[] = [
       a.tick();
       a.persistAll();
       const firstOfTerm = a.last?.persist?.sequence ?? 0;
-      a.give({ kind: 'stepDown', reason: 'it is told to' });
+      a.give({ kind: 'stepDown', reason: 'the test requests it' });
       a.tick();
       // The entry that a wrote as the leader of term 1 becomes durable, but its vote in term 2 is still pending.
       a.give({ kind: 'persisted', sequence: firstOfTerm });
       expectThat(a.status.role === 'candidate', 'a restart would forget term 2, and lead it again with other entries');
       a.persistAll();
-      expectThat(a.status.role === 'leader', 'its vote is all it takes');
+      expectThat(a.status.role === 'leader', 'its own vote is a majority');
     },
   },
   {
-    name: 'a term that has a leader elects no other',
+    name: 'a follower grants no vote in a term that already has a leader',
     run: () => {
       const a = new DrivenReplica();
       a.heartbeat('b', { term: 1 });
@@ -58,7 +58,7 @@ export const elections: readonly Scenario[] = [
     },
   },
   {
-    name: 'who hears a leader keeps its term and its vote',
+    name: 'a follower that is in contact with a leader rejects a vote request and keeps its term',
     run: () => {
       const a = new DrivenReplica();
       a.heartbeat('b', { term: 1 });
@@ -68,16 +68,16 @@ export const elections: readonly Scenario[] = [
     },
   },
   {
-    name: 'who hears a leader gives no pre-vote',
+    name: 'a follower that is in contact with a leader grants no pre-vote',
     run: () => {
       const a = new DrivenReplica();
       a.heartbeat('b', { term: 1 });
       a.wait(100);
-      expectThat(a.preVote('c', { term: 2, last: [9, 1] }) === false, 'a encourages nobody while it hears b');
+      expectThat(a.preVote('c', { term: 2, last: [9, 1] }) === false, 'a grants no pre-vote while it receives heartbeats from b');
     },
   },
   {
-    name: 'a replica that is cut off raises no term',
+    name: 'a partitioned replica does not increase its term',
     run: () => {
       const cluster = new SimulatedCluster({ seed: 11 });
       const leader = cluster.elect();
@@ -87,11 +87,11 @@ export const elections: readonly Scenario[] = [
       expectThat(cluster.replica('r3').status.term === term, 'r3 stays in the term it knows');
       cluster.network.heal();
       cluster.runFor(2000);
-      expectThat(cluster.leader === leader && leader.status.term === term, 'its return deposes nobody');
+      expectThat(cluster.leader === leader && leader.status.term === term, 'the leader stays when r3 is reconnected');
     },
   },
   {
-    name: 'a pre-vote needs more than one yes',
+    name: 'a pre-vote needs a majority',
     run: () => {
       const a = new DrivenReplica({ voters: ['a', 'b', 'c', 'd', 'e'] });
       a.tick();
@@ -100,7 +100,7 @@ export const elections: readonly Scenario[] = [
     },
   },
   {
-    name: 'a nomination is not believed by who hears the leader',
+    name: 'a follower that is in contact with a leader ignores a nomination',
     run: () => {
       const a = new DrivenReplica();
       a.heartbeat('b', { term: 1 });
@@ -112,13 +112,13 @@ export const elections: readonly Scenario[] = [
     },
   },
   {
-    name: 'a nomination that speaks of an earlier term is ignored',
+    name: 'a nomination from an earlier term is ignored',
     run: () => {
       const a = new DrivenReplica();
       a.heartbeat('b', { term: 5 });
       a.wait(450);
       a.give({ kind: 'nominate', observedTerm: toTerm(4) });
-      expectThat(a.status.role === 'follower' && a.status.leader === 'b', 'what was seen in term 4 says nothing of 5');
+      expectThat(a.status.role === 'follower' && a.status.leader === 'b', 'an observation from term 4 does not apply to term 5');
     },
   },
   {
@@ -131,7 +131,7 @@ export const elections: readonly Scenario[] = [
     },
   },
   {
-    name: 'a nominated replica keeps its word',
+    name: 'a nominated replica still votes only once per term',
     run: () => {
       const a = new DrivenReplica();
       expectThat(a.vote('b', { term: 3, last: [0, 0] }) === true, 'a votes for b in term 3');
@@ -149,41 +149,41 @@ export const elections: readonly Scenario[] = [
         ['r1', 'r2', 'r3'].filter((id) => id !== old.id),
       );
       cluster.runFor(1500);
-      expectThat(old.status.role !== 'leader', 'whoever nobody answers leads nobody');
+      expectThat(old.status.role !== 'leader', 'a leader that receives no responses steps down');
     },
   },
   {
-    name: 'whoever is handed leadership campaigns at once',
+    name: 'the target of a leadership transfer starts an election immediately',
     run: () => {
       const b = new DrivenReplica({ voters: ['b', 'a', 'c'] });
       b.heartbeat('a', { term: 1 });
       b.timeoutNow('a', 1);
-      expectThat(b.status.role === 'candidate' && b.status.term === 2, 'b asks nobody for a pre-vote');
+      expectThat(b.status.role === 'candidate' && b.status.term === 2, 'b skips the pre-vote');
       const request = b.latest('voteRequest', 'c');
-      expectThat(request.leadershipTransfer, 'its requests say that the leader wants it');
+      expectThat(request.leadershipTransfer, 'its vote requests are marked as a leadership transfer');
     },
   },
   {
-    name: 'nothing is appended during a hand-over',
+    name: 'a leader appends nothing during a leadership transfer',
     run: () => {
       const a = drivenLeader();
       a.give({ kind: 'transferLeadership', target: toReplicaId('c') });
-      expectThat(a.propose('x').accepted.length === 0, 'a proposal would be behind what the successor has');
+      expectThat(a.propose('x').accepted.length === 0, 'the successor would lack a new entry');
     },
   },
   {
-    name: 'the successor is told when it has everything',
+    name: 'a leader sends TimeoutNow only when the successor has the whole log',
     run: () => {
       const a = drivenLeader();
       a.propose('x');
       a.give({ kind: 'transferLeadership', target: toReplicaId('c') });
       expectThat(a.messages('timeoutNowRequest').length === 0, 'c lacks an entry and would lose');
       a.confirmAppend('c');
-      expectThat(a.messages('timeoutNowRequest', 'c').length === 1, 'now c may go');
+      expectThat(a.messages('timeoutNowRequest', 'c').length === 1, 'c may now start an election');
     },
   },
   {
-    name: 'a hand-over that does not happen ends',
+    name: 'a leadership transfer that does not complete times out',
     run: () => {
       const a = drivenLeader();
       a.give({ kind: 'transferLeadership', target: toReplicaId('c') });
@@ -191,22 +191,22 @@ export const elections: readonly Scenario[] = [
         a.tick();
         a.confirmHeartbeat('b');
       }
-      expectThat(a.propose('x').accepted.length === 1, 'a takes proposals again');
+      expectThat(a.propose('x').accepted.length === 1, 'a accepts proposals again');
     },
   },
   {
-    name: 'what was asked many rounds ago is forgotten',
+    name: 'a candidate ignores the response to a pre-vote request from many rounds ago',
     run: () => {
       const a = new DrivenReplica();
       a.tick();
       const first = a.latest('preVoteRequest', 'b');
       for (let round = 0; round < 40; round += 1) a.tick();
       a.receive('b', { kind: 'preVoteResponse', requestId: first.requestId, term: a.status.term, granted: true });
-      expectThat(a.status.role === 'preCandidate', 'a candidate that nobody answers must not remember without end');
+      expectThat(a.status.role === 'preCandidate', 'the list of pending requests must be bounded');
     },
   },
   {
-    name: 'a later term heard of frees nobody from the leader that was just heard',
+    name: 'a follower that adopts a later term still honours the lease of its previous leader',
     run: () => {
       const a = followerOfADeposedLeader();
       expectThat(a.status.term === 2 && a.status.leader === undefined, 'the later term is adopted');
@@ -217,25 +217,25 @@ export const elections: readonly Scenario[] = [
     },
   },
   {
-    name: 'an answer to a campaign that a leader has ended starts no other one',
+    name: 'a late pre-vote response starts no election after the replica has found a leader',
     run: () => {
       const a = followerOfADeposedLeader();
       const before = a.now;
       const campaigns = a.messages('preVoteRequest').length;
       while (a.messages('preVoteRequest').length === campaigns) a.tick();
-      expectThat(a.now - before >= 500, `a campaigns ${a.now - before} ms after it has heard b`);
+      expectThat(a.now - before >= 500, `a campaigns ${a.now - before} ms after a message from b`);
     },
   },
   {
-    name: 'a leader of an earlier term whose process is gone is owed nothing',
+    name: 'a follower does not wait for the lease of a previous leader whose process has exited',
     run: () => {
       const a = followerOfADeposedLeader();
       a.give({ kind: 'peerGone', peer: toReplicaId('b') });
-      expectThat(a.vote('c', { term: 3, last: [9, 2] }) === true, 'b cannot believe in its lease any more');
+      expectThat(a.vote('c', { term: 3, last: [9, 2] }) === true, 'b can no longer rely on its lease');
     },
   },
   {
-    name: 'granting a pre-vote is no contact with a leader',
+    name: 'granting a pre-vote does not reset the election timer',
     run: () => {
       const a = new DrivenReplica({ term: 1 });
       a.heartbeat('b', { term: 1 });
@@ -243,27 +243,27 @@ export const elections: readonly Scenario[] = [
       for (let requestCount = 0; requestCount < 20 && a.status.role === 'follower'; requestCount += 1) {
         expectThat(
           a.preVote('c', { term: 2, last: [0, 0] }) === true,
-          `c is encouraged, also for the ${requestCount}th time`,
+          `a grants pre-vote request ${requestCount} of c`,
         );
         a.wait(30);
         a.give({ kind: 'tick' });
       }
-      expectThat(a.status.role === 'preCandidate', 'a stands itself when c asks again and again and never wins');
+      expectThat(a.status.role === 'preCandidate', 'a starts its own election when c repeats its request and never wins');
     },
   },
   {
-    name: 'who has lost leadership may be elected again by those who still think that it leads',
+    name: 'a former leader can get the votes of followers that still consider it the leader',
     run: () => {
       const b = new DrivenReplica({ voters: ['b', 'a', 'c'] });
       b.heartbeat('a', { term: 1 });
       b.wait(500);
-      expectThat(b.status.leader === 'a', 'b has not heard that a leads no more');
-      expectThat(b.preVote('a', { term: 2, last: [0, 0] }) === true, 'b encourages a like anybody else');
-      expectThat(b.vote('a', { term: 2, last: [0, 0] }) === true, 'and votes for it');
+      expectThat(b.status.leader === 'a', 'b does not know that a has stepped down');
+      expectThat(b.preVote('a', { term: 2, last: [0, 0] }) === true, 'b grants a the pre-vote');
+      expectThat(b.vote('a', { term: 2, last: [0, 0] }) === true, 'b votes for a');
     },
   },
   {
-    name: 'nobody is refused a vote for its priority',
+    name: 'a replica votes for a candidate with a lower priority',
     run: () => {
       const a = new DrivenReplica({ priorities: [3, 2, 0], term: 1 });
       expectThat(a.preVote('c', { term: 2, last: [0, 0] }) === true, 'c may be the only one who can win');

@@ -75,7 +75,7 @@ function expectTakeoverAfter(a: DrivenReplica, durationMs: number): void {
 /** Scenarios for what `handOverDue` reports to a driver that starts leadership transfers itself. */
 export const leadershipTransfers: readonly Scenario[] = [
   {
-    name: 'a higher priority is named after the stable period, and the transfer is left to the driver',
+    name: 'the core recommends a higher-priority follower after the stable period, and leaves the transfer to the driver',
     run: () => {
       const a = leader();
       expectTakeoverAfter(a, stableMs);
@@ -83,7 +83,7 @@ export const leadershipTransfers: readonly Scenario[] = [
     },
   },
   {
-    name: 'the highest of several priorities is named',
+    name: 'the core recommends the follower with the highest priority',
     run: () => {
       const a = leader({ priorities: [1, 2, 3] });
       pass(a, 2 * stableMs);
@@ -91,7 +91,7 @@ export const leadershipTransfers: readonly Scenario[] = [
     },
   },
   {
-    name: 'no lower or equal priority is named, and nobody where take-overs are off',
+    name: 'the core recommends no follower of lower or equal priority, and none if priority takeover is off',
     run: () => {
       for (const a of [leader({ priorities: [2, 2, 1] }), leader({ raft: { priorityTakeoverStableMs: 0 } })]) {
         pass(a, 3 * stableMs);
@@ -100,7 +100,7 @@ export const leadershipTransfers: readonly Scenario[] = [
     },
   },
   {
-    name: 'a higher priority that has never answered is not named',
+    name: 'the core does not recommend a follower that has never responded',
     run: () => {
       const a = new DrivenReplica({ priorities: [2, 3, 1], raft: settings });
       a.becomeLeader();
@@ -110,7 +110,7 @@ export const leadershipTransfers: readonly Scenario[] = [
     },
   },
   {
-    name: 'a higher priority that is being sent a snapshot is not named',
+    name: 'the core does not recommend a follower that is receiving a snapshot',
     run: () => {
       const a = leader({ raft: { trailingEntries: 0, maxInflightBatches: 1 } });
       for (const command of ['x', 'y', 'z']) {
@@ -125,7 +125,7 @@ export const leadershipTransfers: readonly Scenario[] = [
     },
   },
   {
-    name: 'a higher priority that is silent is not named, and begins its stable period anew',
+    name: 'the core does not recommend a follower that stops responding, and restarts its stable period',
     run: () => {
       const a = leader();
       pass(a, 3 * stableMs, ['c']);
@@ -135,7 +135,7 @@ export const leadershipTransfers: readonly Scenario[] = [
     },
   },
   {
-    name: 'a higher priority is not named while it lacks what is committed, or a write is overdue there',
+    name: 'the core does not recommend a follower that lacks committed entries or has an overdue write',
     run: () => {
       const [lagging, overdue] = [leader(), leader()];
       for (const a of [lagging, overdue]) {
@@ -149,7 +149,7 @@ export const leadershipTransfers: readonly Scenario[] = [
     },
   },
   {
-    name: 'a higher priority is not named while every other write of it is slow',
+    name: 'the core does not recommend a follower on which every second write is slow',
     run: () => {
       const a = leader();
       for (let round = 0; round < 10; round += 1) {
@@ -160,7 +160,7 @@ export const leadershipTransfers: readonly Scenario[] = [
     },
   },
   {
-    name: 'one slow write is forgiven when nothing more is written',
+    name: 'one slow write does not disqualify a follower in an idle group',
     run: () => {
       const a = leader();
       write(a, 900);
@@ -168,7 +168,7 @@ export const leadershipTransfers: readonly Scenario[] = [
     },
   },
   {
-    name: 'leadership is offered less and less often to a rival that does not take it, down to every 32 periods',
+    name: 'the interval between failed priority transfers grows to at most 32 stable periods',
     run: () => {
       const a = leader();
       for (const periods of [2, 4, 8, 16, 32, 32]) {
@@ -178,7 +178,7 @@ export const leadershipTransfers: readonly Scenario[] = [
     },
   },
   {
-    name: 'a hand-over for another reason that fails does not count against a higher priority',
+    name: 'a failed transfer that had another reason does not delay a priority transfer',
     run: () => {
       const a = leader();
       failTransfer(a, 'slowDisk');
@@ -186,7 +186,7 @@ export const leadershipTransfers: readonly Scenario[] = [
     },
   },
   {
-    name: 'a take-over that the driver postpones is due again after the stable period',
+    name: 'a priority transfer that the driver postpones is recommended again after the stable period',
     run: () => {
       const a = leader();
       pass(a, 2 * stableMs);
@@ -195,7 +195,7 @@ export const leadershipTransfers: readonly Scenario[] = [
     },
   },
   {
-    name: 'a leader that is not fit is told the followers with quick disks, the highest priority first',
+    name: 'for an unfit leader, the core recommends the followers with fast disks, ordered by priority',
     run: () => {
       const a = leader({ priorities: [3, 1, 2] });
       expectDue(a, 'unfit: c, b', { isFit: false });
@@ -204,7 +204,7 @@ export const leadershipTransfers: readonly Scenario[] = [
     },
   },
   {
-    name: 'a leader is told to make way when one batch stalls',
+    name: 'the core recommends a transfer when one disk write of the leader stalls',
     run: () => {
       const a = leaderWithHeldDisk();
       write(a, 0);
@@ -215,7 +215,7 @@ export const leadershipTransfers: readonly Scenario[] = [
     },
   },
   {
-    name: 'a leader is told to make way when eight batches were slow, and not before',
+    name: 'the core recommends a transfer after eight slow disk writes of the leader, and not before',
     run: () => {
       const a = leaderWithHeldDisk();
       for (let batch = 0; batch < 8; batch += 1) {

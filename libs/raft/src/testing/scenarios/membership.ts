@@ -9,7 +9,7 @@ const addD = { kind: 'addLearner', member: toReplicaId('d'), priority: 1, contex
 /** Scenarios for the rules of single-server membership changes (dissertation §4). */
 export const membership: readonly Scenario[] = [
   {
-    name: 'a learner counts for nothing',
+    name: 'a learner does not count towards a majority',
     run: () => {
       const a = drivenLeader();
       a.changeMembership(addD);
@@ -21,7 +21,7 @@ export const membership: readonly Scenario[] = [
     },
   },
   {
-    name: 'one change at a time',
+    name: 'a leader rejects a membership change while another is uncommitted',
     run: () => {
       const a = drivenLeader();
       a.changeMembership({ kind: 'remove', member: toReplicaId('c') });
@@ -30,7 +30,7 @@ export const membership: readonly Scenario[] = [
     },
   },
   {
-    name: 'no change before an entry of the own term is committed',
+    name: 'a leader rejects a membership change until an entry of its term is committed',
     run: () => {
       const a = new DrivenReplica({ log: [1] });
       a.becomeLeader();
@@ -39,7 +39,7 @@ export const membership: readonly Scenario[] = [
     },
   },
   {
-    name: 'a configuration that is cut from the log is not in force',
+    name: 'a configuration that is truncated from the log no longer applies',
     run: () => {
       const a = new DrivenReplica({ log: [1] });
       const entry = configurationEntry({ index: 2, term: 1 }, ['b', 'c']);
@@ -59,7 +59,7 @@ export const membership: readonly Scenario[] = [
     },
   },
   {
-    name: 'a learner that never answered is not promoted',
+    name: 'a learner that has never responded is not promoted',
     run: () => {
       const a = drivenLeader();
       a.changeMembership(addD);
@@ -69,7 +69,7 @@ export const membership: readonly Scenario[] = [
     },
   },
   {
-    name: 'late answers from before a pause do not make a majority that could commit a change',
+    name: 'delayed responses from before a pause do not count as a quorum for a membership change',
     run: () => {
       const a = drivenLeader();
       a.wait(100);
@@ -77,21 +77,21 @@ export const membership: readonly Scenario[] = [
       a.wait(5000);
       for (const peer of a.peers) a.confirmHeartbeat(peer);
       const { rejected } = a.changeMembership({ kind: 'remove', member: toReplicaId('c') });
-      expectThat(rejected[0]?.reason === 'noQuorum', 'b answered what was sent five seconds ago');
+      expectThat(rejected[0]?.reason === 'noQuorum', 'the response of b is to a request from five seconds ago');
     },
   },
   {
-    name: 'another store does not speak for a voter',
+    name: 'the vote of a member whose log store was replaced does not count',
     run: () => {
       const a = new DrivenReplica();
       a.tick();
       for (const peer of a.peers) if (a.status.role === 'preCandidate') a.answer(peer, 'preVote', true);
       a.answer('b', 'vote', true, 77);
-      expectThat(a.status.role === 'candidate', 'store 77 does not know what the lost one promised');
+      expectThat(a.status.role === 'candidate', 'store 77 lacks the votes that the lost store recorded');
     },
   },
   {
-    name: 'a store that is lost twice is known by what it answers, not by its number',
+    name: 'the current log store of a member is identified by its responses, not by the highest store id',
     run: () => {
       const a = drivenLeader();
       a.confirmHeartbeat('b', 7);
@@ -100,11 +100,11 @@ export const membership: readonly Scenario[] = [
       a.give({ kind: 'tick' });
       a.confirmHeartbeat('b', 3);
       a.confirmAppend('c');
-      expectThat(a.status.members.find(({ id }) => id === 'b')?.storeId === 3, 'store 3 answers what was sent after 7');
+      expectThat(a.status.members.find(({ id }) => id === 'b')?.storeId === 3, 'store 3 responds to a request that was sent after store 7 was seen');
     },
   },
   {
-    name: 'an answer to what was sent before a store was heard from makes nobody its successor',
+    name: 'a response to a request that predates the known log store does not count as a replacement of that store',
     run: () => {
       const a = new DrivenReplica();
       a.becomeLeader();

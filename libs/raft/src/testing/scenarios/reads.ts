@@ -11,13 +11,13 @@ export const reads: readonly Scenario[] = [
       const a = drivenLeader();
       a.give({ kind: 'readIndex', id: 1 });
       a.give({ kind: 'tick' });
-      expectThat(a.reads.length === 0, 'nobody has confirmed yet that a still leads');
+      expectThat(a.reads.length === 0, 'no follower has confirmed yet that a is still the leader');
       a.confirmHeartbeat('b');
       expectThat(a.reads.length === 1, 'one of two others is a quorum');
     },
   },
   {
-    name: 'an answer from before the read confirms nothing',
+    name: 'a response to a request that predates a read does not confirm the read',
     run: () => {
       const a = drivenLeader();
       a.wait(100);
@@ -29,7 +29,7 @@ export const reads: readonly Scenario[] = [
     },
   },
   {
-    name: 'a new leader answers no read before its first entry is committed',
+    name: 'a new leader serves no read before its first entry is committed',
     run: () => {
       const a = new DrivenReplica({ log: [1, 1] });
       a.becomeLeader();
@@ -41,12 +41,12 @@ export const reads: readonly Scenario[] = [
     },
   },
   {
-    name: 'whoever stops leading answers the reads that wait',
+    name: 'a leader that steps down rejects its pending reads',
     run: () => {
       const a = drivenLeader();
       a.give({ kind: 'readIndex', id: 7 });
       a.heartbeat('b', { term: 9 });
-      expectThat(a.reads.length === 1 && a.reads[0]?.index === undefined, 'the reader is told to ask elsewhere');
+      expectThat(a.reads.length === 1 && a.reads[0]?.index === undefined, 'the read is rejected, so that the client retries on the new leader');
     },
   },
   {
@@ -59,8 +59,8 @@ export const reads: readonly Scenario[] = [
       a.wait(300);
       a.confirmHeartbeat('b');
       a.confirmHeartbeat('c');
-      expectThat(a.status.leaseUntil <= sentAt + 500, 'the others may elect from then on, not from the answer on');
-      expectThat(a.status.term === toTerm(1), 'a leads on');
+      expectThat(a.status.leaseUntil <= sentAt + 500, 'the lease counts from the request, not from the response');
+      expectThat(a.status.term === toTerm(1), 'a is still the leader');
     },
   },
   {
@@ -69,7 +69,7 @@ export const reads: readonly Scenario[] = [
       const a = drivenLeader();
       expectThat(a.status.leaseUntil > a.now, 'b and c have confirmed a');
       a.give({ kind: 'transferLeadership', target: toReplicaId('c') });
-      expectThat(a.status.leaseUntil <= a.now, 'whoever votes for c owes a nothing any more');
+      expectThat(a.status.leaseUntil <= a.now, 'the followers may vote for c before the lease of a ends');
     },
   },
 ];

@@ -6,7 +6,7 @@ import { expectThat, type Scenario } from './scenario.js';
 /** Scenarios for which entries a follower may treat as committed, and which a leader may treat as acknowledged. */
 export const replication: readonly Scenario[] = [
   {
-    name: 'an append vouches only for what it carries',
+    name: 'an append advances the commit index only as far as its own entries',
     run: () => {
       const a = new DrivenReplica({ log: [1, 1, 1] });
       a.append('b', { term: 2, prev: [1, 1], commit: 3 });
@@ -14,7 +14,7 @@ export const replication: readonly Scenario[] = [
     },
   },
   {
-    name: 'a heartbeat vouches only for what the follower confirmed',
+    name: 'a heartbeat advances the commit index only as far as the follower has acknowledged',
     run: () => {
       const a = drivenLeader();
       a.propose('x');
@@ -25,7 +25,7 @@ export const replication: readonly Scenario[] = [
     },
   },
   {
-    name: 'a follower that is back is asked whether it has what it had confirmed, although nothing is written',
+    name: 'an idle leader checks that a restarted follower still has the entries that it acknowledged',
     run: () => {
       const a = drivenLeader();
       a.give({ kind: 'peerGone', peer: toReplicaId('b') });
@@ -33,7 +33,7 @@ export const replication: readonly Scenario[] = [
       a.tick();
       a.confirmHeartbeat('b');
       const { requestId, prevLogIndex } = a.latest('appendRequest', 'b');
-      expectThat(prevLogIndex === 1, 'it is asked about the last entry that it had confirmed');
+      expectThat(prevLogIndex === 1, 'the leader probes the last entry that the follower acknowledged');
       a.receive('b', {
         kind: 'appendResponse',
         requestId,
@@ -48,7 +48,7 @@ export const replication: readonly Scenario[] = [
     },
   },
   {
-    name: 'an answer of an earlier term confirms nothing',
+    name: 'an append response from an earlier term does not count towards a commit',
     run: () => {
       const a = new DrivenReplica({ log: [1, 1], term: 1 });
       a.becomeLeader();
@@ -59,7 +59,7 @@ export const replication: readonly Scenario[] = [
         matchIndex: toLogIndex(3),
         conflict: undefined,
       });
-      expectThat(a.status.commitIndex === 0, 'b said so of another log');
+      expectThat(a.status.commitIndex === 0, 'the response of b refers to a different log');
     },
   },
   {
@@ -106,7 +106,7 @@ export const replication: readonly Scenario[] = [
     },
   },
   {
-    name: 'entries follow only the entry that the leader names',
+    name: 'a follower rejects entries if its log does not match at prevLogIndex',
     run: () => {
       const a = new DrivenReplica({ log: [1, 1] });
       const { conflict } = a.append('b', { term: 3, prev: [2, 2], entries: [3] });
@@ -114,7 +114,7 @@ export const replication: readonly Scenario[] = [
     },
   },
   {
-    name: 'a leader of an earlier term is not obeyed',
+    name: 'a follower rejects an append from an earlier term',
     run: () => {
       const a = new DrivenReplica({ term: 5 });
       const { term, matchIndex } = a.append('b', { term: 4, prev: [0, 0], entries: [4] });
@@ -122,7 +122,7 @@ export const replication: readonly Scenario[] = [
     },
   },
   {
-    name: 'a leader that hears of a later term stops leading',
+    name: 'a leader steps down when it receives a message with a later term',
     run: () => {
       for (const kind of ['appendResponse', 'heartbeatResponse', 'snapshotResponse'] as const) {
         const a = drivenLeader();
@@ -135,7 +135,7 @@ export const replication: readonly Scenario[] = [
     },
   },
   {
-    name: 'an older append that comes late cuts nothing',
+    name: 'a delayed older append does not truncate the log',
     run: () => {
       const a = new DrivenReplica({ log: [1] });
       a.append('b', { term: 1, prev: [1, 1], entries: [1, 1, 1] });
@@ -143,12 +143,12 @@ export const replication: readonly Scenario[] = [
       expectThat(a.logTerms.length === 4, 'what was confirmed stays');
       expectThat(
         a.trace.every((event) => event.kind !== 'logTruncated'),
-        'nothing was cut, not even for a moment',
+        'nothing was truncated, not even temporarily',
       );
     },
   },
   {
-    name: 'a batch that was cut makes nothing durable',
+    name: 'the completed write of truncated entries does not make their replacements durable',
     run: () => {
       const a = new DrivenReplica({ instantDisk: false });
       const give = (from: string, term: number, terms: readonly number[]) =>
@@ -187,13 +187,13 @@ export const replication: readonly Scenario[] = [
     },
   },
   {
-    name: 'a follower that answers nothing is sent so many batches and no more',
+    name: 'a leader limits the batches in flight to a follower that does not respond',
     run: () => {
       const a = drivenLeader({ raft: { maxInflightBatches: 2 } });
       const before = a.messages('appendRequest', 'b').length;
       for (let text = 0; text < 20; text += 1) a.propose(`p${text}`);
       const sent = a.messages('appendRequest', 'b').length - before;
-      expectThat(sent === 2, `two batches are under way, the other entries become the next one; ${sent} were sent`);
+      expectThat(sent === 2, `two batches are in flight, and the other entries wait for the next one; ${sent} were sent`);
     },
   },
   {
@@ -209,7 +209,7 @@ export const replication: readonly Scenario[] = [
     },
   },
   {
-    name: 'a conflict is answered at once, whatever the disk does',
+    name: 'a follower reports a log conflict without waiting for its disk',
     run: () => {
       const a = new DrivenReplica({ log: [1], instantDisk: false });
       const append = (requestId: number, prev: number, entries: number) =>
@@ -233,7 +233,7 @@ export const replication: readonly Scenario[] = [
       const { send } = append(502, 9, 1);
       expectThat(
         send.some(({ message }) => message.kind === 'appendResponse' && message.conflict !== undefined),
-        'it promises nothing, so nothing has to be on disk first; the leader looks for common ground meanwhile',
+        'a rejection acknowledges nothing, so it needs no write; the leader can search for the matching entry meanwhile',
       );
     },
   },

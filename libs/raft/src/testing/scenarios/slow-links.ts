@@ -7,7 +7,7 @@ import { expectThat, type Scenario } from './scenario.js';
 /** Scenarios with a follower whose responses take longer than the leader's retransmission timeout. */
 export const slowLinks: readonly Scenario[] = [
   {
-    name: 'a follower that is far away catches up',
+    name: 'a follower on a high-latency link catches up',
     run: () => {
       const { cluster, sent } = farAway({ oneWayMs: 1200 });
       cluster.kill('r3');
@@ -18,7 +18,7 @@ export const slowLinks: readonly Scenario[] = [
     },
   },
   {
-    name: 'a follower that is far away gets its snapshot, each chunk about once',
+    name: 'a follower on a high-latency link receives each chunk of a snapshot about once',
     run: () => {
       const { cluster, sent } = farAway({ oneWayMs: 1200, snapshotChunkBytes: 64 });
       cluster.kill('r3');

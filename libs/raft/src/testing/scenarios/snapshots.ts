@@ -8,7 +8,7 @@ import { expectThat, type Scenario } from './scenario.js';
 /** Scenarios for how installing a snapshot affects the log (Raft §7). */
 export const snapshots: readonly Scenario[] = [
   {
-    name: 'entries behind a snapshot stay if they agree with it',
+    name: 'entries after an installed snapshot are kept if the log matches the snapshot',
     run: () => {
       const a = new DrivenReplica({ log: [1, 1, 1, 1, 1] });
       receiveSnapshot(a, { index: 3, term: 1 });
@@ -16,7 +16,7 @@ export const snapshots: readonly Scenario[] = [
     },
   },
   {
-    name: 'entries behind a snapshot go if they disagree with it',
+    name: 'entries after an installed snapshot are discarded if the log conflicts with the snapshot',
     run: () => {
       const a = new DrivenReplica({ log: [1, 1, 1, 1, 1] });
       receiveSnapshot(a, { index: 3, term: 2 });
@@ -24,12 +24,12 @@ export const snapshots: readonly Scenario[] = [
     },
   },
   {
-    name: 'a configuration behind a snapshot stays in force with the entry that holds it',
+    name: 'a configuration entry after an installed snapshot still applies',
     run: () => {
       const a = new DrivenReplica({ log: [1, 1, 1, configurationEntry({ index: 4, term: 1 }, ['a', 'b'])] });
       receiveSnapshot(a, { index: 3, term: 1 });
       expectThat(a.status.lastLogIndex === 4, 'entry 4 is kept: it was confirmed');
-      expectThat(a.status.voters.length === 2, 'so c is no voter, as everybody else with entry 4 says');
+      expectThat(a.status.voters.length === 2, 'entry 4 has removed c from the voters');
     },
   },
   {
@@ -66,13 +66,13 @@ export const snapshots: readonly Scenario[] = [
       const a = new DrivenReplica({ term: 3, instantDisk: false });
       receiveSnapshot(a, { index: 3, term: 1 });
       expectThat(a.last?.send.length === 0, 'it is not on disk yet');
-      expectThat(a.last?.restore !== undefined, 'the state machine is told');
+      expectThat(a.last?.restore !== undefined, 'the state machine receives the snapshot');
       a.persistAll();
       expectThat(a.messages('snapshotResponse').length === 1, 'now it may be confirmed');
     },
   },
   {
-    name: 'a snapshot keeps what it does not stand for',
+    name: 'compaction keeps the entries after the snapshot',
     run: () => {
       const a = new DrivenReplica({ log: [1, 1, 1, 1], raft: { trailingEntries: 0 } });
       a.append('b', { term: 1, prev: [4, 1], commit: 4 });

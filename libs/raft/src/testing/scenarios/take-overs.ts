@@ -7,7 +7,7 @@ const stableMs = 2000;
 /** Scenarios for when a higher-priority follower is offered leadership, and when it must still wait. */
 export const takeOvers: readonly Scenario[] = [
   {
-    name: 'a better replica that lacks what is committed is not offered the lead, however steady it is',
+    name: 'a leader does not transfer to a higher-priority replica that lacks committed entries',
     run: () => {
       const a = drivenLeader({ priorities: [2, 3, 1], raft: { priorityTakeoverStableMs: stableMs } });
       a.propose('x');
@@ -16,7 +16,7 @@ export const takeOvers: readonly Scenario[] = [
       while (a.now < 3 * stableMs) {
         a.tick();
         for (const peer of a.peers) a.confirmHeartbeat(peer);
-        expectThat(a.status.transferringTo === undefined, 'proposals would be refused while b catches up');
+        expectThat(a.status.transferringTo === undefined, 'proposals would be rejected while b catches up');
       }
       a.confirmAppend('b');
       a.propose('y');
@@ -27,7 +27,7 @@ export const takeOvers: readonly Scenario[] = [
     },
   },
   {
-    name: 'a better replica whose link comes and goes is not offered the lead',
+    name: 'a leader does not transfer to a higher-priority replica with an unstable link',
     run: () => {
       const cluster = new SimulatedCluster({ seed: 19, raft: { priorityTakeoverStableMs: stableMs } });
       cluster.elect();
@@ -42,7 +42,7 @@ export const takeOvers: readonly Scenario[] = [
         const { status } = cluster.replica('r2');
         expectThat(
           status.role === 'leader' && status.term === term,
-          'r2 leads on: no process ended, r1 was only silent',
+          'r2 is still the leader, because r1 was only unreachable',
         );
       }
       cluster.runUntil(() => cluster.leader?.id === 'r1', { withinMs: stableMs + 1000 });

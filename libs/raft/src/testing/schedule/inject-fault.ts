@@ -74,7 +74,7 @@ export class FaultInjector {
         return this.find('leader').give({ kind: 'transferLeadership', target });
       }
       case 'stepDown':
-        return this.find('leader').give({ kind: 'stepDown', reason: 'the script says so' });
+        return this.find('leader').give({ kind: 'stepDown', reason: 'the schedule requests it' });
       case 'loseStore':
         return this.loseStore(this.find(fault.victim), fault.downMs);
       case 'flipBit':

@@ -112,7 +112,7 @@ class PlanRun {
     for (const client of clients) client.finish();
     this.await('every operation finishes', () => clients.every((client) => client.isDone));
     this.await('a leader is elected', () => cluster.leader !== undefined);
-    this.await('whoever lost its store is a voter again', () => {
+    this.await('a replica that lost its store is a voter again', () => {
       const { leader } = cluster;
       return leader !== undefined && leader.status.members.every(({ kind }) => kind !== 'returning');
     });

@@ -142,7 +142,7 @@ export class SimulatedClient {
       case 'applied': {
         this.leader = from;
         const result = response.result as SessionResult;
-        invariant(result.kind === 'applied', 'nothing later of this client can be applied before this was answered');
+        invariant(result.kind === 'applied', 'no later operation of this client can be applied before this one has completed');
         return this.complete(result.result);
       }
       case 'readable': {

@@ -30,7 +30,7 @@ const keyOf = (name: string): `${string}/${string}` => `products/${name}`;
 class Products {
   @Cached({ key: ({ name }) => `products/${name}` })
   product(): CachedResult {
-    throw new Error('the store answers in its place');
+    throw new Error('the simulated store responds instead');
   }
 }
 const handler = Products.prototype.product;
@@ -319,7 +319,7 @@ export class RealStore {
     if (body.revision < owed)
       this.violate(
         'Fresh Reads',
-        `${who} shows ${name} ${asOf(body.revision)} to a shopper who asked after sale ${owed} was acknowledged.`,
+        `${who} shows ${name} ${asOf(body.revision)} in response to a request sent after sale ${owed} was acknowledged.`,
       );
   }
 
@@ -329,7 +329,7 @@ export class RealStore {
     // The owner did not respond in time, so there is no value to check.
     if (dead || status >= 500) return;
     this.reads += 1;
-    if (status !== 404) this.violate('Fresh Reads', `${who} answers ${status} for ${name}`);
+    if (status !== 404) this.violate('Fresh Reads', `${who} responds with ${status} for ${name}`);
     else if (!this.revisions.wasAbsentSince(name, owed))
       this.violate('Fresh Reads', `${who} shows no ${name} to who is owed ${owed}`);
   }

@@ -134,7 +134,7 @@ export const themes: readonly Theme[] = [
     ],
   },
   {
-    name: 'answers to reads are late and out of order',
+    name: 'responses to reads are late and out of order',
     opening: () => [hinderHere('read', 'answer', 'held')],
     weights: [
       [8, getHere],
@@ -149,7 +149,7 @@ export const themes: readonly Theme[] = [
     ],
   },
   {
-    name: 'a load is overtaken, and its floor forgotten',
+    name: 'a key is invalidated while it loads, and its version floor is evicted',
     opening: (random) => [
       hinderHere('read', 'answer', 'held'),
       getIt,
@@ -193,7 +193,7 @@ export const themes: readonly Theme[] = [
     ],
   },
   {
-    name: 'a registration is under way for long',
+    name: 'a registration is slow',
     opening: (random) => [
       ...held,
       hinderHere('heartbeat', 'request', 'lost'),
@@ -239,7 +239,7 @@ export const themes: readonly Theme[] = [
     ],
   },
   {
-    name: 'buyers ask before anybody has been told',
+    name: 'buyers read before any invalidation has arrived',
     opening: (random) => [
       ...(random.chance(0.5) ? held : []),
       hinderHere('read', 'answer', 'held'),
@@ -261,7 +261,7 @@ export const themes: readonly Theme[] = [
     ],
   },
   {
-    name: 'answers to heartbeats are late',
+    name: 'responses to heartbeats are late',
     opening: (random) => [
       ...held,
       hinderHere('DELETE', 'request', 'lost'),

@@ -24,7 +24,7 @@ export function checkAtRest(store: Store, records: readonly OrderRecord[]): void
   const ledger = leader?.machine?.ledger;
   const stock = catalog.machine?.ledger;
   if (ledger === undefined || stock === undefined)
-    return world.violate('Liveness', 'nobody leads, or the catalog does not run, after everything has healed');
+    return world.violate('Liveness', 'there is no leader, or the catalog is not running, after all faults have ended');
 
   for (const { name, machine } of store.catalogs) {
     if (machine?.digest() !== catalog.machine?.digest())
@@ -37,7 +37,7 @@ export function checkAtRest(store: Store, records: readonly OrderRecord[]): void
     if (walkedAway && response === undefined && nothingPlaced && intent !== undefined) {
       world.violate(
         'Nothing Placed',
-        `${wish.key} was told each time that nothing was placed, and it has intent ${intent}`,
+        `${wish.key} was reported as not placed on every attempt, but has intent ${intent}`,
       );
     }
     if (response?.kind !== 'placed') continue;

@@ -76,7 +76,7 @@ export class KeyWatch {
       const after = `${ages.worldMs.toFixed(0)} ms`;
       store.world.violate(
         'Keys Remembered',
-        `${key} is forgotten after ${after}, its client may ask for ${clientLifeMs}`,
+        `${key} is forgotten after ${after}, but its client may retry for ${clientLifeMs}`,
       );
     }
   }

@@ -70,7 +70,7 @@ export class Truth {
     const known = this.orderLog.get(index);
     if (known !== undefined) {
       if (known !== fact)
-        this.world.violate('Same Log', `${replica} applies entry ${index} as ${fact}, somebody else as ${known}`);
+        this.world.violate('Same Log', `${replica} applies entry ${index} as ${fact}, and another replica as ${known}`);
       return false;
     }
     this.orderLog.set(index, fact);
@@ -104,13 +104,13 @@ export class Truth {
     if (settlement.kind === 'placed' && sale !== undefined && sequenceOf(settlement.version) < sale.sequence) {
       this.world.violate(
         'Placed If Sold',
-        `order ${settlement.number} tells version ${settlement.version}, its sale is entry ${sale.sequence}`,
+        `order ${settlement.number} reports version ${settlement.version}, but its sale is entry ${sale.sequence}`,
       );
     }
     if (settlement.kind === 'refused' && sale !== undefined)
       this.world.violate(
         'Placed If Sold',
-        `intent ${intent} is refused as ${settlement.reason}, but its stock was sold`,
+        `intent ${intent} is rejected as ${settlement.reason}, but its stock was sold`,
       );
   }
 
@@ -125,7 +125,7 @@ export class Truth {
     const known = this.stockLog.get(index);
     if (known !== undefined) {
       if (known !== fact)
-        this.world.violate('Same Log', `the catalog applies entry ${index} as ${fact}, in an earlier life as ${known}`);
+        this.world.violate('Same Log', `the catalog applies entry ${index} as ${fact}, and before a restart as ${known}`);
       return [];
     }
     this.stockLog.set(index, fact);
@@ -232,11 +232,11 @@ export class Truth {
       taken.set(sale.name, (taken.get(sale.name) ?? 0) + sale.quantity);
       const ended = this.settlements.get(sale.intent);
       if (ended?.kind === 'refused')
-        this.world.violate('Placed If Sold', `intent ${sale.intent} is sold after it was refused`);
+        this.world.violate('Placed If Sold', `intent ${sale.intent} is sold after it was rejected`);
       const intent = this.intents.get(sale.intent);
       // The leader applies an order's intent entry before it sends the debit, so the intent must be known.
       if (intent === undefined)
-        this.world.violate('Sold Once', `intent ${sale.intent} is sold, and nobody has applied it`);
+        this.world.violate('Sold Once', `intent ${sale.intent} is sold, but no replica has applied it`);
       else if (intent.name !== sale.name || intent.quantity !== sale.quantity) {
         this.world.violate(
           'Sold Once',

@@ -135,7 +135,7 @@ export class Frontend implements Service {
     let hasResponded = false;
     const check = (): void => {
       if (!hasResponded)
-        store.world.violate('Liveness', `${name} has not answered the order of ${key} by its deadline`);
+        store.world.violate('Liveness', `${name} has not responded to the order of ${key} by its deadline`);
     };
     // Wait in two steps, because after a pause all overdue timers fire at the same moment.
     process.after(timing.orderDeadlineMs + responseSlackMs / 2, () => void process.after(responseSlackMs / 2, check));

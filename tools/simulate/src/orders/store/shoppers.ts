@@ -154,7 +154,7 @@ export class Shoppers {
         if (outcome.kind === 'insufficient_stock' || outcome.kind === 'unknown_product')
           return this.receive(record, { kind: 'refused', why: outcome.kind });
         if (outcome.kind === 'key_reused' || outcome.kind === 'invalid')
-          return this.store.world.violate('Known Answers', `${wish.key} is answered with ${outcome.kind}`);
+          return this.store.world.violate('Known Answers', `${wish.key} gets the response ${outcome.kind}`);
         this.unanswered += 1;
         if (outcome.kind === 'outcome_unknown') record.nothingPlaced = false;
         else {
@@ -183,7 +183,7 @@ export class Shoppers {
     if (nothingPlaced && intent !== undefined)
       this.store.world.violate(
         'Nothing Placed',
-        `${wish.key} is answered with ${response}, and it has intent ${intent}`,
+        `${wish.key} gets the response ${response}, but has intent ${intent}`,
       );
   }
 
@@ -196,17 +196,17 @@ export class Shoppers {
     if (found?.kind === 'absent')
       this.store.world.violate(
         'Acknowledged Stays',
-        `order ${number} was acknowledged, and ${frontend.name} says that there is none`,
+        `order ${number} was acknowledged, and ${frontend.name} reports that it does not exist`,
       );
   }
 
   private receive(record: OrderRecord, response: FinalResponse): void {
     const { wish } = record;
-    this.store.world.trace(`${wish.key} told ${JSON.stringify(response)}`);
+    this.store.world.trace(`${wish.key} received ${JSON.stringify(response)}`);
     if (record.told !== undefined && JSON.stringify(record.told) !== JSON.stringify(response)) {
       this.store.world.violate(
         'Same Outcome',
-        `${wish.key} is told ${JSON.stringify(response)}, before ${JSON.stringify(record.told)}`,
+        `${wish.key} receives ${JSON.stringify(response)}, but earlier received ${JSON.stringify(record.told)}`,
       );
     }
     record.told = response;
@@ -214,7 +214,7 @@ export class Shoppers {
     else if (this.settled(wish.key) !== 'refused')
       this.store.world.violate(
         'Known Answers',
-        `${wish.key} is told that it is refused, and it is ${this.settled(wish.key)}`,
+        `${wish.key} is reported as rejected, but it is ${this.settled(wish.key)}`,
       );
   }
 

@@ -280,7 +280,7 @@ export class StudentCore implements SimulatedCore {
 
   private enterRole(): TraceEvent {
     const { role, term, leader } = this.visible;
-    const why = 'the node says so';
+    const why = 'reported by the node';
     if (role === 'follower') return { kind: 'becameFollower', term, leader, why };
     if (role === 'candidate') return { kind: 'electionStarted', term, why };
     this.electedAt = this.now;

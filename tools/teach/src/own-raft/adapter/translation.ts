@@ -30,7 +30,7 @@ export class Translation {
     if (data === undefined) {
       broken(
         'Interface',
-        `entry ${index} of ${holder} has the command ${shown(entry.command)}, which nobody proposed; that of a no-op is null`,
+        `entry ${index} of ${holder} has the command ${shown(entry.command)}, which no client proposed; the command of a no-op is null`,
       );
     }
     return { index: toLogIndex(index), term: toTerm(entry.term), kind: data.length === 0 ? 'noop' : 'command', data };
