@@ -1,7 +1,7 @@
 import { afterAll } from '@jest/globals';
 
 const checkEveryMs = 100;
-/** A timer gap longer than this counts as a stall. It is half of a frontend's timeout for the catalog. */
+/** A timer gap longer than this counts as a stall. It is about a frontend's deadline for a call to the catalog. */
 const longMs = 1_000;
 /** How long the processes need after a stall to re-establish contact with each other. */
 const settleMs = 2_000;

@@ -43,7 +43,9 @@ async function expectOldRowNotStored(
   const menu = async (): Promise<unknown> => {
     const row = await bed.read(name);
     for (const sql of writes.splice(0)) await bed.sql(sql);
-    await cache.wrap('polls/1', () => 1, { tables: [] });
+    // Each wrap polls the change log. A truncated log empties the cache in two consecutive polls, and both must precede
+    // the last wrap, which would otherwise store nothing for that reason alone.
+    for (const key of ['polls/1', 'polls/2']) await cache.wrap(key, () => 1, { tables: [] });
     return cache.wrap('menus/1', async () => [row, await bed.read(price)], { tables });
   };
   const { cache, get } = await bed.start({ routes: { menu } });

@@ -10,7 +10,7 @@ describe('the mutation testing of libs/leader', () => {
 
     expect(output).toContain('tests pass on the unchanged sources');
     expect(output).toMatch(
-      /older-fence-admitted .* nest\/fencing\/durable-fences › DurableFences still rejects a lower term/,
+      /older-fence-admitted .* nest\/fencing\/durable-fences › DurableFences.* still rejects a lower term/,
     );
     expect(output).toContain('1 of 1 mutants caught.');
   });
