@@ -3,7 +3,10 @@ import nx from '@nx/eslint-plugin';
 import tseslint from 'typescript-eslint';
 import { supportedApi } from './tools/workspace/eslint/supported-api.mjs';
 
-/** Who may depend on whom. There is no catch-all: a project without its tags may import no library at all. */
+/**
+ * The allowed dependencies between projects, by Nx tag. There is no catch-all: a project without tags may import no
+ * library at all.
+ */
 const boundaries = [
   {
     sourceTag: 'layer:pure',
@@ -73,7 +76,8 @@ export default tseslint.config(
           enforceBuildableLibDependency: true,
           banTransitiveDependencies: false,
           allow: [],
-          // Entries for database servers and the demonstration are loaded where they are used, the others always.
+          // These packages may be imported both statically and dynamically, because the entry points for database
+          // servers and the demo are loaded on demand.
           checkDynamicDependenciesExceptions: ['@quorumkit/leader', '@toystore/demo'],
           depConstraints: boundaries,
         },
@@ -115,7 +119,8 @@ export default tseslint.config(
     rules: { '@typescript-eslint/no-require-imports': 'off', 'no-restricted-syntax': 'off' },
   },
   {
-    // Architecture invariant: a service does not know the demonstration. Only its root module may import one, as an observer.
+    // Architecture invariant: a service does not depend on `@toystore/demo`. Only its root module may import it, as an
+    // observer.
     basePath: import.meta.dirname,
     files: ['apps/{catalog,frontend,order}/src/**/*.ts'],
     ignores: ['apps/*/src/app.module.ts', '**/*.spec.ts', '**/testing/**'],
@@ -147,8 +152,8 @@ export default tseslint.config(
     },
   },
   {
-    // Architecture invariant: the consensus core and the cache core know no I/O, no clock and no randomness.
-    // Without a base, paths would be read from the folder of the project that takes this configuration over.
+    // Architecture invariant: the consensus core and the cache core use no I/O, no clock and no randomness. Without
+    // `basePath`, the patterns would be relative to the folder of the project that extends this configuration.
     basePath: import.meta.dirname,
     files: ['libs/raft/src/**/*.ts', 'libs/cache/src/core/**/*.ts'],
     ignores: ['**/*.spec.ts'],

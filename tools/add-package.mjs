@@ -54,7 +54,7 @@ const tarballs = readdirSync(packed).map((file) => {
 npm(project, `install --prefer-offline ${tarballs.join(' ')}`, 'The tarballs are in the vendor folder.');
 console.log('Installed. package.json now refers to the tarballs in the vendor folder, so keep that folder with it.');
 
-/** The command line contains only fixed words, so no shell needs any quoting. */
+/** Runs npm through a shell. Callers pass only fixed words in `commandLine`, so it needs no quoting. */
 function npm(cwd, commandLine, outcome) {
   const { status } = spawnSync(`npm ${commandLine}`, { cwd, shell: true, stdio: 'inherit' });
   if (status !== 0) fail(`"npm ${commandLine}" failed in ${cwd}. ${outcome}`);

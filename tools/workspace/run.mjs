@@ -13,8 +13,8 @@ const alwaysBuild = process.argv[2] === '--build';
 const [path, ...args] = process.argv.slice(alwaysBuild ? 3 : 2);
 const program = join(root, path);
 
-// npm keeps an option that is not preceded by `--`, and some versions of npm.ps1 drop the `--` itself. Running the
-// command anyway would make the change that the user only wanted to preview.
+// npm consumes `--dry-run` unless `--` precedes it, and some versions of npm.ps1 drop the `--`. Running the command
+// anyway would make the change that the user only wanted to preview.
 if (process.env.npm_config_dry_run === 'true') {
   console.error(
     'npm took --dry-run for itself, so the command was not run and nothing was changed.\n' +

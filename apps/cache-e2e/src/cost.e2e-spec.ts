@@ -8,7 +8,10 @@ import * as postgres from '@quorumkit/cache/postgres';
 
 const price = 'select price from toys where id = 1';
 
-/** Repeats a request, 50 ms apart on the cache's clock, until it reports a pause. Returns the number of requests. */
+/**
+ * Repeats a request, 50 ms apart on the cache's clock, until its cache status shows that caching of the route is
+ * paused. Returns the number of requests.
+ */
 async function loseUntilPaused({ advanceClock }: Instance, request: (count: number) => Promise<string>) {
   let count = 0;
   while (count < 1000 && !(await request(++count)).includes('paused')) advanceClock(50);

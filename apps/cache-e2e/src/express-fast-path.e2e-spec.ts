@@ -122,7 +122,7 @@ interface Setup {
   readonly prepare?: (app: NestExpressApplication) => unknown;
 }
 
-/** Replaces a method of each response with one that reports the first argument in a header. */
+/** Wraps the named method of each Express response, so that it copies its first argument into `x-observed`. */
 function observing(name: 'json' | 'send' | 'end'): Setup {
   const middleware = (_request: unknown, response: Response, next: () => void): void => {
     const original = response[name];
@@ -199,7 +199,7 @@ const setups: Record<string, Setup> = {
     return app.getUrl();
   }
 
-  /** Requests a miss, a hit, a HEAD, a revalidation and a request that the guard rejects. */
+  /** Sends requests that cause a cache miss, a hit, a HEAD response, a revalidation and a rejection by the guard. */
   async function transcriptOf(url: string): Promise<readonly object[]> {
     const requests: RequestInit[] = [
       {},

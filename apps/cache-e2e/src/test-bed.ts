@@ -18,7 +18,7 @@ import { Registry } from 'prom-client';
 import type { Cached, CachedOptions, CoherentCache, CoherentCacheModule } from '@quorumkit/cache';
 import type { followPostgres, FollowPostgresOptions, installSql } from '@quorumkit/cache/postgres';
 
-/** The package's exports: the real ones, or those of a build with a planted bug. */
+/** The exports of the cache package: the real ones, or those of a build with a planted bug. */
 export interface Build {
   readonly Cached: typeof Cached;
   readonly CoherentCache: typeof CoherentCache;
@@ -36,7 +36,7 @@ export interface Server {
 }
 
 export interface Route extends CachedOptions {
-  /** A function, or a query whose first value is the response. */
+  /** A route handler, or an SQL query whose first result value becomes the response. */
   readonly handler: string | ((request: Request) => unknown);
 }
 
@@ -65,9 +65,9 @@ export interface Instance {
   readonly cache: CoherentCache;
   readonly metrics: Registry;
   get(route: string, headers?: Record<string, string>): Promise<Reply>;
-  /** Moves the clock by which entries age. It does not affect the polls. */
+  /** Advances the clock by which cache entries age. It does not affect when the cache polls the database. */
   advanceClock(ms: number): void;
-  /** Requests the route until it is a hit, and returns the value. */
+  /** Requests the route until the response is a cache hit, and returns its value. */
   warm(route: string): Promise<unknown>;
 }
 
@@ -91,7 +91,7 @@ const schema = `
   create table users (id int primary key, name text); insert into users values (1, 'Ada');
   create table sessions (id int primary key, seen int); insert into sessions values (1, 0);`;
 
-/** An empty database that belongs to the ordinary role `app`, and Nest applications that follow it. */
+/** An empty database that the non-superuser role `app` owns, and Nest applications whose caches track its writes. */
 export class TestBed {
   readonly log: string[] = [];
   readonly url: string;

@@ -14,7 +14,8 @@ async function bootstrap(service: ServiceRun): Promise<void> {
   service.attach(app);
   const { host, port } = app.get<CatalogConfig>(catalogConfig.KEY);
   await service.listen(app, { host, port });
-  // The catalog is elected only once it listens. An unusable toy list is found then, and fails the start.
+  // A leader is elected only after the catalog listens, and it then loads the toy list. Wait for that, so that an
+  // unusable list fails the start.
   await app.get(StockLifecycle).untilLoaded();
 }
 

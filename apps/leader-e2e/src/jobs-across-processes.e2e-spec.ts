@@ -127,7 +127,8 @@ for (const [engine, isInstalled, startServer] of engines) {
       let [api, worker] = (await start(setups.a, setups.b)) as [JobProcess, JobProcess];
       await fleet.until('the handler is known', async () => (await api.call<JobStatus[]>('jobs', 'list')).length > 0);
       const [now, nextWeek] = [new Date(), new Date(Date.now() + 7 * 86_400_000)];
-      // Each user's requests are sent without waiting, so only their order decides the outcome.
+      // Each user's requests are sent without awaiting the previous one, so the result shows whether they are applied
+      // in order.
       const requestsOf = (user: number): unknown[][] => {
         const schedule = (at: Date, data: string) => ['schedule', 'digest', { id: `u${user}`, at, data }];
         const last = [schedule(now, 'due'), schedule(nextWeek, 'last'), ['unschedule', 'digest', `u${user}`]];
@@ -195,7 +196,8 @@ for (const [engine, isInstalled, startServer] of engines) {
         const killedAt = performance.now();
         await fleet.until('the interval runs again', () => follower.events.includes('poll'));
 
-        // The last heartbeat was at most a third of the lease ago.
+        // The leader's last heartbeat was at most a third of a lease before the kill, so a takeover within two thirds
+        // of a lease shows that the follower did not wait for the lease to expire.
         expect(performance.now() - killedAt).toBeLessThan((2 * jobsLeaseMs) / 3);
       });
 

@@ -16,7 +16,7 @@ import {
 const seconds = Number(process.env['ENGINES_SECONDS'] ?? 20);
 const waitMs = 120_000;
 
-/** Three processes on one server, with clients that propose commands continuously. */
+/** Three processes that store their log on one database server, and clients that propose commands continuously. */
 class Fleet {
   readonly gapsMs: number[] = [];
 
@@ -179,7 +179,7 @@ for (const [name, isInstalled, start] of kinds) {
       fleet = group;
 
       // A follower that has had no response from the leader yet cannot distinguish a crash from a wrong address, and
-      // waits for the lease.
+      // would wait for the leader's lease to expire.
       await group.until(
         'both followers have had a response from the leader',
         async () => (await group.leading.by.followers()) >= 2,

@@ -68,7 +68,7 @@ describe('a NestJS 12 application with ES modules and the packed libraries', () 
       await mkdir(dirname(file), { recursive: true });
       await writeFile(file, code);
     }
-    // As in a project of `nest new`, where a type in a decorated signature needs `import type`.
+    // `nest new` also sets `isolatedModules`, under which a type in a decorated signature needs `import type`.
     await compile(application, { isolatedModules: true });
   });
 

@@ -10,7 +10,7 @@ interface Row {
 
 const traceId = '1234'.repeat(8);
 
-/** Runs the fixture of recorded jobs as a group of three, whose leader is killed in the middle of a run. */
+/** Runs the `recorded-jobs` fixture as a group of three, and kills the leader while a job is running. */
 export async function expectJobsToOutliveAKill(application: string): Promise<void> {
   const places = [await aloneInItsGroup(), await aloneInItsGroup(), await aloneInItsGroup()];
   const LEADER_MEMBERS = places.map(({ url }, index) => `${index}=${url}`).join();

@@ -13,7 +13,7 @@ import { runTool } from '@toystore/simulate/testing/run-tool';
 const schedules = Number(process.env['SIMULATE_ORDER_SCHEDULES'] ?? 400);
 const moduleSchedules = Math.ceil(schedules / 2);
 const variantSchedules = Math.ceil(schedules / 6);
-/** Selects the protocol points whose names contain this text. */
+/** Limits the `order-points` campaign to the fault injection points whose names contain this text. */
 const points = process.env['SIMULATE_ORDER_POINTS'] ?? '';
 
 describe('the random fault schedules of the order service simulation', () => {
@@ -25,7 +25,7 @@ describe('the random fault schedules of the order service simulation', () => {
       'faults' | 'points' | 'happened',
       Readonly<Record<string, number>>
     >;
-    // A count of 0 means that the schedules never tested that fault, point or event.
+    // A count of 0 means that no schedule exercised that fault, fault injection point or event.
     expect(Object.entries({ ...faults, ...points, ...happened }).filter(([, count]) => count === 0)).toEqual([]);
   });
 

@@ -35,7 +35,7 @@ describe('a simulated follower with a higher priority than the leader', () => {
       const [without, taken] = [await run(seed, 0), await run(seed, takeoverStableMs)];
 
       expect(without.happened.get('priority took over')).toBeUndefined();
-      // It happens twice if the first leader did not have the highest priority either.
+      // The takeover happens twice if the initial leader did not have the highest priority either.
       expect(taken.happened.get('priority took over')).toBeGreaterThanOrEqual(1);
       expect({ seed, lost: taken.unanswered }).toEqual({ seed, lost: without.unanswered });
     }

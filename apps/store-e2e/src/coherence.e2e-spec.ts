@@ -72,8 +72,8 @@ describe('the stock that shoppers see', () => {
       // Faults are frequent, so that a short run has several. Each one ends before the next begins.
       meanGapMs: 1000,
       secondsMax: 300,
-      // The test machine may stall for seconds during an order. The catalog measures the exact wait for caches
-      // separately.
+      // An order may take this much longer than a lease, because the test machine may stall for seconds. The catalog
+      // measures the exact wait for caches separately.
       saleSlackMs: 5000,
       seed: 41,
       dataDir,

@@ -215,7 +215,7 @@ describe('a store under load with injected faults', () => {
           (await Promise.all(replicas.map(faultsOf))).every((faults) => (faults?.unsyncedBytes ?? 0) > 0);
         await until('the syncs of every replica are delayed', delayed);
 
-        // If an order had been acknowledged before it was durable, this kill would lose it.
+        // If an order had been acknowledged before it was durable, the kill that follows this wait would lose it.
         await until('an order is acknowledged while every replica has unsynced data', async () => {
           const countBefore = shoppers.acknowledged.length;
           await until('an order is acknowledged', () => Promise.resolve(shoppers.acknowledged.length > countBefore));

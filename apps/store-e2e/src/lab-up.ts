@@ -30,7 +30,7 @@ export async function startLab(dataDir: string, options: readonly string[] = [])
   const up = spawn(process.execPath, [labMain, 'up', '--data-dir', dataDir, '--port', String(port), ...options], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  // Not inherited: the lab must not have a terminal, even when the tests run in one.
+  // stderr is piped instead of inherited, because the lab must not have a terminal, even when the tests run in one.
   up.stderr.pipe(process.stderr);
   const exited = once(up, 'exit') as Promise<[number | null]>;
   let output = '';

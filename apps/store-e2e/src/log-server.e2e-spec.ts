@@ -49,7 +49,7 @@ interface Ready {
       await expect(startStore({ dataDir, env: { ENGINE: server.url, STORE_NAME: 'other' } })).rejects.toThrow(
         /has no store named other/,
       );
-      // A store that has no store-name file uses the processes' default name.
+      // Without a `store-name` file in the data directory, the services use their default store name.
       const again = await startStore({ dataDir, env: { ENGINE: server.url } });
       expect(await again.verify().finally(() => again.stop())).toMatchObject({ ok: true, orders: 1 });
     } finally {

@@ -83,7 +83,7 @@ describe('a running store', () => {
 
     const env: Record<string, string> = { ...order?.spec.env, PORT: String(port) };
     const same = await run([order?.spec.entry ?? ''], env);
-    // With its own address in the member list, the process gets as far as the lock on the folder.
+    // With its new port in the member list, the second process gets far enough to fail on the data folder's lock.
     const members = (env['MEMBERS'] ?? '').replace(order?.spec.env['PORT'] ?? '', String(port));
     const moved = await run([order?.spec.entry ?? ''], { ...env, MEMBERS: members });
 
@@ -112,7 +112,7 @@ describe('a running store', () => {
       'order-3',
     ]);
     expect(status.services.map(({ state }) => state)).toEqual(Array(5).fill('running'));
-    // Another replica may lead by now.
+    // The leader may have changed by now, so the test accepts any order replica.
     const killed = JSON.parse((await command('kill', 'leader')).stdout) as { name: string; pid: number };
     expect(killed.name).toMatch(/^order-/);
     expect(killed.pid).toBe(status.services.find(({ name }) => name === killed.name)?.pid);

@@ -6,7 +6,7 @@ import { startStoreUnderTest, until, type StoreUnderTest } from './store-under-t
 import { PatientShop } from './patient-shop.js';
 import { metStall } from './stalls.js';
 
-/** The longest that caches may delay a sale: the default lease and renewal guard, plus an allowance for timers. */
+/** The longest that caches may delay a sale: the default `leaseMs` and `renewGuardMs`, plus an allowance for timers. */
 const cacheWaitMsMax = 2_000 + 250 + timerAllowanceMs;
 
 const takeoverStableMs = 1000;

@@ -1,4 +1,5 @@
-// Starts a service from its bundle, and prints what a test cannot see from outside.
+// Starts a service from its bundle, and prints internal state as JSON for a test: whether the bundle and its code cache
+// are current, the loaded modules, and a stack trace.
 import { createRequire } from 'node:module';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -68,8 +68,8 @@ describe('a store with three catalog replicas', () => {
       reads: 20_000,
       meanGapMs: 1000,
       secondsMax: 300,
-      // The test machine may stall for seconds during an order. The catalog measures the exact wait for caches
-      // separately.
+      // An order may take this much longer than a lease, because the test machine may stall for seconds. The catalog
+      // measures the exact wait for caches separately.
       saleSlackMs: 5000,
       seed: 42,
       dataDir,

@@ -49,7 +49,10 @@ class Digests {
 @Module({})
 class JobsModule {}
 
-/** Starts two days after f488cf2 stored its schedules, because a finished schedule is forgotten after 30 days. */
+/**
+ * A clock that starts two days after the fixture's job schedules were stored (by release f488cf2), because a finished
+ * schedule is forgotten after 30 days.
+ */
 class ClockAfterStoring extends SystemClock {
   private readonly offsetMs = Date.parse('2026-12-29T00:00:00Z') - Date.now();
 
@@ -71,7 +74,7 @@ afterEach(async () => {
   app = server = dataDir = undefined;
 });
 
-/** Unpacks the folder of a one-member group. */
+/** Unpacks a fixture that contains the data folder of a single-member group. */
 async function folderFrom(fixture: string): Promise<Storage> {
   dataDir = await mkdtemp(join(tmpdir(), 'toystore-jobs-'));
   const archive = fileURLToPath(new URL(`../fixtures/${fixture}`, import.meta.url));

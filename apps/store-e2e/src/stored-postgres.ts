@@ -9,8 +9,8 @@ export function psql({ url }: TestServer, sql: string | Buffer): void {
 }
 
 /**
- * Restores a database of f488cf2. It contains the group `jobs`, whose secret is 40 times `x`, and the table `toys` with
- * the cache's trigger.
+ * Restores a database that release f488cf2 wrote. It contains the group `jobs`, whose secret is 40 times `x`, and the
+ * table `toys` with the cache's trigger.
  */
 export function restoreReleasedDatabase(server: TestServer): void {
   psql(server, gunzipSync(readFileSync(new URL('../fixtures/postgres-1.sql.gz', import.meta.url))));

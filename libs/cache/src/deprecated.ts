@@ -1,4 +1,4 @@
-// Names that a release exported from `@quorumkit/cache` and that are not supported. They must keep working.
+// Deprecated exports of `@quorumkit/cache`. They must keep working, because a published release exported them.
 
 export {
   /** @deprecated Use `createCoherentKeyv` of `@quorumkit/cache/cache-manager`. */

@@ -59,7 +59,7 @@ describe('the examples in the cache manual', () => {
     const named = (await Promise.all(pages.map((page) => examplesIn(page, inText)))).flat();
 
     const programOf = new Map(run);
-    // The other named examples need PostgreSQL, and `apps/packages-e2e` runs them.
+    // Compare only the examples that run here. The others need PostgreSQL, and `apps/packages-e2e` runs them.
     const written = named.filter(([name]) => programOf.has(name));
     expect(written).toEqual(written.map(([name]) => [name, programOf.get(name)]));
     expect(new Set(written.map(([name]) => name))).toEqual(new Set(programOf.keys()));

@@ -49,8 +49,8 @@ function authenticator(self: string): CallAuthenticator {
 }
 
 /**
- * The service that owns the stock. An order takes one item, and a read returns the value and the version from the same
- * event loop turn.
+ * A fake of the service that owns the stock quantities. An order takes one item, and a read captures the quantity and
+ * its version in the same event loop turn.
  */
 class Stock {
   epoch = 1;
@@ -60,7 +60,7 @@ class Stock {
     ['fox', 10],
   ]);
   reads = 0;
-  /** If set, the next read returns its result only after this gate opens. */
+  /** If set, the next read returns its result only after the test calls `open()` on this object. */
   holdNextRead: Gate<void> | undefined;
 
   async read(name: string) {

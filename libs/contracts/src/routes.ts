@@ -88,7 +88,6 @@ export const labCommandsPath = '/commands';
 export const labPagePath = ({ controlPort, token }: { readonly controlPort: number; readonly token: string }): string =>
   `/lab#lab=${controlPort},${token}`;
 
-/** The path of one order. */
 export const orderPath = (number: number): string => `/orders/${number}`;
 
 /** Returns the path that lists the committed orders with a number greater than `after`. Pass −1 for all orders. */

@@ -1,4 +1,4 @@
-// Names that a release exported from `@quorumkit/leader` and that are not supported. They must keep working.
+// Exports that an earlier release of `@quorumkit/leader` had, and that are no longer supported. They must keep working.
 
 export {
   /** @deprecated Use `@LeaderOnly()`. */

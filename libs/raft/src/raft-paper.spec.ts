@@ -538,7 +538,10 @@ describe('Raft §5.3, log replication', () => {
     );
   });
 
-  /** Raft figure 7: the leader of term 8 has terms 1 1 1 4 4 5 5 6 6 6; each follower, whatever it has, ends the same. */
+  /**
+   * Raft paper, figure 7: the leader of term 8 has a log with the terms 1 1 1 4 4 5 5 6 6 6. Each row is a follower's
+   * initial log, which must end up equal to the leader's.
+   */
   it.each([
     ['a', [1, 1, 1, 4, 4, 5, 5, 6, 6]],
     ['b', [1, 1, 1, 4]],

@@ -53,9 +53,9 @@ export class RaftState {
   role: Role;
   leader: ReplicaId | undefined;
   commitIndex: LogIndex;
-  /** Present while preCandidate or candidate. */
+  /** The current campaign. It is set only while the role is `preCandidate` or `candidate`. */
   campaign: Campaign | undefined;
-  /** Present while leader. */
+  /** The leader-only state. It is undefined while this replica is not the leader. */
   leadership: Leadership | undefined;
   incomingSnapshot: IncomingSnapshot | undefined;
 

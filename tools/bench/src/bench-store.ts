@@ -23,7 +23,7 @@ export const randomProduct = (): string => benchProducts[randomInt(benchProducts
 interface BenchStoreOptions {
   readonly env?: Record<string, string>;
   readonly products?: readonly string[];
-  /** The lab that starts the store. The default is the lab of this checkout. */
+  /** The function that starts the store. The default is `startStore` from this checkout's lab. */
   readonly start?: typeof startStore;
 }
 

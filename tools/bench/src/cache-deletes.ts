@@ -4,7 +4,7 @@ import { HmacAuthenticator } from '@toystore/service';
 export interface DeleteTarget {
   readonly name: string;
   readonly url: string;
-  /** The target's id in signatures. */
+  /** The node id of the target, to which the signed DELETE calls are addressed. */
   readonly receiver: string;
   /** Returns the collection and name for the n-th DELETE, counted from 1. */
   readonly key: (number: number) => string;

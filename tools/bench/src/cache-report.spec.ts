@@ -4,7 +4,9 @@ import { type CacheGeneration, reportCache, titles } from './cache-report.js';
 
 const extent = { rounds: 2, seconds: 0.5, connections: 16 };
 
-/** Builds a generation of two rounds from each contestant's CPU time per request, in µs. */
+/**
+ * Builds the results of one set of server processes from each contestant's CPU time per request in two rounds, in µs.
+ */
 function generation(micros: Readonly<Record<string, readonly [number, number]>>, deleteMs = 0.2): CacheGeneration {
   const took = (name: string) => ({ name, coldMs: [4], latenciesMs: [deleteMs, deleteMs] });
   return {

@@ -30,7 +30,10 @@ export interface CacheGeneration {
 interface Ratio {
   /** The median over all rounds. */
   readonly value: number;
-  /** The median, with the lowest and the highest median of a generation. */
+  /**
+   * The formatted median, followed by the range of the medians of the individual generations (sets of server
+   * processes).
+   */
   readonly text: string;
 }
 

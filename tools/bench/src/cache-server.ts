@@ -110,7 +110,7 @@ class OpenController {
   }
 }
 
-/** A route with another interceptor, which keeps hits in Nest's pipeline. */
+/** The cached route with a guard and `fastPath: false`, so that hits pass through Nest's request pipeline. */
 @Controller('products')
 @UseGuards(OpenGuard)
 class PipelineController extends OpenController {}

@@ -5,7 +5,10 @@ import { quantile } from './figures.js';
 import type { Measurement } from './measurement.js';
 import { type OrderSample, whileOrdering } from './order-load.js';
 
-/** Enough kills for a p99 that is not the slowest one. Each takes 5 to 15 s, most of it for the restart of the replica. */
+/**
+ * The default number of leader kills, which is enough for the p99 to differ from the maximum. Each kill takes 5 to 15
+ * s, mostly to restart the replica.
+ */
 export const killsDefault = 200;
 const killsMax = 10_000;
 /** Time from `kill -9` of the leader to the next acknowledged order. */

@@ -83,7 +83,7 @@ export async function benchGrowth({ orders = 10_000_000, seconds = 60 } = {}): P
 
 async function measure(dataDir: string, importFrom: string, seconds: number): Promise<Figures> {
   const imported = await startStore({ port: 'free', dataDir, importFrom, readyLimitMs: 600_000 });
-  // An import writes one monolithic snapshot. The load makes the replicas take their next snapshot, which is in parts.
+  // An import writes one monolithic snapshot. Run a load, so that the replicas replace it with a multi-part snapshot.
   await load(imported, seconds);
   await imported.stop();
 

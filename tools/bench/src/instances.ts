@@ -32,7 +32,7 @@ interface Rounds {
 
 interface Bench {
   readonly five: PriceFleet;
-  /** The same number of processes, each with an independent cache. */
+  /** A fleet with as many processes as `five`, in which each process has an independent cache. */
   readonly alone: PriceFleet;
   readonly redis: RedisServer | undefined;
   readonly rounds: number;

@@ -5,7 +5,7 @@ import { orderServiceNames } from './order-service-names.js';
 
 type Goal = Measurement['goals'][number];
 
-/** The store's minimum throughput as a multiple of the plain service's, by number of connections. */
+/** The store's minimum throughput as a multiple of the Fastify and PostgreSQL baseline's, by number of connections. */
 const plainRatiosMin: Readonly<Record<number, number>> = { 1: 0.6, 16: 1.4, 64: 2.5 };
 
 /** Reports all rounds: a table of throughput and latency with the goals, and a table of CPU time. */
@@ -94,7 +94,7 @@ export function ratesOf(rounds: readonly OrderRound[]): readonly number[] {
   return rounds.map(({ perSecond }) => perSecond);
 }
 
-/** Sorted by name, so that the rows do not depend on which replica was elected. */
+/** Returns the process roles sorted by name, so that the report's rows do not depend on which replica was elected. */
 export function rolesIn(rounds: readonly OrderRound[]): readonly string[] {
   return [...new Set(rounds.flatMap(({ cpuMicros }) => Object.keys(cpuMicros)))].sort();
 }

@@ -16,7 +16,7 @@ const warmUpMsMax = 120_000;
 export const warmUpChanges = 8_000;
 
 export interface Phase {
-  /** The counts, including stale responses, cover the lead-in too. */
+  /** The traffic counters, including stale responses. They also cover the untimed lead-in before the measurement. */
   readonly counts: PriceTraffic['counts'];
   readonly readsPerSecond: number;
   readonly changeMs: number;

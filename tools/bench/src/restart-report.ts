@@ -1,7 +1,7 @@
 import { quantile, round } from './figures.js';
 import type { Measurement } from './measurement.js';
 
-/** Times are in seconds, one for each round. */
+/** The results of the restart benchmark. Durations are in seconds, with one value for each round. */
 export interface RestartFigures {
   readonly opening: readonly number[];
   readonly loading: Readonly<Record<string, readonly number[]>>;
@@ -15,7 +15,7 @@ export interface RestartFigures {
   readonly violations: readonly string[];
 }
 
-/** A time is judged by its median, memory by the largest process. */
+/** Builds the report. Goals for durations use the median, and the goal for memory uses the largest process. */
 export function restartReport(figures: RestartFigures): Measurement {
   const time = (what: string, samples: readonly number[], goal: number) => ({
     what,

@@ -19,7 +19,7 @@ export async function loadingCpuSeconds(rounds: number): Promise<Readonly<Record
       const { stdout, stderr } = await promisify(execFile)('sh', command, { cwd: thisCheckout });
       if (!stderr.includes('PORT=none'))
         throw new Error(`${service} ended before it read its configuration: ${stderr}`);
-      // The last two are user and system time of the shell's children.
+      // The last two durations in the output are the user and system CPU time of the shell's child processes.
       const times = [...stdout.matchAll(/(\d+)m([\d.]+)s/g)].slice(-2);
       samples.push(times.reduce((sum, [, minutes, rest]) => sum + Number(minutes) * 60 + Number(rest), 0));
     }

@@ -22,7 +22,9 @@ export const products = [
 const endlessStock = 10_000_000;
 /** The highest restock level that the catalog accepts. */
 const restockLevelMax = 1_000_000;
-/** Passed to the catalog explicitly, so that the checks use the same values. The catalog's `renewGuardMs` is fixed. */
+/**
+ * The lease settings that the checks assume. `leaseMs` is passed to the catalog, whose `renewGuardMs` is a constant.
+ */
 export const leaseTimes: LeaseTimes = { leaseMs: 2_000, renewGuardMs: 250 };
 
 export interface ChaosStore {
@@ -36,7 +38,7 @@ export interface ChaosStoreOptions {
   readonly dataDir: string;
   /** The number of frontends, over which the shoppers are spread. Default 1. */
   readonly frontends?: number;
-  /** The number of catalogs. The victim `catalog` is their leader. Default 1. */
+  /** The number of catalog processes. A fault whose victim is `catalog` targets their leader. Default 1. */
   readonly catalogs?: number | undefined;
   /** Units of each product at the start, and after each restocking. */
   readonly stock?: number;

@@ -8,7 +8,7 @@ const traceEveryMs = 100;
 const statusEveryMs = 250;
 /** Crashes and partitions are known locally, so polling them is cheap. */
 const faultsEveryMs = 5;
-/** How long a message that one end has reported waits for the other end's report. */
+/** How long the recorder waits for a message's second trace entry (the sender's or the receiver's), in ms. */
 const pairingMs = 15_000;
 
 /**

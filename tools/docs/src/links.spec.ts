@@ -17,7 +17,10 @@ function pathsIn(folder: string): string[] {
 
 const sources = [...readdirSync(workspace), ...['docs', 'apps', 'libs', 'tools'].flatMap(pathsIn)];
 const pages = sources.filter((path) => path.endsWith('.md'));
-/** In backticks: a path into the workspace or a project, or a TypeScript file. `test/` is of the reader's application. */
+/**
+ * Matches a source path or a TypeScript file name in backticks. Paths under `test/` are skipped, because they refer to
+ * the reader's own application.
+ */
 const sourcePath = /`(?!test\/|[^`]*\bdist\b)((?:apps|libs|tools|docs|src)(?:\/[\w.-]+)+|\w[\w./-]*\.ts)\/?`/g;
 
 describe('the documentation', () => {

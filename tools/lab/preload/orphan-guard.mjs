@@ -24,7 +24,7 @@ if (isMainThread) {
     process.on('message', (message) => {
       if (message?.labSignal !== undefined) raise(message.labSignal);
     });
-    // These listeners would keep a process alive that has nothing left to do.
+    // Unreference the IPC channel, because its listeners would otherwise keep an idle process from exiting.
     process.channel.unref();
   } else {
     endWithTheLab();

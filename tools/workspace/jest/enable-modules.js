@@ -2,7 +2,7 @@
 const { spawnSync } = require('node:child_process');
 const vm = require('node:vm');
 
-// Nx also loads the configuration, to infer its targets.
+// Nx also loads the Jest configuration, to infer its targets, and must not be restarted.
 const isJest = /[\\/]jest(\.js)?$/.test(process.argv[1] ?? '');
 
 if (isJest && vm.SourceTextModule === undefined) {

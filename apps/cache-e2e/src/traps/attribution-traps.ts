@@ -20,7 +20,10 @@ function batchOfTwo(bed: TestBed): () => Promise<unknown> {
     });
 }
 
-/** Two loads run a query of their own and then get the price through `shared`. Both must depend on its table. */
+/**
+ * Runs two cache loads that each make their own query and then get the price through `shared`. Asserts that a price
+ * update invalidates both entries.
+ */
 async function expectBothFresh(bed: TestBed, shared: () => Promise<unknown>): Promise<void> {
   const { cache } = await bed.start();
   const both = (load: () => Promise<unknown>): Promise<unknown[]> =>

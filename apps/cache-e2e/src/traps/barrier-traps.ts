@@ -7,7 +7,10 @@ import { expectFreshAfter, type Trap } from './trap.js';
 
 const setPrice = 'update toys set price = 11';
 const price = 'select price from toys where id = 1';
-/** Several writes, because the poll or the catalog check that runs every second can hide a bug for one of them. */
+/**
+ * The tests write several prices, because the cache's poll or its check of the system catalog, which runs every second,
+ * can hide a bug for a single write.
+ */
 const prices = [11, 12, 13, 14, 15, 16, 17, 18];
 const trimNow = `update quorumkit_cache.last_trim set trimmed_at = 'epoch'; select quorumkit_cache.trim_log()`;
 

@@ -9,7 +9,7 @@ const price = 'select price from toys where id = 1';
 const name = 'select name from users';
 const countView = 'update sessions set seen = seen + 1';
 
-/** Requests the route for tenants a and b, and requires that each is served, and then hit, with its own response. */
+/** Requests the route as tenants a and b. Asserts that each gets its own response, also on a cache hit. */
 async function expectOwnResponses({ get }: Instance, route: string, header = 'x-tenant'): Promise<void> {
   const replies = [];
   for (const tenant of ['a', 'b', 'a', 'b']) replies.push(await get(route, { [header]: tenant }));

@@ -7,7 +7,7 @@ const setPrice = 'update toys set price = 11';
 const catalog = 'postgres/catalog.js';
 const changeLog = 'postgres/sql/change-log.js';
 
-/** A query that must not be cached after the set-up. The superuser runs the set-up. */
+/** Creates a test case which asserts that `query` is not cached after the superuser has run the SQL in `setup`. */
 function uncached(title: string, setup: string, query: string, reason: RegExp, ...bugs: PlantedBug[]): Trap {
   return {
     title,

@@ -72,7 +72,7 @@ async function inTransaction(bed: TestBed, statements: readonly string[]): Promi
   client.release();
 }
 
-/** Situations in which the async context does not show whose query it is, or on which server it runs. */
+/** Test cases in which the async context does not show which request made a query, or on which server it runs. */
 export const sharingTraps: readonly Trap[] = [
   {
     title: 'a request joins the promise of another route after its first query',

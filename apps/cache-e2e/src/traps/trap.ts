@@ -14,7 +14,7 @@ export interface Trap {
 /** A replacement in the compiled package. The text must occur exactly once in the file. */
 export type PlantedBug = readonly [file: string, text: string, replacement: string];
 
-/** Caches the route, runs the write, and requires the next response to have the value. */
+/** Caches the route's response, runs the write, and asserts that the next response has the expected value. */
 export async function expectFreshAfter(
   { get, warm }: Instance,
   route: string,

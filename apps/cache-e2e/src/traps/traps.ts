@@ -14,7 +14,7 @@ export const traps: readonly Trap[] = [
   ...schemaTraps,
 ];
 
-/** Runs the trap against a build, in a new database. */
+/** Runs a test case (`trap`) against a build of the cache package, in a new database. */
 export async function attempt(trap: Trap, build: Build, server: Server): Promise<void> {
   const bed = await TestBed.open(build, server);
   await trap.run(bed).finally(() => bed.close());

@@ -4,9 +4,7 @@ import { type CatalogAudit, catalogRoutes, type ProductAudit } from '@toystore/c
 import { CatalogEpoch, type ProductFigures, StockStateMachine } from '@toystore/domain/catalog';
 import { openEpoch } from '../stock/open-epoch.js';
 
-/**
- * Serves the stock accounts of every product, for the checks that compare them with the orders and between catalogs.
- */
+/** Serves each product's stock figures, for the checks that compare them with the orders and between catalogs. */
 @Controller(catalogRoutes.audit)
 export class AuditController {
   constructor(
@@ -21,15 +19,15 @@ export class AuditController {
   }
 
   /**
-   * Returns this process's own copy, whether or not it is the leader. In an idle store, all copies are equal. The epoch
-   * is 0 if this process is not the leader.
+   * Returns this process's own copy of the stock figures, whether or not it is the leader. While no stock changes, all
+   * catalogs have equal copies. The epoch is 0 if this process is not the leader.
    */
   @Get('copy')
   copy(): CatalogAudit {
     return this.booksIn(this.epoch.current ?? 0);
   }
 
-  /** Exports the group's complete state, from which another store can be started. */
+  /** Exports the complete state of the replicated catalog, from which another toy store can be started. */
   @Get('state')
   @Header('content-type', 'application/octet-stream')
   state(): Uint8Array | undefined {

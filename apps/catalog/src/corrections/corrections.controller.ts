@@ -21,7 +21,10 @@ import { repeatLater } from '../stock/repeat-later.js';
 
 const suggestionsMax = 3;
 
-/** Applies corrections. Status 504 means that the outcome is unknown. After 4xx, 501 and 503, nothing was changed. */
+/**
+ * Applies an operator's corrections to toys. Status 504 means that the outcome is unknown. After 4xx, 501 and 503,
+ * nothing was changed.
+ */
 @Controller(catalogRoutes.corrections)
 export class CorrectionsController {
   constructor(

@@ -5,7 +5,7 @@ import { HmacAuthenticator, METRICS_REGISTRY } from '@toystore/service';
 import type { Registry } from 'prom-client';
 import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
 
-/** The number of HTTP connections to each frontend. They are used while no stream is open. */
+/** The number of HTTP connections to each frontend. Invalidations use them while no stream to it is open. */
 const connections = 8;
 
 /** Provides the `CachePublisher`, which grants leases to the frontends' caches and invalidates them with DELETE. */

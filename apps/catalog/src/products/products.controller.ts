@@ -25,7 +25,8 @@ export class ProductsController {
     const read = this.stock.list(page);
     if (read.kind === 'starting') throw catalogStarting();
     const { products, total, epoch, sequence } = read;
-    // Releases without paging reject unknown fields and never request a page, so only a page includes `total`.
+    // Only a paged response includes `total`. Clients of releases without paging would reject that unknown field, and
+    // they never request a page.
     return { products: products.map((product) => ({ ...product })), ...(!isWhole && { total }), epoch, sequence };
   }
 

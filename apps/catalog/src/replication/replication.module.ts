@@ -45,7 +45,7 @@ async function leaderOptions(
         dataDir,
         // Signs outgoing calls. The application's global guard verifies incoming ones.
         auth: authenticator.calling,
-        // A whole toy list is one command.
+        // An import writes a whole toy list as one log command, so the command size limit must allow for it.
         limits: { commandBytesMax: toyListBytesMax, ...(engine === undefined && { snapshotEveryBytes }) },
         ...(engine && { engine }),
         ...(faults && { decorate: { files: faults.files } }),

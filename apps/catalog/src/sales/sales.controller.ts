@@ -13,7 +13,10 @@ import {
 import type { FastifyReply } from 'fastify';
 import { SalesService } from './sales.service.js';
 
-/** The leader of the order group opens a session and sells in it, over HTTP or on a stream. */
+/**
+ * The routes through which the leader of the order replicas opens a sales session and debits the stock in it, over HTTP
+ * or on a stream.
+ */
 @Controller()
 export class SalesController {
   constructor(private readonly sales: SalesService) {}
@@ -42,7 +45,7 @@ export class SalesController {
     return { results: internalSaleViews(results, rawVersion) };
   }
 
-  /** Called before the first order with a field that earlier releases do not know. */
+  /** The order leader calls this route before it sends the first order with a field that earlier releases lack. */
   @Post(catalogRoutes.logVersion)
   @HttpCode(204)
   raiseLogVersion(@Body() { version }: LogVersionRequest): Promise<void> {

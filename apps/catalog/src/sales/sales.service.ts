@@ -15,7 +15,10 @@ import { CatalogMetrics } from '../stock/catalog-metrics.js';
 import { openEpoch } from '../stock/open-epoch.js';
 import { repeatLater } from '../stock/repeat-later.js';
 
-/** Sells to the order leader. Every method is safe to retry, and reports a rejection by throwing a `ProblemError`. */
+/**
+ * Debits the stock for the order leader. Every method is safe to retry, and reports a rejection by throwing a
+ * `ProblemError`.
+ */
 @Injectable()
 export class SalesService {
   constructor(
@@ -27,7 +30,7 @@ export class SalesService {
     private readonly logVersion: LogVersion,
   ) {}
 
-  /** Opens the session of the leader of `term`, which closes all earlier sessions. */
+  /** Opens the sales session of the order leader of Raft term `term`, which closes all earlier sessions. */
   async openSession(term: number): Promise<Extract<OpenedSession, { kind: 'till' }>> {
     const opened = await this.write('The session is not open yet', () => this.takeSales.openSession(term));
     if (opened.kind === 'fenced') throw this.fenced(opened.term, term);

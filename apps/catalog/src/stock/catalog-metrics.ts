@@ -25,7 +25,7 @@ export class CatalogMetrics {
       labelNames: ['product'],
       registers,
       collect() {
-        // Drops the series of removed toys.
+        // Reset the gauge, so that the time series of removed toys disappear.
         this.reset();
         for (const { name, current } of ledger.list().slice(0, toysShownMax)) this.set({ product: name }, current);
       },

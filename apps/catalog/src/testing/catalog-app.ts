@@ -48,7 +48,7 @@ export class CatalogApp {
       DATA_DIR: folder,
       TOYS_CSV: join(folder, 'toys.csv'),
       LEASE_MS: String(leaseMs),
-      // The tests trigger restocking themselves.
+      // The interval is so long that it never fires, because the tests trigger restocking themselves.
       RESTOCK_INTERVAL_MS: '1h',
       CLUSTER_SECRET: 's'.repeat(32),
       LOG_LEVEL: 'silent',
@@ -113,7 +113,6 @@ export class CatalogApp {
     return { status: statusCode, body: json<Record<string, unknown>>() };
   }
 
-  /** Returns the quantity of a product that is in stock. */
   async quantityOf(name: string): Promise<unknown> {
     return (await this.get(`/products/${name}`)).body['quantity'];
   }

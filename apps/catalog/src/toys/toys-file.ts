@@ -51,7 +51,7 @@ export class ToysFile implements InitialStock {
     }
   }
 
-  /** `lab up` shows this file in the terminal, whatever the log level is. */
+  /** Saves the report of the first import in a file, which `lab up` prints whatever the log level is. */
   private async record(report: FirstImport): Promise<void> {
     const { dataDir } = this.settings;
     try {

@@ -34,8 +34,8 @@ export class ToysController {
   }
 
   /**
-   * Imports a toy list. Without `apply=true` it only reports what would change. Clients send options to `/toys/imports`,
-   * because a catalog that would ignore them does not have that route.
+   * Imports a toy list. Without `apply=true` it only reports what would change. A client that sends import options uses
+   * `/toys/imports`. A catalog that would ignore the options lacks that route, so the request fails instead.
    */
   @Post(['', 'imports'])
   @HttpCode(200)

@@ -22,7 +22,7 @@ function correctStore(seed: number, restock: ModelOptions['restock']): ModelOpti
     seed,
     restock,
     stock,
-    // A refill of a toy that is not sold out is tolerated only if it restores the highest stock.
+    // The checks accept a refill of a toy that is not sold out only if it restores the toy's highest stock.
     level: restock === 'top-up' || restock === 'when-low' ? stock : pick(stock, 2, 7, 100),
     clients: pick(1, 2, 5, 12),
     visits: pick(5, 40),

@@ -4,12 +4,12 @@ import { firstOutsideOrder, otherShoppersNote } from './other-shoppers.js';
 import { totalQuantity, type ToyTimeline } from './toy-timeline.js';
 import { counted, omissionNote, orderNames, seconds } from './wording.js';
 
-/** Reads after fewer orders than this are not evidence that a cache is invalidated. */
+/** The check passes only if reads confirm the effect of at least this many orders. Fewer are too little evidence. */
 const confirmedOrdersMin = 3;
 /** Two increases of one toy's stock within this time are not attributed to a periodic restock. */
 const topUpIntervalMsMin = 1_000;
 
-/** A read that shows more stock than an earlier read leaves after the sales between them. */
+/** A read that shows more stock than an earlier read (`baseline`) minus the sales between the two reads. */
 interface Excess {
   readonly baseline: ReadEvent;
   readonly sales: readonly OrderEvent[];
@@ -69,7 +69,7 @@ function compareReads(timeline: ToyTimeline, restock: RestockRule): { confirmed:
       const mayRestock = baseline.quantity - timeline.soldAtMost(baseline, read.endedMs) <= restocksAtOrBelow;
       if (mayRestock && assumesRestock) continue;
       const sales = timeline.salesSince(baseline, last);
-      // Sales beyond the stock violate another requirement. A read of 0 after them is not stale.
+      // Overselling is reported by a separate check. A read of 0 after it is not stale, so the bound is at least 0.
       const expectedMax = Math.max(0, baseline.quantity + timeline.refundable(baseline) - totalQuantity(sales));
       if (read.quantity <= expectedMax) {
         if (expectedMax >= baseline.quantity) continue;
@@ -90,7 +90,7 @@ function compareReads(timeline: ToyTimeline, restock: RestockRule): { confirmed:
 /** Returns the highest stock at which the store may restock a toy. */
 function restockThreshold(restock: RestockRule): number {
   if (restock.kind !== 'sold-out') return -Infinity;
-  // Some stores consider a toy to have run out as soon as an order no longer fits.
+  // Some store implementations restock a toy as soon as its stock is too low for an order, even if it is not 0.
   return restock.level === undefined ? orderQuantityMax - 1 : 0;
 }
 

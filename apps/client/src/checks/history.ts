@@ -1,6 +1,9 @@
 import type { Mismatch, RequirementResult } from '@toystore/report';
 
-/** A request's times, in ms on one clock for all clients. `sentMs` precedes the first try and `endedMs` follows the last. */
+/**
+ * A request's times, in ms on one clock for all clients. `sentMs` precedes the first attempt and `endedMs` follows the
+ * last.
+ */
 interface Interval {
   readonly sentMs: number;
   readonly endedMs: number;
@@ -37,7 +40,10 @@ export interface HistoryRecorder {
   order(event: OrderEvent): void;
 }
 
-/** An order number that no client was given. `content` is absent if the lookup failed, so that the order may exist. */
+/**
+ * An order number that no client was given. `content` is absent if the lookup failed, in which case the order may or
+ * may not exist.
+ */
 export interface OtherOrder {
   readonly number: number;
   readonly content?: { readonly toy: string; readonly quantity: number };
@@ -45,7 +51,7 @@ export interface OtherOrder {
 
 /** Everything that the clients observed. Times count from the start of the first run. */
 export interface History {
-  /** The checks stay sound if reads are missing. */
+  /** The recorded reads. Some may be omitted, which never makes a check report a false violation. */
   readonly reads: readonly ReadEvent[];
   /** The number of reads that were not recorded because the history was full. */
   readonly readsOmitted: number;

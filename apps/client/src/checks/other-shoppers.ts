@@ -1,6 +1,9 @@
 import type { History, OrderEvent, OtherOrder } from './history.js';
 
-/** How many gaps are looked up in addition to those that the clients' own orders can explain. */
+/**
+ * How many skipped order numbers are looked up beyond those that rejected orders and orders with an unknown outcome can
+ * explain.
+ */
 const spareLookupsCount = 50;
 const spareFollowingCount = 4;
 const rejectedLookupsMax = 1_000;

@@ -82,7 +82,8 @@ function findShortfalls(timeline: ToyTimeline, restock: RestockRule): readonly S
   const seenLevel = highestRestockSeen(timeline);
   return timeline.sales.flatMap((last) => {
     const { opening } = timeline;
-    // Concurrent orders blur short periods, so the total of all sales is also compared with the first read.
+    // A check over a short period cannot count the orders that overlap its ends, so the total of all sales is also
+    // compared with the first read.
     const total = opening !== undefined && last === timeline.sales.at(-1) ? [opening] : [];
     const found = [...timeline.baselinesBefore(last.sentMs), ...total].flatMap((baseline): Shortfall[] => {
       const sales = timeline.salesSince(baseline, last);
@@ -110,8 +111,9 @@ function judgeRestock(
   const next = timeline.firstReadAfter(last.endedMs);
   if (!canSellOut(timeline, baseline, last)) {
     const reason = ' No combination of orders leaves exactly 0, so the toy had not sold out before.';
-    // Without a stated rule, the store may also refill a toy that is not sold out. That is excluded only if no read ever
-    // showed a restock, and the toy became empty although the orders could not have used up its highest stock.
+    // Without a known restock level, the store may also refill a toy that is not sold out. That is ruled out only if no
+    // read ever showed a restock, and the stock reached 0 although the orders could not have used up the toy's highest
+    // stock.
     const staysEmpty =
       next !== undefined && next.quantity <= 0 && timeline.soldAtMost(baseline, next.endedMs) < timeline.peak;
     if (restock.level !== undefined || (staysEmpty && seenLevel === undefined)) return { isProven: true, reason };
@@ -128,7 +130,7 @@ function judgeRestock(
 /** Whether some of the orders since `baseline` add up to exactly its stock (the subset sum problem, with a bit set). */
 function canSellOut(timeline: ToyTimeline, baseline: ReadEvent, last: OrderEvent): boolean {
   const bits = baseline.quantity + timeline.refundable(baseline) + 1;
-  // Beyond this size, the search would be slow and would practically always succeed.
+  // For a larger stock, the subset sum search would be slow and would practically always succeed.
   if (bits > subsetSumBitsMax) return true;
   const sums = timeline
     .ordersSince(baseline, last.endedMs)
@@ -136,7 +138,7 @@ function canSellOut(timeline: ToyTimeline, baseline: ReadEvent, last: OrderEvent
   return sums >> BigInt(baseline.quantity) !== 0n;
 }
 
-/** Returns the highest stock of a read that shows an increase, which is a lower bound of the restock level. */
+/** Returns the highest stock seen in a read that shows an increase. It is a lower bound of the restock level. */
 function highestRestockSeen(timeline: ToyTimeline): number | undefined {
   let highest: number | undefined;
   for (const read of timeline.reads) {

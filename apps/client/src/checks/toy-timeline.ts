@@ -2,8 +2,8 @@ import type { History, OrderEvent, ReadEvent, RestockRule } from './history.js';
 import { coveredSinceMs } from './other-shoppers.js';
 
 /**
- * The reads that serve as baselines, as offsets back from the latest read. One baseline is enough for soundness. Older
- * ones reveal a stock that is wrong in the latest read as well.
+ * Selects the earlier reads (baselines) that the checks compare with, as offsets back from the latest read. One
+ * baseline is enough for soundness. Older ones reveal a stock that is wrong in the latest read as well.
  */
 const baselineOffsets = [0, 1, 2, 4, 8, 16, 32];
 
@@ -77,7 +77,7 @@ export class ToyTimeline {
     return this.allOrders.quantity(baseline.sentMs, ms);
   }
 
-  /** Returns how many items `baseline` may show as sold that the store puts back when it rolls an order back. */
+  /** Returns how many items the read `baseline` may count as sold although their orders were later rolled back. */
   refundable(baseline: ReadEvent): number {
     return this.unplacedOrders.quantity(baseline.sentMs, baseline.endedMs);
   }

@@ -26,7 +26,7 @@ export async function checkStore(recorded: History, options: CheckOptions): Prom
   try {
     let history = recorded;
     let results = checkHistory(history, restock);
-    // Other shoppers can only excuse a suspicious stock, so the lookups are unnecessary if there is none.
+    // Orders of other shoppers can only explain away a suspected stock violation, so look them up only if one exists.
     if (results.some(({ id, examples }) => (id === 'fresh-stock' || id === 'no-overselling') && examples.length > 0))
       history = { ...history, otherOrders: await findOtherOrders(history, options) };
     // This project's store receives only the orders that the command line asks for, because it may be in production.
@@ -55,7 +55,8 @@ async function findOtherOrders(history: History, { connection, interruption }: C
       if (firstOutsideOrder({ ...history, otherOrders: found }) !== undefined) return found;
       continue;
     }
-    // Many stores fail on a number outside their list of orders. That is no reason to suspect another shopper.
+    // Many stores respond with an error to an order number outside the range that they have issued. That is no reason
+    // to suspect another shopper.
     if (outside.includes(number) && !connection.isOwnStore() && !interruption.giveUp.aborted) continue;
     found.push({ number });
     if (number > 0) return found;

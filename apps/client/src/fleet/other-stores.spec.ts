@@ -15,11 +15,14 @@ const error = (code: number): PeerAnswer => ({
   json: { error: { code, message: 'no' } },
 });
 
-/** A store with only the three routes of the assignment. It rejects query strings and ignores idempotency keys. */
+/**
+ * A store with only the three basic routes (get a product, place an order, get an order). It rejects query strings and
+ * ignores idempotency keys.
+ */
 class LabStore {
   readonly orders: { name: string; quantity: number }[] = [];
   readonly keysSeen: string[] = [];
-  /** Each replaces the response to one order, after the order was placed. */
+  /** Each entry replaces the response to one order, after the order was placed. */
   readonly faults: PeerAnswer[] = [];
   stock = 40;
   shownStock: number | undefined;

@@ -56,7 +56,10 @@ export interface FleetOptions {
 }
 
 const wrapUpMsDefault = 5_000;
-/** Each unavailable order costs all retries, so a store that stays down would otherwise delay the report for hours. */
+/**
+ * A session stops reading its orders back after this many consecutive failures. Each failure uses all retries, so a
+ * store that stays down would otherwise delay the report for hours.
+ */
 const readBackFailuresMax = 2;
 
 const systemClock: SessionClock = {

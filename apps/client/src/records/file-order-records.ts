@@ -135,7 +135,7 @@ async function openForAppending(path: string): Promise<{ handle: FileHandle; tex
   const handle = await open(path, 'a+');
   const bytes = await readFile(path);
   const completeBytes = bytes.lastIndexOf(0x0a) + 1;
-  // By path, because Windows cannot truncate through a handle that was opened for appending.
+  // Truncate by path, because Windows cannot truncate through a handle that was opened for appending.
   if (completeBytes < bytes.length) await truncate(path, completeBytes);
   return { handle, text: bytes.toString('utf8', 0, completeBytes) };
 }

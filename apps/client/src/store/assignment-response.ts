@@ -2,7 +2,7 @@ import type { TransportAnswer } from '@toystore/contracts';
 
 type Members = Readonly<Record<string, unknown>>;
 
-/** A response of any implementation of the assignment. */
+/** A response of any store that implements the three basic routes: get a product, place an order, get an order. */
 export interface AssignmentResponse {
   /** The HTTP status, or `error.code` if a response with status 2xx contains an error. */
   readonly status: number;
@@ -22,7 +22,7 @@ export function readAssignmentResponse({ status, body }: TransportAnswer): Assig
   const { data, error } = membersOf(document);
   const hasError = Boolean(error) && (typeof error !== 'object' || Object.keys(membersOf(error)).length > 0);
   const code = integerMember(error, ['code']);
-  // An error without an HTTP status does not say whether the order was placed, which is what 500 means.
+  // An error body without a valid HTTP status code counts as 500, because the order may or may not have been placed.
   const embedded = code !== undefined && code >= 400 && code <= 599 ? code : 500;
   const effective = status < 300 && hasError ? embedded : status;
   const message = textMember(error, ['message']) ?? (typeof error === 'string' ? error : text);

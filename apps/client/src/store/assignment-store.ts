@@ -40,9 +40,9 @@ const protocolErrors: ReadonlySet<number> = new Set([401, 405, 411, 415]);
 const busyStatuses: ReadonlySet<number> = new Set([408, 429]);
 
 /**
- * A client for any implementation of the assignment. It sends no query strings, accepts the usual variations of status
- * codes and field types, and assumes nothing that only this project's store guarantees. In particular, an order may have
- * been placed after any 5xx response, including 503.
+ * A client for any store that implements the three basic routes: get a product, place an order, get an order. It sends
+ * no query strings, accepts the usual variations of status codes and field types, and assumes nothing that only this
+ * project's store guarantees. In particular, an order may have been placed after any 5xx response, including 503.
  */
 export class AssignmentStore implements ShopperApi {
   /** The name under which each order was sent, by order number. Some stores change the case of names. */

@@ -2,7 +2,7 @@ import type { FailedRequest } from '@toystore/report';
 
 export type Failure = Omit<FailedRequest, 'count'>;
 
-/** The number of groups for one route and status. Failures with further messages are counted in the last one. */
+/** The maximum number of distinct messages listed for one route and status. Further ones count towards the last. */
 const variantsMax = 3;
 
 /** Groups failed requests by route, status and message, in bounded memory. */
@@ -16,7 +16,7 @@ export class FailureLog {
     const kind = `${route} ${failure.status}`;
     const variants = this.variantsByKind.get(kind) ?? new Map<string, { count: number }>();
     this.variantsByKind.set(kind, variants);
-    // The system's reason in parentheses varies with the moment at which a connection breaks.
+    // Drop the system error in parentheses, because it varies with the moment at which a connection breaks.
     const text = failure.body ?? failure.error?.split(' (')[0] ?? '';
     // Words with digits are usually order numbers, ids or times, which differ between repetitions of one failure.
     const message = text.replace(/[\w-]+/g, (word) => (/\d/.test(word) ? '0' : word));

@@ -61,8 +61,9 @@ const absentToy = 'no-such-toy';
 const ownProblemType = 'urn:toystore:problem:';
 
 /**
- * Connects the clients to a store, and finds out whether it is this project's store or another implementation of the
- * assignment. It requests a toy that does not exist, because only this project's error responses have its problem types.
+ * Connects the clients to a store, and finds out whether it is this project's store or another implementation of its
+ * basic routes. It requests a toy that does not exist, because only this project's error responses have its problem
+ * types.
  */
 export class StoreConnector {
   /** Undefined until the store has responded to the request that identifies it. */
@@ -126,7 +127,8 @@ export class StoreConnector {
   private async tryToFindToys(link: Link): Promise<readonly string[]> {
     await this.identify(link);
     if (this.kind === undefined) {
-      // Either the store is down, or it cannot handle an unknown toy. If it serves toys and then fails again, it is the latter.
+      // The store was not identified: it is down, or it fails on a request for an unknown toy. If it serves the toys
+      // and the identification then fails again, it is another implementation.
       await this.requestToys(link);
       await this.identify(link);
       this.kind ??= 'other';
@@ -177,7 +179,10 @@ export class StoreConnector {
     });
   }
 
-  /** Prefers the message of the cause, because it does not matter here whether the request was sent. */
+  /**
+   * Describes why the toys could not be fetched. The message of the error's cause is preferred, because it does not
+   * matter here whether the request was sent.
+   */
   private reasonOf(error: Error): string {
     const hint = 'if it has only the three routes of the assignment, name its toys with --toys';
     const needsHint = this.options.toys === undefined && this.kind !== 'own';

@@ -20,7 +20,8 @@ export class CacheLease implements OnModuleInit {
         ? { ready: true }
         : { ready: false, reason: 'no lease from the catalog is in force' },
     );
-    // Requests in flight then bypass the cache, and no sale has to wait for this frontend.
+    // The lease is released before shutdown, so that requests in flight bypass the cache and no sale has to wait for
+    // this frontend.
     this.beforeShutdown.add('give the lease back', () => this.renewer.stop());
   }
 

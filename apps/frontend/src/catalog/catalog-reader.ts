@@ -50,7 +50,8 @@ export class CatalogReader {
       const response = await this.query((remainingMs) => this.catalog.getProduct(name, { deadlineMs: remainingMs }));
       return response.kind === 'absent' ? response : undefined;
     } catch (error) {
-      // The caller only needs a suggestion for an order whose outcome is known, so this error must not fail it.
+      // The caller only wants a "did you mean" suggestion for a rejected order, so this error must not fail its
+      // request.
       if (error instanceof UnexpectedAnswerError) return undefined;
       throw error;
     }

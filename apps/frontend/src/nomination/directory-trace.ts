@@ -25,7 +25,8 @@ export function traceTo(logger: JsonLogger, group = 'election'): (event: Directo
     const isRepeated = kind === 'doubted' && isDoubted;
     if (kind === 'doubted') isDoubted = true;
     if (kind === 'adopted') isDoubted = false;
-    // A member of another store responds at this address, which an operator has to correct.
+    // A member of another toy store responds at this address. That is logged as an error, because an operator has to
+    // correct it.
     const isOtherGroup = kind === 'memberFailed' && event.what === 'group';
     const level = isOtherGroup ? 'error' : isRepeated ? 'debug' : levels[kind];
     logger.write(level, `${group}: ${kind}`, facts);

@@ -59,7 +59,8 @@ export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdow
     });
     this.directory.start();
 
-    // A decorator cannot read the configuration, so another HEARTBEAT_INTERVAL_MS replaces the job's timer here.
+    // A decorator cannot read the configuration, so the job's timer is replaced here if HEARTBEAT_INTERVAL_MS differs
+    // from the default.
     const { heartbeatIntervalMs } = this.config;
     if (heartbeatIntervalMs === heartbeatIntervalMsDefault) return;
     this.scheduler.deleteInterval(heartbeatName);

@@ -15,7 +15,7 @@ const stream = {
   takes: ({ method, path }: Pick<TransportCall, 'method' | 'path'>) => method === 'POST' && path === orderRoutes.orders,
 };
 
-/** HTTP connections to one replica. */
+/** The maximum number of HTTP connections to one replica. */
 const connections = 64;
 
 /**

@@ -6,8 +6,8 @@ import { productKeyInPath } from '@toystore/domain/products';
 import { type FastPath, JsonLogger, RequestLog, ServiceAdapter } from '@toystore/service';
 
 /**
- * Serves cached products before Nest sees the request, provided that this skips nothing. As soon as the route has a
- * guard or another interceptor, or the application has middleware, every request goes through Nest instead.
+ * Serves cached products before Nest sees the request, provided that no application code is bypassed. As soon as the
+ * route has a guard or another interceptor, or the application has middleware, every request goes through Nest instead.
  */
 @Injectable()
 export class HitPath implements OnApplicationBootstrap {

@@ -5,13 +5,11 @@ import { pagesMax } from '../catalog/catalog-reader.js';
 import { ParsedBy } from '../validation/parsed-by.decorator.js';
 import { unknownProduct } from './unknown-product.js';
 
-/** The parameters of `/products/:name`. */
 export class ProductParams {
   @ParsedBy(parseProductName, (name) => unknownProduct(String(name)))
   readonly name!: string;
 }
 
-/** The query of `GET /products`. */
 export class ProductListQuery {
   @IsOptional()
   @ParsedBy(

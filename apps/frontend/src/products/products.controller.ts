@@ -74,7 +74,7 @@ export class ProductsController {
     key: ({ name }) => productKeyInPath(name),
     notFound: ({ name }) => unknownProduct(name),
     public: true,
-    // No hook in Fastify is needed, because `HitPath` serves the hits.
+    // The cache's own Fastify hook is not needed, because `HitPath` serves the cache hits.
     fastPath: false,
   })
   @ApiOperation({

@@ -41,7 +41,10 @@ export class SuggestionsService {
   }
 }
 
-/** A variant of the product's own key, so that every invalidation of that name covers it. */
+/**
+ * Returns the cache key of a suggestion. It is a variant of the product's key, so every invalidation of that product
+ * name covers it.
+ */
 function keyOf(name: string): string {
   return variantOf(productKey(name), 'suggestion');
 }

@@ -10,10 +10,10 @@ import { exchangeRaw } from '../testing/raw-exchange.js';
 const catalog = new MemoryCatalog()
   .set('tux', { priceCents: 2599, quantity: 100 })
   .set('ball/', { priceCents: 100, quantity: 1 });
-/** Has the toys cached, and serves them on the fast path. */
+/** The frontend that has the toys cached, and serves them on the fast path. */
 let warm: NestFastifyApplication;
 let warmHits = 0;
-/** Has no lease, so every request goes through Nest to the catalog. */
+/** The frontend without a cache lease, so every request goes through Nest to the catalog. */
 let cold: NestFastifyApplication;
 
 beforeAll(async () => {

@@ -140,7 +140,7 @@ const callMs = 60_000;
     cpSync(backup, data, { recursive: true });
     await server.restart();
     await after.open();
-    // This write gets the same revision as the lost one.
+    // This write gets the same etcd revision as the write that was lost by restoring the backup.
     expect(await append(after, 2, 's1', 'other')).toBe('appended');
 
     await before.read(0, 1).catch(() => undefined);

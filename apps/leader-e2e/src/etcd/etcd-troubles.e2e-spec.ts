@@ -43,7 +43,7 @@ async function openErrorOf(url: string, options: EtcdOptions = {}): Promise<stri
   it('reports that the JSON gateway of etcd is disabled', async () => {
     await server.restart(['--enable-grpc-gateway=false']);
 
-    // Members with the same error share one sentence.
+    // The message names both etcd members in one sentence, because they failed with the same error.
     expect(await openErrorOf(`${server.url},${server.url.replace('127.0.0.1', 'localhost')}`)).toMatch(
       /^etcd at 127\.0\.0\.1:\d+, localhost:\d+ responded with 404.*without --enable-grpc-gateway=false/,
     );

@@ -186,7 +186,7 @@ class Nothing {
     while (!String(await log.read(1, 1).catch(String)).includes('passwordFile cannot be read')) await sleep(50);
     writeFileSync(passwordFile, 'n/e:w\n');
 
-    // A rejected password is not retried for a moment.
+    // After etcd rejects a password, the client waits briefly before it authenticates again, so poll until it has.
     let found = await log.read(1, 1).catch(() => undefined);
     while (found === undefined) {
       await sleep(50);

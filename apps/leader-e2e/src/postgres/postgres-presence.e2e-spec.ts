@@ -35,7 +35,10 @@ import { postgres } from '@quorumkit/leader/postgres';
     return { presence, noticed };
   }
 
-  /** The first result other than `held`. Polls fail while the server is down. */
+  /**
+   * Polls the presence until the result is not `held`, and returns that result. Failed polls are retried, because the
+   * server may be down.
+   */
   async function afterEnd(log: SharedLog, presence: Presence): Promise<PresencePoll> {
     for (; ; await sleep(20)) {
       const found = await log.pollPresence?.(presence, 1).catch(() => undefined);

@@ -62,7 +62,7 @@ async function promote(standby: TestServer): Promise<void> {
     log.append(slot, slot === 1 ? 'genesis' : `s${slot - 1}`, id, Buffer.from(`record ${slot}`));
   const idsOf = async (from: number): Promise<readonly string[]> => (await follower.read(from, 10)).map(({ id }) => id);
 
-  /** Backends whose commit waits for the standby. */
+  /** Returns the pids of the PostgreSQL backends whose commit is waiting for the standby. */
   async function waiting(): Promise<readonly number[]> {
     const { rows } = await admin.query<{ pid: number }>(
       `SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'`,
@@ -91,7 +91,7 @@ async function promote(standby: TestServer): Promise<void> {
 
     expect(await idsOf(2).catch(() => 'unknown')).toBe('unknown');
     expect(await append(2).catch(() => 'unknown')).toBe('unknown');
-    // It is equally unknown whether another write has taken the slot.
+    // An append with another id also has an unknown outcome, because the row in this slot is not replicated yet.
     expect(await append(2, 'other').catch(() => 'unknown')).toBe('unknown');
   });
 
@@ -135,7 +135,7 @@ async function promote(standby: TestServer): Promise<void> {
         () => 'opened',
         (error: unknown) => error,
       );
-    // The primary has just been restarted, so the standby is not following it for a moment.
+    // Retry, because the primary has just been restarted and the standby needs a moment to reconnect to it.
     expect(
       await repeated(async () => {
         const rejection = await tryOpen();

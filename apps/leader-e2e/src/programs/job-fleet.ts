@@ -13,11 +13,11 @@ export interface ProcessSetup {
   readonly members?: readonly MemberOptions[] | undefined;
   readonly lead?: boolean;
   readonly leaseMs?: number;
-  /** The providers that the process has. Default: `work`. */
+  /** The job providers of `job-process.ts` that the process registers. Default: only `work`. */
   readonly has?: readonly ('work' | 'polling')[];
   /** Whether the process runs without an HTTP server. */
   readonly isWorker?: boolean;
-  /** Whether the process waits in a bootstrap hook until the test opens its gate. */
+  /** Whether the process blocks in a bootstrap hook until the test calls its `open` method. */
   readonly startsSlowly?: boolean;
   readonly env?: Readonly<Record<string, string>>;
 }

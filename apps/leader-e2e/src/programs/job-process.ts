@@ -31,7 +31,7 @@ const gate = new EventTarget();
 const onRequest = { disabled: true, retries: 3, retryDelayMs: 0 };
 
 class Work {
-  /** Runs until the test opens the gate, or its signal is aborted. */
+  /** Runs until the test calls the process's `open` method, or the job's signal is aborted. */
   @LeaderCron('0 0 1 1 *', { name: 'long', ...onRequest, graceMs: 120_000 })
   async long(_: Fence, signal: AbortSignal, { attempt }: JobRun): Promise<void> {
     report(`long #${attempt}`);

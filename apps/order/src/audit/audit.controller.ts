@@ -16,7 +16,7 @@ export class AuditController {
     private readonly groups: LeaderGroups,
   ) {}
 
-  /** Exports the group's complete state, from which another store can be started. */
+  /** Exports the complete state of the order group, from which another toy store can be started. */
   @Get('state')
   @Header('content-type', 'application/octet-stream')
   state(): Uint8Array | undefined {

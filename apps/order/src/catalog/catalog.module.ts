@@ -3,7 +3,7 @@ import { PeersModule } from '@toystore/cluster';
 import { CatalogClient } from '@toystore/contracts';
 import { CatalogConnection } from './catalog-connection.js';
 
-/** Provides the `CatalogClient`, through which the leader sells orders. */
+/** Provides the `CatalogClient`, through which the leader debits the stock for orders. */
 @Module({
   imports: [PeersModule],
   providers: [

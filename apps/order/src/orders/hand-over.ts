@@ -27,7 +27,7 @@ export class HandOver implements OnModuleInit {
 
   private async run(): Promise<void> {
     await this.groups.find('orders')?.handOver((what, error) => {
-      // This is the normal case for the last replica of a store that stops.
+      // A failed transfer is normal for the last running replica when the whole toy store shuts down.
       if (error instanceof TransferFailedError) this.logger.log('stopping as leader, because no replica took over');
       else this.logger.warn(`${what}: ${String(error)}`);
     });

@@ -9,8 +9,8 @@ const all: Columns = [...required, ...optionalFields.map(({ field }) => field)];
 const allWithCost: Columns = [...all, 'cost'];
 
 /**
- * The optional columns appear once an order needs one. Until then, the file has the columns of earlier releases.
- * `cost` always follows all other columns, so that these keep their positions.
+ * Returns the columns of `orders.csv`. The optional columns appear once an order needs one. Until then, the file has
+ * the columns of earlier releases. `cost` always follows all other columns, so that these keep their positions.
  */
 export function columnsOf({
   hasOptionalContent,

@@ -136,7 +136,7 @@ describe('OrdersProjection (writes orders.csv)', () => {
     first.projection.onApplicationBootstrap();
     await first.projection.onApplicationShutdown();
     const whole = await readFile(path, 'utf8');
-    // A restart does not check this part of the file.
+    // Corrupt an early row. A restart verifies only the end of the file, so it does not notice this change.
     await writeFile(path, whole.replace('\n1,', '\n7,'));
 
     const again = replica();

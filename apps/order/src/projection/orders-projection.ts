@@ -9,7 +9,7 @@ export const ordersCsvPathToken = Symbol('path of orders.csv');
 /** The maximum number of rows in one write. */
 const rowsPerWriteMax = 2_000;
 const retryDelayMs = 1_000;
-/** The number of orders between two marks. After a restart, the file is verified from the latest mark on. */
+/** The number of orders between two checkpoints (marks). A restart verifies the file from the latest one on. */
 const ordersPerMark = 10_000;
 /**
  * The pause between two writes under load. The file is only for people to read, and batching the rows lowers the cost
@@ -103,15 +103,16 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
     const file = await OrdersFile.open(this.path);
     this.file = file;
     const header = csvHeader(this.columns);
-    // A file with another header is rewritten, even if its marks match. Earlier releases wrote no byte-order mark.
+    // A file with another header is rewritten, even if its checkpoints (marks) match. Earlier releases wrote no
+    // byte-order mark.
     const isResumed = (await file.startsWith(header)) && (await this.goOnFromMark(file));
     if (!isResumed) await file.follow(header);
     return file;
   }
 
   /**
-   * Resumes from the latest mark, but only if the rows before it match this log. The file may be left over from another
-   * log.
+   * Resumes from the latest checkpoint (mark), but only if the rows before it match this log. The file may be left over
+   * from another log.
    */
   private async goOnFromMark(file: OrdersFile): Promise<boolean> {
     const { ledger } = this.machine;

@@ -15,7 +15,10 @@ import { observedPorts } from './observed-ports.js';
  */
 const snapshotEveryBytes = { inFolder: 2 * 1024 * 1024, onServer: 16 * 1024 * 1024 };
 
-/** On a busy machine, replicas that are started together become ready up to a few seconds apart. */
+/**
+ * How long a starting replica waits for each replica with a higher priority. On a busy machine, replicas that are
+ * started together become ready up to a few seconds apart.
+ */
 const priorityWaitMs = 5_000;
 
 /** This process's member of the group `orders`: leader election and the replicated log. */

@@ -7,9 +7,9 @@ export const instancesProgram = exampleIn(page, 'instances');
 export const trigger = exampleIn(page, 'trigger');
 
 /**
- * Returns the program with all three ways to invalidate after a write that bypasses the cache: the listener for
- * `trigger`, DELETE at `INTERNAL_PORT`, and a script that sets `PRICE`. Its TTL is longer than any test, and its write
- * timeout is longer than any stall.
+ * Returns the manual's program with all three ways to invalidate after a write from outside the application: a listener
+ * for a database trigger, a DELETE request to `INTERNAL_PORT`, and a script that runs if `PRICE` is set. Its TTL is
+ * longer than any test, and its write timeout is longer than any stall.
  */
 export function programWithOutsideWrites(): string {
   const edits = [

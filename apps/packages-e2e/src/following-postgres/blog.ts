@@ -22,7 +22,7 @@ export interface Reply {
   readonly isHit: boolean;
 }
 
-/** Ordered so that filling them in sequence satisfies their foreign keys. */
+/** The blog's tables, ordered so that filling them in sequence satisfies their foreign keys. */
 export const tables = ['sites', 'authors', 'categories', 'articles'] as const;
 export type Table = (typeof tables)[number];
 
@@ -98,7 +98,7 @@ export class Blog {
     await instance?.end('SIGKILL');
   }
 
-  /** The end of what the instance has logged. */
+  /** Returns the last part of the instance's log output. */
   async logOf(url: string): Promise<string> {
     return (await this.running.get(url)?.printed(''))?.slice(-3_000) ?? '';
   }

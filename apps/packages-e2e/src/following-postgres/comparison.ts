@@ -50,7 +50,7 @@ export class Comparison {
     return actual.flat().every(({ isHit }) => isHit);
   }
 
-  /** Compares until every path is a hit on every cached instance. A difference fails it, even if the next would match. */
+  /** Repeats the comparison until every path is a hit on every cached instance. Rejects on the first difference. */
   async untilAllHit(after: string): Promise<void> {
     let attempt = Promise.resolve(false);
     await untilTrue(() => (attempt = this.expectSame(after)).catch(() => true));

@@ -32,7 +32,7 @@ export function useBlog(application: () => string, stack: Stack, follow?: object
   return () => trial;
 }
 
-/** The differential test of one ORM. */
+/** Defines the tests that compare cached responses with uncached ones, for one ORM. */
 export function describeBlog(trial: () => Trial): void {
   /** Each test starts with all rows present and all responses cached, and a failure names the seed. */
   const test = (title: string, body: (trial: Trial) => Promise<void>): void =>
@@ -56,8 +56,8 @@ export function describeBlog(trial: () => Trial): void {
     await writes.toAllRows('categories');
     const explained: Record<string, unknown> = {};
 
-    // Request one path at a time, because the entries of concurrent requests may have to depend on more tables than
-    // they read.
+    // Request one path at a time, because the cache may attribute a query to every concurrent request, which would add
+    // tables to their entries.
     for (const [path, key] of [
       ['/articles', 'articles/index'],
       ['/articles/1', 'articles/1'],
@@ -125,7 +125,7 @@ export function describeBlog(trial: () => Trial): void {
       writes,
     }) => {
       await comparison.using([{ path: sharers.joiner }], async () => {
-        // The promise reads the categories before the second request arrives, and the authors after that.
+        // The shared promise reads the categories before the second request arrives, and the authors after that.
         for (const table of ['categories', 'authors'] as const) {
           await writes.toAllRows('articles');
           await sharePromise(blog, sharers);
@@ -200,13 +200,14 @@ export function describeBlog(trial: () => Trial): void {
     const urls = [...blog.cached, blog.uncached].flatMap((url) => paths.map((path) => url + path));
 
     await blog.database.crash();
-    // Backends outlive the server for a moment. Then every request fails, or waits in PgBouncer.
+    // PostgreSQL's backend processes outlive a crash for a moment. Wait until every request fails or hangs in
+    // PgBouncer.
     await untilTrue(async () => {
       const replies = await Promise.allSettled(urls.map((url) => request(url, { signal: AbortSignal.timeout(500) })));
       return replies.every((reply) => reply.status === 'rejected' || reply.value.status >= 500);
     });
     await traffic.runDuring(async () => {
-      // The server does not start while one of its previous backends is left.
+      // Retry, because PostgreSQL does not start while a backend process from before the crash is still running.
       await untilTrue(() => blog.database.restart().then(() => true));
       for (const url of urls) await untilTrue(async () => (await request(url)).status === 200);
     });

@@ -17,7 +17,7 @@ export interface Installed {
   readonly orms: string;
 }
 
-/** The application of `fixtures/blog` with `followPostgres`, on `pg`, TypeORM and MikroORM 7. */
+/** Tests the application of `fixtures/blog` with `followPostgres`, on `pg`, TypeORM and MikroORM 7. */
 export function describeFollowingPostgres(installed: () => Installed): void {
   describe('the test blog application in NestJS 12 with ES modules', () => {
     const application = (): string => join(installed().orms, 'blog');
@@ -52,7 +52,7 @@ export function describeFollowingPostgres(installed: () => Installed): void {
     const application = (): string => join(installed().folder, 'cache-alone');
     beforeAll(() => installNest11(application(), installed().libraries));
     const has = (path: string): boolean => existsSync(join(application(), 'node_modules', path));
-    /** The type of an export, with `require` and with `import`. */
+    /** Prints `typeof` of a package's export twice: as loaded with `require`, and as loaded with `import`. */
     const typesOf = (entry: string, name: string): Promise<string> => {
       const script = `import('${entry}').then((esm) => console.log(typeof require('${entry}').${name}, typeof esm.${name}))`;
       return run(application(), process.execPath, '-e', script);
@@ -85,7 +85,7 @@ export function describeFollowingPostgres(installed: () => Installed): void {
   });
 }
 
-/** The same application on the other supported ORMs. */
+/** Tests the application of `fixtures/blog` on the ORMs that `describeFollowingPostgres` does not cover. */
 export function describeOtherOrms(installed: () => Installed): void {
   describe('in NestJS 12 with ES modules', () => {
     const application = (): string => join(installed().orms, 'blog');
@@ -125,7 +125,8 @@ async function installNest11(application: string, libraries: readonly string[]):
 }
 
 async function buildOnNest11(application: string): Promise<void> {
-  // MikroORM requires one version for all its packages. The older pg makes it install a copy of its own.
+  // MikroORM requires one version for all its packages. The application's pg is older, so MikroORM gets its own copy of
+  // pg.
   const mikroOrm = ['@mikro-orm/core@7.2.5', '@mikro-orm/postgresql@7.2.5'];
   const orms = ['pg@8.16', '@types/pg@8', 'knex@3', 'kysely@0.28', ...mikroOrm];
   await run(application, 'npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', 'dataloader@2', ...orms);
@@ -133,10 +134,10 @@ async function buildOnNest11(application: string): Promise<void> {
   await build(application, ['typeorm', 'drizzle', 'prisma']);
 }
 
-/** @param absent the stores whose ORM this application has not installed */
+/** @param absent the files in `fixtures/blog/stores` whose ORM this application has not installed */
 async function build(application: string, absent: readonly string[]): Promise<void> {
   for (const store of absent) await rm(join(application, `src/stores/${store}.ts`));
-  // The declarations of ORMs name drivers that are not installed.
+  // `skipLibCheck` is needed, because the ORMs' type declarations import drivers that are not installed.
   await compile(application, { skipLibCheck: true });
 }
 
@@ -147,7 +148,7 @@ function describeStacks(application: () => string, stacks: Readonly<Record<strin
     (pooler === undefined || hasPooler(pooler) ? describe : describe.skip)(title, () => {
       const trial = useBlog(application, stack);
       describeBlog(trial);
-      // MikroORM 6 leaves triggers alone.
+      // Only MikroORM 7 needs these tests, because the schema synchronization of MikroORM 6 does not touch triggers.
       if (orm === 'MikroORM 7') describeSchemaSynchronization(trial);
     });
   }

@@ -1,7 +1,10 @@
 import type { Prng } from '@quorumkit/raft/testing';
 import type { Probe } from './comparison.js';
 
-/** Requests for two URLs. Each differs in one header from the first request for its URL, and has another response. */
+/**
+ * Returns requests for two URLs. Each differs in one header from the first request for its URL, and has a different
+ * response.
+ */
 export function headerProbes(random: Prng): readonly Probe[] {
   const first = random.integer(1, 3);
   const second = ((first + random.integer(0, 1)) % 3) + 1;

@@ -3,15 +3,15 @@ import { untilTrue } from '../counting.js';
 import { type Blog, request } from './blog.js';
 
 export interface Sharers {
-  /** The path whose request starts the promise. */
+  /** The URL path whose request starts the shared promise. */
   readonly starter: string;
-  /** The path whose request joins the promise after its first query has ended. */
+  /** The URL path whose request awaits the same promise, after the promise's first query has ended. */
   readonly joiner: string;
 }
 
 /**
- * Makes two requests share one in-flight promise on each cached instance. Neither path may have an entry. The bodies
- * are not compared, because even without a cache they may predate a write in `whilePaused`.
+ * Makes two requests share one in-flight promise on each cached instance. Neither URL path may be cached yet. The
+ * bodies are not compared, because even without a cache they may predate a write in `whilePaused`.
  */
 export async function sharePromise(
   blog: Blog,

@@ -5,7 +5,9 @@ import { paths } from './comparison.js';
 import type { Writes } from './writes.js';
 
 const readsPerWrite = 12;
-/** Repeated reads keep the hit rate well above the level at which the cache pauses a route. */
+/**
+ * Each URL is read repeatedly, which keeps the hit rate well above the level at which the cache stops caching a route.
+ */
 const readsPerUrl = 3;
 
 /**
@@ -15,7 +17,7 @@ const readsPerUrl = 3;
 export class Traffic {
   checked = 0;
   hits = 0;
-  /** By `table:id`. */
+  /** The latest acknowledged version of each row, keyed by `table:id`. */
   private readonly acknowledged = new Map<string, number>();
 
   constructor(

@@ -7,7 +7,9 @@ import type { Comparison } from './comparison.js';
 
 export interface Row {
   readonly id: number;
-  /** `table:id:version`. Each write takes a higher version, so a response shows which write it reflects. */
+  /**
+   * Has the form `table:id:version`. Each write takes a higher version, so a response shows which write it reflects.
+   */
   readonly name: string;
 }
 

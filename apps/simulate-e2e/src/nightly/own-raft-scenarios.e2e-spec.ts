@@ -11,7 +11,10 @@ import { scenarios } from '@toystore/teach/own-raft/scenarios/all-scenarios';
 const folder = mkdtempSync(join(tmpdir(), 'own-raft-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** The first scenario that the solved exercise fails after these changes. A blocked one counts only if none fails. */
+/**
+ * Returns the first scenario that the solved Raft exercise fails after these changes. A scenario that fails in its
+ * setup is returned only if no other one fails.
+ */
 function firstFailure(changes: readonly Change[], from = scenarios) {
   writeFileSync(join(folder, 'raft.ts'), starterWith([...solutions, ...changes]));
   const files = new StudentFiles(join(folder, 'raft.ts'));

@@ -10,7 +10,9 @@ import { until } from '../store-under-test.js';
 const run = promisify(execFile);
 
 const outputBytesMax = 64 * 1024 * 1024;
-/** The service exits by itself after this time without a request. It receives none during the build and the first test. */
+/**
+ * Podman's API service exits after this time without a request. It receives none during the build and the first test.
+ */
 const idleSecondsMax = 2400;
 /** Resource limits that a container can be granted even if the engine itself runs in a container. */
 const ulimits = { nofile: { soft: 1024, hard: 4096 }, nproc: { soft: 1024, hard: 4096 } };

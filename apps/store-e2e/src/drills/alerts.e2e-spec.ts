@@ -12,7 +12,7 @@ import { Runbook, type StoreInTrouble } from '../monitoring/runbook.js';
 const run = promisify(execFile);
 const runbook = new Runbook();
 
-/** Speeds Prometheus up: it scrapes every 0.5 s, and an alert that normally waits a minute fires after 2 s. */
+/** The factor by which Prometheus is sped up: it scrapes every 0.5 s, and a one-minute alert fires after 2 s. */
 const fast = 30;
 /** A speed-up factor that makes the alerts stricter: a disruption of one second counts as five. */
 const strict = 5;

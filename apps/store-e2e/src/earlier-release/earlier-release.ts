@@ -9,9 +9,15 @@ const hook = new URL('run-earlier.mjs', import.meta.url).href;
 /** The earlier release resolves its third-party packages from this folder. */
 const packages = fileURLToPath(new URL('../../../../node_modules', import.meta.url));
 
-/** The number of the previous release (f488cf2), whose processes run alongside the tested ones during a rolling upgrade. */
+/**
+ * The N in `fixtures/release-N.tar.gz` of the previous release (commit f488cf2), whose processes run alongside the
+ * tested ones during a rolling upgrade.
+ */
 export const previousRelease = 4;
-/** The number of 0bb942a, the last release without costs, corrections and run-time schedules. */
+/**
+ * The N in `fixtures/release-N.tar.gz` of commit 0bb942a, the last release without order costs, stock corrections and
+ * job schedules created at run time.
+ */
 export const release0bb942a = 3;
 
 /** An installation of an earlier release, which selected processes run until they are upgraded. */

@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import { once } from 'node:events';
 import { Controller, Module, Param, Post } from '@nestjs/common';
 import { ModuleRef, NestFactory } from '@nestjs/core';
-// A namespace import, because 0bb942a lacks some of the exports.
+// A namespace import, because an earlier release (commit 0bb942a) lacks some of the exports.
 import * as leader from '@quorumkit/leader';
 import { etcd } from '@quorumkit/leader/etcd';
 import { postgres } from '@quorumkit/leader/postgres';
@@ -35,7 +35,7 @@ class JobsController {
   @Handler('digest', { historyMax: 1000 })
   digest(): void {}
 
-  /** Never finishes on the first member. */
+  /** On `member-1`, this job runs until it is aborted. On the other members, it finishes immediately. */
   @leader.LeaderCron(never, { name: 'report', retries: 100, retryDelayMs: 0 })
   async report(_: leader.Fence, signal: AbortSignal): Promise<void> {
     if (NODE_ID === 'member-1') await once(signal, 'abort');

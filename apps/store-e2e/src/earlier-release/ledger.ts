@@ -15,6 +15,9 @@ export interface Ledger {
   readonly faults: readonly string[];
 }
 
-/** The client name of the job that proposes steps on the leader, until a step by `closing` has been applied. */
+/**
+ * The client name under which the leader's job proposes steps. The job stops once a step of the client named `closing`
+ * has been applied.
+ */
 export const jobName = 'job';
 export const closing = 'closing';

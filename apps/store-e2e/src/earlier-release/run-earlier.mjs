@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { isMainThread } from 'node:worker_threads';
 
-/** The folder of an `EarlierRelease`. */
+/** `EARLIER_RELEASE` is the folder in which `EarlierRelease` has installed the earlier release. */
 const { EARLIER_RELEASE: folder = '', DATA_DIR: dataDir = '' } = process.env;
 const run = join(folder, 'runs', basename(dataDir));
 

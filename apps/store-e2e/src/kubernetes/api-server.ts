@@ -13,7 +13,10 @@ import { hasEtcd, startEtcd, type TestServer } from '@quorumkit/leader/internal/
 
 const run = promisify(execFile);
 
-/** conda-forge: `micromamba create -c conda-forge kubernetes-server kubernetes-client`. */
+/**
+ * Whether etcd and the Kubernetes programs are installed. To install the latter, run `micromamba create -c conda-forge
+ * kubernetes-server kubernetes-client`.
+ */
 export const hasApiServer =
   hasEtcd &&
   spawnSync('kube-apiserver', ['--version']).status === 0 &&

@@ -25,7 +25,7 @@ type Budget = Controlled<{ currentHealthy: number; disruptedPods: Readonly<Recor
 export interface Deletion {
   readonly pod: string;
   readonly atSeconds: number;
-  /** How many other pods of the same StatefulSet were ready. */
+  /** How many other pods of the same StatefulSet were ready when this pod was deleted. */
   readonly othersReady: number;
 }
 
@@ -38,14 +38,15 @@ const stepSeconds = 5;
 
 /**
  * Stands in for the scheduler and the kubelet, on a virtual clock. It runs no containers: a pod is ready as soon as the
- * initial delay of its readiness probe has passed. Each StatefulSet must be named like its budget and its `app` label.
+ * initial delay of its readiness probe has passed. Each StatefulSet must have the same name as its PodDisruptionBudget
+ * and its `app` label.
  */
 export class SimulatedNode {
   /** The names of the pods whose readiness probe fails. */
   readonly failing = new Set<string>();
   readonly deletions: Deletion[] = [];
   private nowSeconds = 0;
-  /** By the pod's uid. */
+  /** The virtual time at which each pod started, keyed by the pod's uid. */
   private readonly startedAtSeconds = new Map<string, number>();
 
   constructor(private readonly server: ApiServer) {}
@@ -71,7 +72,9 @@ export class SimulatedNode {
     await until('all pods are updated and ready', () => this.advance(stepSeconds));
   }
 
-  /** Takes the pod's next step, and resolves to true if it has none left. */
+  /**
+   * Binds the pod to the node, deletes it or updates its readiness, as needed. Resolves to true if nothing was needed.
+   */
   private async sync(pod: Pod, pods: readonly Pod[]): Promise<boolean> {
     const { name, uid, labels, deletionTimestamp } = pod.metadata;
     const path = `/api/v1/namespaces/${this.server.namespace}/pods/${name}`;
@@ -110,7 +113,7 @@ function isReady({ metadata, status }: Pod): boolean {
   return ready?.status === 'True' && metadata.deletionTimestamp === undefined;
 }
 
-/** Whether the StatefulSet has all its pods, and both its own status and that of its budget describe them. */
+/** Whether the StatefulSet has all its pods, and both its own status and that of its disruption budget reflect them. */
 function isObserved({ metadata, spec, status }: StatefulSet, all: readonly Pod[], budgets: readonly Budget[]): boolean {
   const pods = all.filter((pod) => pod.metadata.labels['app'] === metadata.name);
   const updated = pods.filter((pod) => pod.metadata.labels['controller-revision-hash'] === status.updateRevision);

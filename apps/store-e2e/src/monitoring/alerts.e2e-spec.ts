@@ -13,7 +13,7 @@ const run = promisify(execFile);
 const runbook = new Runbook();
 const read = (file: string): Promise<string> => readFile(join(monitoringFolder, file), 'utf8');
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
-/** Installed copies of these rules have a `runbook_url` in docs/alerts.md. */
+/** The alerts whose released rules, which operators may still have installed, link to docs/alerts.md. */
 const alertsThatLinkedToOldPage = [
   'ToystoreNoLeader',
   'ToystoreStockNotShown',

@@ -9,10 +9,10 @@ import { until } from '../store-under-test.js';
 
 /** The monitoring configuration files that operators copy. */
 export const monitoringFolder = fileURLToPath(new URL('../../../../docs/monitoring/', import.meta.url));
-/** Debian: `apt-get install prometheus`. */
+/** Whether Prometheus is installed. On Debian, install it with `apt-get install prometheus`. */
 export const hasPrometheus = spawnSync('prometheus', ['--version']).status === 0;
 
-/** The base port that the files use. A store's other ports are offsets from it. */
+/** The base port that the files in docs/monitoring use. A store's other ports are offsets from it. */
 const basePortInFiles = 8080;
 
 export interface Alert {

@@ -38,7 +38,7 @@ export class Runbook {
 
   /**
    * Runs the commands of a section in order, changing only the store's ports and data directory. If the section links
-   * to the first response, those commands run first.
+   * to the section "First response", that section's commands run first.
    */
   async follow(heading: string, store: StoreInTrouble): Promise<void> {
     const section = this.section(heading);

@@ -44,7 +44,7 @@ const timeoutMs = 60_000;
   };
 
   const slot = (toy: string) => page.getByRole('button', { name: new RegExp(`^${toy}, version`) });
-  /** Requests the toy until it is cached. Reads are not cached while a machine stall has expired the lease. */
+  /** Requests the toy until it is cached. A stall of the test machine can expire the lease, which suspends caching. */
   const hold = (toy: string): Promise<void> =>
     until(`${toy} is cached`, async () => {
       await fetch(`${sut.store.url}/products/${toy}`);
@@ -173,7 +173,9 @@ const timeoutMs = 60_000;
   it('runs the guided tour by keyboard alone, and shows the result of each step that the store performs', async () => {
     const focused = () => page.evaluate('document.activeElement.textContent') as Promise<string>;
     const tourStep = page.locator('#tour-steps > li');
-    /** Runs the focused step, asserts that its guarantee held, and resolves to its result text. */
+    /**
+     * Runs the tour step that has the keyboard focus, asserts that its guarantee held, and resolves to its result text.
+     */
     const take = async (title: string): Promise<string> => {
       expect(await focused()).toBe(title);
       await page.keyboard.press('Enter');

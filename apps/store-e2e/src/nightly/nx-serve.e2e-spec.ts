@@ -29,7 +29,8 @@ function copyCheckout(copy: string): void {
   const parts = ['apps/catalog', 'apps/order', 'apps/frontend', 'libs', 'tools/lab', 'data/toys.csv'];
   for (const part of [...parts, 'tsconfig.base.json'])
     cpSync(join(workspace, part), join(copy, part), { recursive: true, preserveTimestamps: true, filter });
-  // The compiler's state names the packages by relative paths. With the wrong paths, it would check every file again.
+  // The `.tsbuildinfo` files refer to packages by relative paths. With the wrong paths, the compiler would check every
+  // file again.
   const packages = relative(copy, realpathSync(join(workspace, 'node_modules')));
   for (const file of readdirSync(copy, { recursive: true, encoding: 'utf8' })) {
     if (!file.endsWith('.tsbuildinfo')) continue;

@@ -90,8 +90,8 @@ describe('a store that records order costs, rolled back to the release 0bb942a t
     })) as [OrderRequest, OrderRequest, OrderRequest, OrderRequest];
     await store.place(first);
     await store.orderUntilSnapshots(replicas, '"prices"');
-    // The catalog stores the last sale as unrecorded (open) until the next batch. Meanwhile, price changes of other
-    // toys fill its log until it takes a snapshot.
+    // The catalog keeps the last sale open, as not yet recorded in the order log, until the next batch. Meanwhile,
+    // price changes of other toys fill its log until it takes a snapshot.
     await store.place(open);
     const others = Array.from({ length: 4_000 }, (_, count) => `${'toy '.repeat(12)}${count}`);
     let price = 0;

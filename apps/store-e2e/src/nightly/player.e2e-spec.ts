@@ -100,7 +100,10 @@ const foreign = writeRecording({
     },
   );
 
-  /** Opens a lesson, and returns a function that reads the texts of a part of its picture in both halves. */
+  /**
+   * Opens a lesson. The returned function reads the texts that match a selector in each of the lesson's two runs, with
+   * and without the rule.
+   */
   const openLesson = async (rule: string): Promise<(selector: string) => Promise<string[][]>> => {
     await page.goto(`${url}#${new URLSearchParams({ rule })}`);
     await page.getByRole('heading', { name: 'With the rule' }).waitFor();

@@ -36,7 +36,7 @@ if (!isPossible)
 
 (isPossible ? describe : describe.skip)('a store set up with the files in docs/three-machines', () => {
   const manual = new Manual();
-  /** Keyed by the last octet of the machine's address. */
+  /** The service processes of each machine, keyed by the last octet of its address. */
   const services = new Map<number, readonly ChildProcess[]>();
   let folder: string;
   let network: MachineNetwork;

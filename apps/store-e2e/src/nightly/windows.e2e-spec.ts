@@ -48,7 +48,7 @@ const services = ['catalog', 'order-1', 'order-2', 'order-3', 'frontend'];
     return services.map((name) => logOf(name).match(/"message":"stopped".*"clean":true/g)?.length ?? 0);
   }
 
-  /** Makes the lock of a service's log name another pid. */
+  /** Overwrites the pid in the lock file of a service's log. */
   function setLockPid(name: string, pid: number): void {
     const lock = readdirSync(wine.onDriveC(folder, name)).find((file) => /^orders\.lock-\d+$/.test(file));
     const path = wine.onDriveC(folder, name, String(lock));

@@ -6,7 +6,8 @@ const hooks = moduleOf(`export function load(url, context, next) {
   if (url.includes('/libs/demo/')) throw new Error('The demonstration is not installed.');
   return next(url, context);
 }`);
-// With source maps a service runs from its modules, which the hook sees, instead of its bundle.
+// With `--enable-source-maps`, a service loads its individual modules instead of its bundle, so the load hook sees
+// them.
 const NODE_OPTIONS = `--enable-source-maps --import ${moduleOf(`(await import('node:module')).register('${hooks}');`)}`;
 
 describe('services that cannot load the demo library', () => {

@@ -14,7 +14,7 @@ export async function canHaveMachines(): Promise<boolean> {
     await run(ip, ['netns', 'delete', name]);
     return true;
   } catch {
-    // Even root may lack this capability in a container.
+    // In a container, even root may not be permitted to create network namespaces.
     return false;
   }
 }

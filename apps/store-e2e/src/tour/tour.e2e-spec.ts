@@ -26,7 +26,7 @@ describe("the README's tour", () => {
         outputs.push((await promisify(exec)(command, { cwd: workspace, timeout: 120_000 })).stdout);
       }
     } finally {
-      // Ctrl-C
+      // SIGINT stops the store as Ctrl-C would.
       exitCode = await up.end('SIGINT');
       await rm(dataDir, { recursive: true, force: true });
     }

@@ -51,7 +51,7 @@ export class Wine {
     return join(this.folder, 'prefix/drive_c', ...path);
   }
 
-  /** Has cmd.exe run a command line in the checkout. A batch file keeps the line from being quoted a second time. */
+  /** Runs a command line with cmd.exe in the checkout. A batch file keeps the line from being quoted a second time. */
   type(commandLine: string): WineProcess {
     const batch = `typed-${this.fileCount++}.cmd`;
     writeFileSync(this.onDriveC(batch), `@cd /d C:\\store\r\n@${commandLine}\r\n`);
@@ -101,7 +101,8 @@ export class Wine {
       WINEDEBUG: '-all',
       // Keeps Wine from downloading Mono and Gecko, and from writing desktop menus.
       WINEDLLOVERRIDES: 'mscoree,mshtml,winemenubuilder.exe=',
-      // In quotes, `launch` does not take the option for a tracing agent, so the programs run from their bundles.
+      // The quotes hide `--require` from `launch`, which would take it for a tracing agent and not use the services'
+      // bundles.
       NODE_OPTIONS: '"--require=C:/store/apps/store-e2e/src/windows/wine-preload.cjs"',
       npm_config_update_notifier: 'false',
     };

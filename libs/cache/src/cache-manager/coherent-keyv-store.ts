@@ -43,7 +43,10 @@ export interface CoherentKeyvOptions {
 export class CoherentKeyvStore {
   readonly opts = Object.freeze({ dialect: 'coherent-cache', url: '' });
   namespace: string | undefined;
-  /** Undefined if another service owns the data, because its versions already show how old a value is. */
+  /**
+   * Guards `set` against values that were loaded before a write. Undefined if another service owns the data, because
+   * its versions already show how old a value is.
+   */
   readonly loads: OwnDataLoads | undefined;
 
   constructor(

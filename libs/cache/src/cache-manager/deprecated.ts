@@ -1,4 +1,4 @@
-// Names that a release exported from `@quorumkit/cache/cache-manager` and that are not supported. They must keep working.
+// Unsupported names that an earlier release exported from `@quorumkit/cache/cache-manager`. They must keep working.
 
 export {
   /** @deprecated Use `createCoherentKeyv`. */

@@ -7,7 +7,7 @@ import type { AwaitedSets, Read } from '../serving/awaited-sets.js';
 const readsMax = 10_000;
 
 export interface ReadInContext {
-  /** Identifies the cache. */
+  /** Identifies the cache that was read, because all caches share one async context. */
   readonly of: AwaitedSets;
   readonly read: Read;
   /**

@@ -173,7 +173,7 @@ describe('PoolCaller, a pooled HTTP client that signs its requests', () => {
 
     for (let number = 0; number < 20; number += 1) await remove('tux');
 
-    // Connections have timers of their own, a few at most.
+    // The margin allows for the few timers that the pool's connections have of their own.
     expect(timers()).toBeLessThan(before + 10);
   });
 });

@@ -5,8 +5,8 @@ import { invariant } from './invariant.js';
 
 /**
  * Marks a load as timed out while it is still running. This works like `failFill`, except that the load counts against
- * `fillsInFlightMax` until `releaseFill` is called. Otherwise, a hanging owner would receive an unlimited number of
- * concurrent requests.
+ * `fillsInFlightMax` until `releaseFill` is called. Otherwise, an unresponsive data source would receive an unlimited
+ * number of concurrent requests.
  */
 export function abandonFill<V>(cache: CoherentCacheState<V>, ticket: FillTicket): void {
   failFill(cache, ticket);

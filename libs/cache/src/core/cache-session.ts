@@ -58,7 +58,7 @@ export function takeGrant<V>(cache: CoherentCacheState<V>, session: string, gran
 export interface LeaseResponse {
   readonly session: string;
   readonly epoch: number;
-  /** The highest sequence that the owner had announced. */
+  /** The highest sequence number of a write that the owner of the data had announced when it responded. */
   readonly sequence: number;
   /** The time at which the heartbeat was sent. Like `receivedAt`, it is measured by the subscriber's clock. */
   readonly sentAt: number;

@@ -9,7 +9,10 @@ import { evictionPolicies } from './slots/eviction.js';
 import type { EvictionPolicy, Slots } from './slots/slots.js';
 import type { Version } from './version.js';
 
-/** The metadata that values and absences have in common. Times are in milliseconds on a monotonic clock. */
+/**
+ * The metadata that cached values and cached "not found" results (absences) have in common. Times are in milliseconds
+ * on a monotonic clock.
+ */
 interface EntryFacts {
   readonly version: Version;
   readonly readAt: number;
@@ -62,7 +65,7 @@ export interface CoherentCacheState<V> {
   readonly limits: CacheLimits;
   readonly rules: CoherenceRules;
   readonly values: Slots<CacheKey, Entry<V>>;
-  /** Absences are stored separately, so that requests for unknown names cannot evict values. */
+  /** Cached "not found" results. They are stored separately, so that requests for unknown names cannot evict values. */
   readonly absences: Slots<CacheKey, Entry<V>>;
   readonly privates: Slots<CacheKey, Entry<V>>;
   /** An index of the variants in `values`, `absences` and `privates`. */

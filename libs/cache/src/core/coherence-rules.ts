@@ -165,8 +165,8 @@ export function coherenceRulesOver(compare: CompareVersions): CoherenceRules {
 
     flushVoidsLoads: () => true,
 
-    // Lost invalidations have not raised the minimum versions of their keys either, and a value may come from a source
-    // other than a load of this session.
+    // Invalidations that were lost between two sessions have not raised the minimum versions of their keys, and a value
+    // may come from a source other than a load of this session.
     firstLeaseRaisesFloor: () => true,
 
     isOfThisSession: (own, requestSession) => own === requestSession,

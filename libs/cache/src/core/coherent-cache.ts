@@ -290,7 +290,7 @@ interface LoadFacts {
   readonly bytes?: number | undefined;
 }
 
-/** The result of a load: a value or an absence. */
+/** The result of a load: a value, or an absence, which means that the key has no value. */
 export type LoadResult<V> =
   (LoadFacts & { readonly kind: 'value'; readonly value: V }) | (LoadFacts & { readonly kind: 'absence' });
 

@@ -1,4 +1,4 @@
-// Names that a release exported from `@quorumkit/cache/core` and that are not supported. They must keep working.
+// Unsupported names that an earlier release exported from `@quorumkit/cache/core`. They must keep working.
 
 export {
   /** @deprecated Internal, and not part of the supported API. */

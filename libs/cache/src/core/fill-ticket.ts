@@ -23,7 +23,7 @@ export interface FillTicket {
   /** The session in which the load started. A load that started before a flush is never stored. */
   readonly session: string | undefined;
   readonly startedAt: number;
-  /** 1 for the first load, one more for each repetition. */
+  /** The attempt number: 1 for the first load, and one more each time the load is repeated. */
   readonly attempt: number;
   /** The key's minimum version when the load started. An owner that returns an older one has violated the protocol. */
   readonly floorAtStart: Version;
@@ -33,16 +33,16 @@ export interface FillTicket {
    */
   readonly shared: boolean;
   /**
-   * The tick at which the load counts as started (see `RecentChanges`). If it is set, `forget` of a group does not void
-   * the load, and `fill` checks the load's actual groups instead. If it is not set, `forget` of any group voids the
-   * load.
+   * The logical time (see `RecentChanges`) at which the load counts as started. If it is set, `fill` checks whether the
+   * load's own groups have been invalidated since then. If it is not set, invalidating any group without a version
+   * (`forget`) prevents the result from being stored.
    */
   readonly since?: number | undefined;
   fate: TicketFate;
 }
 
 /**
- * The first attempt plus three repetitions. After that, the waiting callers receive the last result, which is not
- * cached.
+ * The maximum number of attempts to load a key that keeps being invalidated while it loads. After the last attempt, the
+ * waiting callers receive its result, which is not cached.
  */
 export const attemptsMax = 4;

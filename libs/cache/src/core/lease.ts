@@ -29,8 +29,8 @@ export interface Grant {
 export const noLease: Lease = Object.freeze({ kind: 'none' });
 
 /**
- * Whether the lease is valid now. Every hit and every join checks this. An expired lease can become valid again through
- * a renewal.
+ * Whether the lease is valid now. The cache checks this before it serves a hit or lets a request share a load in
+ * flight. An expired lease can become valid again through a renewal.
  */
 export function leaseInForce(lease: Lease, now: number): boolean {
   return lease.kind === 'held' && now < lease.until;
@@ -51,7 +51,7 @@ export interface LeaseTerm {
    */
   readonly from: number;
   readonly leaseMs: number;
-  /** The time that is subtracted to allow for clock drift. */
+  /** The time that is subtracted from the lease duration to allow for clock drift. */
   readonly marginMs: number;
 }
 

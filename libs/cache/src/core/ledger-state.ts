@@ -59,7 +59,7 @@ export interface SubscribedSession {
   /** True if the session has exceeded `pendingKeysMax`. Its lease is no longer renewed. */
   condemned: boolean;
   readonly pending: Map<CacheKey, PendingKey>;
-  /** The mutations that only the end of this lease can release. */
+  /** The mutations that wait for this session's lease to expire, because no acknowledgement can release them. */
   waitingForLeaseEnd: MutationId[];
 }
 
@@ -76,9 +76,9 @@ export interface SubscriberLedger {
   readonly epoch: number;
   readonly graceEndsAt: number;
   readonly sessions: Map<string, SubscribedSession>;
-  /** The number of registrations in this run of the owner. */
+  /** The number of subscriber registrations since the owning service started. */
   grants: number;
-  /** The highest sequence that has been announced in this run of the owner. */
+  /** The highest write sequence number that has been announced since the owning service started. */
   sequence: number;
   /** The keys that have a queued invalidation and no DELETE in flight. */
   readonly ready: Set<PendingKey>;

@@ -1,6 +1,9 @@
 import { supersedes, type Session } from './session.js';
 
-/** The owner's side of the coherence rules, as one function per rule. The model checks remove them one at a time. */
+/**
+ * The coherence rules of the service that owns the data, as one function per rule. The model checks disable them one at
+ * a time, to show that each is needed.
+ */
 export interface OwnerRules {
   /** Whether a registration obtains a lease before the owner knows that its response reaches the subscriber. */
   registrationGetsLease(): boolean;

@@ -1,8 +1,8 @@
 import { baseOf, collectionOf, isGroup, wholeCollection, type CacheKey } from './cache-key.js';
 
 /**
- * The maximum number of keys in one generation (`newer` or `older`). A load that started before both generations is
- * treated as invalidated.
+ * The maximum number of keys in each of the maps `newer` and `older`. When `newer` is full, it replaces `older`. A load
+ * that started before a discarded record is treated as invalidated.
  */
 const keysMax = 8192;
 
@@ -15,11 +15,11 @@ export interface RecentChanges {
   tick: number;
   /** Every key is treated as invalidated at this tick. */
   everythingAt: number;
-  /** The last tick at which any group may have changed. */
+  /** The logical time at which a group of cache entries may last have been invalidated. */
   anyGroupAt: number;
   newer: Map<CacheKey, number>;
   older: Map<CacheKey, number>;
-  /** The newest tick in `older`. */
+  /** The logical time up to which the map `older` records invalidations. */
   olderThrough: number;
 }
 
@@ -47,7 +47,7 @@ export function noteChangeOfEverything(changes: RecentChanges): void {
   changes.anyGroupAt = changes.everythingAt;
 }
 
-/** Whether the key, the key that it is a variant of, or its collection has changed after the tick. */
+/** Whether the key, its base key (if it is a variant) or its collection was invalidated after the tick `since`. */
 export function keyChangedSince(changes: RecentChanges, since: number, key: CacheKey): boolean {
   if (changes.everythingAt > since) return true;
   return [key, baseOf(key), wholeCollection(collectionOf(key))].some((each) => changedAt(changes, each) > since);

@@ -7,9 +7,9 @@
  * still be serving.
  */
 export interface Session {
-  /** 32 lower-case hexadecimal digits. */
+  /** The random ID of the subscriber's process, as 32 lower-case hexadecimal digits. */
   readonly instance: string;
-  /** 1 or more. */
+  /** The number of this registration within the process, starting at 1. */
   readonly ordinal: number;
 }
 

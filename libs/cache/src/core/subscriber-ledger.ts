@@ -59,7 +59,7 @@ export function subscribe(ledger: SubscriberLedger, facts: SubscriberFacts, now:
 export interface Heartbeat {
   readonly subscriberId: string;
   readonly session: string;
-  /** The epoch from the response to the registration. `grant` comes from the same response. */
+  /** The owner's epoch, as the subscriber received it in the registration response, together with `grant`. */
   readonly epoch: number;
   readonly grant: number;
   /** The invalidations from earlier heartbeat responses that the cache has applied. */
@@ -116,7 +116,7 @@ export function recordResponder(ledger: SubscriberLedger, sessionName: string, r
 export interface Announcement {
   readonly mutation: MutationId;
   readonly keys: readonly CacheKey[];
-  /** The owner's sequence after the mutation. */
+  /** The owner's write sequence number after the mutation. */
   readonly sequence: number;
   /** If false, the invalidations are still delivered, but the mutation is released immediately. */
   readonly awaited: boolean;

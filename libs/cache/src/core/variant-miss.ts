@@ -7,7 +7,8 @@ import type { CoherentCacheState } from './cache-state.js';
 export const variantsScannedMax = 256;
 
 /**
- * Classifies the miss for a key that has no entry. Private entries are ignored, so that `Cache-Status` does not reveal
+ * Classifies the miss for a key that has no entry: `vary-miss` if another variant of the key is cached, `uri-miss` if
+ * none is, and `miss` if the scan limit is reached. Private entries are ignored, so that `Cache-Status` does not reveal
  * what other users have requested.
  */
 export function nothingHeld<V>(cache: CoherentCacheState<V>, key: CacheKey): 'uri-miss' | 'vary-miss' | 'miss' {

@@ -7,7 +7,9 @@ import { headersOfHits } from './hit.js';
 export interface DeclaredResponse {
   readonly status: number;
   readonly contentType: string | undefined;
-  /** Evaluated for each response, because the header's value may be a function. */
+  /**
+   * Returns the declared `Cache-Control` value. It is called for each response, because `@Header` accepts a function.
+   */
   readonly cacheControl: () => string | undefined;
   /**
    * The declared headers with lower-case names, except for those that the cache sets on every hit (`headersOfHits`).

@@ -37,7 +37,7 @@ export class ExpressFastPath implements OnModuleInit {
     const globalCount = this.application.getGlobalInterceptors().length;
     runtime.acceptsJson = (route, response) =>
       routes.has(route) &&
-      // A request-scoped controller also runs the global interceptors that were added after startup.
+      // Check that no global interceptor was added after startup, because a request-scoped controller would run it.
       this.application.getGlobalInterceptors().length === globalCount &&
       this.serializesPlainly(response as ExpressResponse);
   }
@@ -56,7 +56,7 @@ export class ExpressFastPath implements OnModuleInit {
   private serializesPlainly(response: ExpressResponse): boolean {
     const { settings } = response.app;
     if (settings['json replacer'] || settings['json spaces'] || settings['json escape']) return false;
-    // Under a content type other than JSON, Nest inspects the value to recognize an error.
+    // With a content type other than JSON, Nest needs the original object, to check whether it is an error response.
     const contentType = response.getHeader('content-type');
     if (contentType !== undefined && contentType !== jsonContentType) return false;
     return this.isStockJson(response.json);

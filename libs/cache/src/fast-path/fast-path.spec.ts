@@ -287,7 +287,8 @@ describe("the fast path, which serves cache hits from a Fastify hook without run
     cache.invalidate('products/tux', { epoch: 1, sequence: 5 });
     await get('/products/tux');
 
-    // Version 4 is older than the invalidation, so the handler runs four times, and its response is not cached.
+    // The handler returns version 4, which is older than the invalidation. The second request therefore runs it four
+    // times, and caches nothing.
     expect(served.byHandler).toBe(5);
     expect(cache.stats()).toMatchObject({ overtaken: 1, keys: [] });
   });

@@ -61,8 +61,8 @@ export class FastifyFastPath implements OnModuleInit {
 
   private mount(stage: EarlyStage, routes: readonly CachedRoute[]): void {
     if (routes.length === 0) return;
-    // Under a content type other than JSON, Fastify rejects an object, and the hook does not serve other kinds of
-    // value.
+    // Skip routes that declare a content type other than JSON. Fastify would reject an object there, and objects are
+    // the only values that the hook serves.
     const forJson = routes.filter(({ declared }) => isForJson(declared));
     // `guards` is undefined here only for a request-scoped route with `fastPath: true`, and `onModuleInit` has checked
     // that such a route has no guards.

@@ -99,7 +99,7 @@ function serializersOf(instance: object, { schema, serializerCompiler }: Fastify
   if (serializerCompiler !== undefined)
     found.push({ kind: 'serializer', name: 'serializerCompiler', where: 'on the route' });
   const replySerializer = symbolOf(instance, 'fastify.replySerializerDefault');
-  // Fastify stores null while no serializer is set.
+  // Fastify stores null if no serializer is set, so undefined means that its private property was not found.
   if (replySerializer === undefined)
     found.push(unknown('this version of Fastify does not expose its reply serializer'));
   else if (replySerializer !== null) found.push({ kind: 'serializer', name: 'setReplySerializer', where: 'global' });

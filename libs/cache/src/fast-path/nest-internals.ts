@@ -19,8 +19,9 @@ const globalSteps = [
 ] as const;
 
 /**
- * Names a private API that the route survey needs and this version of Nest lacks. Without this check, a guard that is
- * stored elsewhere would look like no guard, and the fast path would skip it. See docs/internals/protocols.md.
+ * Returns the name of a private Nest API that `RouteSurvey` needs and this version of Nest lacks, if any. Without this
+ * check, a guard that Nest stores elsewhere would go undetected, and the fast path would skip it. See
+ * docs/internals/protocols.md.
  */
 export function missingNestInternal(
   application: ApplicationConfig,
@@ -35,7 +36,7 @@ export function missingNestInternal(
 }
 
 /**
- * Applies each decorator to a dummy function, and checks that the metadata appears where the route survey reads it.
+ * Applies each decorator to a dummy function, and checks that the metadata appears where `RouteSurvey` reads it.
  * Returns a description of the first metadata that does not.
  */
 function unreadableDecorator(): string | undefined {

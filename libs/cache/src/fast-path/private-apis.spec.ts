@@ -36,7 +36,7 @@ async function start(options: Pick<CachedOptions, 'fastPath'>): Promise<void> {
   await app.getHttpAdapter().getInstance().ready();
 }
 
-/** Returns how many of a miss and a hit reach the interceptor. */
+/** Sends two requests, a miss and then a hit, and returns how many of them reach the interceptor. */
 async function interceptedRequests(): Promise<number> {
   const intercept = jest.spyOn(CacheInterceptor.prototype, 'intercept');
   await start({});

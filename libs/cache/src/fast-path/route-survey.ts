@@ -182,7 +182,7 @@ export class RouteSurvey {
   }
 }
 
-/** Returns the handler's decorators that send something other than its return value. */
+/** Returns which of `@Redirect` and `@Render` the handler has. With either, Nest does not send its return value. */
 export function sentByDecorator(handler: object): readonly string[] {
   return Object.entries({ '@Redirect': REDIRECT_METADATA, '@Render': RENDER_METADATA })
     .filter(([, metadata]) => Reflect.hasMetadata(metadata, handler))

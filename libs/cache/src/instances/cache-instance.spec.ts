@@ -184,7 +184,7 @@ describe('a cached value that is computed from another cached entry', () => {
   ])('is not recomputed from the stale inner entry after %s', async (_, earlierWrites, between) => {
     let price = 10;
     let offer = async (): Promise<number> => price;
-    // Read `offers/today` before each response from the leader is delivered.
+    // Read `offers/today` before each leader response is delivered, so that it is recomputed between invalidations.
     const link: Link = { calls: [], alter: (response) => offer().then(() => response) };
     const { leader, follower } = await twoInstances({}, link);
     offer = () => follower.cache.wrap('offers/today', () => follower.cache.wrap('prices/tux', () => price));

@@ -1,6 +1,7 @@
 import { HttpException } from '@nestjs/common';
 
-// The HTTP response goes to the application's clients, so addresses and keys appear only in the error's `message`.
+// These errors are sent to the application's clients, so addresses and keys appear only in `message`, and not in the
+// HTTP response.
 
 /**
  * Thrown by `mutate` when it could not register a write with a leader within `waitMs`, or when too many writes are in

@@ -28,7 +28,10 @@ export interface PeerConnection {
   close(): void;
 }
 
-/** The leader has shown that it runs without `acrossInstances`. A response that a proxy could have sent is not enough. */
+/**
+ * Means that the leader runs without `acrossInstances`. Only a response from the leader itself causes this error, never
+ * one that a proxy could have sent.
+ */
 export class LeaderTakesNoPartError extends Error {
   override readonly name = 'LeaderTakesNoPartError';
 }

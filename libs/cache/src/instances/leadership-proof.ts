@@ -7,7 +7,8 @@ import type { InstanceGroup } from './instance-group.js';
 export const quietMs = 500;
 
 /**
- * How long a proof can be reused. It is shorter than `quietMs`, to leave room for `holdOffMsMax` and for clock drift.
+ * How long a successful leadership check can be reused. It is shorter than `quietMs`, to leave room for `holdOffMsMax`
+ * and for clock drift.
  */
 const proofLastsMs = quietMs - 50;
 
@@ -27,8 +28,8 @@ export class LeadershipProof {
   ) {}
 
   /**
-   * Resolves with the age of the proof that covers this call, measured from the start of the proof to the call.
-   * Resolves with undefined if this instance may no longer be the leader.
+   * Verifies leadership, or reuses a recent check. Resolves with the time from the start of that check to this call, or
+   * with undefined if this instance may no longer be the leader.
    */
   async ageMs(): Promise<number | undefined> {
     const requestedAt = this.now();

@@ -125,8 +125,8 @@ export class LeaseAuthority {
     const decision = heartbeat(this.ledger, beat, now);
     this.settle();
     if (decision.kind === 'void') return decision;
-    // Count the lease from the start of the proof. A successor may have been elected right after that moment, and it
-    // waits only one lease duration from its election.
+    // Count the lease from the start of the leadership check. A successor may have been elected right after that
+    // moment, and it waits only one lease duration from its election.
     const grantedMs = Math.max(0, decision.leaseMs - proofAgeMs);
     return {
       kind: 'known',

@@ -83,7 +83,7 @@ export type Call =
   | {
       readonly kind: 'register';
       readonly session: string;
-      /** A leader of release 0.2.0 rejects a registration without this field. */
+      /** Needed only for compatibility: a leader that runs release 0.2.0 rejects a registration without this field. */
       readonly keepsHoldOffs?: true;
       readonly url?: string | undefined;
     }
@@ -107,7 +107,10 @@ export type CallResponse =
       readonly kind: 'known';
       readonly leaseMs: number;
       readonly invalidations: readonly PendingInvalidation[];
-      /** Set in the response to a poll. Without it, release 0.2.0 empties its cache when it receives 256 keys or more. */
+      /**
+       * Set in the response to a poll, for compatibility. Without it, an instance that runs release 0.2.0 empties its
+       * cache when it receives 256 keys or more.
+       */
       readonly isComplete?: true;
       readonly holdOffs?: readonly HoldOff[];
       readonly peers?: readonly Peer[];

@@ -21,7 +21,7 @@ interface Link {
  */
 export class Peers {
   private readonly links = new Map<string, Link>();
-  /** The links on which the expected process has responded. */
+  /** The connections on which the expected peer process has responded. */
   private proven: readonly Link[] = [];
 
   constructor(

@@ -61,7 +61,7 @@ export class StandingNotes {
     if (!this.isEnabled || keys.some(isGroup)) return;
     const usedAt = this.clock.now();
     const isQuick = tookMs < quickMsMax;
-    // Cap the sample, so that one stall does not determine the strategy of the next hundred writes.
+    // Cap the measured duration, so that one stall does not distort the moving average for many later writes.
     const writeMs = Math.min(tookMs, quickMsMax);
     for (const collection of new Set(keys.map((key) => wholeCollection(collectionOf(key))))) {
       const note = this.byCollection.get(collection);

@@ -40,7 +40,7 @@ const owner = {
   },
 };
 
-/** Normalizes a name as the store does: it is decoded, in NFC, and consists of visible characters. */
+/** Normalizes a product name to Unicode NFC, like the toy store's services. Returns undefined if it is invalid. */
 function parseName(raw: string | undefined): string | undefined {
   const name = raw?.normalize('NFC') ?? '';
   return /^[\p{L}\d][\p{L}\d _.'-]{0,63}$/u.test(name) ? name : undefined;

@@ -169,7 +169,8 @@ export class CacheInterceptor implements NestInterceptor {
       this.statusHeader(because),
       ...routeHeaders(exchange.options, exchange.declaredCacheControl),
     ]);
-    // Unwrapping `versioned()` at the handler costs an async context, and only an inner interceptor needs it.
+    // Skip `handlerResult` if the route has no other interceptor. It costs an async context, and only an inner
+    // interceptor needs `versioned()` results to be unwrapped that early.
     const isAlone = this.cache.runtime.routesCachedAlone.has(exchange.options);
     return (isAlone ? next.handle() : handlerResult(exchange, next)).pipe(map((result) => bodyOf(exchange, result)));
   }

@@ -90,7 +90,8 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    * The time after which an entry expires even if it was not invalidated. It ranges from 1 to 86,400,000, and is capped
    * by the module's `maxTtlMs`. Default: the module's `ttlMs`.
    *
-   * If the cache follows a database, setting it also accepts that inputs other than tables are stale for this long.
+   * If the cache follows a database, setting this option also allows inputs other than tables, such as the current
+   * time, to be stale for this long.
    */
   readonly ttlMs?: number;
   /**

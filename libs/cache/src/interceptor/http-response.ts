@@ -14,7 +14,7 @@ export interface HttpCacheResponse {
   readonly headers: readonly Header[];
   /** The status and headers that the handler set. They must be applied before `headers`. */
   readonly response: CachedResponse | undefined;
-  /** The body, or undefined for a 304. It is serialized only with `acceptsJson`. */
+  /** The body, or undefined for a 304. It can be pre-serialized JSON only if `RequestFacts.acceptsJson` is set. */
   readonly body: unknown;
 }
 
@@ -24,7 +24,7 @@ export interface RequestFacts {
   readonly ifNoneMatch: string | undefined;
   /** The `Cache-Control` value from the route's `@Header`. */
   readonly declaredCacheControl?: string | undefined;
-  /** True if nothing needs the value, so that the body may be its stored JSON. */
+  /** True if no later step needs the original object, so that the entry's stored JSON may be used as the body. */
   readonly acceptsJson: boolean;
 }
 

@@ -65,7 +65,7 @@ export function pathKey(
   return key.includes('\n') ? undefined : variantOf(key, `${place.versions}${host}${requested}`);
 }
 
-/** The collection of a route without `key`. */
+/** Returns the collection (the first key segment) of a route without the `key` option. */
 export function pathCollection(options: CachedOptions): string | undefined {
   const parts = placeOf(options)?.parts;
   return parts && (parts[0] !== undefined && 'text' in parts[0] ? parts[0].text : indexName);
@@ -92,7 +92,8 @@ function readPlace({ controller, handler }: Handler): Place | undefined {
       parts.push(parameter === undefined ? { text } : { parameter });
     }
   }
-  // The collection must be a literal, so that a write can invalidate it as a whole.
+  // The first path segment becomes the key's collection. It must be a literal, so that a write can invalidate the whole
+  // collection.
   if (parts[0] !== undefined && 'parameter' in parts[0]) return undefined;
   const versions = [controller, handler].map((target) => Reflect.getMetadata(VERSION_METADATA, target) as unknown);
   return {

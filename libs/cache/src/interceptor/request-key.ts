@@ -59,7 +59,7 @@ export function requestKey(runtime: CacheRuntime, options: CachedOptions, reques
 /** Whether a guard or a middleware has set `user` on a request for a route that is neither public nor private. */
 export function isForUser(request: object, route: Pick<CachedOptions, 'public' | 'scope'>): boolean {
   if (route.public === true || route.scope === 'private') return false;
-  // On Fastify, middleware sees only Node's request.
+  // On Fastify, middleware sees only the Node.js request, so it sets `user` on `request.raw`.
   const { user, raw } = request as { readonly user?: unknown; readonly raw?: { readonly user?: unknown } };
   return Boolean(user) || Boolean(raw?.user);
 }

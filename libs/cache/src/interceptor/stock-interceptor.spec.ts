@@ -19,8 +19,8 @@ import { CacheInterceptor } from './cache.interceptor.js';
 import { Cached } from './cached.decorator.js';
 
 /**
- * The data source for both interceptors. A read takes the value and the version in the same event loop turn, and
- * returns when its gate opens.
+ * The data source for both interceptors. A read captures the quantity and its version in the same event loop turn. If
+ * the test has queued a promise in `gates`, the read returns only when the test resolves it.
  */
 const stock = { quantity: 10, sequence: 0, gates: [] as Gate<void>[], reads: 0 };
 

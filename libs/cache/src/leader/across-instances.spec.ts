@@ -83,7 +83,7 @@ describe('acrossInstances, which keeps the caches of several instances coherent 
       }),
     );
     const held: unknown[] = [];
-    // The leader has two peers, and each follower has one.
+    // Whether the instance is connected to its peers: the leader to both followers, a follower to the other follower.
     const hasPeers = async ({ metrics }: { metrics: Registry }) =>
       /^cache_instance_peers.* [12]$/m.test(await metrics.metrics());
 

@@ -35,7 +35,7 @@ interface Setting {
   readonly auth?: readonly [CallAuthenticator | 'none', CallAuthenticator | 'none'];
   readonly leaderUsesInstances?: boolean;
   readonly follower?: InstanceOptions;
-  /** Responds to the fallback route in place of the leader. */
+  /** If set, the proxy calls this to respond to `/service-calls` requests instead of forwarding them to the leader. */
   readonly intercept?: (response: ServerResponse) => void;
 }
 
@@ -72,7 +72,10 @@ class NeverLeads {
   }
 }
 
-/** Two members, each behind a proxy. An application with HTTP has a global prefix, and a guard if it has a secret. */
+/**
+ * Starts two members of a leader group, each behind a proxy. A member that serves HTTP has a global prefix, and also a
+ * guard if `auth` is a secret.
+ */
 async function twoMembers(setting: Setting) {
   const {
     host = 'Express',
@@ -117,7 +120,7 @@ describe('cache instances behind a proxy that does not forward HTTP Upgrade requ
     sharedSecret(newSecret, { second: oldSecret }),
     sharedSecret(oldSecret, { second: newSecret }),
   ] as const;
-  // More than the 100 kB that the JSON parser of Express accepts.
+  // These keys exceed the 100 kB body limit of Express's JSON parser.
   const keys = ['toys/tux', ...Array.from({ length: 400 }, (_, at) => `shelves/${at}`.padEnd(300, '.'))];
 
   it.each<[string, Setting]>([

@@ -7,7 +7,10 @@ import { OutgoingStream, type OutgoingStreamOptions } from './outgoing-stream.js
 
 type PostCaller = ReturnType<LeaderGroups['memberStreams']['callerOf']>;
 
-/** Each lane has its own connections, so that heartbeats and polls never queue behind writes, which wait for them. */
+/**
+ * The two kinds of call to the leader. Each has its own connections, so that heartbeats and polls (`lease`) never queue
+ * behind the writes that wait for them.
+ */
 export type Lane = 'lease' | 'writes';
 
 /** How long calls wait for a new stream to open, in ms. A proxy may never respond to an upgrade request. */
@@ -15,7 +18,7 @@ const streamWaitMs = 250;
 
 export interface LeaderConnectionOptions extends Omit<OutgoingStreamOptions, 'socketPath' | 'onClosed'> {
   readonly term: number;
-  /** The local socket of a leader that shares its port with this process. */
+  /** Returns the path of the leader's local socket, if the leader shares its port with this process. */
   socket(): Promise<string | undefined>;
   postCaller(socketPath: string | undefined): PostCaller;
   /** Called when both the stream and POST requests have stopped working. */

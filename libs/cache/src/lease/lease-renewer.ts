@@ -50,8 +50,8 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
   private readonly subscription: SubscriptionConfig;
   private heartbeatMs: number;
   /**
-   * The timeout is longer than the heartbeat interval. A slow response is still safe to use, because the lease counts
-   * from when the heartbeat was sent.
+   * The timeout of a call to the owner, which is longer than the heartbeat interval. A slow response is still safe to
+   * use, because the lease counts from when the heartbeat was sent.
    */
   private callTimeoutMs: number;
   private loop: Promise<void> | undefined;

@@ -101,8 +101,8 @@ export class CoherentCacheModule implements NestModule {
         },
         { provide: RUNTIME, inject: [OPTIONS, ModulesContainer], useFactory: createCacheRuntime },
         { provide: INSTANCE, inject: [RUNTIME, ModuleRef], useFactory: connectSource },
-        // This provider depends on `INSTANCE`, so that the cache cannot be injected before it is able to notify the
-        // other instances.
+        // `CoherentCache` depends on `INSTANCE`, so that it cannot be injected before it can notify the other
+        // instances.
         {
           provide: CoherentCache,
           inject: [RUNTIME, INSTANCE],

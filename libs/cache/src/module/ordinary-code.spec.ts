@@ -41,7 +41,7 @@ let logged: string[];
 let app: INestApplication;
 let cache: CoherentCache;
 
-/** Reads the row, and then waits once, as for a second query. */
+/** Reads the price into `request.row`. If the test has set `slow`, it then pauses, as if for a second query. */
 async function readEarly(request: Request): Promise<boolean> {
   const pause = slow;
   slow = undefined;
@@ -66,7 +66,7 @@ const serializer: NestInterceptor = {
     next.handle().pipe(map((value: unknown) => structuredClone(value))),
 };
 
-/** Like an ORM's entity, whose accessors write to shared state. */
+/** Imitates an ORM entity. Its accessors read and write the `data` object, which a copy would share. */
 class Entity {
   declare price: number;
 

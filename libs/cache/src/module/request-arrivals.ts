@@ -15,8 +15,8 @@ import type { FollowedDatabase } from '../serving/followed-database.js';
 import { routePredictor } from './route-predictor.js';
 
 /**
- * Marks the arrival hook as one that hits do not need. An application that uses a raw fast path only if it skips no
- * hook can therefore ignore this one.
+ * Marks the Fastify hook that records arrivals as unnecessary for cache hits. An application that disables its raw fast
+ * path when request hooks exist can therefore ignore this hook.
  */
 const notForHits = Symbol.for('quorumkit.cache.notForHits');
 
@@ -39,7 +39,7 @@ export class RequestArrivals implements OnModuleInit {
   }
 
   onModuleInit(): void {
-    // A testing module gets its adapter after the providers were created.
+    // Try again here, because a Nest testing module gets its HTTP adapter only after the providers were created.
     if (this.adapterHost.httpAdapter?.getType() === 'fastify') this.mountInFramework();
     const { runtime } = this.cache;
     if (runtime.database !== undefined) this.predictRoute = routePredictor(this.survey.cachedRoutes());

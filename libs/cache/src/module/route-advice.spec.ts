@@ -30,7 +30,7 @@ class Methods {
   @All('all') @Cached() all() {}
   @Post('post') @Cached() post() {}
   @Cached() @Delete('delete') delete() {}
-  // Nest registers only the method of the topmost decorator.
+  // With two route decorators on one handler, Nest registers only the HTTP method of the topmost one.
   @Post('stacked') @Cached() @Get('stacked') stackedPost() {}
   @Get('stacked') @Cached() @Post('stacked') stackedGet() {}
 }

@@ -4,7 +4,10 @@ import { setImmediate } from 'node:timers/promises';
 import { Prng } from '../testing/simulation/prng.js';
 import { Barrier } from './barrier.js';
 
-/** Commits, requests and the steps of polls in a random order. A poll takes its snapshot some time before it returns. */
+/**
+ * Runs commits, requests and the steps of database polls in a random order. A poll takes its snapshot some time before
+ * it returns.
+ */
 async function simulate(seed: number) {
   const random = new Prng(seed);
   const world = { tick: 0, committed: 0, applied: 0, stale: 0, waiting: 0, served: 0, pollsInFlight: 0, overlaps: 0 };

@@ -11,7 +11,7 @@ export interface Moment {
  * of heartbeats in Raft's ReadIndex (Ongaro's dissertation, section 6.4).
  */
 export class Barrier {
-  /** The last poll, if it succeeded. */
+  /** When the last poll started, or undefined unless it succeeded. */
   private confirmed: Moment | undefined;
   private running: (Moment & { readonly done: Promise<boolean> }) | undefined;
   private next: Promise<boolean> | undefined;

@@ -35,7 +35,10 @@ const declareTables = 'Name the tables that it reads in the option `tables` of t
 const ignoreTable =
   'Hits would skip a write of the handler, but not one of a guard. If that is acceptable and the result does not depend on the table, name it in `ignoreTables`';
 
-/** The database's relations and functions at one moment. It resolves names to watched tables, erring towards too many. */
+/**
+ * The database's relations and functions at one moment. It resolves names to watched tables, and returns every possible
+ * table if a name is ambiguous.
+ */
 export class Catalog {
   private readonly byId = new Map<string, RelationFacts>();
   private readonly byName = new Map<string, RelationFacts[]>();

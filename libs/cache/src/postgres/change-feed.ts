@@ -63,7 +63,7 @@ export class ChangeFeed {
     return this.previous?.log.split(' ')[0];
   }
 
-  /** Whether a change of the schema was noticed within the last interval between checks. */
+  /** Whether a schema change was detected within the last `checkEveryMs`. */
   get isSchemaChanging(): boolean {
     return this.lastSeen !== undefined && this.now() - this.lastSeen.changedAt < checkEveryMs;
   }

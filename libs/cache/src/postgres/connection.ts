@@ -39,7 +39,7 @@ export class Connection {
     this.server = serverOf(new pg.Client({ ...config, ...ssl }));
     this.pool = new pg.Pool({
       ...{ application_name: 'quorumkit_cache', ...config, ...ssl },
-      // To `pg`, 0 means no limit.
+      // Replace 0 with the default too, because `pg` treats 0 as no timeout.
       connectionTimeoutMillis: config.connectionTimeoutMillis || connectTimeoutMs,
       Client: this.registering((config.Client ?? pg.Client) as typeof Client),
       // In the options of an existing pool, `password` is not enumerable, so the spread above omits it.
@@ -103,7 +103,10 @@ export class Connection {
   }
 }
 
-/** `end()` would wait for the server to close its side. The clients of `pg-native` have no socket. */
+/**
+ * Destroys the client's socket, because `end()` would wait for the server to close its side. A `pg-native` client
+ * exposes no socket, so it is ended instead.
+ */
 function destroy(client: Client | PoolClient): void {
   const { connection } = client as Partial<Client>;
   if (connection === undefined) void (client as Client).end();

@@ -27,7 +27,10 @@ export interface FinishedLoad {
   /** The logical time at which untracked reads, such as those of declared tables, are assumed to have happened. */
   readonly since: number;
   readonly declared: readonly string[] | undefined;
-  /** The tables that earlier loads of the route have read. This load may have received their rows from a memo. */
+  /**
+   * The tables that earlier loads of the route have read. This load may have used their rows without a query, if the
+   * application memoizes them.
+   */
   readonly tablesOfRoute: ReadonlySet<string>;
   /** The tables that the module or the route ignores. */
   readonly ignored: readonly string[];
@@ -65,7 +68,8 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: S
     const isOnlyClock = found.tables.size === 0 && found.blockers.length > 0 && found.blockers.every(isClock);
     isTracked ||= !isOnlyClock && (isOfLoad || (origin === 'own' && !load.hasWaited));
     if (origin === 'own') for (const table of found.tables) ownTables.add(table);
-    // A guard that checks the expiry of a session reads the clock, but it runs on hits too.
+    // Reading the clock prevents caching only if the load itself does it and has no `ttlMs`. A guard may read it, for
+    // example to check a session's expiry, because guards run on hits too.
     const relevant = isOfLoad && !load.hasTtl ? found.blockers : found.blockers.filter((blocker) => !isClock(blocker));
     add({ tables: found.tables, blockers: origin === 'own' ? relevant : borrowed(relevant) }, read.startedAt);
   }
@@ -100,7 +104,10 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: S
   return { tables, ownTables, blocker: blockers.find((blocker) => !isWaived(blocker, load)) };
 }
 
-/** Returns why a route cannot be cached if one of its loads has sent this statement after it had returned. */
+/**
+ * Checks a statement that a load sent after it had already returned. Returns why the route cannot be cached, if the
+ * statement may write.
+ */
 export function lateStatementBlocker(
   read: Read,
   load: Pick<FinishedLoad, 'declared' | 'ignored'>,
@@ -151,7 +158,10 @@ function otherServer({ address, startedAt }: ServerIdentity, followed: ServerIde
   return { reason: 'other_server', because };
 }
 
-/** Declaring tables overrides the blockers that arise because the analysis cannot determine the tables. */
+/**
+ * Whether the `tables` option overrides this reason not to cache. It does if the reason is only that the SQL analysis
+ * cannot determine the tables.
+ */
 function isWaived(blocker: CachingBlocker, { declared }: Pick<FinishedLoad, 'declared'>): boolean {
   return declared !== undefined && isOpaque(blocker);
 }
@@ -169,8 +179,8 @@ function lacksTrigger({ reason }: CachingBlocker): boolean {
 }
 
 /**
- * Adapts the blockers of a query that other code ran. Its writes do not prevent caching, because a hit on this entry
- * would not skip them.
+ * Adapts the reasons not to cache for a query that other code ran, such as a shared data loader. Its writes do not
+ * prevent caching, because a hit on this entry would not skip them.
  */
 function borrowed(blockers: readonly CachingBlocker[]): CachingBlocker[] {
   return blockers

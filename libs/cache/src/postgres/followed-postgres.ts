@@ -159,7 +159,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
   }
 
   isCheckDue(entry: Entry<unknown>, now: number): boolean {
-    // Skip the comparison in a transaction, which may read from a snapshot that is older than the entry.
+    // Do not compare the entry with a fresh load inside a transaction, whose snapshot may be older than the entry.
     return this.routes.isCheckDue(entry, now) && !this.isInTransaction;
   }
 
@@ -243,7 +243,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       if (groupChangedSince(state.changes, tick, [group])) route.hitRate.lostTo(this.tableNames.get(group) as string);
   }
 
-  /** Stops caching a route for the rest of the process, if it has a blocker. */
+  /** If `blocker` gives a reason not to cache, removes the route's entries and never caches the route again. */
   private stop({ route, report }: Reported, blocker: CachingBlocker | undefined): void {
     if (blocker === undefined || route.blocker !== undefined) return;
     route.blocker = blocker;

@@ -6,7 +6,7 @@ import type { CachingBlocker } from './catalog.js';
 import { HitRate } from './hit-rate.js';
 import { routesMax, type RouteReport } from './route-reports.js';
 
-/** An entry without an explicit `ttlMs` is compared with a fresh load on its first hit at this age. */
+/** An entry without an explicit `ttlMs` is compared with a fresh load on its first hit after it reaches this age. */
 const checkAfterMs = 5000;
 /**
  * An entry is compared with a fresh load again after `checkAfterMs` and this many hits, so that few requests pay for
@@ -23,7 +23,7 @@ export interface FollowedRoute {
   readonly hitRate: HitRate;
   /** Whether one of the route's loads has been cacheable. */
   hasStored: boolean;
-  /** Set once the route has shown that it cannot be cached. */
+  /** The reason why the route cannot be cached, once one has been found. */
   blocker: CachingBlocker | undefined;
 }
 
@@ -107,7 +107,10 @@ export class FollowedRoutes {
     return count;
   }
 
-  /** Collections may be named after data, so those beyond the limit share one record. */
+  /**
+   * Returns the key in `routes`. Collection names may be generated from data, so once there are `routesMax` records,
+   * all further collections share one.
+   */
   private limited(id: object | string): object | string {
     return typeof id === 'object' || this.routes.size < routesMax || this.routes.has(id) ? id : '';
   }

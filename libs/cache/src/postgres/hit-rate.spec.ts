@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 
 import { HitRate, type Loss } from './hit-rate.js';
 
-/** A route with one request every 10 ms, unless the traffic says otherwise. */
+/** Simulates the traffic of one route against a `HitRate`. By default, `run` makes one load every 10 ms. */
 function route() {
   const state = { now: 0, entries: 0, losses: [] as Loss[] };
   const hitRate = new HitRate(() => state.entries);

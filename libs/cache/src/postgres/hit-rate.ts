@@ -14,7 +14,10 @@ const pauseMsMin = 10_000;
 const pauseMsMax = 300_000;
 const headersMax = 32;
 
-/** Why caching of a route has been paused. If no cause is set, its URLs are rarely requested twice. */
+/**
+ * Why caching of a route has been paused. If none of `header`, `table` and `isUncacheable` is set, the cause is that
+ * the route's URLs are rarely requested twice.
+ */
 export interface Loss {
   readonly hitRate: number;
   /** A header that has a new value in nearly every request. */
@@ -86,7 +89,8 @@ export class HitRate {
     const entries = this.countEntries(now);
     const { hits, loads, entriesAtStart, startedAt } = observation;
     const lost = loads - (entries - entriesAtStart);
-    // The interval grows with the number of entries, so that counting them takes constant time per load.
+    // The number of loads between evaluations grows with the number of entries, so that counting the entries takes
+    // amortized constant time per load.
     const lostMin = this.pauseMs === 0 ? lostLoadsMin : lostLoadsMinAfterPause;
     const interval = Math.max(lostMin, entries / 8);
     this.evaluateAtLoads = loads + interval;

@@ -10,7 +10,10 @@ export interface LoadToTrack<T> {
   /** The scope of the HTTP request, if the load is a route's handler and the request's arrival was seen. */
   readonly request: ReadScope | undefined;
   readonly startedAt: number;
-  /** Whether no load of the route has been cacheable yet. If so, the route may send writes without awaiting them. */
+  /**
+   * True until a load of the route has been cacheable. Until then, the cache also waits for queries that the handler
+   * did not await, because they may be writes.
+   */
   readonly isFirst: boolean;
   load(): Promise<T>;
 }

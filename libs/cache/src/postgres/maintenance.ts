@@ -70,7 +70,9 @@ export class Maintenance {
     this.isStopped = true;
   }
 
-  /** Resolves with undefined if the statements failed. */
+  /**
+   * Runs the statements. On failure, it resolves with undefined, and logs a warning unless `task` was already failing.
+   */
   private async attempt<T>(task: string, statements: string): Promise<{ readonly result: T } | undefined> {
     if (this.isStopped) return undefined;
     try {

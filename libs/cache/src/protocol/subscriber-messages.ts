@@ -41,7 +41,7 @@ export interface HeartbeatResponse {
   readonly epoch: number;
   /** The duration of the renewed lease, or 0 if this heartbeat did not renew it. */
   readonly leaseMs: number;
-  /** The highest sequence announced so far. */
+  /** The highest write sequence number that the owner has announced so far. */
   readonly sequence: number;
   readonly invalidations: readonly PendingInvalidation[];
 }

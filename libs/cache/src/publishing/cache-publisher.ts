@@ -167,8 +167,8 @@ export class CachePublisher implements OnApplicationShutdown {
     }: { readonly unrecordedMs?: number; readonly signal?: AbortSignal } = {},
   ): Promise<void> {
     const { config, scheduler } = this.parts;
-    // Cancel a pending shrink before reading the record, because the value that is read must stay in the record until
-    // the new grace period has ended.
+    // Cancel any scheduled lowering of the recorded lease duration first, because the value that is read must stay in
+    // the record until the new grace period has ended.
     this.cancelShrink();
     const recordedMs = await record.read();
     const { graceMs, longestMs, shrinks } = planLeases(config.leaseMs, { recordedMs, unrecordedMs });

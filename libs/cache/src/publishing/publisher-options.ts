@@ -53,10 +53,9 @@ export interface CachePublisherOptions {
    */
   readonly mutationsWaitingMax?: number;
   /**
-   * The number of connections to each subscriber. They carry only DELETE requests. The range is 1 to 256, and the
-   * default is 8.
+   * The number of connections to each subscriber. The range is 1 to 256, and the default is 8.
    *
-   * A write and the request that it waits for therefore never share a pool.
+   * These connections carry only DELETE requests, so a write never shares a pool with the request that it waits for.
    */
   readonly connectionsPerSubscriber?: number;
   /**

@@ -17,8 +17,8 @@ type Stamped = { [stamp]?: Stamp };
 
 /** Advances the logical clock of `RecentChanges`, and returns the start time for a load that begins to read now. */
 export function arrive(runtime: CacheRuntime): number {
-  // Prune first. The end of a period in which a key must not be cached is recorded as a change of that key, and must
-  // not count as later than this arrival.
+  // Remove expired hold-offs (periods in which a key must not be cached) first. The end of a hold-off is recorded as a
+  // change of its key, and must not count as later than this arrival.
   runtime.instances?.holdOffs.prune();
   return nextTick(runtime.state.changes);
 }

@@ -32,7 +32,7 @@ export interface CacheRuntime {
    * object.
    */
   readonly routesCachedAlone: Set<object>;
-  /** Whether the route's response would be the same if the interceptor returned the JSON of the value. */
+  /** Whether the interceptor may return an entry's stored JSON instead of its value without changing the response. */
   acceptsJson?: (route: object, response: unknown) => boolean;
   /**
    * The first host that sent a request. Its responses are stored under the plain keys, and those of other hosts under

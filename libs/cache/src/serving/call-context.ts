@@ -20,7 +20,7 @@ export class LoadScope {
     private readonly minimum: Version | undefined,
   ) {}
 
-  /** A value that is built from another entry belongs to that entry's groups. */
+  /** Adds groups to the value being loaded. A value that is built from another entry belongs to that entry's groups. */
   add(groups: readonly CacheKey[]): void {
     for (const group of groups) this.groups.push(nameOf(group));
   }
@@ -77,7 +77,7 @@ const frames = new AsyncLocalStorage<Frame>();
 let openFrames = 0;
 let disabling: NodeJS.Timeout | undefined;
 
-/** Runs `work` in a frame that lasts until `end` is called. */
+/** Runs `work` with `scope` as the innermost scope of the async context, until `work` calls `end`. */
 export function enter<T>(scope: object, work: (end: () => void) => T): T {
   const frame: Frame = { scope, outer: find(() => true), isOver: false };
   openFrames += 1;
@@ -98,7 +98,7 @@ export function runWrite<T>(scope: WriteScope, write: () => T | Promise<T>): Pro
   return runIn(scope, write);
 }
 
-/** The innermost open scope that passes the test. */
+/** Returns the innermost open scope of the current async context for which `test` returns true. */
 export function currentScope<S extends object>(test: (scope: object) => scope is S): S | undefined {
   return openFrames === 0 ? undefined : (find(test)?.scope as S | undefined);
 }

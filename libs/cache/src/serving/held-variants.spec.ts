@@ -7,7 +7,7 @@ import { CoherentCache } from './coherent-cache.service.js';
 import { leaseToItself } from './own-data.js';
 import { parseCacheOptions } from './parse-cache-options.js';
 
-/** The cache ends up with `toys/8` and `toys/9` in two languages. The other entries have been evicted. */
+/** Fills a cache of capacity 4 until only `toys/8` and `toys/9` remain, each in two languages. */
 async function fullCache() {
   const runtime = createRuntime(parseCacheOptions({ metrics: false, capacity: 4 }), systemScheduler);
   leaseToItself(runtime);

@@ -6,7 +6,10 @@ import { createTestingCache } from '../testing/coherent-cache-testing.module.js'
 import { createGate } from '../testing/gate.js';
 import { versioned } from './loaded.js';
 
-/** A subscriber that builds a page from a cached price, and reports the owner's current version for it. */
+/**
+ * Creates a subscriber's cache that builds a page from a cached price. The page's load reports the owner's current
+ * version, even if the cached price is older.
+ */
 function subscriber(readWith = 'wrap') {
   const cache = createTestingCache();
   const owner = { price: 10, version: { epoch: 1, sequence: 1 } };

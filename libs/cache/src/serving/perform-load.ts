@@ -41,7 +41,7 @@ export async function performLoad(
     const result = toResult(config, key, loaded, { ...how, groups });
     if (tracked === undefined) return { ...result, version: scope.versionOf(result.version) };
     const { readAt, isUncacheable } = tracked;
-    // Copy the array, because its identity is used to find the entry's route, and empty arrays are shared.
+    // Copy `groups`, because the array's identity is used to find the entry's route, and an empty array may be shared.
     const ownGroups = [...(result.groups ?? [])];
     tracked.storedAs(ownGroups);
     return {

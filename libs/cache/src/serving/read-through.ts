@@ -120,8 +120,8 @@ const staleJoinsMax = 2;
 const neverAborted = new AbortController().signal;
 
 /**
- * Executes the decisions of the core. It runs loads, lets concurrent callers share them, and repeats those that were
- * invalidated while loading.
+ * Carries out the decisions of the state machine in `core/`. It runs loads, lets concurrent callers share them, and
+ * repeats those that were invalidated while loading.
  */
 export class ReadThrough {
   private readonly outcomes = new Map<number, Promise<LoadOutcome>>();
@@ -243,8 +243,8 @@ export class ReadThrough {
   }
 
   /**
-   * Compares a hit with a fresh load, for the followed database or else for the `verify` option. If the database finds
-   * a difference, the request is served by a load.
+   * Compares a hit with a fresh load. With `database`, this is the periodic check of entries that depend on tables, and
+   * a difference makes the request load again. Otherwise, it is the check of the `verify` option.
    */
   private async verified(
     served: Served,

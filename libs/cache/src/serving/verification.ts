@@ -41,7 +41,8 @@ export function isSampled({ config }: CacheRuntime, request: object | undefined)
 /** Loads the value of a hit again, and returns the path of the first difference if there is one. */
 export async function compareWithLoad(runtime: CacheRuntime, { entry, load }: Hit): Promise<string | undefined> {
   const { changes } = runtime.state;
-  // A load that has read a table before its last write, for example in a guard, is older than the entry.
+  // Ignore a fresh load that read a table before the table's last write, for example in a guard. Its result is older
+  // than the entry.
   const isOutdated = ({ groupsReadAt }: LoadResult<Payload>): boolean =>
     [...(groupsReadAt ?? [])].some(([group, tick]) => groupChangedSince(changes, tick, [group]));
   const path = await load().then(

@@ -24,7 +24,7 @@ export type Endpoint = (call: HttpCall) => HttpResponse;
 
 interface Reachable {
   readonly endpoint: Endpoint;
-  /** The earlier name of `endpoint`. */
+  /** An alias of `endpoint`, kept for compatibility. */
   readonly desk: Endpoint;
 }
 

@@ -1,4 +1,4 @@
-// Names that a release exported from `@quorumkit/cache/testing` and that are not supported. They must keep working.
+// Deprecated exports of `@quorumkit/cache/testing`. They must keep working, because a published release exported them.
 
 export type {
   /** @deprecated Use `HttpResponse`. */

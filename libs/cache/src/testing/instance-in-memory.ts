@@ -12,8 +12,8 @@ export interface InstanceInMemory {
 }
 
 /**
- * Creates and starts one instance of the mode for several instances, for simulations. The caller provides the group and
- * the clock.
+ * Creates and starts one instance of a multi-instance cache, for simulations. The caller provides the group and the
+ * clock.
  */
 export function createInstanceInMemory(
   group: InstanceGroup,

@@ -93,8 +93,8 @@ export class CacheModelCheck {
   private undelivered: (Change & { readonly key: CacheKey })[] = [];
   private readonly uncachedReads: (KeyState & { readonly key: CacheKey; readonly version: Version })[] = [];
   /**
-   * The number of the write that each entry reflects. It is tracked here because an absence has no value that could
-   * hold it.
+   * The number of the write that each entry reflects. It is tracked here because a "not found" entry has no value that
+   * could hold it.
    */
   private readonly shows = new WeakMap<Entry<number>, number>();
   private now = 0;

@@ -6,7 +6,10 @@ import { CatalogGroupTransport } from './catalog-group-transport.js';
 
 type ScriptedResponse = number | Error;
 
-/** Catalogs with scripted responses. The directory tries them in turn for as long as a failure may be retried. */
+/**
+ * Simulates a group of catalogs with scripted responses. The fake leader directory tries one catalog after another for
+ * as long as the failure is retryable.
+ */
 function group(responses: readonly ScriptedResponse[]) {
   const called: string[] = [];
   const closed: string[] = [];

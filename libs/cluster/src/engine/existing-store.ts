@@ -6,7 +6,7 @@ import { type LogServer, storeEngine, type StoreEngineSettings } from './store-e
 
 interface Member {
   readonly group: string;
-  /** The readable copy of the group's state, which the process writes with every engine. */
+  /** The path of the CSV copy of the group's state, which the process writes regardless of the engine. */
   readonly csvPath: string;
 }
 
@@ -15,15 +15,17 @@ interface Traces {
   readonly hasLocalLog: boolean;
   /** Whether the process has applied entries of a log that is not in the folder. */
   readonly hasUsedServer: boolean;
-  /** The name under which `npm start` keeps this store on a server. */
+  /**
+   * The store name that `npm start` uses on the log server, read from the `store-name` file next to the data folder.
+   */
   readonly labStoreName: string | undefined;
 }
 
 /**
- * Returns the engine of a process, like `storeEngine`. If its data folder belongs to an existing store, the process
- * fails to start instead of creating an empty log, in which order numbers would be issued again.
+ * Returns the engine of a process, like `storeEngine`. If the data folder belongs to an existing store whose log the
+ * settings do not select, the process fails to start. With a new, empty log, order numbers would be issued again.
  *
- * A server is recognized by having a log for the group, not by its address, which changes with a failover.
+ * The right server is recognized by having a log for the group, not by its address, which changes with a failover.
  */
 export async function engineOfMember(
   settings: StoreEngineSettings & { readonly dataDir: string; readonly isStoreNameSet: boolean },

@@ -26,13 +26,13 @@ export class IncomingCalls implements OnModuleInit, BeforeApplicationShutdown {
     @Inject(SERVICE_SETTINGS) private readonly settings: ServiceSettings,
     beforeShutdown: BeforeShutdown,
   ) {
-    // Other providers add their steps in a lifecycle hook, so this step is added first and runs last. Pending orders
-    // therefore still get their responses on their stream after leadership has been transferred.
+    // Shutdown steps run in reverse order. Other providers add theirs later, in a lifecycle hook, so this step runs
+    // last. Pending orders therefore still get their responses on their stream after leadership has been transferred.
     beforeShutdown.add('end the streams', () => this.drain());
   }
 
   onModuleInit(): void {
-    // An application context has no HTTP adapter, although the type says otherwise.
+    // An application created with `createApplicationContext` has no HTTP adapter, although the type says otherwise.
     const server = this.adapterHost.httpAdapter?.getHttpServer() as Server | undefined;
     if (server === undefined) return;
     traceRequests(server);

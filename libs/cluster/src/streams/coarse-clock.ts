@@ -2,7 +2,9 @@ import type { Timer } from '@quorumkit/leader';
 import { SystemClock } from '@quorumkit/leader/internal';
 import { Deadlines } from './deadlines.js';
 
-/** Delays below this value use exact timers. They belong to leader discovery, during which no order can be placed. */
+/**
+ * Delays shorter than this use exact timers. Such delays occur during leader discovery, while no order can be placed.
+ */
 const coarseFromMs = 500;
 
 /**

@@ -9,7 +9,7 @@ import { callStreamPath, callStreamPurpose, StreamTransport } from './stream-tra
 
 const deriveKey = (purpose: string): Uint8Array => Buffer.alloc(32, purpose);
 
-/** The stream equivalent of `LoopbackPeer`, which uses HTTP. */
+/** Creates a handler that serves calls on a stream from a script, as `LoopbackPeer` does over HTTP. */
 const serve =
   (script: ScriptedPeer) =>
   async ({ head, body, answer: reply, connection }: HostedCall): Promise<void> => {

@@ -25,7 +25,7 @@ export interface StreamTransportOptions {
   readonly deriveKey: (purpose: string) => Uint8Array;
   /** Selects the calls that are sent on the stream. */
   readonly takes: (call: Pick<TransportCall, 'method' | 'path'>) => boolean;
-  /** See `StreamCallerOptions.sendsAtOnce`. */
+  /** If true, each call is sent immediately, instead of together with the other calls of the same event loop turn. */
   readonly sendsAtOnce?: boolean;
   /**
    * The transport for all other calls, and for every call while no stream is open. It is closed with this transport.

@@ -55,7 +55,7 @@ export class PipelineProbe {
 
   readonly filter: ExceptionFilter = new DeniedFilter(this.seen);
 
-  /** A root module that imports `application` and binds everything globally. */
+  /** Returns a root module that imports `application` and registers the probe's five components globally. */
   around(application: Type): Type {
     const { seen } = this;
     @Module({

@@ -3,7 +3,11 @@ export const emptySoldDigest = '0000000000000000';
 
 /** A sale as the catalog records it, or the corresponding placed order in the order log. */
 export interface Sale {
-  /** The id of the debit's intent. A sale without an intent uses its negated sale number, which no intent has. */
+  /**
+   * The id of the intent, which is the log entry that earlier releases write for an order before its sale. The current
+   * release writes no intents, and uses the negated sale number instead. Intent ids are positive, so the two cannot
+   * collide.
+   */
   intent: number;
   name: string;
   quantity: number;
@@ -29,8 +33,8 @@ function hex32(value: number): string {
   return (value >>> 0).toString(16).padStart(8, '0');
 }
 
-// Multiplies and rotates over the UTF-16 code units, then applies MurmurHash3's finalizer so that consecutive intents
-// get unrelated hashes.
+// Computes one 32-bit half of a sale's hash. It multiplies and rotates over the UTF-16 code units, then applies
+// MurmurHash3's finalizer so that consecutive ids get unrelated hashes.
 function laneOf(text: string, seed: number, multiplier: number): number {
   let hash = seed ^ text.length;
   for (let offset = 0; offset < text.length; offset += 1) {

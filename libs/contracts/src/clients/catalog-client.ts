@@ -54,7 +54,7 @@ export type SessionResult =
   | {
       readonly kind: 'till';
       readonly till: SessionView;
-      /** The catalog's version, which covers all open sales. */
+      /** The catalog's version, which already reflects every sale that is returned with the session. */
       readonly version?: string | undefined;
     }
   /** The catalog, or one of its standbys, runs a release that does not support sales sessions. */
@@ -86,7 +86,10 @@ export type ToyImportResult =
   | { readonly kind: 'refused'; readonly detail: string }
   | Unavailable;
 
-/** Leaves room for the path, because the services accept request targets of up to 4,096 characters. */
+/**
+ * The maximum length of an import's query string. It leaves room for the path, because the services accept request
+ * targets of up to 4,096 characters.
+ */
 const importQueryLengthMax = 4_000;
 const optionsTooLong =
   'The import options are too long; nothing was changed. Use --ignore-others, patterns with *, or column numbers such as "#3".';
@@ -251,7 +254,8 @@ export class CatalogClient {
   ): Promise<ToyImportResult> {
     const query = new URLSearchParams({ apply: String(apply), ...(encoding !== undefined && { encoding }) });
     for (const [name, values] of Object.entries(listOptions)) for (const value of values) query.append(name, value);
-    // An earlier release would ignore the options on `/toys`, and import the wrong toys.
+    // An import with options uses a separate route. On `/toys`, a catalog of an earlier release would ignore the
+    // options and import the wrong toys.
     const hasOptions = Object.keys(listOptions).length > 0;
     const path = hasOptions ? `${catalogRoutes.toys}/imports` : catalogRoutes.toys;
     if (query.toString().length > importQueryLengthMax) return { kind: 'refused', detail: optionsTooLong };

@@ -49,7 +49,8 @@ export function readProblem(response: TransportAnswer): ProblemResponse {
 /** Creates the error for a response that the contract does not allow for this call. */
 export function unexpected(problem: ProblemResponse, target: CallTarget): UnexpectedAnswerError {
   const { status, detail: reason } = problem;
-  // An intermediary sent the call twice. The duplicate was rejected, but the original may have been executed.
+  // A 401 with the reason `replayed` means that an intermediary sent the call twice. The duplicate was rejected, but
+  // the original may have been executed.
   const isSecond = status === 401 && problem.members['reason'] === 'replayed';
   return new UnexpectedAnswerError(target, { status, reason, ...(isSecond && { definite: false }) });
 }

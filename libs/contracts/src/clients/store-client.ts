@@ -30,7 +30,6 @@ export type StoreOrderResult =
   | { readonly kind: 'absent'; readonly detail: string }
   | Unavailable;
 
-/** Options for reading one product. */
 export interface ProductCallOptions extends CallOptions {
   /** The `version` of a placed order. The response then reflects that sale, and possibly later ones. */
   readonly minVersion?: string | undefined;

@@ -157,7 +157,7 @@ export class ClusterView {
   cache!: CacheView;
 }
 
-/** `GET /lab/cluster` on the public port. */
+/** The response to `GET /lab/cluster` on the public port. */
 export class ClusterAnswer {
   @MessageProperty(ClusterView)
   data!: ClusterView;

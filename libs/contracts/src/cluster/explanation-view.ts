@@ -63,7 +63,7 @@ export class ExplanationView {
   pastRequests!: PastRequestsView[];
 }
 
-/** `GET /lab/explain/:name` on the public port. */
+/** The response to `GET /lab/explain/:name` on the public port. */
 export class ExplanationAnswer {
   @MessageProperty(ExplanationView)
   data!: ExplanationView;

@@ -6,8 +6,8 @@ import { IntegerProperty, ListProperty, OneOfProperty, TextProperty } from '../v
 export const debitsPerBatchMax = 4096;
 
 /**
- * The possible outcomes of a debit. `settled` means that its id is at or below the settled watermark, so the catalog
- * never executes it (again).
+ * The possible outcomes of a debit. `settled` means that the debit's id is at or below a batch's `settledThrough`: the
+ * order log already has its outcome, so the catalog does not execute it.
  */
 export const debitOutcomes = ['sold', 'insufficient_stock', 'unknown_product', 'settled'] as const;
 export type DebitOutcome = (typeof debitOutcomes)[number];

@@ -50,7 +50,7 @@ export interface TrafficView {
   readonly wish: TrafficWish | null;
   readonly remainingMs: number;
   readonly tickMs: number;
-  /** Acknowledged orders. */
+  /** The number of acknowledged orders in each tick. */
   readonly orders: readonly number[];
   readonly reads: readonly number[];
   /** The latency of the orders in the second before each tick, or null if there were no orders. */

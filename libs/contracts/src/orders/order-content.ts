@@ -10,7 +10,7 @@ import {
 /** The maximum quantity of one order. */
 export const orderQuantityMax = 100_000;
 
-/** The length of the longest key when it is quoted and every character is escaped. */
+/** The maximum length of an idempotency key as it is sent: 255 escaped characters and two quotes. */
 const keyLengthMax = 512;
 
 const NoteProperty = (): PropertyDecorator =>

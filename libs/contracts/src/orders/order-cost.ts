@@ -6,7 +6,7 @@ export class OrderQuery {
   readonly include?: 'cost';
 }
 
-/** Declares the `cost` of a response. */
+/** Declares the optional `cost` property of an order in a public response. */
 export const CostProperty = (): PropertyDecorator =>
   PriceProperty({
     optional: true,

@@ -29,7 +29,7 @@ export function internalOrderView(order: OrderView, logVersionHeader: string | u
   return { number, ...content, ...(acceptsCosts(logVersionHeader) && cost !== undefined && { cost }) };
 }
 
-/** `GET /orders/:number` on the public port. */
+/** The response to `GET /orders/:number` on the public port. */
 export class OrderAnswer {
   @MessageProperty(OrderView)
   data!: OrderView;

@@ -37,7 +37,7 @@ export type ProblemCode = keyof typeof problemTypes;
 /** The prefix of every problem type's URI. It is a URN instead of a URL, because the store has no fixed host. */
 export const problemTypePrefix = 'urn:toystore:problem:';
 
-/** The `type` member of a problem document. */
+/** Returns the URI that a problem document with this code has in its `type` member. */
 export const problemTypeUri = (code: ProblemCode): string => problemTypePrefix + code;
 
 /** Returns the code of a problem document's `type` member, or `undefined` if the type is not in the registry. */

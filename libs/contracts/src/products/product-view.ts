@@ -30,13 +30,13 @@ export class ProductView {
   quantity!: number;
 }
 
-/** `GET /products/:name` on the public port. */
+/** The response to `GET /products/:name` on the public port. */
 export class ProductAnswer {
   @MessageProperty(ProductView)
   data!: ProductView;
 }
 
-/** `GET /products` on the public port, in catalog order. */
+/** The response to `GET /products` on the public port. The products are in catalog order. */
 export class ProductList {
   @ListProperty(ProductView, { countMax: productsMax })
   data!: ProductView[];

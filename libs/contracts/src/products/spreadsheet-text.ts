@@ -31,7 +31,7 @@ const truthValue = /^(?:true|false|wahr|falsch|vrai|faux|verdadero|verdadeiro|ve
 /** Matches the beginning of a month name in English, German, French, Spanish, Italian, Portuguese or Dutch. */
 const month =
   /^(?:j[aä]n|ene|gen|f[eé][bv]|m[aä]r|mr[tz]|a[bpv]r|ma[giy]|mei|ju[iln]|giu|lug|aug|ago|aoû|se[pt]|o[cktu]t|nov|d[eéi][cz])/i;
-/** The other letters that a number, an amount, a date or a time can contain. */
+/** Matches the words other than month names that can occur in a number, an amount, a date or a time, such as `pm`. */
 const numberWord = /^(?:[et]|[ap]m?|de|r|kr|ft|zł|kč|chf|eur|usd|[年月日時时分秒년월일])$/i;
 
 function looksLikeValue(name: string): boolean {

@@ -6,7 +6,7 @@ export class StoreView {
   currency!: string;
 }
 
-/** `GET /store` on the public port. */
+/** The response to `GET /store` on the public port. */
 export class StoreAnswer {
   @MessageProperty(StoreView)
   data!: StoreView;

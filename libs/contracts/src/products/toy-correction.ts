@@ -13,7 +13,10 @@ import { StockItem } from './stock-view.js';
 /** The highest stock that a correction can set. A toy list has the same limit. */
 export const correctedQuantityMax = 999_999_999;
 
-/** `POST /toys/corrections` of the catalog. `set` needs `quantity`, `priceCents` or both. `remove` takes neither. */
+/**
+ * The body of the catalog's `POST /toys/corrections`. The action `set` needs `quantity`, `priceCents` or both. `remove`
+ * takes neither.
+ */
 export class ToyCorrection {
   @TextProperty({ lengthMax: 64, description: 'idempotency key: a retry with the same key is not applied again' })
   key!: string;

@@ -1,4 +1,4 @@
-/** The options that control how a toy list is read. They are flags of `lab toys import` and query parameters alike. */
+/** The options that control how a toy list is read. Each is both a flag of `lab toys import` and a query parameter. */
 export const toyListOptions = [
   {
     name: 'column',

@@ -20,7 +20,7 @@ export function toyListReadingLines(reading: ToyListReading): readonly string[] 
             `To change that, restart it with CURRENCY=${reading.currency ?? 'CODE'} in .env.local or in its environment.`,
         ]),
   ];
-  // A terminal would act on control characters from the file.
+  // Replace control characters from the imported file, because a terminal would interpret them.
   return lines.map((line) => line.replace(/\p{Cc}/gu, '\ufffd'));
 }
 

@@ -14,10 +14,10 @@ import { StockItem } from './stock-view.js';
 /** The maximum size of a toy list in bytes. It is enough for 10,000 toys with names of the maximum length. */
 export const toyListBytesMax = 4 * 1024 * 1024;
 
-/** The most columns that a toy list may have. */
+/** The maximum number of columns in a toy list. */
 export const toyListColumnsMax = 500;
 
-/** The most skipped rows, and the most adjusted rows, that a report lists. */
+/** The maximum number of skipped rows that an import report lists. The same limit applies to adjusted rows. */
 export const toyListRowsReportedMax = 1_000;
 
 /** The file in a catalog's data folder that holds the {@link FirstImport}. */

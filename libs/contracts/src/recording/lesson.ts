@@ -2,7 +2,7 @@
 export interface Rule {
   /** The name of the planted bug that removes the rule. */
   readonly name: string;
-  /** The heading under which it is listed. */
+  /** The heading under which the rule is listed. */
   readonly subject: string;
   readonly sentence: string;
   /** The section of a paper, or of the documentation, that states the rule. */
@@ -20,9 +20,9 @@ export interface Lesson {
   readonly rule: Rule;
   /** Why the rule is needed, explained with this schedule as the example. */
   readonly why?: string;
-  /** Which events of the runs the recordings omit. */
+  /** A description of the events that the two recordings omit. */
   readonly leftOut?: string;
-  /** How the schedule was found, in a sentence. */
+  /** One sentence that describes how this schedule of events was found. */
   readonly found: string;
   /** The recording of the run without the rule, as text. It contains a `broken` event. */
   readonly withoutRule: string;

@@ -27,7 +27,7 @@ export interface RecordingHeader {
   readonly title: string;
   /** Whether the timestamps come from virtual time or from a real clock. */
   readonly world: 'virtual' | 'live';
-  /** Every node is initially running and has an empty log. */
+  /** The nodes of the run. Each is initially running and has an empty log. */
   readonly nodes: readonly RecordedNode[];
   /** The shell command that repeats the run. */
   readonly command?: string;

@@ -96,7 +96,7 @@ export function internalSaleViews<T extends SaleResult>(
   return acceptsCosts(logVersionHeader) ? [...sales] : sales.map(withoutCost);
 }
 
-/** A copy of the sale in the form that earlier releases use. */
+/** Returns a copy of the sale without `costCents`, which is the form that earlier releases use. */
 export function withoutCost<T extends SaleResult>(sale: T): T {
   const { costCents: _costCents, ...rest } = sale;
   return rest as T;

@@ -7,10 +7,10 @@ export class SettingsFileError extends Error {
   readonly definite = true;
 }
 
-/** The rules in which the two common formats of a settings file differ. */
+/** The rules that differ between the two formats of a settings file, systemd and dotenv. */
 interface Syntax {
   readonly assignment: RegExp;
-  /** Where a comment starts after an unquoted value. */
+  /** Matches the start of a comment after an unquoted value. */
   readonly comment: RegExp;
   /** Whether some readers of the format continue an unquoted value after a trailing backslash. */
   readonly joinsLines: boolean;
@@ -19,14 +19,14 @@ interface Syntax {
 }
 
 const syntaxes: Readonly<Record<'systemd' | 'dotenv', Syntax>> = {
-  /** As written for systemd, Docker Compose or a shell. A value may contain `#`. */
+  /** The format of files written for systemd, Docker Compose or a shell. A value may contain `#`. */
   systemd: {
     assignment: /^(?:export\s+)?([A-Za-z_][\w.-]*)\s*=/,
     comment: /\s#/,
     joinsLines: true,
     escapes: { '"': { '"': '"', '\\': '\\', $: '$', '`': '`' }, "'": {}, '`': {} },
   },
-  /** As the dotenv package reads it, and therefore `@nestjs/config` and Nx. */
+  /** The format that the dotenv package reads, and therefore also `@nestjs/config` and Nx. */
   dotenv: {
     assignment: /^(?:export\s+)?([\w.-]+)(?:\s*=|:\s)/,
     comment: /#/,
@@ -65,7 +65,7 @@ export function readEnvironmentFile(path: string, format: keyof typeof syntaxes)
 
 function unquotedValue(text: string, { comment, joinsLines }: Syntax, lines: Lines): string {
   const value = (text.split(comment, 1)[0] ?? '').trim();
-  // systemd would join the next line to this one, and Docker would not.
+  // A trailing backslash is ambiguous: systemd would join the next line to this one, and Docker would not.
   if (joinsLines && value.endsWith('\\'))
     throw lines.invalid('it ends with a backslash. Write the value on one line, or put it in single quotes');
   return value;

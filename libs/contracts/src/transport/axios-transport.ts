@@ -29,7 +29,7 @@ export interface AxiosTransportOptions extends TransportOptions {
 
 type AbortReason = 'deadline' | 'caller';
 
-/** One call, across its first request and a possible second one after a 401. */
+/** The state of one call, which is shared by its first request and its retry after a 401 response. */
 interface Exchange {
   readonly signal: AbortSignal;
   /** Whether the current request is known to be waiting for a connection, so that the peer cannot have received it. */
@@ -151,7 +151,10 @@ export class AxiosTransport implements HttpTransport {
   }
 }
 
-/** A call that times out while it waits for a connection has certainly not been sent, which no error code shows. */
+/**
+ * Sets `exchange.isUnsent` until the request has a connection. A call that times out before then has certainly not been
+ * sent, but the error code does not show that.
+ */
 function noteConnection(request: http.ClientRequest, exchange: Exchange): http.ClientRequest {
   exchange.isUnsent = true;
   const connected = (): void => void (exchange.isUnsent = false);

@@ -1,4 +1,3 @@
-/** One request over a transport. */
 export interface TransportCall {
   readonly method: 'GET' | 'HEAD' | 'POST' | 'PUT' | 'DELETE';
   /** Path and query, percent-encoded, starting with `/`. */

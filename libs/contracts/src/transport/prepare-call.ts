@@ -1,6 +1,6 @@
 import type { TransportAnswer, TransportCall, TransportOptions } from './http-transport.js';
 
-/** Default of `answerBytesMax`. */
+/** The default of `TransportOptions.answerBytesMax`, the maximum size of a response body. */
 export const responseBytesMaxDefault = 16 * 1024 * 1024;
 
 /**

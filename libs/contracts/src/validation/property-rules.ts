@@ -6,7 +6,10 @@ import type { PropertyRule } from './property-spec.js';
 
 const hexDigits = /^[0-9a-f]*$/;
 
-/** Terminals interpret control characters, and a lone surrogate cannot be encoded in UTF-8. */
+/**
+ * Matches characters that free text must not contain: control characters, which terminals interpret, and lone
+ * surrogates, which UTF-8 cannot encode. Tabs and line breaks are allowed.
+ */
 const notText = /(?![\t\n\r])[\p{Cc}\p{Cs}]/u;
 
 /** Whether a JSON value satisfies a rule that involves no nested message. */

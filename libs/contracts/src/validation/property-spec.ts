@@ -1,4 +1,4 @@
-/** A class whose instances are messages. */
+/** A DTO class that describes a JSON message, such as a request or response body. */
 export type MessageClass<T extends object = object> = new () => T;
 
 /**

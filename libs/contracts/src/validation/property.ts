@@ -19,7 +19,7 @@ import {
 export const IntegerProperty = (docs: PropertyDocs & { min?: number; max?: number } = {}): PropertyDecorator =>
   property({ kind: 'integer', min: docs.min ?? 0, max: docs.max ?? Number.MAX_SAFE_INTEGER }, docs);
 
-/** An amount of money as a decimal number with at most two decimals. */
+/** Declares an amount of money, as a number with at most two decimals. */
 export const PriceProperty = (docs: PropertyDocs = {}): PropertyDecorator => property({ kind: 'price' }, docs);
 
 /** Declares a product name, which parsing normalizes to NFC. */
@@ -37,7 +37,7 @@ export const TextProperty = (docs: PropertyDocs & { lengthMin?: number; lengthMa
 export const FreeTextProperty = (docs: PropertyDocs & { lengthMax: number }): PropertyDecorator =>
   property({ kind: 'free-text', lengthMax: docs.lengthMax }, docs);
 
-/** Exactly `digits` lower-case hexadecimal digits. */
+/** Declares a string of exactly `digits` lower-case hexadecimal digits. */
 export const HexProperty = (docs: PropertyDocs & { digits: number }): PropertyDecorator =>
   property({ kind: 'hex', digits: docs.digits }, docs);
 
@@ -45,7 +45,7 @@ export const HexProperty = (docs: PropertyDocs & { digits: number }): PropertyDe
 export const OneOfProperty = (values: readonly string[], docs: PropertyDocs = {}): PropertyDecorator =>
   property({ kind: 'one-of', values }, docs);
 
-/** `true` or `false`. */
+/** Declares a boolean. */
 export const FlagProperty = (docs: PropertyDocs = {}): PropertyDecorator => property({ kind: 'flag' }, docs);
 
 /** Declares a nested message of the class `of`. */

@@ -11,9 +11,9 @@ export interface LabAccess {
 }
 
 const accessForm = /^#lab=(\d{1,5}),([\w-]{16,128})$/;
-/** The timeout is long, because the lab responds to `kill` only when the process has exited. */
+/** The timeout of a lab command. It is long, because the lab responds to `kill` only when the process has exited. */
 const timeoutMs = 15_000;
-/** The lab responds to these commands when the processes have started. */
+/** These commands get a longer timeout, because the lab responds to them only when the processes have started. */
 const startingCommands: readonly unknown[] = ['start', 'mend'];
 const startTimeoutMs = 60_000;
 
@@ -108,7 +108,7 @@ export function describeCommandResult(
   }
 }
 
-/** Describes the result of the action with this title. */
+/** Formats the lab's response to a user's action as a line of text. `title` names the action. */
 export function describeActionResult(title: string, response: LabResponse<{ readonly name?: string }>): string {
   switch (response.kind) {
     case 'done':

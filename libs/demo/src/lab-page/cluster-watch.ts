@@ -14,7 +14,7 @@ export interface ClusterWatchOptions {
   readonly clock?: () => number;
 }
 
-/** The minimum interval between two views, regardless of how many pages are polling. */
+/** The minimum interval between two queries of the members' status, regardless of how many pages are polling. */
 export const viewIntervalMs = 250;
 /** The maximum number of cache entries in a view. Those that will be evicted last are shown. */
 const entriesShownMax = 28;

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { Observer, ServiceEvent } from '@toystore/domain/observer';
 import { ClusterWatch } from './cluster-watch.js';
 
-/** Receives the parts of a frontend that the lab page shows. */
+/** Creates the lab page's `ClusterWatch` when the frontend reports that it has started. */
 @Injectable()
 export class FrontendObserver implements Observer {
   private started: ClusterWatch | undefined;

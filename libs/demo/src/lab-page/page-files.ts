@@ -5,7 +5,7 @@ const project = new URL('../../', import.meta.url);
 
 const own = (name: string): readonly string[] => [`src/${name}/`, `dist/browser/${name}/`];
 
-/** The folders that browsers load files from, by their path below `/lab`. */
+/** Maps each URL path segment below `/lab` to the folders from which its files are served. */
 const folders = {
   files: own('live'),
   player: own('player'),

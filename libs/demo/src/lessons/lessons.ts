@@ -1,7 +1,9 @@
 import type { Lesson, Rule } from '@toystore/contracts/recording';
 import type { LessonsResponse } from '../control/lessons-answer.js';
 
-/** Lists the safety rules and simulates a run with one disabled. The message of a rejection is shown on the page. */
+/**
+ * Lists the safety rules and simulates a run with one disabled. If a method rejects, the page shows the error message.
+ */
 export interface RuleSource {
   list(): Promise<readonly Rule[]>;
   lesson(name: string): Promise<Lesson>;

@@ -6,7 +6,11 @@ import type { RuleSource } from './lessons.js';
 
 const limits = { timeout: 600_000, maxBuffer: 128 * 1024 * 1024 };
 
-/** Runs `simulate rules`, for a lab that cannot import the simulator. @param main its entry point, which only a checkout has */
+/**
+ * Runs `simulate rules` in a child process, for a lab that cannot import the simulator.
+ *
+ * @param main the simulator's entry point, which exists only in a clone of the repository
+ */
 export function simulatorRules(main: URL): RuleSource {
   const run = async <T>(...names: readonly string[]): Promise<T> => {
     if (!existsSync(main))

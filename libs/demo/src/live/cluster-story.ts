@@ -7,7 +7,7 @@ export interface ClusterEvent {
   readonly text: string;
 }
 
-/** A single late response is not worth reporting. */
+/** A member is reported as unresponsive only after this many consecutive polls without a response. */
 const missedViewsMin = 2;
 
 /**
@@ -25,7 +25,7 @@ export class ClusterStory {
   /** The catalog's last known epoch. A view has no epoch while the frontend has no session. */
   private epoch: number | null = null;
 
-  /** Returns the events since the previous view, in reading order. */
+  /** Returns the events since the previous view, in the order in which they should be displayed. */
   next(view: ClusterView): readonly ClusterEvent[] {
     const before = this.before;
     this.before = view;

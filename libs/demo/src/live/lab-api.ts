@@ -1,6 +1,8 @@
 import type { ClusterView, ExplanationView, ProductView } from '@toystore/contracts';
 
-/** Exceeds the frontend's deadline for the members' responses. */
+/**
+ * The timeout of the page's requests. It is longer than the time for which the frontend waits for the members' status.
+ */
 const timeoutMs = 2_500;
 /** A product request from the page waits as long as a shopper would. */
 const shopperTimeoutMs = 10_000;

@@ -7,7 +7,7 @@ import { TraceMemory } from './trace-memory.js';
 const pollMs = 400;
 /** The time span that the chart shows at full speed. It shrinks in proportion to the playback speed. */
 const spanMs = 2_000;
-/** The chart lags by this much, so that a message has arrived and both replicas have reported it. */
+/** The chart lags real time by this much, so that each message has arrived and both replicas have reported it. */
 const delayMs = 700;
 /** A message that has not been received within this time is drawn as lost. */
 const lostAfterMs = 400;

@@ -1,6 +1,6 @@
 import { element } from './page-elements.js';
 
-/** The empty card of one process, live or recorded. */
+/** Creates an empty card for one process. Both the live page and the player use it. */
 export function memberCard(): HTMLElement {
   const log = element('div', 'log', element('span', 'log-written'), element('span', 'log-committed'));
   const entries = element('div', 'entries');

@@ -1,4 +1,6 @@
-/** A message on the chart's axis, which is time for a live store and steps for a recording. */
+/**
+ * A message on the chart. Its positions on the horizontal axis are times for a live store, and steps for a recording.
+ */
 export interface Arrow {
   readonly from: string;
   readonly to: string;

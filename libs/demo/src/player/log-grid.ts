@@ -30,7 +30,7 @@ export function cellOf(state: RunState, name: string, index: number): LogCell {
   return { entry, isCompacted, isCommitted, wasCommitted, lacks };
 }
 
-/** The highest indexes that a log holds or that were committed, in ascending order. */
+/** Returns the highest indexes that are in a replica's log or were ever committed, in ascending order. */
 export function latestIndexes(state: RunState, names: readonly string[]): readonly number[] {
   const held = names.flatMap((name) =>
     state

@@ -3,7 +3,7 @@ import type { PlayedEvent } from './timeline.js';
 
 const marksMax = 3;
 const labelLengthMax = 32;
-/** An estimate for the label's font. */
+/** The estimated width of one character in a label's font. */
 const characterWidthPx = 7.2;
 const labelHeightPx = 18;
 

@@ -20,7 +20,8 @@ export function showNode(card: HTMLElement, { name, kind }: RecordedNode, state:
   ]);
   // A replica's entries are omitted here, because the log table shows them.
   showLog(part(card, '.entries'), { entries: kind === 'replica' ? [] : entries.slice(-entriesShownMax), commitIndex });
-  // A lesson that records values omits no-op entries, so the ends of its logs need not be the real ones.
+  // A recording that includes the entries' commands omits no-op entries, so its last log index may not be the real one.
+  // In that case the card shows no indexes.
   const showsEnds = entries.at(-1)?.value === undefined;
   showTexts(part(card, '.log-facts'), [
     ...(showsEnds && entries.length > 0 ? [`log ${entries.at(-1)?.index}`] : []),

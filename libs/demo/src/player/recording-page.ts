@@ -3,7 +3,10 @@ import { readRecording, recordingLimits } from '../recording/index.js';
 import { serverGone, showNotice } from './notices.js';
 import type { Player } from './player.js';
 
-/** A character takes at most three bytes, so the reader still sees that a longer file is too long. */
+/**
+ * The number of bytes to read from a file. A character takes at most three bytes, so an oversized file still exceeds
+ * the length limit after it is truncated, and `readRecording` reports that.
+ */
 const bytesMax = 3 * (recordingLimits.lengthMax + 1);
 
 /** Plays files that are chosen or dropped. They are read in the browser and never uploaded. */

@@ -69,7 +69,7 @@ function lanesOf(row: Row | undefined): readonly string[] {
   return row?.kind === 'remark' ? [row.node] : [];
 }
 
-/** Undefined for the events that only the cards and logs show. */
+/** Returns the diagram row for an event, or undefined if only the node cards and the log table show that event. */
 function rowOf(event: PlayedEvent | undefined, delayed: ReadonlySet<Message>): Row | undefined {
   switch (event?.kind) {
     case 'message': {

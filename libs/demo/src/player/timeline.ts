@@ -3,7 +3,10 @@ import { describeEvent } from '../recording/index.js';
 
 export type Message = Extract<RecordedEvent, { kind: 'message' }>;
 
-/** A delayed message arrives in a separate event, because what happens in between often explains the outcome. */
+/**
+ * An event in the player. The arrival of a delayed message is an event of its own, because what happens between sending
+ * and arrival often explains the outcome.
+ */
 export type PlayedEvent =
   RecordedEvent | { readonly kind: 'arrival'; readonly atMs: number; readonly message: Message };
 
@@ -18,7 +21,7 @@ const late = { times: 8, msMin: 10 };
 /** How many events ahead the other run is searched for a matching event. */
 const matchDistanceMax = 20;
 
-/** The steps of one run, or of two on one clock. Step 0 is before the first event. */
+/** Returns the steps of one run, or of two runs merged by time. Step 0 is before the first event. */
 export function stepsOf(
   runs: readonly Recording[],
   { withHeartbeats }: { readonly withHeartbeats: boolean },

@@ -3,10 +3,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError, StoreClient, type TourResult, UndiciTransport } from '@toystore/contracts';
 import type { TouredStore } from './toured-store.js';
 
-/** The time limit of a wait. It only detects a broken store, so it allows for a slow machine. */
+/**
+ * The time limit of each wait in the tour. It only serves to detect a broken store, so it allows for a slow machine.
+ */
 export const waitLimitMs = 60_000;
 const pollMs = 50;
-/** The number of orders to wait for first, so that the leader fails under load. */
+/** The number of acknowledged orders that the tour waits for before a fault, so that the leader fails under load. */
 const ordersBefore = 40;
 const soldOutAdvice = 'If the toys are sold out and restocking is off, restart the store with restocking on';
 
@@ -56,7 +58,7 @@ export async function untilAllHaveCaughtUp(store: TouredStore): Promise<number> 
   return goal;
 }
 
-/** A toy of the default toy list. */
+/** The toy that the tour prefers. It is in the default toy list. */
 const usualToy = 'tux';
 
 /** Picks a toy that is in stock. If all are sold out, it waits for a restock, which may be switched off. */

@@ -43,7 +43,7 @@ export class ShoppingRecord {
   private unplaced = 0;
   private longestSilenceMs = 0;
 
-  /** @param begunAtMs a time on a monotonic clock, which all other times must use too */
+  /** @param startedAtMs the start time on a monotonic clock. All other times must come from the same clock. */
   constructor(startedAtMs: number) {
     this.tickEndMs = startedAtMs + tickMs;
   }

@@ -7,7 +7,8 @@ import { problemTypeUri } from '@toystore/contracts';
 import { Shopping } from './shopping.js';
 
 it('the simulated shoppers order another toy when the chosen toy has been removed from the catalog', async () => {
-  // The first toy that is ordered counts as removed. The shoppers stop at the next order for the other toy.
+  // The fake server treats the first toy that is ordered as removed. The first order for the other toy stops the
+  // shoppers.
   let removed: string | undefined;
   const server = createServer(async (request, response) => {
     const send = (status: number, body: object): void =>

@@ -112,7 +112,8 @@ describe('a LeaderDirectory that is configured with one service address instead 
     });
     await leads('a');
 
-    // The directory now queries both: a because it is the known leader, and b because the address routes to it.
+    // The directory now queries both instances: `a` because it is the known leader, and `b` because the service address
+    // routes to it.
     calls.behindService = 'b';
     directory.reportFailure({ id: 'a', url: urlOf('a'), term: 3 }, new Error('it did not respond'));
 

@@ -12,8 +12,8 @@ export interface AddressSearchSettings {
 }
 
 /**
- * The maximum number of hops in one round. A reported leader may have transferred leadership, and then reports its
- * successor.
+ * The maximum number of hops in one round of the search. Each hop after the first queries the leaders that the previous
+ * hop reported. A reported leader may have transferred leadership, and then reports its successor.
  */
 const hopsMax = 4;
 const pollGrowth = 1.3;

@@ -24,7 +24,7 @@ export interface DirectoryPorts {
 const defaultDeadlineMs = 5000;
 const samePausesMax = 8;
 /**
- * Timers have a resolution of whole milliseconds, so a timer of the call itself may fire this much before the attempt's
+ * Timers have a resolution of 1 ms, so a timeout inside the call may fire up to this many ms before the attempt's
  * deadline.
  */
 const timerSlackMs = 2;
@@ -249,8 +249,8 @@ export class LeaderDirectory {
       | undefined;
     for (let number = 1; ; number++) {
       const leader = await this.nextLeader(last, { deadline, ...(signal && { signal }) }).catch((error: unknown) => {
-        // Regardless of why the wait ended, the error may report that the call had no effect only if no attempt can
-        // have had one.
+        // If an earlier attempt may have had an effect, throw its error. A `NoLeaderError` would imply that the call
+        // had no effect.
         if (indeterminate !== undefined) throw indeterminate.error;
         if (!(error instanceof NoLeaderError)) throw error;
         throw new NoLeaderError(this.settings.group, this.clock.now() - startedAt, { cause: last?.error });
@@ -271,8 +271,8 @@ export class LeaderDirectory {
         if (signal?.aborted === true) throw error;
         const kind = error instanceof AttemptTimeoutError ? 'indeterminate' : classify(error);
         if (kind === 'final') throw error;
-        // An expired deadline is no evidence against the leader. The leader was checked in the meantime, and the
-        // request may never have been sent.
+        // Do not report a failure if the attempt only timed out. The directory checked the leader during the wait, and
+        // the request may never have been sent.
         if (attemptDeadline - this.clock.now() > timerSlackMs) this.reportFailure(leader, error);
         if (kind === 'indeterminate' && options.retryIndeterminate !== true) throw error;
         if (kind === 'indeterminate') indeterminate = { error };
@@ -323,8 +323,9 @@ export class LeaderDirectory {
   }
 
   /**
-   * Returns the acceptance test for a round that starts now. If a leader becomes suspected during the round, the
-   * responses of that round may predate the failure, so they cannot confirm that leader.
+   * Returns the test of whether to accept a leader that is found in the round of status requests that starts now. If a
+   * leader becomes suspected during the round, the responses may predate its failure, so they cannot confirm that
+   * leader.
    */
   private acceptance(): (leader: Leader) => boolean {
     const suspicion = this.suspicion;

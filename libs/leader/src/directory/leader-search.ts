@@ -19,8 +19,8 @@ export type Random = () => number;
 
 const believedMs = 200;
 /**
- * The maximum time that a round waits for replies, so that an unresponsive member does not delay a decision on which
- * the others agree.
+ * The maximum time that a round of status requests waits for replies, so that an unresponsive member does not delay a
+ * decision on which the others agree.
  */
 const settleMs = 60;
 /**
@@ -30,7 +30,9 @@ const settleMs = 60;
 const waitMs = 60;
 /** The time for which a nominee is skipped after it has rejected the nomination or has failed to become the leader. */
 const passOverMs = 1000;
-/** The poll interval starts to grow after this many rounds in which no member has come back online. */
+/**
+ * The poll interval starts to grow after this many rounds of status requests in which no member has come back online.
+ */
 const quickRounds = 40;
 const pollGrowth = 1.3;
 const pollGrowthMax = 10;

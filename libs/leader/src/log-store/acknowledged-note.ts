@@ -30,7 +30,7 @@ export class AcknowledgedNote {
   readonly #pause: (ms: number) => Promise<void>;
   readonly #onFailure: (error: unknown) => void;
   #isClosing = false;
-  /** Ends the pause that follows a write early. */
+  /** Cuts short the pause between two writes of the note. */
   #hurry: () => void = () => undefined;
   #next: Acknowledged | undefined;
   #writing: Promise<void> | undefined;

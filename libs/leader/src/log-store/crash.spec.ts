@@ -11,13 +11,13 @@ import { seededRandom } from '../../test/log-store/seeded-random.js';
 import { keepNothing, SimulatedDisk } from './testing/simulated-disk.js';
 import type { StoreTrace } from './store-trace.js';
 
-// Thousands of small runs take seconds on an idle machine, but can take much longer on a busy one.
+// These tests simulate thousands of crashes, which takes seconds on an idle machine and much longer on a busy one.
 jest.setTimeout(120_000);
 
 const folder = '/data';
 /**
- * The history is long enough to open the log, rotate and drop segments, and take snapshots, in about a hundred file
- * operations.
+ * The number of batches in a test history. It is enough to open the log, rotate and drop segments, and take snapshots,
+ * in about a hundred file operations.
  */
 const historyBatches = 28;
 
@@ -64,7 +64,7 @@ async function appendAll(store: FileLogStore, batches: readonly PersistBatch[], 
   return acknowledged;
 }
 
-/** Simulates that the process dies during call number `at`, so that no later call has an effect. */
+/** Simulates that the process dies during file operation number `at`, so that no later operation has an effect. */
 function dieAt(at: number, torn: number): FaultPlan {
   return ({ number, bytes }): Fault | undefined => {
     if (number < at) return undefined;
@@ -107,7 +107,7 @@ async function runUntilDeath({
   const die = (): void => (crash === 'kill' ? disk.kill() : disk.crash(random() < 0.3 ? keepNothing : random));
   die();
 
-  // The next processes may also die during recovery. The last one completes it.
+  // The restarted processes may also die, during recovery. The last one completes the recovery.
   for (const deadly of [1 + Math.floor(random() * 25), 1 + Math.floor(random() * 25)]) {
     await storeOn(disk, new FaultyFileOps(disk, dieAt(deadly, random())))
       .open()

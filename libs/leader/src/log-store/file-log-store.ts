@@ -143,7 +143,8 @@ export class FileLogStore implements LogStore {
     invariant(isEmptyOutline(log.outline), 'the id of a store must be set before anything is appended');
     const storeId = this.#options.newStoreId();
     log.mark = { ...log.mark, storeId };
-    // The first segment is replaced atomically by one that contains the id. Windows cannot replace a file that is open.
+    // Close the first segment before it is atomically replaced by one that contains the id, because Windows cannot
+    // replace an open file.
     await log.writer.close();
     log.writer = await LogWriter.begin(this.#writerContext(), log.mark, []);
     log.note.set(log.writer.position());

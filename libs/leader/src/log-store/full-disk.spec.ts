@@ -10,7 +10,7 @@ import { afterBatch, describeState, emptyState, scriptedBatches } from '../../te
 import { seededRandom } from '../../test/log-store/seeded-random.js';
 import { keepNothing, SimulatedDisk } from './testing/simulated-disk.js';
 
-// Hundreds of small runs take seconds on an idle machine, but can take much longer on a busy one.
+// These tests run hundreds of scenarios, which takes seconds on an idle machine and much longer on a busy one.
 jest.setTimeout(120_000);
 
 const needsSpace: ReadonlySet<FileOperation> = new Set(['write', 'create']);

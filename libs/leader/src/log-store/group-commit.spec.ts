@@ -8,7 +8,7 @@ import { SimulatedDisk } from './testing/simulated-disk.js';
 interface Measured {
   readonly store: FileLogStore;
   readonly files: FaultyFileOps;
-  /** Batches in each group commit so far. */
+  /** The number of batches in each group commit so far. */
   readonly groups: number[];
 }
 

@@ -39,7 +39,7 @@ interface Writer {
   readonly process: ChildProcess;
   readonly pid: number;
   readonly lines: string[];
-  /** Resolves when that many lines were printed, or the process has ended. */
+  /** Resolves when the child process has printed `lines` lines, or has exited. */
   until(lines: number): Promise<void>;
   kill(): Promise<void>;
 }

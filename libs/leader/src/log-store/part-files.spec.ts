@@ -9,7 +9,7 @@ import { FaultyFileOps } from './testing/faulty-file-ops.js';
 import { seededRandom } from '../../test/log-store/seeded-random.js';
 import { keepNothing, SimulatedDisk } from './testing/simulated-disk.js';
 
-// Hundreds of small runs take seconds on an idle machine, but can take much longer on a busy one.
+// These tests run hundreds of scenarios, which takes seconds on an idle machine and much longer on a busy one.
 jest.setTimeout(120_000);
 
 function storeOn(disk: SimulatedDisk, files: FileOps = disk): FileLogStore {

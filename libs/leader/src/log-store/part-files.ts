@@ -53,7 +53,7 @@ export class PartFiles implements PartStore {
     this.saved.add(name);
   }
 
-  /** Runs operations sequentially, because one may write a part again that the previous one removes. */
+  /** Runs file operations sequentially, because an operation may rewrite a part that the previous one removes. */
   private next(step: () => Promise<void>): Promise<void> {
     const done = this.last.then(step);
     this.last = done.catch((error: unknown) => {

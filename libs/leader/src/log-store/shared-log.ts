@@ -42,9 +42,11 @@ export type Presence = string;
 export type PresencePoll = 'slots' | 'held' | 'ended' | 'unknown';
 
 export interface ServerFindings {
-  /** Whether a failover could lose acknowledged writes, and the application has not accepted that. */
+  /**
+   * Whether a failover of the server could lose acknowledged writes, and the application has not accepted that risk.
+   */
   readonly risksLoss: boolean;
-  /** What the operator should change, one sentence each. */
+  /** Recommendations for the server's operator, one sentence each. */
   readonly warnings: readonly string[];
 }
 
@@ -162,7 +164,7 @@ export interface SharedLogEngine {
 }
 
 export interface TableLocation {
-  /** Undefined if the address names no database, so that the driver's default applies. */
+  /** The database name. It is undefined if the connection settings name none, so that the driver's default applies. */
   readonly database: string | undefined;
   readonly schema: string;
 }

@@ -46,7 +46,8 @@ describe('the buffer allocator for log entry data', () => {
     const held = [...new Set(kept.map(({ buffer }) => buffer))].reduce((sum, { byteLength }) => sum + byteLength, 0);
     const needed = kept.reduce((sum, { length }) => sum + length, 0);
     expect(needed).toBeGreaterThan(300_000);
-    // The entries that are received or read were also proposed by this process, so the same slabs contain both copies.
+    // The limit is above 2 because this test also creates the original of each received or read entry, so the shared
+    // buffers contain two copies of its data.
     expect(held / needed).toBeLessThan(2.5);
   });
 

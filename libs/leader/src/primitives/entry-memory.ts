@@ -1,7 +1,7 @@
 const slabBytes = 64 * 1024;
 /**
- * Larger entries get a buffer of their own. They would waste too much space at the end of a slab that they do not fit
- * into.
+ * The size of the largest entry that is stored in a shared buffer (a slab). Larger entries get their own buffer,
+ * because they would leave too much unused space at the end of a slab that they do not fit into.
  */
 const sharedBytesMax = slabBytes / 16;
 

@@ -71,8 +71,8 @@ export function currentStorableTrace(): Record<string, string> | undefined {
 }
 
 /**
- * Returns the trace headers that may be stored in the log. Members that run 0.1.2 include Jaeger's baggage in the
- * headers that they send.
+ * Returns the trace headers that may be stored in the log. Baggage is filtered out here because members that run
+ * release 0.1.2 include Jaeger's baggage in the headers that they send.
  */
 export function storableTrace(headers: object): Record<string, string> | undefined {
   const kept = Object.entries(headers).filter(([name, value]) => typeof value === 'string' && !baggageName.test(name));

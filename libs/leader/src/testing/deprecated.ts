@@ -1,4 +1,4 @@
-// Names that a release exported from `@quorumkit/leader/testing` and that are not supported. They must keep working.
+// Deprecated exports of `@quorumkit/leader/testing`. A published release exported them, so they must keep working.
 
 export {
   /** @deprecated Internal, and not part of the supported API. */

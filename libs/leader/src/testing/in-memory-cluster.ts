@@ -49,8 +49,8 @@ export interface InMemoryClusterOptions<M extends StateMachine> {
   readonly fitness?: (id: string) => readonly FitnessCheck[];
   readonly observer?: (id: string) => ReplicaObserver;
   /**
-   * Provides a member's record of group ids. It is called each time a member starts. By default there is no such
-   * record, and the group has no id.
+   * Provides the `PeerIdentities` with which a member checks the group ids of its peers. It is called each time a
+   * member starts. By default, members have none, and the group has no id.
    */
   readonly peerIdentities?: (id: string, url: string) => PeerIdentities | undefined;
   /** Alias of `peerIdentities`. */

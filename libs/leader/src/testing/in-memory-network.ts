@@ -25,7 +25,8 @@ export class InMemoryNetwork {
   /**
    * Creates the transport for the member `self`.
    *
-   * @param peerIdentities - The member's record of group ids. Omit it to simulate a release without group ids.
+   * @param peerIdentities - Checks the group ids of the member's peers. Omit it to simulate a release without group
+   * ids.
    */
   transport(self: string, peerIdentities?: PeerIdentities): PeerTransport {
     let own: PeerReceiver | undefined;

@@ -39,7 +39,7 @@ export function describeSharedLog(
   });
 }
 
-/** Appends `count` slots after the genesis slot, with the ids `s1`, `s2` and so on. */
+/** Appends `count` records to an empty log, at slots 1 to `count`, with the ids `s1`, `s2` and so on. */
 async function fill(log: SharedLog, count: number): Promise<void> {
   for (let slot = 1; slot <= count; slot++) {
     const after = slot === 1 ? genesis.id : `s${slot - 1}`;

@@ -21,8 +21,9 @@ export async function documentedExamples(): Promise<ReadonlyMap<string, string>>
 }
 
 /**
- * An example that starts with a file name is one file of an application. A spec contains several such files, so it
- * cannot repeat their imports and exports.
+ * If a documentation example starts with a `// src/...` comment, removes that comment, the imports after it and the
+ * `export` keywords. The spec that runs the example combines several such source files in one, so its copy of the code
+ * lacks these parts.
  */
 function withoutFileHeader(code: string): string {
   const header = /^\/\/ src\/\S+\n(?:import .*\n)*/;

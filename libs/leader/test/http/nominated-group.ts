@@ -17,7 +17,8 @@ import type { PeerTransport } from '../../src/wire/transport/peer-transport.js';
 import { freePort } from '../../src/testing/free-port.js';
 
 /**
- * Longer than the time limit of `until`, and therefore longer than a test, so no member starts an election by itself.
+ * The election timeout range exceeds the 30 s for which a test waits in `until`, so no member starts an election unless
+ * it is nominated.
  */
 const electionTimeoutMs = [60_000, 90_000] as const;
 const limitMs = 30_000;

@@ -4,7 +4,10 @@ import { JobLists } from '../../src/group/jobs/job-lists.js';
 
 export type StoredJob = Partial<JobState> & { readonly history?: readonly StoredRow[] };
 
-/** Returns the queries of a ledger with the given records. The key of a schedule is `handler/id`. */
+/**
+ * Returns a `JobLists` that queries a job ledger filled with `records`. Each key of `records` is a job name, or
+ * `handler/id` for a schedule.
+ */
 export function listsWith(records: Readonly<Record<string, StoredJob>>, now: number, group = 'main'): JobLists {
   const blank: JobState = {
     ...{ term: 1, schedule: { kind: 'cron', expression: '0 3 * * *', zone: 'UTC' }, settledAt: now, nextDueAt: null },

@@ -6,11 +6,11 @@ import type { Presence } from '../../src/log-store/shared-log.js';
 import type { GroupInput } from '../../src/group/runtime/group-driver.js';
 
 export interface GroupFlaws extends ServerFlaws {
-  /** A retried write gets a new id. */
+  /** Injected bug: a retried append gets a new id instead of reusing that of the first attempt. */
   readonly newIds?: boolean;
-  /** Followers claim the log long before the lease has expired. */
+  /** Injected bug: some followers try to take over leadership long before the leader's lease has expired. */
   readonly impatient?: boolean;
-  /** A leader keeps its lease although its session on the server has ended. */
+  /** Injected bug: a leader keeps its lease although its session on the log server has ended. */
   readonly outlivesPresence?: boolean;
 }
 
@@ -135,8 +135,8 @@ export class SimulatedGroup {
     const process: Process = {
       name,
       bootId,
-      // Clock drift normally stays within the margin. With the flaw `impatient`, every second process has a much faster
-      // clock.
+      // Clocks normally drift by at most 1%. With the injected bug `impatient`, the clock of every second process runs
+      // 2.5 times as fast, so that process considers leases expired too early.
       rate: this.run.flaws?.impatient === true && this.boots % 2 === 0 ? 2.5 : 0.99 + 0.02 * this.random(),
       member: new SharedLogMember({
         self,
@@ -188,8 +188,8 @@ export class SimulatedGroup {
   }
 
   /**
-   * Either restarts the server, which members may notice much later, or closes the sessions of running members, which
-   * notice that within the grace period.
+   * Either restarts the log server, which members notice within 2500 ms, or closes the sessions of the members that are
+   * not paused, which they notice within 250 ms.
    */
   private closeSessions(): void {
     if (this.now > faultsEndAt - 3000) return;

@@ -3,7 +3,7 @@ import { genesis, type Presence, type Slot, type StoredSnapshot } from '../../sr
 
 /** Faults that a real server must never have. Tests enable them to prove that the simulation's checks detect them. */
 export interface ServerFlaws {
-  /** A session that was lost in a restart of the server is reported as `ended`. */
+  /** A session that was lost in a restart of the server is reported as `ended` instead of `unknown`. */
   readonly hidesRestarts?: boolean;
   /** A write replaces another member's write in the same slot. */
   readonly overwrites?: boolean;

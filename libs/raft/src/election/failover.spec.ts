@@ -151,7 +151,7 @@ describe('failover', () => {
  */
 describe('when the leader is killed', () => {
   /**
-   * r1 is the leader and proposes a command. `dies` determines when it is killed.
+   * Lets the leader r1 propose a command, and kills r1 when the `dies` callback calls `kill`.
    *
    * @returns Whether the command is in the final log.
    */

@@ -33,8 +33,7 @@ export function nominate(raft: RaftState, observedTerm: Term): void {
   }
   forget(raft);
   raft.election.nominatedAt = raft.now;
-  // Reset the backoff. Earlier campaigns were rejected under worse conditions, so their delays should not apply to this
-  // one.
+  // Reset the retry backoff, so that the rejections of earlier campaigns do not delay the retries of this one.
   raft.election.forgetRefusals();
   startPreVote(raft, `nominated after term ${observedTerm}`);
 }

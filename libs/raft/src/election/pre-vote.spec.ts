@@ -3,7 +3,7 @@ import { toReplicaId } from '../ids.js';
 import { DrivenReplica } from '../testing/driven-replica.js';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
 
-/** Dissertation §9.6 (PreVote) and §4.2.3 (leader stickiness). */
+/** Tests the PreVote phase (Raft dissertation §9.6) and leader stickiness (§4.2.3). */
 describe('a replica that requests pre-votes', () => {
   it('sends the next term in the request, without incrementing its own term', () => {
     const a = new DrivenReplica({ term: 3 });

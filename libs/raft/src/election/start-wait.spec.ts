@@ -8,7 +8,10 @@ function clusterOf(seed: number, priorityWaitMs = waitMs): SimulatedCluster {
   return new SimulatedCluster({ seed, priorities: [3, 2, 1], raft: { campaignsAtStart: true, priorityWaitMs } });
 }
 
-/** Starts each replica at a random time within four seconds, and nominates the others as a frontend would. */
+/**
+ * Starts each replica at a random time within 4 s, and nominates r2 and r3 at random times, as a client would. Returns
+ * the id of the first leader.
+ */
 function startSlowly(cluster: SimulatedCluster, ids = ['r1', 'r2', 'r3']): string {
   for (const id of ids) cluster.clock.after(cluster.prng.between(0, 4000), () => cluster.replica(id).start());
   for (const id of ['r2', 'r3'])

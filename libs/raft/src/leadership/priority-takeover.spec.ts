@@ -4,7 +4,7 @@ import { fastDisk } from '../testing/simulated-disk.js';
 
 const stableMs = 2000;
 
-/** r2 leads although r1 has a higher priority, because r1 was down. */
+/** Returns a cluster in which r2 became the leader while the higher-priority r1 was down. r1 has just restarted. */
 function afterRecovery(
   options: { seed?: number; priorities?: readonly number[]; driverHandsOver?: boolean } = {},
 ): SimulatedCluster {

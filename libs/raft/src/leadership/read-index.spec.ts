@@ -11,7 +11,7 @@ function leader(options: ConstructorParameters<typeof DrivenReplica>[0] = {}): D
   return a;
 }
 
-/** Dissertation §6.4. */
+/** Tests the ReadIndex protocol for linearizable reads (Raft dissertation §6.4). */
 describe('a ReadIndex request', () => {
   it('returns the commit index from the time of the request once a quorum confirms leadership', () => {
     const a = leader();

@@ -10,7 +10,7 @@ function leader(options: ConstructorParameters<typeof DrivenReplica>[0] = {}): D
   return a;
 }
 
-/** Dissertation §3.10. */
+/** Leadership transfer is specified in §3.10 of the Raft dissertation. */
 describe('leadership transfer', () => {
   it('immediately sends TimeoutNow to a target that has the whole log', () => {
     const a = leader();
@@ -145,8 +145,8 @@ describe('stepDown', () => {
     expect(a.trace.at(-1)).toMatchObject({ kind: 'becameFollower', why: 'disk full' });
   });
 
-  // With three voters, the entry is committed when c has it. With five it is not, and a candidate that lacks it may or
-  // may not win.
+  // Only follower c acknowledges the last entry. With three voters, that commits the entry. With five it does not, so a
+  // candidate that lacks the entry may or may not win.
   it.each([
     ['is committed', ['a', 'b', 'c']],
     ['is not committed', ['a', 'b', 'c', 'd', 'e']],

@@ -16,7 +16,9 @@ const change = (kind: 'promote' | 'demote' | 'remove', member: string): Membersh
   member: toReplicaId(member),
 });
 
-/** Replica a leads term 1 and has committed the first entry of its term; b and c have confirmed it. */
+/**
+ * Returns replica a as the leader of term 1. Followers b and c have acknowledged its first entry, which is committed.
+ */
 function leader(options: DrivenOptions = {}): DrivenReplica {
   const a = new DrivenReplica(options);
   a.becomeLeader();
@@ -40,7 +42,7 @@ function changeUntilDone(cluster: SimulatedCluster, wanted: MembershipChange): v
   );
 }
 
-/** A spare becomes a voter: learner first, then promoted when it has caught up. */
+/** Adds a replica to the group as a learner, and promotes it to a voter once it has caught up. */
 function addVoter(cluster: SimulatedCluster, member: string, priority = 1): void {
   changeUntilDone(cluster, addLearner(member, priority));
   changeUntilDone(cluster, change('promote', member));
@@ -220,8 +222,8 @@ describe('only one membership change at a time', () => {
   });
 
   /**
-   * The bug that Ongaro reported on raft-dev on 10 July 2015. hydro#3192 is a real occurrence. The steps follow the
-   * comment on `changeMembership`.
+   * Reproduces the membership change bug that Ongaro reported on the raft-dev mailing list on 10 July 2015. hydro#3192
+   * is a real occurrence. The numbered steps follow the comment on `changeMembership`.
    */
   it('a former leader with an uncommitted change cannot overwrite what its successor committed (raft-dev, July 2015)', () => {
     const cluster = new SimulatedCluster({ seed: 1, priorities: [9, 8, 7, 1], spares: 1, noticesGoneProcesses: false });

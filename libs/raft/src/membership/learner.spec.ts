@@ -9,7 +9,9 @@ const voter = (id: string): Pick<Member, 'id'> => ({ id: toReplicaId(id) });
 const group = (...learners: readonly string[]) =>
   configurationEntry({ index: 1, term: 1 }, [...['a', 'b', 'c'].map(voter), ...learners.map(learner)]);
 
-/** Replica a leads term 2 with voters b and c and learner d; everything so far is confirmed by the voters. */
+/**
+ * Returns replica a as the leader of term 2. The voters b and c and the learner d have acknowledged all its entries.
+ */
 function leader(options: DrivenOptions = {}): DrivenReplica {
   const a = new DrivenReplica({ log: [group('d')], ...options });
   a.becomeLeader();
@@ -198,7 +200,8 @@ describe('promoting a learner to voter', () => {
     }
     expect(a.changeMembership(promoteD).rejected).toMatchObject([{ reason: 'notCaughtUp' }]);
 
-    // That round took too long. The next one completes immediately.
+    // The first catch-up round of learner d took longer than an election timeout. Its next round completes immediately,
+    // so d can be promoted.
     a.confirmAppend('d');
     a.give({ kind: 'tick' });
     expect(a.changeMembership(promoteD).accepted).toHaveLength(1);

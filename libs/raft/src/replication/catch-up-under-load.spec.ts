@@ -3,7 +3,7 @@ import { SimulatedCluster } from '../testing/simulated-cluster.js';
 
 const missed = 100_000;
 
-/** r1 leads; r3 was down while `missed` entries were committed. */
+/** Returns a cluster that r1 leads, and in which r3 is down and lacks `missed` committed entries. */
 function withLaggingReplica(options: { readonly compacted: boolean }): SimulatedCluster {
   const raft = { trailingEntries: 5000, priorityTakeoverStableMs: 0 };
   const cluster = new SimulatedCluster({ seed: 41, raft });

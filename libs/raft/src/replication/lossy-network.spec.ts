@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
 import { calmNetwork } from '../testing/simulated-network.js';
 
-/** The paper's properties are checked at every step. */
+/** The simulated cluster checks the safety properties of the Raft paper after every step. */
 describe('a network that loses half of the messages, duplicates others, and reorders them with delays of 75 ± 50 ms', () => {
   it.each([1, 2, 3, 4, 5])(
     'loses no acknowledged entry, and the group continues when the faults end (seed %i)',

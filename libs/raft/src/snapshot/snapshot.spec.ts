@@ -29,7 +29,10 @@ function nextOffset(response: unknown): number | undefined {
   return (response as SnapshotResponse | undefined)?.nextOffset;
 }
 
-/** A leader of term 2 whose entries 1 to 4 are compacted into a snapshot; b and c have nothing yet. */
+/**
+ * Returns a leader of term 2 whose entries 1 to 4 are compacted into a snapshot. Follower c has acknowledged these
+ * entries, and b has not.
+ */
 function compactedLeader(options: ConstructorParameters<typeof DrivenReplica>[0] = {}): DrivenReplica {
   const a = new DrivenReplica({
     voters: ['a', 'b', 'c'],
@@ -59,7 +62,7 @@ describe('taking a snapshot', () => {
   });
 
   it.each([
-    // Entry 4 begins the term and is empty; the others hold three bytes each: "1@1".
+    // Entry 4 is the leader's empty no-op entry. Entries 1 to 3 have three bytes of data each, such as "1@1".
     { trailingBytes: 0, firstLogIndex: 4 },
     { trailingBytes: 5, firstLogIndex: 3 },
     { trailingBytes: 6, firstLogIndex: 2 },
@@ -260,7 +263,10 @@ describe('a follower that receives a snapshot', () => {
 });
 
 describe('a simulated Raft group', () => {
-  /** r3 was down while everything it lacks was compacted. Snapshots take 14 chunks. */
+  /**
+   * Returns a cluster in which r3 has just restarted and needs a snapshot, because the entries that it missed were
+   * compacted. `chunks` collects the snapshot requests sent to r3. One snapshot has 14 chunks.
+   */
   function withReplicaFarBehind(seed: number): { cluster: SimulatedCluster; chunks: SnapshotRequest[] } {
     const cluster = new SimulatedCluster({ seed, raft: { trailingEntries: 5, snapshotChunkBytes: 30 } });
     for (const replica of cluster.replicas) replica.snapshotEvery = 20;

@@ -19,8 +19,8 @@ export interface Campaign {
   /** In an election, when to resend RequestVote to the voters that have not responded. */
   resendAt: number;
   /**
-   * How long the candidate waits for voters that have not responded before it schedules a new campaign. It is
-   * `Infinity` until a voter rejects the request.
+   * The time at which the candidate stops waiting for voters that have not responded, and schedules a new campaign. It
+   * is `Infinity` until a voter rejects the request.
    */
   waitUntil: number;
 }

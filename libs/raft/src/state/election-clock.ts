@@ -10,8 +10,8 @@ import type { Prng } from '../prng.js';
 const retryGrowth = 1.5;
 const retrySpread = 0.7;
 /**
- * After the leader's process has exited, each rank waits this many times `campaignRetryMs` longer than the rank before
- * it.
+ * After the leader's process has exited, the voters start their campaigns in order of priority. The interval between
+ * two voters is this factor times `campaignRetryMs`.
  */
 const gonePausesPerRank = 2;
 
@@ -45,7 +45,7 @@ export class ElectionClock {
   private ownPriority = 0;
   /** The number of voters with a higher priority. */
   private outrankedBy = 0;
-  /** The end of the wait that follows a start. See `priorityWaitMs`. */
+  /** The time until which a replica that has just started postpones its first campaign. See `priorityWaitMs`. */
   private startWaitUntil = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -53,7 +53,7 @@ export class ElectionClock {
     private readonly prng: Prng,
   ) {}
 
-  /** When the next campaign is due, including the wait that follows a start. */
+  /** When the next campaign is due, including the `priorityWaitMs` delay of a replica that has just started. */
   get dueAt(): number {
     return Math.max(this.campaignAt, this.startWaitUntil);
   }

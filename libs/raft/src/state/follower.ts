@@ -94,7 +94,7 @@ export class Follower {
    * this term.
    */
   storeId: number | undefined;
-  /** The id of the last request that was sent to any peer before the first response from that store arrived. */
+  /** The id of the last request that was sent to any peer before the first response from `storeId` arrived. */
   private sentBeforeStore = 0;
   /** The current catch-up round of a learner. See `catch-up.ts`. */
   round: CatchUpRound | undefined;

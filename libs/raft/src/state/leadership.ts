@@ -37,8 +37,8 @@ export class Leadership {
   commitNoticeAt = Number.POSITIVE_INFINITY;
   transfer: Transfer | undefined;
   /**
-   * The contact that a follower needs for a priority takeover (`priorityTakeoverStableMs`) counts from this time at the
-   * earliest.
+   * When priority takeovers were last postponed. A follower's period of uninterrupted contact
+   * (`priorityTakeoverStableMs`) is measured from no earlier than this time.
    */
   takeoverPostponedAt = Number.NEGATIVE_INFINITY;
   /** The durations of the most recent batches on the leader's own disk, oldest first. */

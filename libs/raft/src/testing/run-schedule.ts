@@ -11,7 +11,7 @@ export interface ScheduleOptions {
   readonly faultsMs?: number;
   /** The time within which the group must recover after the faults end, in virtual ms. The default is 20000. */
   readonly recoveryMs?: number;
-  /** Default `countedLogs`. */
+  /** The state machine and the client operations to simulate. The default is `countedLogs`. */
   readonly workload?: Workload;
 }
 

@@ -113,7 +113,7 @@ describe('simulate', () => {
           prng.chance(0.5)
             ? { kind: 'query', query: 'ann' }
             : { kind: 'command', command: { from: 'ann', to: 'bob', amount: 1 } },
-        // A model that believes transfers cost nothing.
+        // A deliberately wrong model, in which transfers never change the balance.
         model: {
           init: 100,
           step: (state, { input, output }) => ({ ok: input.kind === 'command' || output === state, next: state }),
@@ -214,7 +214,10 @@ describe('a nondeterministic failure', () => {
 });
 
 describe('simulate, with a group size and fault kinds chosen by the caller,', () => {
-  /** The group and the kinds of faults that a schedule really had. */
+  /**
+   * Returns the plan that `simulate` generates for these options, by forcing a failure and reading the plan from the
+   * error.
+   */
   function planOf(options: Partial<Options>): SchedulePlan {
     const fails = { stateMachine: () => new Bank(), operations, check: () => fail('always'), ...options };
     // The failure differs in each run, so the plan is reported as generated, without shrinking.

@@ -39,8 +39,8 @@ export interface ClusterOptions {
    */
   readonly priorities?: readonly number[];
   /**
-   * The number of additional replicas that wait to be added to the group. Their names continue the sequence. The
-   * default is 0.
+   * The number of additional replicas that wait to be added to the group. They are numbered after the initial voters.
+   * The default is 0.
    */
   readonly spares?: number;
   readonly raft?: Partial<Omit<RaftOptions, 'id' | 'voters' | 'seed'>>;
@@ -141,7 +141,7 @@ export class SimulatedCluster {
       new LogMatching(),
       this.committed,
       this.reads,
-      // One response per request is a guarantee of this library's core to its transport, not a rule of Raft.
+      // Check only this library's core for one response per request. Raft itself does not require that.
       ...(options.core === undefined ? [new OneResponse()] : []),
     ];
   }

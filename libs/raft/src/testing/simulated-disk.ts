@@ -7,7 +7,7 @@ import type { VirtualClock } from './virtual-clock.js';
 
 /** The behaviour of a simulated disk. */
 export interface DiskConditions {
-  /** The minimum duration of an fsync. Each fsync takes a random time between this and `syncMaxMs`. */
+  /** The minimum duration of an fsync, in ms. Each fsync takes a random time between this and `syncMaxMs`. */
   readonly syncMinMs: number;
   readonly syncMaxMs: number;
 }
@@ -21,20 +21,20 @@ export const fastDisk: DiskConditions = { syncMinMs: 0.1, syncMaxMs: 0.6 };
  */
 export class SimulatedDisk {
   conditions: DiskConditions = fastDisk;
-  /** See `StoredState.storeId`. */
+  /** The id of the current log store. It changes when the disk loses its data. See `StoredState.storeId`. */
   storeId = 0;
   private volatile: PersistBatch[] = [];
   private syncing = 0;
   private generation = 0;
   private failNext = false;
   private durable = new DurableLog();
-  /** The contents of the lost stores, by store id. */
+  /** The contents of the log stores that were wiped or discarded as corrupt, by store id. */
   private readonly lost = new Map<number, DurableLog>();
 
   constructor(
     private readonly clock: VirtualClock,
     private readonly prng: Prng,
-    /** Called with the sequence of the last batch that became durable. */
+    /** Called after an fsync with the sequence number of the last batch that became durable. */
     private readonly onDurable: (sequence: number) => void,
     /**
      * Called when an fsync fails. The state of all writes since the previous fsync is then unknown, and the process
@@ -43,7 +43,7 @@ export class SimulatedDisk {
     private readonly onFailure: () => void = () => undefined,
   ) {}
 
-  /** The next fsync reports an error. */
+  /** Makes the next fsync fail. */
   failNextSync(): void {
     this.failNext = true;
   }
@@ -167,7 +167,7 @@ class DurableLog {
   hardState: HardState = { term: 0 as Term, votedFor: undefined };
   private snapshot: Snapshot | undefined;
   private entries: Entry[] = [];
-  /** The index of the corrupt record. The snapshot's index means that the snapshot is corrupt. */
+  /** The log index of the corrupt entry, if any. If it equals the snapshot's last index, the snapshot is corrupt. */
   private damagedIndex: number | undefined;
 
   get isDamaged(): boolean {
@@ -222,8 +222,8 @@ class DurableLog {
 }
 
 /**
- * Returns store ids that alternately fall and rise, because no code may depend on their order. The offset of 1000 keeps
- * them from being negative.
+ * Returns the id of a disk's n-th log store. The ids alternately fall and rise, to expose code that depends on their
+ * order. The offset of 1000 keeps them from being negative.
  */
 function idOfStore(count: number): number {
   return count % 2 === 1 ? 1000 - count : 1000 + count;

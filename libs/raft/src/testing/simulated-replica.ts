@@ -58,7 +58,7 @@ export class SimulatedReplica {
   /** The maximum delay with which a timer fires, in ms. */
   timerSlackMs = 1;
   private core: SimulatedCore | undefined;
-  /** The inputs that arrived while the core was blocked. */
+  /** The inputs that arrived while the Raft core was blocked in a synchronous write. */
   private backlog: Input[] = [];
   private paused = false;
   private isTransferring = false;

@@ -1,4 +1,7 @@
-/** The first of a group of requests that failed in the same way. Its texts are bounded and have no control characters. */
+/**
+ * The first of a group of requests that failed in the same way. Its strings are limited in length and contain no
+ * control characters.
+ */
 export interface FailedRequest {
   /** The method, the path and the body, such as `POST /orders {"name":"Tux","quantity":3}`. */
   readonly request: string;

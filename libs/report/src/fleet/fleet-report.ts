@@ -29,7 +29,7 @@ export interface RunReport {
   readonly notFound: number;
   readonly failedQueries: number;
   readonly orders: {
-    /** Visits in which the shopper intended to order. Each is also counted under its outcome. */
+    /** The number of visits in which the shopper intended to order. Each is also counted under its outcome. */
     readonly wanted: number;
     /** Intended orders that were not sent because the toy was sold out. */
     readonly soldOut: number;
@@ -40,7 +40,7 @@ export interface RunReport {
     readonly refused: number;
     /** Orders that were not placed after all retries, because there was no leader. */
     readonly failed: number;
-    /** Orders without an outcome after all retries; the journal keeps their keys. */
+    /** Orders whose outcome was still unknown after all retries. The client's journal keeps their idempotency keys. */
     readonly unresolved: number;
     /** Orders with an unknown outcome that were not retried, because the store has no idempotency keys. */
     readonly unknown?: number;

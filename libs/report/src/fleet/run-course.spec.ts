@@ -34,7 +34,7 @@ describe('the time series of a load test run', () => {
 
   it('lists the longest gaps between orders chronologically', () => {
     const recorder = new CourseRecorder(0);
-    // 50 short pauses, and a long one before and after them.
+    // The timestamps produce a gap of 900 ms, then 50 gaps of 10 ms, and then a gap of 600 ms.
     for (const atMs of [0, 900, ...Array.from({ length: 50 }, (_, at) => 910 + at * 10), 2_000])
       recorder.placed(atMs, 1);
 

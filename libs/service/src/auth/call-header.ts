@@ -25,7 +25,7 @@ const form =
   /^Toystore-([12]) ([A-Za-z0-9][A-Za-z0-9._-]{0,63}):([A-Za-z0-9][A-Za-z0-9._-]{0,63}):([0-9]{1,15}|[A-Za-z0-9_-]{16}):([A-Za-z0-9_-]{16}):([1-9][0-9]{0,14}):([A-Za-z0-9_-]{1,64})$/;
 const challengeLength = 16;
 
-/** `Toystore-2 sender:receiver:freshness:session:serial:mac` */
+/** Formats the `Authorization` header as `Toystore-2 sender:receiver:freshness:session:serial:mac`. */
 export function writeCallHeader(call: CallCredentials, mac: string): string {
   return `Toystore-${call.version} ${call.sender}:${call.receiver}:${call.freshness}:${call.session}:${call.serial}:${mac}`;
 }

@@ -10,7 +10,7 @@ export type SecondTry =
   /** Do not retry, because the call would be rejected again. */
   | 'none';
 
-/** The maximum number of receivers whose challenges are stored. A store has only a few. */
+/** The maximum number of receivers whose challenges are cached. A process normally calls only a few receivers. */
 const receiversMax = 1024;
 const reportIntervalMs = 60_000;
 

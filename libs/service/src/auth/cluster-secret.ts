@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { link, mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-/** The secret cannot be used. Nothing was started. */
+/** Thrown at startup if the cluster secret cannot be used. */
 export class ClusterSecretError extends Error {
   readonly code = 'CLUSTER_SECRET_UNUSABLE';
   readonly definite = true;
@@ -59,7 +59,8 @@ async function readSecret(file: string, warn: ClusterSecretSource['warn']): Prom
       `Others than its owner may use the cluster secret ${file} (mode ${(mode & 0o777).toString(8)}). Run: chmod 600 ${file}`,
     );
   }
-  // Earlier releases read such a file as UTF-8 too. Decoding it would change the secret in the middle of an upgrade.
+  // Only warn about a UTF-16 or binary file. Earlier releases also read it as UTF-8, so decoding it differently would
+  // change the secret during a rolling upgrade.
   if (content.includes('\0')) {
     warn?.(
       `The cluster secret ${file} is UTF-16 or binary. It matches an identical file, but not the same text in CLUSTER_SECRET or in a UTF-8 file.`,

@@ -58,7 +58,7 @@ export interface HmacAuthenticatorOptions {
   readonly onRefused?: (message: string) => void;
 }
 
-/** The maximum number of tracked senders of version 1 calls. A cluster has only a few. */
+/** The maximum number of tracked senders of version 1 calls. A cluster normally has only a few senders. */
 const sendersMax = 256;
 const secretBytesMin = 32;
 /** The first line of the input for key derivation. Signed calls begin with a different scheme name. */
@@ -147,8 +147,8 @@ export class HmacAuthenticator implements CallVerifier {
   }
 
   /**
-   * The signing methods alone, to pass to the libraries. The libraries do not verify calls, because the guard of an
-   * internal application does that.
+   * The `sign` and `deriveKey` methods, to pass to the libraries. The libraries do not verify calls, because the guard
+   * of an internal application does that.
    */
   get calling(): { readonly sign: HmacAuthenticator['sign']; readonly deriveKey: HmacAuthenticator['deriveKey'] } {
     return { sign: (call) => this.sign(call), deriveKey: (purpose) => this.deriveKey(purpose) };

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 
-/** A symbol, so that nothing that a client sends can set it. */
+/** The request property that holds the authenticated caller's id. It is a symbol, so client input cannot set it. */
 export const streamCallerKey = Symbol('authenticated caller of a stream');
 
 /** The id of the process that sent this request on a stream; `undefined` for a request that arrived over HTTP. */

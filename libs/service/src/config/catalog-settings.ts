@@ -1,6 +1,6 @@
 import { baseUrl, members, type Field, type MemberSetting } from './field.js';
 
-/** The id of the catalog in a store that has only one. */
+/** The node id of the catalog in a deployment that has only one catalog process. */
 export const soleCatalogId = 'catalog';
 
 /** The settings with which other processes locate the catalog. */

@@ -32,7 +32,7 @@ export type CommonFields = {
   readonly logLevel: Field<LogLevel>;
 };
 
-/** `NODE_ID`, `HOST`, `PORT`, `DATA_DIR`, `CLUSTER_SECRET`, `CLUSTER_SECRET_FILE`, `LOG_LEVEL`. */
+/** Declares `NODE_ID`, `HOST`, `PORT`, `DATA_DIR`, `CLUSTER_SECRET`, `CLUSTER_SECRET_FILE` and `LOG_LEVEL`. */
 export function commonFields(defaults: { nodeId?: string; port?: number; dataDir?: string }): CommonFields {
   return {
     nodeId: identifier('NODE_ID', defaults.nodeId === undefined ? {} : { default: defaults.nodeId }),

@@ -3,7 +3,10 @@ import { type Fault, type FaultReport, type KillPoint, unreachable } from '@toys
 import type { DiskFaults } from './disk-faults.js';
 
 export interface FaultBoardOptions {
-  /** The kill points that this process can reach. Other points cannot be armed. */
+  /**
+   * The kill points (named places in the code where a `kill` fault can trigger) that this process can reach. Other
+   * points cannot be armed.
+   */
   readonly points: readonly KillPoint[];
   readonly disk: DiskFaults;
   /** Logs which faults are armed and triggered. All lines must have left the process when `flush` returns. */

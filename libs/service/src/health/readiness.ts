@@ -3,8 +3,8 @@ export type ReadinessResult =
   | {
       readonly ready: true;
       /**
-       * Describes a function that is unavailable although the process should still receive traffic, because other
-       * instances could not provide it either. The report shows this text instead of `ready`.
+       * Describes a feature that is unavailable although the process should still receive traffic, because other
+       * instances could not provide it either. The readiness report shows this text instead of `ready`.
        */
       readonly lacks?: string;
     }

@@ -27,7 +27,7 @@ export function parseBody<T extends object>(type: MessageClass<T>, value: unknow
 export function validationFailed(problems: readonly FieldProblem[]): ProblemError {
   const list = problems.map(({ pointer, detail }) => {
     if (pointer === '') return `The body ${detail}`;
-    // class-validator's own messages begin with the name of the property.
+    // class-validator's messages begin with the property name. Strip it, so that the name does not appear twice.
     const name = `${pointer.slice(pointer.lastIndexOf('/') + 1)} `;
     return `${pointer.slice(1)} ${detail.startsWith(name) ? detail.slice(name.length) : detail}`;
   });

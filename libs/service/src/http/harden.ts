@@ -81,8 +81,7 @@ function rejectBody(request: IncomingMessage, { kind, isAuthenticated }: Hardeni
   const body = bodyKindOf(headers['content-type']);
   if (body === 'json' || (body === 'octets' && kind === 'internal')) return undefined;
   if (kind === 'public' && !isSentByPage(headers)) {
-    // Fastify rejects a malformed content type before any parser sees the body. Without the header, it calls the
-    // parser.
+    // Remove the header, because Fastify would reject a malformed content type before the body parser runs.
     delete headers['content-type'];
     return undefined;
   }

@@ -2,7 +2,7 @@ const slash = 0x2f;
 
 /** A normalized request target. */
 export interface PlainTarget {
-  /** Path and query. */
+  /** The path and the query string of the URL. */
   readonly path: string;
   /** The host of an absolute target, which takes precedence over the `Host` header. */
   readonly host?: string;

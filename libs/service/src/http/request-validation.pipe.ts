@@ -27,7 +27,10 @@ const lenient: ValidatorOptions = { whitelist: true };
  */
 export class RequestValidationPipe implements PipeTransform {
   private readonly validators = new Map<Type, Validator>();
-  /** The classes that have accepted an empty query. Most requests have none, and it is not validated again. */
+  /**
+   * The DTO classes for which an empty query has passed validation. Most requests have an empty query, so it is
+   * validated only once per class.
+   */
   private readonly acceptEmptyQuery = new Set<Type>();
 
   constructor(private readonly kind: ListenerKind) {}

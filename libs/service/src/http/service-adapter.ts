@@ -33,7 +33,7 @@ interface AdapterBindings {
   readonly isAuthenticated: boolean;
 }
 
-/** Set after the adapter is constructed, because the application is created later. */
+/** The adapter's dependencies that are set after its construction, because the application is created later. */
 interface LateBindings {
   application?: AdapterBindings;
   fastPath?: FastPath | undefined;
@@ -112,12 +112,12 @@ export class ServiceAdapter extends FastifyAdapter {
     this.late.fastPath = fastPath;
   }
 
-  /** The constructor has installed the only body parser. */
+  /** Does nothing, because the constructor has already installed the application's only body parser. */
   override registerParserMiddleware(): void {
     return undefined;
   }
 
-  /** Nest registers its own middleware plugin here, which does nothing until the application uses it. */
+  /** Excludes Nest's middleware plugin from `middlewareCount`, because it is idle until the application uses it. */
   override async init(): Promise<void> {
     const { middlewareCount } = this;
     await super.init();

@@ -76,7 +76,7 @@ export function loadBundle(project: string): { readonly program: Program; readon
 /** Returns a function that reads the file as it is now, even if a later build has replaced it by then. */
 function currentContentOf(file: string): () => Buffer {
   if (process.platform === 'win32') {
-    // An open file would keep the build from replacing it.
+    // Read the file now, because on Windows an open descriptor would prevent the build from replacing the file.
     const content = readFileSync(file);
     return () => content;
   }
@@ -96,7 +96,7 @@ export function areInputsUnchanged(project: string): boolean {
   });
 }
 
-/** One entry of a bundle's list of inputs. */
+/** Creates the entry for one file in a bundle's list of inputs: its path, modification time and digest. */
 export function describeInput(root: string, path: string): BundleInput {
   return [path, statSync(join(root, path)).mtimeMs, digestOf(join(root, path))];
 }

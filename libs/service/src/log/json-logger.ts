@@ -17,7 +17,7 @@ export interface JsonLoggerOptions {
   readonly level: LogLevel;
   /** The name of the process, which every line includes. */
   readonly worker: string;
-  /** Default: standard output, buffered. */
+  /** The destination of the log lines. The default is buffered standard output. */
   readonly sink?: LogSink;
   /** Returns the time in ms since the Unix epoch. Default `Date.now`. */
   readonly clockMs?: () => number;
@@ -72,7 +72,7 @@ export class JsonLogger implements LoggerService {
     this.writeTail(level, JSON.stringify(message) + membersOf(facts));
   }
 
-  /** Writes a line whose members after `message` are already JSON (`,"a":1`); for the hot path. */
+  /** Logs a line whose fields are already serialized as JSON members, such as `,"a":1`. It is meant for hot paths. */
   writePrepared(level: LogLevel, message: string, members: string): void {
     this.writeTail(level, `"${message}"${members}`);
   }

@@ -10,7 +10,7 @@ export interface ProblemExtra {
   readonly extensions?: Readonly<Record<string, unknown>>;
   /** Additional response headers. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** Replace the status and title of the problem type, for an HTTP error that has no type of its own. */
+  /** `status` and `title` override those of the problem type, for an HTTP error that has no type of its own. */
   readonly status?: number;
   readonly title?: string;
   readonly cause?: unknown;

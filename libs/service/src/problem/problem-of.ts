@@ -39,7 +39,10 @@ const codeOfStatus: ReadonlyMap<number, ProblemCode> = new Map<number, ProblemCo
   [505, 'http-version-not-supported'],
 ]);
 
-/** These statuses have a narrower meaning when @quorumkit/leader throws them, which it does with a problem document. */
+/**
+ * The problem codes for HTTP statuses that have a narrower meaning when @quorumkit/leader throws them with a problem
+ * document.
+ */
 const codeOfLibraryStatus: ReadonlyMap<number, ProblemCode> = new Map<number, ProblemCode>([
   [412, 'stale-fence'],
   [422, 'key-reused'],

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 
-/** The data folder cannot be used. Nothing was started. */
+/** Thrown at startup if the data folder cannot be used. */
 export class DataFolderError extends Error {
   readonly code = 'DATA_FOLDER_UNUSABLE';
   readonly definite = true;

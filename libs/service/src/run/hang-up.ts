@@ -24,7 +24,7 @@ export function onHangUp(listener: (hangUp: HangUp) => void): void {
   });
 }
 
-/** `terminals` are the standard descriptors that were terminals at startup. */
+/** Decides what a SIGHUP means. `terminals` lists the standard file descriptors that were terminals at startup. */
 export function hangUpOf(terminals: readonly number[], platform: NodeJS.Platform): HangUp {
   // Windows sends SIGHUP only when the console window is closed, and ends the process a few seconds later.
   if (platform === 'win32') return 'terminal-closed';

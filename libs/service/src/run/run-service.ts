@@ -26,7 +26,7 @@ export interface RunServiceOptions {
   readonly graceMs?: number;
   /** Replaces the timer that the shutdown delay uses, for tests. */
   readonly wait?: (ms: number) => Promise<void>;
-  /** Default: the real process. */
+  /** The process operations to use. The default is the real Node.js process. */
   readonly process?: ProcessPort;
 }
 
@@ -184,7 +184,10 @@ class ProcessRun implements ServiceRun {
     this.stop(signal);
   }
 
-  /** Never counts as a second signal: a terminal sends SIGHUP twice, and systemd can send it right after SIGTERM. */
+  /**
+   * SIGHUP never counts as the second signal that forces an exit: a terminal sends it twice, and systemd can send it
+   * right after SIGTERM.
+   */
   onHangUp(hangUp: HangUp): void {
     if (hangUp === 'terminal-closed') this.stop('SIGHUP');
     else this.logger.write('info', 'SIGHUP ignored: the process has no terminal, and does not reload its settings');

@@ -9,10 +9,10 @@ export interface ArrivedCall {
   /** The id of the calling process, which was authenticated when the stream was opened. */
   readonly caller: string;
   readonly connection: Duplex;
-  /** JSON: method, request target and headers. */
+  /** The method, request target and headers of the call, encoded as JSON. */
   readonly head: string;
   readonly body: Buffer;
-  /** @param head JSON: status and headers */
+  /** Sends the response. `head` holds its status and headers, encoded as JSON. */
   answer(head: string, body?: Uint8Array): void;
 }
 
@@ -21,7 +21,7 @@ export class StreamRequest extends IncomingMessage {
   readonly [streamCallerKey]: string;
 
   static {
-    // The inherited getter returns only the headers that Node's parser has counted.
+    // Override the inherited getter, which returns only the headers that Node's HTTP parser has read.
     Object.defineProperty(this.prototype, 'headersDistinct', {
       get(this: StreamRequest): NodeJS.Dict<string[]> {
         const distinct = Object.create(null) as NodeJS.Dict<string[]>;

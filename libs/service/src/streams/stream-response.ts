@@ -37,7 +37,7 @@ export class StreamResponse extends ServerResponse {
     private readonly call: ArrivedCall,
   ) {
     super(request);
-    // `assignSocket` would let Node write HTTP to the connection.
+    // Set the socket directly, because `assignSocket` would let Node write HTTP to the shared connection.
     this.socket = request.socket;
     this.pending = StreamResponse.pendingOn(call.connection).add(this);
   }
@@ -58,7 +58,7 @@ export class StreamResponse extends ServerResponse {
     super.writeHead(status, messageOrHeaders as string | undefined, headers);
     const given = typeof messageOrHeaders === 'string' ? headers : (headers ?? messageOrHeaders);
     const stored = this.getHeaders();
-    // Node stores the given headers only if `setHeader` was called before.
+    // `getHeaders` includes the headers passed to `writeHead` only if `setHeader` was called first, so merge both.
     this.sentHeaders = given === undefined ? stored : Object.assign(byLowerCaseName(given), stored);
     return this;
   }

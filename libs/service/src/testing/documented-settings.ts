@@ -9,7 +9,7 @@ export type ConfiguredProcess = 'Catalog' | 'Order replica' | 'Frontend';
 /** A setting as `docs/reference/settings.md` describes it. */
 export interface DocumentedSetting {
   readonly variable: string;
-  /** Undefined where the variable has no default. */
+  /** The documented default value, or undefined if the variable has none. */
   readonly default: string | undefined;
   /** How `npm start` treats the variable. */
   readonly withStart: string;

@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net';
 /** An HTTP response as it was received on the socket. */
 export interface RawResponse {
   readonly status: number;
-  /** Names in lower case. */
+  /** The response headers, keyed by lower-case name. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
 }

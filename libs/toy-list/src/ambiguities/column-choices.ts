@@ -64,7 +64,7 @@ export function priceChoice(
   });
   if (formerPriceHeader.test(word) && differences.length > 0 && differences.every((each) => each >= 0))
     return { options: header.option('ignore', offset), effect: `charge the lower price in ${header.quoted(price)}` };
-  // The import does not evaluate the dates of a sale price, so it does not suggest a dated one: the sale may have
+  // Do not suggest a sale price that has start or end dates. The import does not evaluate them, and the sale may have
   // ended.
   const isDated = header
     .matching(/date|datum|fecha|start|end|until|from/)
@@ -88,7 +88,7 @@ function amountOf(cell: string): number | undefined {
   const digits = readPriceCell(cell)?.amount ?? '';
   const reading = readNumber(digits);
   if (reading.kind === 'none') return undefined;
-  // A price does not have three decimals, so the mark in 1.000 separates thousands.
+  // A price does not have three decimals, so the dot in `1.000` is a thousands separator.
   const number = reading.kind === 'number' ? reading.value : settle(digits, reading, digits.includes('.') ? ',' : '.');
   return Number(`${number.whole}.${number.fraction}`);
 }

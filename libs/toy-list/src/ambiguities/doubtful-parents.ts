@@ -11,7 +11,10 @@ import { quoted, type ToyProblem } from '../toys-problem.js';
 /** Only this many characters of a name or an identifier are searched for the name of a parent. */
 const prefixLengthMax = 100;
 
-/** Returns a problem for each inferred parent whose stock is not that of its variants, because it may be a toy too. */
+/**
+ * Returns a problem for each inferred parent row whose stock differs from the total of its variants, because that row
+ * may be a toy of its own.
+ */
 export function parentsWithOwnStock(columns: ToyColumns, { all, sold, replaced }: RowSelection): readonly ToyProblem[] {
   const variantsOf = new Map<Row, Row[]>();
   for (const { row, ancestors } of all.filter(({ kind }) => kind !== 'parent' && kind !== 'inferred-parent'))
@@ -67,7 +70,7 @@ function unusedReferences(columns: ToyColumns, { all, sold }: RowSelection): rea
   });
 }
 
-/** Finds the rows whose name or identifier starts those of other rows, and that look like a summary of them. */
+/** Finds the rows whose name or identifier is a prefix of that of other rows, and that look like a summary of them. */
 function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): readonly ToyProblem[] {
   const { header, roles } = columns;
   const knownOptions = [optionHeader, variantNameHeader].flatMap((known) => header.matching(known));
@@ -96,7 +99,8 @@ function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): 
       if (family.length < 2) continue;
       const rows = family.map(({ row }) => row);
       const parent = summaryAmong(rows, byKey.get(key) ?? []);
-      // Rows with the same name are reported as duplicates, with the option that distinguishes them.
+      // Skip rows that share a toy name. The duplicate check reports them and suggests a column that distinguishes
+      // them.
       if (parent === undefined || new Set(family.map(toyName)).size < family.length) continue;
       const stock = stockOf(parent, columns) ? 'their total stock' : 'no stock';
       problems.set(parent, {

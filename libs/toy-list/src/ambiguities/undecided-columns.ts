@@ -21,8 +21,9 @@ const date = /^\d{1,4}[-/.]\d{1,2}[-/.]\d/;
 const nothing = /^[^\p{L}1-9]*$/u;
 
 /**
- * Returns a problem for each column that could change what is sold, at which price or in which quantity, and about
- * which no option decides. Only the rows that would be sold count, so a column without an effect stops nothing.
+ * Returns a problem for each column that could change what is sold, at which price or in which quantity, and that no
+ * import option covers. Only the rows that would be sold count, so a column that does not affect them never blocks the
+ * import.
  */
 export function undecidedColumns(columns: ToyColumns, { sold, parents }: RowSelection): readonly ToyProblem[] {
   const { header, roles, only, skip, dismissed } = columns;
@@ -63,7 +64,8 @@ function likenessOf({ word, cells }: Column, columns: ToyColumns): Likeness | un
   const filled = cells.filter((cell) => cell !== '');
   if (filled.length === 0) return undefined;
   const isExempt = isHarmless(word, columns);
-  // A known column with many different values holds identifiers or free text, and is not searched for words.
+  // A harmless or descriptive column with many distinct values holds identifiers or free text, so it is not searched
+  // for status words.
   const isFreeText = filled.length > sampleMax && (isExempt || suggests.descriptive.test(word));
   if (!isFreeText && filled.some(isExcludingWord)) return 'status';
   if (isExempt) return undefined;

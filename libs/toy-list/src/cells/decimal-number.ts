@@ -21,7 +21,7 @@ export type NumberReading =
   | {
       readonly kind: 'number';
       readonly value: Decimal;
-      /** The decimal mark that this number shows the list to use, if any. */
+      /** The decimal mark of the list, if this number's notation reveals it. */
       readonly proves?: DecimalMark;
     }
   | ({ readonly kind: 'either' } & EitherWay)

@@ -2,10 +2,12 @@
 const signs = /^(?:\p{Sc}|[A-Z]{1,2}\$|kr\.?|zł|Kč|Ft|Fr\.?|lei|лв\.?|руб\.?|円|元|euros?)$/iu;
 const codes: ReadonlySet<string> = new Set(Intl.supportedValuesOf('currency'));
 const withUnit = /^([^\d\s.,'-]+\.?)?\s*([\d].*?)\s*([^\d\s.,'’]+\.?)?$/u;
-/** `25,-` and `25.–` are whole amounts. */
+/** Matches the dash that replaces the decimals in a whole amount, as in `25,-` or `25.–`. */
 const noDecimals = /[.,][-–—]+$/u;
 
-/** No price is longer, and the patterns above take quadratic time on long text. */
+/**
+ * The maximum length of a price cell. Real prices are shorter, and the price regexes take quadratic time on long text.
+ */
 const cellLengthMax = 64;
 
 export interface PriceCell {
@@ -50,7 +52,7 @@ const headerUnit = /(?: in | en | ?[([]| )([^ ()[\]]{1,4})[)\]]?$/;
 export function currencyInHeader(word: string): string | undefined {
   const unit = headerUnit.exec(word)?.[1];
   if (unit === undefined || !(isCurrency(unit) || codeOfSign.has(unit))) return undefined;
-  // "Price [Top]" names a shop, not the Tongan pa'anga.
+  // Ignore currency codes that are also common words: in "Price [Top]", "Top" names a shop, not the Tongan currency.
   return /^(?:all|top|cup|try|pen|mad|bob|gel|sos)$/.test(unit) ? undefined : unit;
 }
 

@@ -2,7 +2,7 @@ import { type RowRemark, type ToyListReading, toyListRowsReportedMax } from '@to
 import { currencyCodeOf } from '../cells/price-cell.js';
 import type { Role, ToyColumns } from '../table/toy-columns.js';
 
-/** The roles that reports call by a more general name. */
+/** Maps internal column roles to the more general names that the import report shows for them. */
 const reportedAs: Partial<Record<Role, string>> = {
   choice: 'option',
   'variant-name': 'option',

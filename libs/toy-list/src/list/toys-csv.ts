@@ -81,7 +81,10 @@ function readToys(text: string, options: ListOptions): ParsedList {
   return { kind: 'invalid', problems: [problem], reading };
 }
 
-/** The summary of the omitted problems keeps their choices, because they may be the only ones of their kind. */
+/**
+ * Replaces the problems beyond `problemsMax` with one summary. The summary keeps their suggested options, because the
+ * listed problems may not offer them.
+ */
 function shortened(problems: readonly ToyProblem[]): readonly ToyProblem[] {
   if (problems.length <= problemsMax) return problems;
   const rest = problems.slice(problemsMax);

@@ -21,7 +21,8 @@ export function withInferredParents(all: readonly ProductRow[], columns: ToyColu
   const name = columns.roles.get('name')?.[0] ?? -1;
   const references =
     column === undefined ? new Map<Row, Row>() : referencesIn(rows, column, keyIndexes(columns.header, rows, name));
-  // A handle that equals the name of the first variant does not make that variant a parent.
+  // A row with a handle (a product id shared by all variants) is a parent only if the list has a parent column.
+  // Otherwise the handle may just equal the name of the first variant.
   const isReference = ([, parent]: readonly [Row, Row]): boolean =>
     columns.roles.has('parent') || cellOf(parent, columns, 'product') === '';
   const sets = new Set(all.filter(({ kind }) => kind === 'set').map(({ row }) => row));

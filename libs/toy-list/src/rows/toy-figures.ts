@@ -61,7 +61,8 @@ export class ToyFigures {
     }
     let sum = 0;
     for (const cell of counted) {
-      // Shop systems count oversold products below zero. In the store's own format, that is a typing error.
+      // Shop systems export a negative stock for oversold products. In this store's own CSV format, it is a typing
+      // error.
       const isNegative = !this.columns.isPlain && /^'?-/.test(cell);
       const digits = isNegative ? cell.replace(/^'?-/, '') : cell;
       const number = this.decimalOf(digits);
@@ -117,7 +118,8 @@ export class ToyFigures {
     const tracking = folded(this.inherited(each, 'tracking'));
     const word = this.columns.header.words[this.columns.roles.get('tracking')?.[0] ?? -1] ?? '';
     if (word.endsWith('tracker')) return cellOf(each.row, this.columns, 'tracking') === '';
-    // With "product", BigCommerce keeps one count for all variants.
+    // In BigCommerce, the tracking mode "product" keeps one count for all variants, so a variant has no count of its
+    // own.
     return flagOf(tracking) === false || (tracking === 'product' && each.kind === 'variant');
   }
 

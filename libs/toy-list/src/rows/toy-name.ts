@@ -7,18 +7,18 @@ import { cellsOf, type ToyColumns } from '../table/toy-columns.js';
 /** A toy's name in two parts, so that shortening keeps what tells variants apart. */
 export interface ToyName {
   readonly product: string;
-  /** Such as ` (red, large)`, or empty. */
+  /** The variant's options as they are appended to the name, such as ` (red, large)`, or an empty string. */
   readonly suffix: string;
 }
 
-/** What shop systems write for a product without variants. */
+/** Matches the placeholder option values that shop systems export for a product without variants. */
 const noOption = /^(?:default title|regular)?$/i;
 const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
 
 /** Builds the name of a row's toy. A variant's name ends with the options that its product's name does not mention. */
 export function toyNameOf(each: ProductRow, columns: ToyColumns): ToyName {
   const { row, kind } = each;
-  // The store's own lists are never decoded, because a toy may be called "&amp;".
+  // HTML entities are not decoded in this store's own CSV format, because a toy may be called "&amp;".
   const text = (cell: string): string =>
     (columns.isPlain ? cell : decodeHTMLStrict(cell).trim()).replace(/[\u00a0\u2007\u202f]/g, ' ').normalize('NFC');
   const product = text(fromSpreadsheetText(inheritedCell(each, columns.roles.get('name')?.[0] ?? -1)));

@@ -56,15 +56,15 @@ export const choiceHeader =
   /^(?:product option description ?\d|(?=.*(?:attribut|atribut|eigenschap|atrybut|属性))(?=.*(?:val|wert|waarde|wartos|値)).*)$/;
 /** A WooCommerce variation refers to its product by the value in one of these columns. */
 export const keyHeader = /^(?:id|identyfikator|sku|ugs|artikelnummer)$/;
-/** These columns identify a row or a product. */
+/** Headers of columns that identify a row or a product. */
 export const identifierHeader =
   /(?<![a-z])(?:id|identyfikator|sku|ugs|handle|code|ref|reference|nr|number)(?![a-z])|nummer|コード|番号/;
-/** Such a column names the parent of a row, provided that its values identify other rows. */
+/** Headers of columns that name the parent of a row, provided that their values identify other rows. */
 export const parentHeader =
   /^(?!.*[ck]ategor).*(?:parent|variant of|master|eltern|vater|ubergeordnet|hauptartikel|padre|hoofd|nadrzedn|親)/;
 export const locationStockHeader = /^(?:current quantity .+|in stock \[.+\])$/;
 
-/** These columns say whether a product is for sale. */
+/** Headers of columns that state whether a product is for sale. */
 export const statusHeader =
   /^(?:(?:product )?status|published(?: on online store)?|(?:is |product )?(?:visible|active|published|enabled)|visibility(?: in catalog)?|active \(0\/1\)|product online|square online item visibility|available for sale(?: \[.+\])?|can be sold|for sale|veroffentlicht|sichtbarkeit im katalog|publie|visibilite dans le catalogue|publicado|visibilidad en el catalogo|gepubliceerd|zichtbaarheid in catalogus|opublikowan[oy]|widocznosc w katalogu|公開済み|(?:is )?(?:archived|hidden|disabled|discontinued|deleted|draft))$/;
 
@@ -136,7 +136,7 @@ export const salePriceHeader = anyOf(
   'promo special angebot aanbieding actie oferta discounted セール 特価',
   'sale offer solde',
 );
-/** The price that a shop shows crossed out. */
+/** Headers of columns with the former price, which a shop shows crossed out. */
 export const formerPriceHeader = anyOf(
   'compar regular origin previous streich vergleich barre anterior 定価',
   'list old was before',

@@ -22,7 +22,7 @@ export interface ListOptions {
   readonly columns: readonly { readonly role: AssignableRole; readonly column: string }[];
   readonly ignore: readonly string[];
   readonly ignoreOthers: boolean;
-  /** `COLUMN=VALUE`. */
+  /** The row filters given with `--only`, each in the form `COLUMN=VALUE`. */
   readonly only: readonly string[];
   readonly skip: readonly string[];
   readonly skipInvalid: boolean;

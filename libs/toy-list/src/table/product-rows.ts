@@ -15,7 +15,7 @@ export interface Row {
  */
 export type RowKind = 'product' | 'parent' | 'inferred-parent' | 'variant' | 'set' | 'attachment';
 
-/** A row with its place in the product that it belongs to. */
+/** A CSV row with its kind, such as parent or variant, and the rows that describe its product. */
 export interface ProductRow {
   readonly row: Row;
   readonly kind: RowKind;

@@ -152,7 +152,10 @@ function noHeader(text: string, candidates: readonly Candidate[], options: ListO
   });
 }
 
-/** Lists the columns whose values fit the role, and suggests one only if it has no competitor. */
+/**
+ * Builds the problem for a missing required column. It lists the columns whose values fit the role, and suggests one
+ * only if there is no other candidate.
+ */
 function missingColumn({ header, line, below }: Candidate, role: RequiredRole, options: ListOptions): ToyProblem {
   const taken = requiredRoles.flatMap((each) => requiredColumns(header, each, options));
   const fits = (cell: string): boolean =>

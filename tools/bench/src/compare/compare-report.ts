@@ -17,7 +17,7 @@ export function compareReport(comparisons: readonly Comparison[], conditions: st
     rows: budgeted.map((each) => [...rowOf(each), `${each.budget.kind} ${each.budget.ratio}`]),
     goals: budgeted.map((each) => ({
       goal: `${each.name}, ${each.budget.kind} ${each.budget.ratio} times the baseline`,
-      // One more digit than in the table, so that a narrow miss does not look like the budget itself.
+      // Show one more digit than the table does, so that a ratio just outside its budget is not rounded to the limit.
       measured: median(ratiosOf(each)).toFixed(3),
       met: isWithin(each.budget, median(ratiosOf(each))),
     })),

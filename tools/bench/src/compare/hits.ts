@@ -8,16 +8,19 @@ import type { Pair } from './checkout.js';
 import { budgets, type Compared, type Comparison } from './comparison.js';
 
 const platforms = ['Express', 'Fastify'] as const;
-/** JIT compilation differs between two processes of the same code by a few percent, which is as much as the budget. */
+/**
+ * The number of process pairs to measure. JIT compilation makes identical processes differ by a few percent, which is
+ * as much as the performance budget allows.
+ */
 const processPairs = 4;
-/** A count and not a duration, because V8 optimizes a function after a number of calls. */
+/** The warm-up is a number of hits instead of a duration, because V8 optimizes a function after a number of calls. */
 const warmUpHits = 20_000;
 /** Pipelining reduces the share of system calls, which would hide a difference in the cache. */
 const load = { connections: 8, pipelining: 4 } as const;
 
 /** Compares the CPU time of a hit on a guarded `@Cached()` route, in a minimal application. */
 export async function hits([current, baseline]: Pair<string>, schedule: Schedule): Promise<Compared> {
-  // With many short rounds, both terms of a ratio see the same speed of the machine.
+  // Use many short rounds, so that both checkouts are measured at nearly the same machine speed.
   const short = { rounds: 4 * schedule.rounds, seconds: schedule.seconds / 20 };
   const entries = [await serverEntryFor(current), await serverEntryFor(baseline)];
   const comparisons: Comparison[] = [];

@@ -23,7 +23,8 @@ let durableCopies = 0;
 let nextNumber = 0;
 
 function sell(): void {
-  // The store's batching rule: a few orders wait for more while many are still being recorded.
+  // Batch as the real store does: wait until the queue has at least half as many orders as are sold but not yet
+  // replicated.
   const isWorthACall = waiting.length > 0 && waiting.length >= (sold.length + replicating.length) / 2;
   if (selling.length > 0 || !isWorthACall) return;
   selling = waiting.splice(0, batchMax);

@@ -42,7 +42,7 @@ class ApiKeyGuard implements CanActivate {
   }
 }
 
-/** `@Cached()` has no effect in an application without the module. */
+/** `@Cached()` has no effect when the application runs without the cache module. */
 @Controller()
 class ArticlesController {
   @Get('list')

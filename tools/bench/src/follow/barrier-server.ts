@@ -40,7 +40,8 @@ async function timeBarriers(seconds: number): Promise<BarrierRound> {
   return { micros, calls, misses };
 }
 
-// Not a Nest route, so that the calls do not belong to one request and cannot share its barrier.
+// Use a plain HTTP server. In a Nest route, all calls would belong to one request and share its barrier (the poll of
+// the change log before a hit).
 const server = createServer(async (request, response) => {
   response.end(JSON.stringify(await timeBarriers(Number(request.url?.slice(1)))));
 });

@@ -3,17 +3,20 @@ import type { Measurement } from '../measurement.js';
 import type { BarrierRound } from './barrier-server.js';
 import { ratioGoal } from './ratio-goal.js';
 
-/** One sample is taken each second. */
+/** The size of the change log table at one moment. One sample is taken each second. */
 export interface LogSample {
   /** The number of writes since the start. Each of them adds one row. */
   readonly writes: number;
   readonly rows: number;
-  /** The table and its indexes, including dead rows. */
+  /** The size of the change log table and its indexes, including dead rows. */
   readonly bytes: number;
 }
 
 const quarters = [1, 2, 3, 4] as const;
-/** A row survives one trim, and trims are 10 s apart. The remainder allows for late timers. */
+/**
+ * The maximum expected age of a change log row. Trims are 10 s apart and a row survives one of them, which gives 20 s.
+ * The other 10 s allow for late timers.
+ */
 const retainedSecondsMax = 30;
 
 export function logSizeReport(
@@ -39,7 +42,7 @@ export function logSizeReport(
   };
 }
 
-/** @param scenarios the baseline first */
+/** Reports the duration of the barrier (the change log poll before a hit). The first scenario is the baseline. */
 export function barrierReport(
   scenarios: readonly { readonly name: string; readonly rounds: readonly BarrierRound[] }[],
   conditions: string,

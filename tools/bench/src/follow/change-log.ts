@@ -21,7 +21,10 @@ interface Scenario {
   readonly hasOpenTransaction: boolean;
 }
 
-/** The first one is the baseline. Each has its own server, because an open transaction affects all snapshots there. */
+/**
+ * The first scenario is the baseline. Each scenario has its own PostgreSQL server, because an open transaction affects
+ * all snapshots on a server.
+ */
 const scenarios: readonly Scenario[] = [
   { name: '10 tables', tableCount: 10, hasOpenTransaction: false },
   { name: '500 tables', tableCount: 500, hasOpenTransaction: false },
@@ -62,7 +65,7 @@ async function withScenarios<T>(
 async function start(database: PrivateDatabase, { name, tableCount, hasOpenTransaction }: Scenario): Promise<Running> {
   const [writer, observer] = [await database.connect(), await database.connect()];
   await createCounterTables(writer, tableCount);
-  // The rate must not depend on the disk.
+  // Commit asynchronously, so that the write rate does not depend on the speed of the disk.
   await writer.query('set synchronous_commit = off');
   const { url } = await database.startApplication('barrier-server.js');
   if (hasOpenTransaction) {

@@ -2,7 +2,7 @@ import { availableParallelism, cpus, loadavg } from 'node:os';
 import type pg from 'pg';
 import type { Measurement } from '../measurement.js';
 
-/** Describes the machine. The load average includes the benchmark itself, which adds up to about 2. */
+/** Describes the machine. The reported load average includes the benchmark's own load, which is at most about 2. */
 export async function machineConditions(client: pg.Client): Promise<string> {
   const { rows } = await client.query<{ server_version: string }>('show server_version');
   const postgres = rows[0]?.server_version.split(' ')[0];

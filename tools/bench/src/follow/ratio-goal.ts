@@ -4,7 +4,7 @@ import type { Measurement } from '../measurement.js';
 
 export type Goal = Measurement['goals'][number];
 
-/** Judges the median of round-by-round ratios. */
+/** Returns a goal that is met if the median of the per-round ratios is within the budget. */
 export function ratioGoal(subject: string, ratios: readonly number[], { kind, ratio }: Budget): Goal {
   return {
     goal: `${subject}, ${kind} ${ratio}`,

@@ -16,9 +16,11 @@ const platforms = ['Express', 'Fastify'] as const;
 const roundSeconds = 0.2;
 const writeCount = 100;
 const headers = { 'x-api-key': 'benchmark' };
-/** Counts and not durations, because V8 optimizes a function after a number of calls. */
+/**
+ * The warm-up is a number of requests instead of a duration, because V8 optimizes a function after a number of calls.
+ */
 const warmUpRequests = { hits: 15_000, queries: 2_500 };
-/** The cache needs at least 5 s to find out that a route keeps missing. */
+/** The minimum warm-up time. The cache needs at least 5 s to detect a route whose requests are always cache misses. */
 const warmUpSecondsMin = { hits: 0, queries: 8 };
 
 interface Route {
@@ -108,7 +110,7 @@ async function startRoutes(database: PrivateDatabase, { platform, typeormFolder,
 /** Returns a function that updates an article. Concurrent calls run one after another. */
 async function startWriter(database: PrivateDatabase): Promise<() => Promise<unknown>> {
   const writer = await database.connect();
-  // The rate must not depend on the disk.
+  // Commit asynchronously, so that the write rate does not depend on the speed of the disk.
   await writer.query('set synchronous_commit = off');
   let last: Promise<unknown> = Promise.resolve();
   return () => (last = last.then(() => writer.query('update articles set revision = revision + 1 where id = 1')));

@@ -3,7 +3,7 @@ export interface StaleReadsOptions {
   readonly read: () => Promise<number>;
   /** Resolves when the revision is committed. */
   readonly write: (revision: number) => Promise<unknown>;
-  /** Increasing, and higher than every revision that was written before. */
+  /** The revision numbers to write, in increasing order. They must exceed every revision that was written before. */
   readonly revisions: readonly number[];
 }
 

@@ -24,7 +24,9 @@ interface Kill {
   readonly at: number;
 }
 
-/** Restarts and kills members under a realistic load of jobs, and compares the record with what the methods did. */
+/**
+ * Restarts and kills members under a realistic load of jobs, and compares the job history with the actual job calls.
+ */
 export function benchJobDeployments({ restarts }: { readonly restarts: number }): Promise<Measurement> {
   return withEngines(async (engines) => {
     const folder = await mkdtemp(join(tmpdir(), 'job-calls-'));

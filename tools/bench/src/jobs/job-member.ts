@@ -93,7 +93,7 @@ const cache = CoherentCacheModule.forRoot({ instances: acrossInstances({ waitMs:
     LeaderModule.forRoot({ listen: {}, groups: [options], jobs: { schedulesMax: 100_000 }, metrics: false }),
     ...(workload === 'cache' ? [cache] : []),
   ],
-  // The `schedules` workload omits `Service`, because its leadership hook would make this more than a group that only
+  // The `schedules` workload omits `Service`, because a group with an `@OnElected` hook does not count as one that only
   // runs jobs.
   providers: [...(workload === 'schedules' ? [] : [Service]), ...providers()],
 })

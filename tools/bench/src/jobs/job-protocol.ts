@@ -10,7 +10,7 @@ export interface MemberSetup {
   /** A single job is due every second. If there are more, each is due once a minute. */
   readonly jobCount: number;
   readonly clockAheadMs: number;
-  /** Replaces the jobs of `jobCount`; see `job-workloads.ts`. */
+  /** Runs a named workload from `job-workloads.ts` instead of the jobs that `jobCount` would create. */
   readonly workload?: 'deployments' | 'schedules' | 'cache';
   readonly leaseMs?: number;
   /** The file to which the workload `deployments` appends a `CallEvent` per line. */
@@ -33,7 +33,7 @@ export interface CallEvent extends Call {
 export interface MemberRequests {
   status(): { readonly serving: boolean; readonly isReady: boolean; readonly term: number };
   history(): Promise<readonly JobRow[]>;
-  /** The rows of every job and schedule. */
+  /** Returns the history rows of every job and schedule. */
   histories(): Promise<readonly (JobRow & { readonly job: string })[]>;
   /** Creates schedules that are each due once a minute. Resolves to the time that took. */
   addMinutely(count: number): Promise<number>;
@@ -46,8 +46,8 @@ export interface MemberRequests {
   mutateMs(): Promise<number>;
   setClock(aheadMs: number): void;
   /**
-   * Waits until no job is due or running, and returns the time as leader and the longest stall. Resolves to undefined
-   * if the member was deposed.
+   * Waits until no job is due or running. Resolves to the time since the member's election and its longest event loop
+   * delay, or to undefined if the member was deposed.
    */
   settle(): Promise<{ readonly servedMs: number; readonly stallMs: number } | undefined>;
   weigh(): { readonly heapBytes: number; readonly snapshotBytes: number; readonly snapshotMs: number };

@@ -34,7 +34,9 @@ export interface CoherenceReport extends LiveVerdict {
 }
 
 const readsInFlight = 8;
-/** Small enough to sell out in a few seconds, and larger than what is usually sold while one read is in flight. */
+/**
+ * The stock per product. It sells out in a few seconds, but exceeds what is usually sold while one read is in flight.
+ */
 const stock = 12;
 
 /**

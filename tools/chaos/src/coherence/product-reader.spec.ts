@@ -93,7 +93,7 @@ describe("readProducts, the chaos test's reader that checks responses for stale 
     bound.attempted('tux', 3);
     bound.sold('tux', 3);
     const before = held.length;
-    // At most one of these two requests was already in flight.
+    // Wait for two more requests. At most one of them was already in flight when the sale was acknowledged.
     await until(() => held.length >= before + 2);
 
     isStalled = false;

@@ -35,7 +35,9 @@ const stallCheckMs = 100;
 const refusedPauseMs = 25;
 const reconnectDelayMs = 50;
 const connectLimitMs = 1_000;
-/** Skews reads towards the first few of ten products, so that a cache with seven entries gets hits. */
+/**
+ * The exponent that skews reads towards the first few of ten products, so that a cache with seven entries gets hits.
+ */
 const popularity = 2.2;
 /** The share of reads that request the product that was just sold or restocked. */
 const justChangedShare = 0.5;

@@ -17,7 +17,7 @@ export type Fault = {
   readonly gapMs: number;
   /** How long the victim stays down, paused or partitioned. */
   readonly downMs: number;
-  /** Selects among the processes that match the victim's name, 0 to 1. */
+  /** A number from 0 to 1 that selects one process if several match `victim`, such as one of the followers. */
   readonly which: number;
 } & (
   | { readonly kind: 'kill' }

@@ -162,7 +162,8 @@ type Partition = Extract<Fault, { readonly kind: 'cut' }>;
 
 function counterpartsOf(store: LocalStore, { victim, from }: Partition, names: readonly string[]): string[] {
   const kinds = { orders: 'order', catalog: 'catalog', frontends: 'frontend' } as const;
-  // The leading catalog is also partitioned from its standbys, while caches can still request leases from it.
+  // A leading catalog that is partitioned from the order replicas is also partitioned from the standby catalogs. Caches
+  // can still request leases from it.
   const standBys = victim === 'catalog' && from === 'orders' ? namesOfKind(store, 'catalog') : [];
   return [...namesOfKind(store, kinds[from]), ...standBys].filter((name) => !names.includes(name));
 }

@@ -81,7 +81,10 @@ export function runLive(options: LiveOptions, progress: (line: string) => void):
   });
 }
 
-/** A run needs enough hits and writes to count, because an unused cache or unchanging data can never be stale. */
+/**
+ * Returns the verdict of a run. A run with too few hits or writes is void, because an unused cache or unchanging data
+ * can never be stale.
+ */
 export function judge(
   { counts, firstStale }: Pick<PriceTraffic, 'counts' | 'firstStale'>,
   readsMin: number,

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 
-/** Undefined if the status was not 200 or the connection broke. */
+/** The result of a price request. It is undefined if the status was not 200 or the connection broke. */
 export type PriceResponse = { readonly price: number; readonly isHit: boolean } | undefined;
 
 /**

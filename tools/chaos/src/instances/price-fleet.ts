@@ -35,7 +35,7 @@ const startMs = 180_000;
 /** Runs several instances of the price service as processes that share a dedicated PostgreSQL server. */
 export class PriceFleet {
   instances: readonly PriceInstance[] = [];
-  /** The database comes first, and the server with the group's log comes last. */
+  /** The first server is the application's database. The last one, which may be the same, stores the group's log. */
   private readonly servers: TestServer[] = [];
   private readonly secret = randomUUID();
 

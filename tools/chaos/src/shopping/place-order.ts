@@ -12,7 +12,9 @@ export interface PlaceOrderOptions {
   readonly stop: AbortSignal;
 }
 
-/** The errors after which the order is retried with the same key. Any other error rejects the order itself. */
+/**
+ * The error codes after which an order is retried with the same idempotency key. Any other error is a final rejection.
+ */
 const worthAnotherTry: ReadonlySet<string> = new Set(['outcome_unknown', 'no_leader', 'unavailable', 'overloaded']);
 /** How long after `stop` an order with an unknown outcome is still retried. */
 const settleMs = 30_000;

@@ -23,7 +23,10 @@ export interface ShopperOptions extends Shopping {
 /** The read at another frontend is optional, so it must not delay the shopper for long. */
 const glanceDeadlineMs = 1_500;
 const meanPauseMs = 60;
-/** A longer pause, so that restocked units are read before they are sold. */
+/**
+ * A buyer's mean pause while its product may be sold out. It is long, so that restocked units are read before they are
+ * sold.
+ */
 const meanSoldOutPauseMs = 1_000;
 
 /**

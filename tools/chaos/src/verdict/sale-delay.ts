@@ -26,11 +26,11 @@ export interface SaleDelay {
 }
 
 /**
- * How long after a fault sales are still excluded. Queues must drain, and after a catalog restart the earlier leases
- * must expire.
+ * How long after a fault has ended sales still count as affected by it, in ms. Queues must drain, and after a catalog
+ * restart the earlier leases must expire.
  */
 const aftermathMs = 5_000;
-/** Allowance for processes and disks on a busy machine. */
+/** The default extra latency that a sale is allowed for slow processes and disks on a busy machine, in ms. */
 export const saleSlackMsDefault = 1_000;
 
 /**

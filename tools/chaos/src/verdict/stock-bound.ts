@@ -2,7 +2,10 @@ import { type CatalogVersion, isOlder, versionText } from './catalog-version.js'
 
 /** The acknowledged writes that a read of the product must reflect. */
 export interface KnownStock {
-  /** The position in steps; see {@link StockBound}. */
+  /**
+   * The position in the product's history, in which each sold unit and each restock is one step. See {@link
+   * StockBound}.
+   */
   readonly position: number;
   /** The catalog's version at the last acknowledged write, if a response included it. */
   readonly version: CatalogVersion | undefined;
@@ -45,7 +48,7 @@ export class StockBound {
     this.books.set(name, { level, attempted: 0, sold: 0, position: 0, version: undefined });
   }
 
-  /** An order is about to be sent for the first time. */
+  /** Records that an order is about to be sent for the first time. */
   attempted(name: string, quantity: number): void {
     this.book(name).attempted += quantity;
   }
@@ -55,7 +58,7 @@ export class StockBound {
     this.book(name).attempted -= quantity;
   }
 
-  /** @param version the catalog's version after the sale, if the response included it */
+  /** Records an acknowledged sale. `version` is the catalog's version after the sale, if the response included it. */
   sold(name: string, quantity: number, version?: CatalogVersion): void {
     const book = this.book(name);
     book.sold += quantity;

@@ -25,7 +25,7 @@ export default defineConfig({
   metaChunk: true,
   // src/build.js checks every link of the finished pages, including its anchor.
   ignoreDeadLinks: true,
-  // Pages are read as on a Git host: the same anchors, and braces or angle brackets are text.
+  // Render Markdown as GitHub does: generate the same anchors, and treat braces and angle brackets as plain text.
   markdown: { anchor: { slugify: slug }, attrs: { disable: true }, html: false, config: keepBraces },
   themeConfig: {
     nav: [{ text: 'Manual', link: '/docs/' }],

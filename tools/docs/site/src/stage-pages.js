@@ -4,7 +4,7 @@ import { dirname, join, posix } from 'node:path';
 import { checkout, staged } from './folders.js';
 import { rewriteLinks } from './links.js';
 
-/** The one setting for the address of the repository. Without it, links to source files become plain text. */
+/** The repository's URL, from package.json. Without it, links to source files become plain text. */
 export const repository = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')).repository?.url.replace(
   /^git\+|\.git$/g,
   '',
@@ -13,7 +13,9 @@ export const repository = JSON.parse(readFileSync(join(checkout, 'package.json')
 /** The path of a page in the site: a folder's README.md is its index page. */
 export const sitePath = (page) => page.replace(/(^|\/)README\.md$/, '$1index.md');
 
-/** The pages of docs/ that only forward links from released alert rules. The table of contents omits them. */
+/**
+ * The pages of docs/ that exist only to forward the links in released alert rules. The table of contents omits them.
+ */
 export const stubs = ['alerts.md'];
 
 /** Stages README.md, the stubs and every page that they lead to. Returns their paths in the checkout. */

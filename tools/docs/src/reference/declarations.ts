@@ -33,7 +33,8 @@ function isSupported(member: ts.Declaration): boolean {
   if (ts.isParameter(member))
     return isErrorClass(member.parent.parent) || !/^@internal/m.test(commentBefore(member.parent));
   if (ts.isConstructorDeclaration(member)) {
-    // A user does not create errors, providers, or objects that keep their dependencies in private parameters.
+    // Omit undocumented constructors that users do not call: those of errors, providers, and classes with private
+    // dependencies.
     const hasDependencies = member.parameters.some((it) => isPrivate(it) && nameOf(it) !== 'options');
     const isCreatedElsewhere = hasDependencies || isErrorClass(member.parent) || ts.getDecorators(member.parent);
     return comment !== '' || (!isCreatedElsewhere && member.parameters.length > 0);

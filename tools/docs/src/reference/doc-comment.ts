@@ -11,7 +11,10 @@ export interface DocComment {
 export type LinkResolver = (target: string, label: string) => string | undefined;
 
 const fence = /(^```[^]*?^```)/m;
-/** TypeScript's own parser also takes a decorator in an example for a tag. */
+/**
+ * Matches the start of a block tag such as `@param`. TypeScript's parser is not used, because it mistakes a decorator
+ * in an example for a tag.
+ */
 const blockTag = /^@(?=[a-z]\w*(?:\s|$))/m;
 
 /** The text of the doc comment before a declaration, without its asterisks. It is empty if there is no comment. */

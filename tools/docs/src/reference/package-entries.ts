@@ -7,7 +7,7 @@ import { readText } from './workspace.js';
 
 export const sections = ['Options', 'Decorators', 'Classes', 'Functions and constants', 'Errors', 'Types', 'Testing'];
 
-/** What gets a heading: a supported export, or a type that one of them mentions. */
+/** An item with its own heading in the API reference: a supported export, or a type that such an export mentions. */
 export interface Entry {
   readonly name: string;
   readonly heading: string;
@@ -58,7 +58,8 @@ export function entriesOf(folder: string, sources: Sources): readonly Entry[] {
   }
 
   const anchors = new Set(sections.map(anchorOf));
-  // If two names differ only in case, the exported one gets the plain anchor, and a function gets it first.
+  // If two names differ only in case, an exported name gets the plain anchor before an unexported one, and a value
+  // before a type.
   const rank = (symbol: ts.Symbol): number =>
     (found.get(symbol)?.specifiers.length ? 0 : 2) + (symbol.flags & ts.SymbolFlags.Type ? 1 : 0);
   return [...found]

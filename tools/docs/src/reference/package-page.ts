@@ -14,7 +14,7 @@ import { anchorOf, blocks, code, fenced, item, table } from './markdown.js';
 import { entriesOf, type Entry, sections } from './package-entries.js';
 import { declarationsOf, type Sources } from './sources.js';
 
-/** A statement of a default, up to the end of its clause. */
+/** Matches a phrase that states a default value, such as "Default: 5", up to the end of its clause. */
 const statedDefault =
   /\b(?:Default:|Defaults to|[Tt]he default is) (?:`[^`]*`|[^`\n])+?(?=[.;](?:\s|$))|\b[Bb]y default\b/g;
 
@@ -70,7 +70,7 @@ export class PackagePage {
     const declarations = overloadsOf(symbol);
     const isError = declarations.some(isErrorClass);
     const members = membersOf(symbol, this.sources).filter((member) => !isError || nameOf(member) !== 'name');
-    // A member that has an entry elsewhere is described only there.
+    // An inherited member is described only under its base type, if that type has its own entry.
     const inherited = new Map<Entry, string[]>();
     const own = members.filter((member) => {
       const owner = this.entryOf(ts.findAncestor(member, (node) => ts.isSourceFile(node.parent)));

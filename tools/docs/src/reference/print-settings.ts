@@ -31,7 +31,8 @@ for (const app of process.argv.slice(2)) {
   const module = await load<{ schema: Schema } & Record<string, (env: object) => unknown>>(
     `apps/${app}/dist/config/${app}.config.js`,
   );
-  // A service derives some defaults from other settings, so they are taken from the result of an empty environment.
+  // A service derives some defaults from other settings, so get the defaults by reading its configuration from an empty
+  // environment.
   const defaults = defaultsOf(module.schema, module[`read${capitalized(app)}Config`]?.({}));
   printed.push(
     Object.entries(module.schema).map(([key, { variable, wanted }]) => ({

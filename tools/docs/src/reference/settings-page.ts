@@ -64,14 +64,14 @@ function describe(field: PrintedSetting, path: string, sources: Sources): Settin
   const [node] = property === undefined ? [] : declarationsOf(property);
   if (node === undefined || commentBefore(node) === '')
     throw new Error(`Add a doc comment to ${field.key} in the schema of ${path}.`);
-  // A link to a constant stands for its value, so that a comment does not repeat a default.
+  // Replace a link to a constant with the constant's value, so that a doc comment does not have to repeat a default.
   const { text, tags } = parseComment(commentBefore(node), (name) => {
     const constant = checker.resolveName(name, node, ts.SymbolFlags.Variable, true);
     return constant && code(checker.typeToString(checker.getTypeOfSymbol(constant)));
   });
   const [meaning = '', ...notes] = text.split('\n\n');
   const withStart = field.rejection ? 'Rejected' : tags.find(({ name }) => name === 'withNpmStart')?.text;
-  // A bare URL would become a link.
+  // Format URLs as code, because Markdown would turn a bare URL into a link.
   const values = capitalized(field.wanted).replace(/\S*http:[^\s,]+/, code);
   const fallback = field.default === undefined ? '–' : code(field.default);
   return {

@@ -13,7 +13,7 @@ export function readText(path: string): string {
 /** Runs Node.js in the workspace, and returns the value that the program passes to {@link exitWith}. */
 export async function jsonFromNode<T>(args: readonly string[]): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'reference-'));
-  // HOST and PORT would change the client's default URL. An empty variable also hides the line in `.env.local`.
+  // Clear HOST and PORT, which would change the client's default URL. An empty value also overrides `.env.local`.
   const env = { ...process.env, HOST: '', PORT: '', RESULT_FILE: join(folder, 'result.json') };
   try {
     await promisify(execFile)(process.execPath, args, { cwd: workspace, env });

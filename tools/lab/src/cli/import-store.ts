@@ -32,7 +32,7 @@ async function importInto(
     port: 'free',
     dataDir,
     importFrom: file,
-    // The check must not change the stock: the store may be meant to run without restocking.
+    // Disable restocking during verification, because the imported store may be meant to run without it.
     env: { ...storeSettings(process.env, typedPath), RESTOCK: 'off', ...engine },
     ...(catalogs !== undefined && { catalogs }),
   });

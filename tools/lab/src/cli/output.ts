@@ -13,8 +13,8 @@ export function printResult(output: Output, result: unknown, text: () => string)
 }
 
 /**
- * Prints the error of a command for `store`, and returns the exit code: 2 if the command is invalid or not available,
- * otherwise 1.
+ * Prints a command's error, with the suggested commands adapted to `store`. Returns the exit code: 2 if the command is
+ * invalid or not available, otherwise 1.
  */
 export function printFailure(output: Output, error: unknown, store: StoreLocation = {}): number {
   const message = commandsForStore(messageOf(error), store);

@@ -29,7 +29,10 @@ export function loadLabSettings(env: NodeJS.ProcessEnv = process.env, checkout: 
   return notices;
 }
 
-/** Reads the file of `--env` in the format in which the store's processes have read it. */
+/**
+ * Reads the file that `--env` names: as dotenv if it is a settings file of this checkout, otherwise in systemd's
+ * format.
+ */
 export function readMembersFile(path: string): Record<string, string> {
   const format = settingsFilesIn(thisCheckout).includes(path) ? 'dotenv' : 'systemd';
   return asLabError(() => readEnvironmentFile(path, format));

@@ -13,7 +13,10 @@ export const decidedByTheLab: Readonly<Record<string, string>> = {
 
 /** The variables that the lab itself also needs in order to call the processes. */
 const hosts = ['HOST', 'INTERNAL_HOST'] as const;
-/** Relative paths start at the user's folder, not at the working directory of the processes. */
+/**
+ * The variables that contain a path. A relative path is resolved against the folder in which the user typed the
+ * command, not against the working directory of the processes.
+ */
 export const pathVariables: readonly string[] = [
   'TOYS_CSV',
   'CLUSTER_SECRET_FILE',

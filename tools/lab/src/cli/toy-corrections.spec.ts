@@ -68,7 +68,7 @@ describe('the CLI commands lab toys set and lab toys remove', () => {
   ])(
     'mention a rollback only if an earlier release may have run the store (hasEarlierRelease: %s, mentioned: %s)',
     async (hasEarlierRelease, isMentioned) => {
-      // The same object is the response to the correction and to `status`.
+      // The fake lab returns this one object for both the correction and `status`, so it has the fields of both.
       const output = await run('remove tux', { ...removed, endedRollback: true, hasEarlierRelease });
 
       expect(output.includes('rollback')).toBe(isMentioned);

@@ -67,7 +67,8 @@ async function sendTo(lab: LabFile | undefined, dataDir: string, command: LabCom
 
 /** Whether the lab that wrote the file is still running. A lab that is too busy to respond counts as running. */
 export async function isLabAlive(lab: LabFile): Promise<boolean> {
-  // Another program may have reused the lab's pid and port. If it never responded, it would be mistaken for a busy lab.
+  // Another program may have reused the lab's pid and port. Without this check, such a program would be mistaken for a
+  // busy lab if it does not respond.
   if (lab.processStart !== undefined && processStart(lab.pid) !== lab.processStart) return false;
   try {
     await post(lab, { kind: 'status' }, aliveLimitMs);

@@ -6,9 +6,9 @@ export type FindCatalog<Method extends keyof CatalogClient> = () => Promise<{
   readonly catalog: Pick<CatalogClient, Method>;
 }>;
 
-/** No attempt starts later than this. */
+/** Retries stop once this time has passed since the first attempt. */
 const retryForMs = 30_000;
-/** The last attempt ends by this time, before the CLI stops waiting for the lab. */
+/** The time limit for all attempts together. It is shorter than the time for which the CLI waits for the lab. */
 const totalMs = 55_000;
 const retryDelayMs = 250;
 
@@ -21,7 +21,7 @@ export type Attempt<Result> =
 
 /** A request that is safe to send more than once. */
 export interface CatalogRequest<Method extends keyof CatalogClient, Result> {
-  /** What messages call the request, such as "correction". */
+  /** The name of the request in error messages, such as "correction". */
   readonly name: string;
   readonly send: (
     catalog: Pick<CatalogClient, Method>,

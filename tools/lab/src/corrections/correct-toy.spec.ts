@@ -15,7 +15,7 @@ const unchanged = { definite: true, message: expect.stringMatching(/Nothing was 
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
-/** Runs a correction against these replies, of which the last one repeats. */
+/** Runs a correction against a fake catalog that returns these replies in order, and then repeats the last one. */
 async function run(replies: Reply[]): Promise<{ outcome: unknown; sent: ToyCorrection[] }> {
   const sent: ToyCorrection[] = [];
   const outcome = correctToy(async () => {

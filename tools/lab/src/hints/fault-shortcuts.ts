@@ -44,7 +44,10 @@ const killingFrontend: Breakage = {
   order: { kind: 'kill', name: 'frontend', signal: 'KILL' },
 };
 
-/** Not offered if a server stores the log, because the leader then does not depend on the other replicas. */
+/**
+ * This fault is not offered if PostgreSQL or etcd stores the log, because the leader then does not depend on the other
+ * replicas.
+ */
 const isolating: Breakage = {
   key: 'n',
   title: 'Cut the leader off',

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { shellWord } from '../hints/shell-word.js';
 import { installedIn } from './installed-in.js';
 
-/** What a user types for the store's two programs. */
+/** The shell commands that run the lab, start the store and run the client. */
 export interface StoreCommands {
   readonly lab: string;
   readonly up: string;

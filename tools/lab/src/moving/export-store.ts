@@ -21,7 +21,9 @@ export interface ExportReport {
 }
 
 const deadlineMs = 600_000;
-/** This deadline exceeds the replica's own time limit for starting a hold. */
+/**
+ * The deadline for a request that pauses or resumes orders. It exceeds the replica's own time limit for pausing them.
+ */
 const holdDeadlineMs = 10_000;
 
 /** A consistent snapshot of the store's complete state. */

@@ -7,7 +7,7 @@ import type { LinkCondition } from './link-table.js';
 const host = '127.0.0.1';
 const healthy: LinkCondition = { refused: false, forwardHeld: false, backHeld: false };
 const partitioned: LinkCondition = { refused: false, forwardHeld: true, backHeld: true };
-/** The size of one socket read, which is the most by which a byte limit can be exceeded. */
+/** The maximum size of one socket read, and so the most by which a connection can exceed its buffer limit. */
 const readBytesMax = 64 * 1024;
 const flood = Buffer.alloc(32 * 1024 * 1024, 'x');
 

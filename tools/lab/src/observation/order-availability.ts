@@ -9,8 +9,9 @@ const deadlineMs = 2_000;
 type Finding = Pick<StatusReport, 'ordersRefused' | 'ordersUnknown'>;
 
 /**
- * Adds why no order can be placed, or why that cannot be determined. An order needs a leading order replica that reaches a
- * leading catalog. A process that the lab cannot query may be that leader, so it is no evidence of an outage. Never rejects.
+ * Adds to the report the reason why no order can be placed, or why that cannot be determined. An order needs a leading
+ * order replica that reaches a leading catalog. A process that the lab cannot query may be one of those leaders, so it
+ * is no evidence of an outage. Never rejects.
  */
 export async function withOrderAvailability(
   report: StatusReport,

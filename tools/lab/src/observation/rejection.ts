@@ -1,8 +1,9 @@
 import type { ServiceStatus } from './status-report.js';
 
 /**
- * Why a process rejected the lab's signed request. `unexplained`: a proxy or the first release sent the 401. Only that
- * release rejects the lab for clock skew; later ones send a challenge instead.
+ * Why a process rejected the lab's signed request. `unexplained` is a 401 without a reason, from a proxy or from a
+ * process of the store's first release. Only that release rejects the lab for clock skew; later ones send a challenge
+ * instead.
  */
 export type Rejection = 'wrong-secret' | 'wrong-address' | 'unexplained';
 

@@ -13,7 +13,7 @@ const [, , target = '', ...options] = process.argv;
 
 const interrupts = new Interrupts({ onFirst: () => undefined });
 process.on('SIGHUP', () => interrupts.hangUp());
-// Nx has ended, or the terminal was closed.
+// Writing to stdout fails when Nx has exited or the terminal was closed.
 process.stdout.on('error', () => interrupts.hangUp());
 const context = { checkout, log, signal: interrupts.signal };
 

@@ -75,7 +75,10 @@ describe("cluster members that reject the CLI's credentials", () => {
   afterEach(() => servers.splice(0).forEach((server) => server.close()));
   const otherSecret = 'b'.repeat(32);
 
-  /** A leader behind the real authenticator. Resolves to its URL. */
+  /**
+   * Starts a fake group member that reports itself as the leader and verifies signatures with the real authenticator.
+   * Resolves to its URL.
+   */
   async function member(self: string, options: { secret: string; clockMs?: () => number }): Promise<string> {
     const authenticator = new HmacAuthenticator({ self, ...options });
     const server = createServer(({ method = '', url: path = '', headers }, response) => {

@@ -12,7 +12,10 @@ export function storeNameOf(dataDir: string): string {
   return readFileSync(path, 'utf8').trim();
 }
 
-/** The tasks of `nx serve` start concurrently. The first link wins, and no task can read a file that is still empty. */
+/**
+ * Creates the file atomically with a hard link, because the tasks of `nx serve` start concurrently. The first task
+ * wins, and no task can read a file that is still empty.
+ */
 function create(path: string, name: string): void {
   const draft = `${path}.${name}`;
   writeFileSync(draft, `${name}\n`);

@@ -14,7 +14,6 @@ export const orphanGuard = new URL('../../preload/orphan-guard.mjs', import.meta
 /** The interval at which the size of a log file is checked, in ms. */
 const logWatchMs = 5_000;
 
-/** How a process ended. */
 export interface ProcessExit {
   readonly pid: number;
   readonly code: number | null;

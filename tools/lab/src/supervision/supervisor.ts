@@ -34,7 +34,10 @@ const readyPollMs = 75;
 const exitWaitMs = 15_000;
 /** How long the remaining processes are awaited after one of each kind is ready. */
 const laterReadyMs = 10_000;
-/** Below the 60 s for which the command line and the lab page wait for a response. */
+/**
+ * The default time limit of `startAndWait`. It is below the 60 s for which the command line and the lab page wait for a
+ * response.
+ */
 const startLimitMs = 45_000;
 /** How long a process that listens but is not ready is watched for a failure that follows its start. */
 const startWatchMs = 1_000;
@@ -72,8 +75,9 @@ export class Supervisor {
   }
 
   /**
-   * Starts dead processes, and resolves when each one responds to its readiness probe. It need not be ready: a replica
-   * without a quorum has started successfully. `start` replaces {@link start} for a caller that adds to it.
+   * Starts dead processes, and resolves when each one responds to its readiness probe. A process need not be ready: a
+   * replica without a quorum has started successfully. The `start` option is called instead of {@link start}, so that a
+   * caller can wrap that method.
    *
    * Rejects with `start-failed` and the last log lines when a process exits, and with `not-ready` when one does not
    * respond within `limitMs` (default 45000). The other processes keep running.

@@ -17,7 +17,7 @@ async function occupy(port: number): Promise<void> {
 }
 
 describe('findFreeBasePort', () => {
-  // Without reservations, this many random blocks would overlap in more than 99.9% of runs.
+  // Without port reservations, some of these 150 random port blocks would overlap in more than 99.9% of runs.
   it('never gives the same port to two clusters, even before they listen', async () => {
     const ports: number[] = [];
 

@@ -40,7 +40,7 @@ export interface StoreExtent {
   readonly catalogs?: number;
   /** Whether calls between processes go through links. Default false. */
   readonly faults?: boolean;
-  /** Default: 127.0.0.1. */
+  /** The addresses on which the processes listen. Default: 127.0.0.1. */
   readonly hosts?: StoreHosts;
 }
 

@@ -17,7 +17,7 @@ export interface CatalogPort {
 
 /** The ports of one store, all derived from its base port P. */
 export interface PortBlock {
-  /** The first one on P and P+1, the others from P+3 on, two ports each. */
+  /** Each frontend has two ports. The first frontend uses P and P+1, and the others use the ports from P+3 on. */
   readonly frontends: readonly [FrontendPorts, ...FrontendPorts[]];
   readonly catalog: number;
   /** All catalogs: the first one on P+2, the others from P+14 on. */
@@ -32,9 +32,9 @@ const catalogsMax = 5;
 const highestOffsetOf = (catalogs: number): number => 12 + catalogs;
 
 export interface StoreSize {
-  /** Default 1. */
+  /** The number of frontends. Default 1. */
   readonly frontends?: number;
-  /** Default 1. */
+  /** The number of catalogs. Default 1. */
   readonly catalogs?: number;
 }
 

@@ -29,7 +29,7 @@ export function storeLinks(basePort: number, size: StoreSize = {}): readonly Sto
   const catalog = { name: 'catalog', port: ports.catalog };
   const furtherCatalogs = ports.catalogs.slice(1);
   const callsOf = ({ name }: FrontendPorts) => [catalog, ...orders].map((to) => ({ from: name, to }));
-  // The DELETE of a product goes to a frontend's internal listener.
+  // The catalog sends its cache invalidations (DELETE requests) to a frontend's internal listener.
   const invalidationsOf = ({ name, internal }: FrontendPorts) => ({ from: 'catalog', to: { name, port: internal } });
   const called = [
     ...callsOf(firstFrontend),

@@ -80,8 +80,8 @@ export function storeTopology({
     const link = links.find((link) => link.from === from && link.to === to);
     return link === undefined ? urlOf(port) : listenerUrl(loopback, link.port);
   };
-  // The catalogs have equal priorities, so leadership is never transferred back. Each transfer would delay sales by one
-  // lease.
+  // The catalogs have equal priorities, so leadership is never transferred back to a former leader. Each transfer would
+  // delay sales by one lease duration.
   const catalogMembersFor = (from: string): string =>
     ports.catalogs.map(({ name, port }) => `${name}=${urlFor(from, name, port)};1`).join(',');
   const catalogEnvFor = (from: string): Record<string, string> =>
@@ -96,7 +96,8 @@ export function storeTopology({
         return `${name}=${urlFor(from, name, port)};${offset + 1}`;
       })
       .join(',');
-  // A preloaded hook, such as a tracing agent, needs the modules and may identify a service by its dist/main.js.
+  // A preloaded hook, such as a tracing agent, needs the unbundled modules and may identify a service by its
+  // dist/main.js.
   const isUnbundled = areModulesWanted({ execArgv: [], env: { ...process.env, ...env } });
   const entryOf = (app: string): string => {
     const launcher = join(repoRoot, 'apps', app, 'bundle', 'main.js');

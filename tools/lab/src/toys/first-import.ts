@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { type FirstImport, firstImportFile } from '@toystore/contracts';
 
 /**
- * Call this before a store starts. The returned function reads the report that a catalog has written since then, which
- * it does only at the store's first start.
+ * Call this before a store starts. The returned function reads the toy import report that a catalog has written since
+ * this call. A catalog writes that report only at the store's first start.
  */
 export function watchFirstImport(dataDir: string): () => FirstImport | undefined {
   const before = reportsIn(dataDir);

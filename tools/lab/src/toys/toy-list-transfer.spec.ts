@@ -23,7 +23,7 @@ const previewing = (find: Find): Promise<unknown> => importToys(find, { list, ap
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
-/** Runs a command against these replies, of which the last one repeats. */
+/** Runs a command against a fake catalog that returns these replies in order, and then repeats the last one. */
 async function run(command: (find: Find) => Promise<unknown>, replies: Reply[]): Promise<unknown> {
   const outcome = command(async () => {
     const reply = replies.length > 1 ? replies.shift() : replies[0];

@@ -5,7 +5,7 @@ import type { VerifyReport } from './verify-report.js';
 
 const remarksMax = 5;
 
-/** One replica's orders from a number on. */
+/** The orders that one replica has listed, starting at a requested order number. */
 export interface ListedOrders {
   readonly replica: string;
   readonly orders: readonly OrderView[];

@@ -247,7 +247,7 @@ describe('judgeStore, which checks the consistency of orders and stock', () => {
 });
 
 describe('the order costs that judgeStore checks', () => {
-  /** A store whose replicas have these costs for order 0. */
+  /** Returns a store snapshot with one replica per element of `costs`. Each replica has that cost for order 0. */
   const withCosts = (costs: readonly (number | undefined)[]): RestingStore => ({
     ...sound,
     replicas: costs.map((cost, offset) =>

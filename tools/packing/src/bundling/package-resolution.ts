@@ -1,6 +1,9 @@
 import type { Plugin } from 'rolldown';
 
-/** These packages also ship ES modules, from which the bundler can drop unused code. Node.js gets their CommonJS. */
+/**
+ * Pairs of a package's CommonJS folder, which Node.js loads, and its ES module folder. The bundler uses the ES modules,
+ * because it can drop unused code from them.
+ */
 const moduleBuilds = [
   ['/rxjs/dist/cjs/', '/rxjs/dist/esm/'],
   ['/class-validator/cjs/', '/class-validator/esm2015/'],

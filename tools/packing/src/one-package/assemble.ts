@@ -39,7 +39,8 @@ export function assemble(root: string): void {
   }
   for (const folder of bundledProjects) {
     for (const file of Object.values(bundleFiles)) cpSync(join(root, folder, file), join(target, folder, file));
-    // An installation is never rebuilt, so its bundles have no inputs that could be newer.
+    // An installation is never rebuilt, so its bundles cannot become outdated. Their lists of input files are left
+    // empty.
     writeFileSync(join(target, folder, bundleFiles.inputs), '[]');
     if (!isNestApplication(join(root, folder))) continue;
     // Deployments of the container image start `dist/main.js`, so that file is replaced with a launcher too.

@@ -39,7 +39,7 @@ export interface Simulation<Plan = unknown> {
   describe?(plan: Plan): readonly string[];
   /** The command-line flags that select other kinds of plan, with their help texts. */
   readonly variants?: Readonly<Record<string, string>>;
-  /** The default number of worker threads. Default 1. */
+  /** The number of worker threads, unless the command line sets it. Default 1. */
   readonly workers?: number;
   /** Directed scenarios that a mutation run tries before random schedules. */
   readonly scenarios?: readonly Scenario[];

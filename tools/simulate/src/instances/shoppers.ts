@@ -51,7 +51,10 @@ export class Shoppers {
     this.on(member, (cache) => this.attempt({ step, member, cache, beganAt: this.fleet.world.now }));
   }
 
-  /** Long after the faults, requires every instance that is still running to have invalidated all of its writes. */
+  /**
+   * Checks the guarantee "Told Later": long after the faults, every instance that is still running must have sent the
+   * invalidations for all of its writes.
+   */
   demandOwed(): void {
     for (const { member, cache, step, price = 0 } of this.ended)
       if (member.running?.cache === cache)

@@ -84,7 +84,7 @@ async function runSpecs(files: readonly string[], flags: readonly string[] = [],
     ...['--runInBand', '--forceExit', '--silent', '--json', `--outputFile=${output}`, '--reporters=default'],
     ...['--runTestsByPath', ...files],
   ];
-  // This process may itself be a Jest worker, and the child must not inherit that.
+  // This process may itself be a Jest worker, and the child process must not inherit its JEST_WORKER_ID.
   const { JEST_WORKER_ID: _worker, ...env } = process.env;
   const timeout = specMsMax * files.length;
   const result: { readonly killed?: boolean; readonly stderr: string } = await promisify(execFile)(

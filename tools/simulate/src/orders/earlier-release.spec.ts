@@ -5,7 +5,7 @@ import { runOrderPlan } from './schedule/run-order-plan.js';
 import { calmGroup, calmTuning, type OrderGroupPlan } from './store/group-tuning.js';
 import { Prng } from '../world/prng.js';
 
-/** Settings under which a returning member is sent a snapshot. */
+/** These settings keep no log entries behind a snapshot, so a member that rejoins the group is sent a snapshot. */
 const forgetful: OrderGroupPlan = { ...calmGroup, tuning: { ...calmTuning, raft: { trailingEntries: 0 } } };
 
 it.each([
@@ -33,7 +33,7 @@ it.each([
         },
         faultsMs: 4_000,
         faults: [
-          // Orders with notes are rejected while this member belongs to the group.
+          // order-1 runs the previous release, so orders with notes are rejected while it belongs to the group.
           { atMs: 500, fault: { kind: 'remove', member: 'order-1' } },
           { atMs: 3_000, fault: { kind: 'add learner', member: 'order-1' } },
         ],

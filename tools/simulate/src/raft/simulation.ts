@@ -12,7 +12,10 @@ import { recordCluster, type RecordedCluster } from '../recording/record-cluster
 
 const noCounts = { virtualMs: 0, messages: 0, committed: 0, operations: 0, unknown: 0, reads: 0, longestRecoveryMs: 0 };
 
-/** Selected by the seed modulo 8, so that half of the schedules end with a minority that stays down or partitioned. */
+/**
+ * The seed modulo 8 is the index into these four outages, so half of the schedules end with a minority that stays down
+ * or partitioned.
+ */
 const outages = (['kill', 'partition'] as const).flatMap((fault) =>
   [true, false].map((includesLeader) => ({ outage: { fault, includesLeader } })),
 );

@@ -27,7 +27,7 @@ const entriesKept = 12;
  * changes. It uses no randomness and no timers, so recording does not change a schedule.
  */
 export class Recorder {
-  /** The world's clock, ms. */
+  /** Returns the simulated time in ms. */
   now: () => number = () => 0;
   private isBroken = false;
   private events: RecordedEvent[] = [];
@@ -40,7 +40,9 @@ export class Recorder {
     return this.events.length === 0;
   }
 
-  /** Lanes are in the order of these calls. A node that is never declared is a replica. */
+  /**
+   * Declares nodes. The diagram shows their lanes in the order of declaration. An undeclared node counts as a replica.
+   */
   declare(kind: RecordedNode['kind'], names: readonly string[]): void {
     for (const name of names) if (!this.nodes.has(name)) this.nodes.set(name, { name, kind });
   }
@@ -57,7 +59,7 @@ export class Recorder {
   add<H extends Happening>(happening: H, atMs = this.now()): H & { atMs: number } {
     const event = { atMs, ...happening };
     if (this.events.length >= eventsMax) {
-      // The events before a violation matter more than those after it.
+      // The recording is full. After a violation, drop new events, because the events that led to it matter more.
       if (this.isBroken) return event;
       const leftOutMs = this.forgetDetails(eventsMax / 2);
       this.add(
@@ -173,7 +175,7 @@ export class Recorder {
   }
 }
 
-/** The piece of state that an event sets. */
+/** Returns a key for the piece of state that an event sets, or undefined if it sets none. */
 function stateOf(event: RecordedEvent): string | undefined {
   if (event.kind === 'role' || event.kind === 'commit') return `${event.node} ${event.kind}`;
   if (event.kind === 'entries') return `${event.node} ${event.index % entriesKept}`;

@@ -11,7 +11,10 @@ export function ruleLines(rules: readonly Rule[]): readonly string[] {
   ]);
 }
 
-/** Formats the common beginning of both runs, and then both runs side by side from where they diverge. */
+/**
+ * Formats the runs with and without the rule: first their common beginning, then both side by side from where they
+ * diverge.
+ */
 export function lessonLines(
   { rule, why, leftOut, found, withoutRule, withRule }: Lesson,
   width: number,

@@ -18,7 +18,7 @@ export interface Taught {
   readonly chapter?: Chapter;
 }
 
-/** What `lesson-process.js` prints. */
+/** The output of `lesson-process.js` for one of a lesson's two runs, with or without the rule. */
 export interface Half {
   readonly schedule: unknown;
   readonly found: string;

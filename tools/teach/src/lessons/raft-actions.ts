@@ -2,7 +2,7 @@ import type { SimulatedReplica } from '@quorumkit/raft/internal/testing';
 import type { RaftClient } from './raft-client.js';
 import { neverMs, type ThreeReplicas, workingDisk } from './three-replicas.js';
 
-/** One move in progress. */
+/** The context in which one move of a Raft lesson is executed. */
 export interface Turn {
   readonly group: ThreeReplicas;
   readonly client: RaftClient;

@@ -32,7 +32,7 @@ const linkMs = 5;
 /** Enough hops for a request, its response and their consequences. */
 const hopsPerMove = 4;
 
-/** The real cache and its owner, and one toy. */
+/** The world of the cache lessons: the real cache, the service that owns the data, and one toy. */
 export const smallCache: SmallWorld<CacheMove> = {
   moves: (Object.keys(actions) as CacheMove['kind'][]).map((kind) => ({ kind })),
   movesMax: 5,
@@ -43,7 +43,7 @@ export const smallCache: SmallWorld<CacheMove> = {
     recorder?.forgetDetails();
     recorder?.note(`The owner stores the stock. ${frontend} has an empty cache, and a lease that it renews.`);
     for (const [offset, { kind }] of moves.entries()) {
-      // Doing any of these twice in a row changes nothing that matters.
+      // Skip a schedule that makes the same move twice in a row, because the repetition changes nothing that matters.
       if (kind === moves[offset - 1]?.kind) return { kind: 'impossible' };
       const [sentence, ...steps] = actions[kind];
       recorder?.note(`Move ${offset + 1}: ${sentence}.`);

@@ -19,7 +19,7 @@ const stockAtFirst = 9;
 const firstLeader = 'order-3';
 const linkMs = 2;
 const lossMs = 200;
-/** By then there is a leader, and the caches have leases. */
+/** By this simulated time, a leader has been elected and the caches have leases. */
 const openingMs = 2_000;
 const endMs = 12_000;
 /** Long enough for the messages in flight to arrive, and for the followers to apply what is committed. */
@@ -65,7 +65,7 @@ export interface StoreMove {
   readonly moment: keyof typeof moments;
 }
 
-/** The whole store, and one shopper who orders one toy. */
+/** The world of the order lessons: the whole store, and one shopper who orders one toy. */
 export const smallStore: SmallWorld<StoreMove> = {
   moves: (Object.keys(actions) as StoreMove['kind'][]).flatMap((kind) =>
     (Object.keys(moments) as StoreMove['moment'][]).map((moment) => ({ kind, moment })),

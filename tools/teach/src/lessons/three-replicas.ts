@@ -47,7 +47,10 @@ interface CommittedWrite {
   readonly inTerm: number;
 }
 
-/** A generator that always returns the middle of a range, and makes a crash lose all unsynced writes. */
+/**
+ * A generator without randomness: `next` returns 0.5, and `integer` returns its minimum, so a crash loses all unsynced
+ * writes.
+ */
 class NoChance extends Prng {
   override next(): number {
     return 0.5;

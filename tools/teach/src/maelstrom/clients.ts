@@ -10,7 +10,10 @@ import type { Warn } from './warnings.js';
 const timeoutMs = 1000;
 const thinkMsMax = 100;
 const backOffMsMax = 800;
-/** Each concurrent call doubles the cost of checking a key, so the clients move on to a new key at these limits. */
+/**
+ * Each concurrent call doubles the cost of the linearizability check of a key, so the clients move on to a new key at
+ * these limits.
+ */
 const limitsPerKey = { answers: 100, open: 9, lastReads: 3 };
 
 const clientsPerNode = 3;
@@ -66,7 +69,8 @@ export class Clients {
   }
 
   /**
-   * All clients may read one key concurrently in the last phase. Omitting reads never makes a valid history invalid.
+   * The calls for the linearizability check. All clients may read one key concurrently in the last phase, so only a few
+   * of those reads are included. Omitting reads never makes a valid history invalid.
    */
   get history(): readonly Call[] {
     const counts = new Map<number, number>();

@@ -15,7 +15,8 @@ export class LeaderGuess {
     if (this.claim !== undefined) return this.claim.node;
     const scores = new Map<string, number>();
     for (const { from, to, isRequest } of this.recent) {
-      // Of two nodes that only talk to each other, the one that sends the requests wins.
+      // Requests weigh slightly more, so that of two nodes that talk only to each other, the requester counts as the
+      // leader.
       scores.set(from, (scores.get(from) ?? 0) + (isRequest ? 1.01 : 1));
       scores.set(to, (scores.get(to) ?? 0) + 1);
     }

@@ -1,6 +1,6 @@
 import type { Prng } from '@quorumkit/raft/testing';
 
-/** The recipes behind each name of `--faults`. */
+/** Maps each fault family that `--faults` accepts to its kinds of fault, called recipes. */
 export const faultFamilies = {
   partition: ['isolate', 'isolateIncoming', 'isolateOutgoing', 'cut', 'cutOneWay', 'flap', 'split', 'ring'],
   pause: ['pause'],
@@ -36,9 +36,12 @@ export interface PlannedFault {
   readonly seed: number;
 }
 
-/** With fewer nodes, a recipe has no effect or equals a simpler one. The default is 2. */
+/**
+ * The minimum group size for each recipe, by default 2. With fewer nodes, a recipe has no effect or equals a simpler
+ * one.
+ */
 const nodesMin: Partial<Record<LiveRecipe, number>> = { pause: 1, kill: 1, quickRestart: 1, split: 4, ring: 4 };
-/** Durations before `stretch`. A long fault is meant to outlast an election. */
+/** Ranges of durations, before they are multiplied by `stretch`. A long fault is meant to outlast an election. */
 const shortMs = [300, 1200] as const;
 const longMs = [1500, 3000] as const;
 const recoveryMs = [200, 500] as const;

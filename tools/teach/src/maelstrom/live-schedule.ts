@@ -24,7 +24,7 @@ export interface LiveOptions extends FaultOptions {
   readonly nodes: number;
   readonly hangSeconds: number;
   readonly memoryMb: number;
-  /** Each schedule writes to a subfolder of it. */
+  /** The folder for log files. Each schedule writes to its own subfolder. */
   readonly logs: string;
 }
 
@@ -128,7 +128,7 @@ export class LiveSchedule {
     await this.probe('before any fault');
   }
 
-  /** Each kind of operation has its own deadline. */
+  /** Checks that every kind of operation succeeds. Each kind has its own deadline. */
   private async probe(when: string): Promise<void> {
     const probe = this.clients.probe();
     if (this.clients.calls.length === 0) this.clients.start();

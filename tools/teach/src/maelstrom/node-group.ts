@@ -73,7 +73,7 @@ export class NodeGroup {
     });
   }
 
-  /** Inferred from the messages between the nodes. */
+  /** The presumed leader, inferred from the messages between the nodes. */
   get leader(): NodeProcess | undefined {
     const { leader } = this.guess;
     return this.replicas.find(({ id }) => id === leader);

@@ -23,14 +23,20 @@ export class Probe {
 
   constructor(private readonly newKey: () => number) {}
 
-  /** The value is 0 because programs tend to mistake it for a missing value. */
+  /**
+   * Returns the client's next request. Its first write has the value 0, because programs tend to mistake 0 for a
+   * missing value.
+   */
   generate(client: string): Request {
     const next = this.nextOf.get(client);
     this.nextOf.delete(client);
     return next ?? { type: 'write', key: this.newKey(), value: 0 };
   }
 
-  /** Takes the response to a request from `generate`, however late. After an unknown outcome, the client starts over. */
+  /**
+   * Processes the response to a request from `generate`, however late. After an unknown outcome, the client starts
+   * over.
+   */
   observe(call: Call): void {
     const request = call.request as Request;
     const { type, key } = request;

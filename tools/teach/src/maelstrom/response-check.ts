@@ -2,7 +2,7 @@ import type { Body } from './packet.js';
 
 const envelopeFields = ['type', 'msg_id', 'in_reply_to'];
 
-/** The warning that a response of the right type deserves, if any. */
+/** Returns a warning if a response has the expected type but otherwise deviates from the protocol. */
 export function deviationOf(body: Body): string | undefined {
   if (body['type'] === 'error') {
     return Number.isInteger(body['code'])

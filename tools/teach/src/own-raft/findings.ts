@@ -9,7 +9,10 @@ export type Finding = { readonly promise: string; readonly detail: string; reado
   { readonly scenario: string; readonly rule: string } | { readonly stage: Stage; readonly seed: number }
 );
 
-/** Verdicts that do not name a rule of figure 2, from the most specific to the least. */
+/**
+ * The guarantees whose violation does not point to one rule of figure 2 of the Raft paper, from the most specific to
+ * the least.
+ */
 const consequences: readonly (readonly string[])[] = [
   ['Election Safety', 'Leader Completeness', 'Stable Leader'],
   ['State Machine Safety', 'Committed Once', 'Acknowledged Once', 'Linearizability'],
@@ -22,7 +25,10 @@ export function isConsequence(promise: string): boolean {
   return consequences.some((level) => level.includes(promise));
 }
 
-/** The failure that leads most directly to a mistake. A scenario goes before a random schedule of the same rank. */
+/**
+ * Returns the failure that points most directly to the student's mistake. A scenario takes precedence over a random
+ * schedule of the same rank.
+ */
 export function mostSpecific(
   scenarios: readonly ScenarioVerdict[],
   stages: readonly StageVerdict[],

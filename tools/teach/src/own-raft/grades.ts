@@ -10,7 +10,10 @@ export interface Grade {
   readonly failure: { readonly promise: string; readonly text: string } | undefined;
 }
 
-/** A stage that was chosen but not run has failed, so that the total is the same for every program. */
+/**
+ * Grades the scenarios and stages. A stage that was chosen but not run counts as failed, so that the maximum score is
+ * the same for every program.
+ */
 export function gradesOf(
   scenarios: readonly ScenarioVerdict[],
   chosen: readonly Stage[],

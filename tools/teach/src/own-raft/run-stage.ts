@@ -19,7 +19,10 @@ const consequencesMax = 20;
 /** Replacing a sandbox takes seconds, so only this many are replaced. */
 const sandboxesLostMax = 2;
 
-/** Runs the schedules of one stage. @param endAt by `performance.now()`; the first schedule runs in any case. */
+/**
+ * Runs the schedules of one stage. @param endAt the deadline on the `performance.now()` clock. The first schedule
+ * always runs.
+ */
 export async function runStage(
   sandbox: Sandbox,
   stage: Stage,

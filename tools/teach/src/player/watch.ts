@@ -1,7 +1,7 @@
 import { findLesson, listRules } from '../lessons/lessons.js';
 
 interface Watched {
-  /** The text of a recording. Without one, the page of rules opens. */
+  /** The text of the recording to play. Without one, the player opens the list of rules. */
   readonly recording?: string;
   readonly rule?: string;
   /** Whether to also list the rules that are not in the lecture. */

@@ -4,7 +4,10 @@ const setNextIndex = 'follower.nextIndex = Math.max(follower.matchIndex, reply.m
 const decrement = 'follower.nextIndex = reply.success ? follower.matchIndex + 1 : Math.max(1, follower.nextIndex - 1)';
 const unlimited: Change = ['entriesPerMessageMax = 32', 'entriesPerMessageMax = Infinity'];
 
-/** Heartbeats have no entries. `replicate(peer)` sends entries to one follower, and `replicate('all')` to all. */
+/**
+ * Changes the solution so that its heartbeats carry no entries. `replicate(peer)` sends entries to one follower, and
+ * `replicate('all')` to all.
+ */
 // prettier-ignore
 export const emptyHeartbeats: readonly Change[] = [
   ['replicate(): void {\n', 'replicate(to?: string): void { if (!to)'],

@@ -22,7 +22,7 @@ export function blockLookOf(name: string): BlockLook {
   const hash = fnv1a(name);
   return {
     hue: (hash >>> 4) % 360,
-    // A name may be an emoji alone.
+    // A name may consist only of emoji, so fall back to its first character.
     letter: (name.match(/[\p{L}\p{N}]/u) ?? name.match(/./u))?.[0] ?? '?',
     charm: charmNames[(hash >>> 2) % charmNames.length] ?? 'star',
   };
@@ -42,7 +42,7 @@ export function renderBlock(look: BlockLook): SVGSVGElement {
   );
   const letter = shape('text', { class: 'block-letter', transform: 'matrix(0.88 0.47 0 1 50 104)' });
   letter.textContent = look.letter;
-  // The charm lies on the right face: x runs up to the right, y straight down.
+  // The symbol (`charm`) is drawn on the block's right face, where x runs up to the right and y straight down.
   svg.append(
     letter,
     shape('path', {

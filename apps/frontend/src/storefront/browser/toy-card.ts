@@ -36,9 +36,9 @@ export class ToyCard {
   }
 
   /**
-   * Adds the picture and the form when the card is near the viewport, and removes the form when it no longer is. After
-   * every change, a browser inspects each form for autofill, and recomputes the layout for each form that is off
-   * screen.
+   * Adds the picture and the form when the card is near the viewport, and removes the form when it no longer is.
+   * Off-screen forms are costly: after every change, a browser inspects each form for autofill, and recomputes the
+   * layout for each form that is off screen.
    */
   showNear(isNear: boolean): void {
     if (!isNear) {

@@ -2,7 +2,7 @@ import { LruSlots } from './lru-slots.js';
 import { SieveSlots } from './sieve-slots.js';
 import type { EvictionPolicy } from './slots.js';
 
-/** The policies that can be chosen by name. Others are given as a function. */
+/** The built-in eviction policies, by name. A custom policy is passed as a function instead. */
 export const evictionPolicies = Object.freeze({
   lru: <K, V>(capacity: number) => new LruSlots<K, V>(capacity),
   sieve: <K, V>(capacity: number) => new SieveSlots<K, V>(capacity),

@@ -8,7 +8,7 @@ import type { Evicted, Slots } from './slots.js';
 interface Place<K, V> {
   readonly key: K;
   value: V;
-  /** True if the entry has been used since the hand last passed it. */
+  /** True if the entry has been used since the eviction pointer (`hand`) last passed it. */
   used: boolean;
   older: Place<K, V> | undefined;
   newer: Place<K, V> | undefined;

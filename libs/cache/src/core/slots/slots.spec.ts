@@ -46,8 +46,8 @@ class NaiveSieve implements NaiveModel {
       if (this.hand >= this.keys.length) this.hand = 0;
       while (this.used.delete(this.keys[this.hand] as string)) this.hand = (this.hand + 1) % this.keys.length;
       this.keys.splice(this.hand, 1);
-      // The hand now points to the next newer entry. If there is none, it wraps to the oldest, regardless of later
-      // insertions.
+      // The eviction pointer (`hand`) now points to the next newer entry. If there is none, it wraps to the oldest,
+      // regardless of later insertions.
       if (this.hand === this.keys.length) this.hand = 0;
     }
     this.keys.push(key);

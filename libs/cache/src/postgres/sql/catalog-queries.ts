@@ -13,7 +13,10 @@ export interface RelationFacts {
   readonly isOwned: boolean;
   /** Whether logical replication writes to the relation. Such writes fire no statement triggers. */
   readonly isSubscribed: boolean;
-  /** Whether pglogical may write to the relation. Only its provider knows the tables, so this applies to all of them. */
+  /**
+   * Whether pglogical may write to the relation. Only the provider node knows which tables it replicates, so this is
+   * true for every table of a database with a pglogical subscription.
+   */
   readonly isPglogicalTarget: boolean;
   readonly parents: readonly string[];
   /**
@@ -83,7 +86,7 @@ export const catalogFingerprint = `select to_json(concat_ws(' ', ${[
   versionsIn('pg_subscription_rel', 'srrelid'),
   ...['pg_proc', 'pg_operator'].map((catalog) => versionsIn(`${catalog} where oid >= ${firstUserOid}`)),
   ...['pg_policy', 'pg_inherits', 'pg_enum', 'pg_auth_members'].map((catalog) => versionsIn(catalog)),
-  // An ordinary role cannot read the row versions of roles.
+  // Hash the attributes of each role, because an ordinary role cannot read their row versions (`xmin`).
   versionsIn('pg_roles', 'hashtext(row(oid, rolname, rolsuper, rolinherit, rolbypassrls)::text)'),
   '(select datdba from pg_database where datname = current_database())',
   hasPglogicalSubscription,

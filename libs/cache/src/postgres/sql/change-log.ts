@@ -4,10 +4,13 @@ import { wantedTables, type TableSelection } from './table-selection.js';
 const installLock = 0x716b636163686531n;
 const trimLock = 0x716b636163686532n;
 
-/** The version of the functions. An installation with a lower version is upgraded. The first one had no number. */
+/** The version of the change log's SQL functions. An installation with a lower version, or with none, is upgraded. */
 const version = 2;
 
-/** Shorter than the default `deadlock_timeout`, so that a restore never becomes the victim of a deadlock with a poll. */
+/**
+ * This lock timeout is shorter than the default `deadlock_timeout`, so that a database restore never becomes the victim
+ * of a deadlock with a poll.
+ */
 const briefWait = `set lock_timeout = '500ms'`;
 
 const heapOid = 2;
@@ -52,8 +55,9 @@ const hasFilters = `(select count(*) = 4 from pg_catalog.pg_trigger
       and tgname in ('skip_copied_row', 'skip_replicated_delete') and tgenabled = 'A')`;
 
 /**
- * Returns the SQL for the triggers that protect a table of the log from a restore or a subscription. The rows of another
- * database mean nothing here, and could violate the primary key. A replication worker has no current query.
+ * Returns the SQL for the triggers that stop a restore or logical replication from writing to a table of the change
+ * log. Another database's rows mean nothing here, and could violate the primary key. The triggers recognize a
+ * replication worker by its null `current_query()`.
  */
 function createFilters(table: string, isCopied: string): string {
   const filters = [

@@ -17,10 +17,13 @@ export interface TableSelection {
   readonly ignoreTables?: readonly string[] | undefined;
 }
 
-/** A condition on `pg_class c` and `pg_namespace n`. */
+/** An SQL condition that excludes the system schemas and the cache's own. It expects the alias `pg_namespace n`. */
 export const isUserRelation = `n.nspname !~ '^pg_' and n.nspname not in ('information_schema', 'quorumkit_cache')`;
 
-/** Partitions are selected through their parents. */
+/**
+ * An SQL condition that excludes partitions, which are selected through their parents, and the tables of extensions and
+ * of `@quorumkit/leader`.
+ */
 const isApplicationTable = `not c.relispartition
       and c.relname not in ('quorumkit_log', 'quorumkit_snapshots', 'quorumkit_barriers')
       and not exists (select from pg_catalog.pg_depend
@@ -55,7 +58,10 @@ function arrayOf(names: readonly string[]): string {
   return `array[${names.map(literal).join(', ')}]::text[]`;
 }
 
-/** Also escapes `$`, which could end an enclosing DO block, and `?`, which Knex would treat as a parameter. */
+/**
+ * Quotes text as an SQL string literal. It also escapes `$`, which could end an enclosing DO block, and `?`, which Knex
+ * would treat as a parameter.
+ */
 function literal(text: string): string {
   return `E'${text.replace(/['\\?$]/g, (character) => `\\x${character.charCodeAt(0).toString(16)}`)}'`;
 }

@@ -1,4 +1,7 @@
-/** A name is one or more identifiers joined by dots. `keyword` is set if it is a single unquoted one. */
+/**
+ * An SQL token. A `name` token is one or more identifiers joined by dots, and has `keyword` set if it is a single
+ * unquoted identifier.
+ */
 export interface Token {
   readonly kind: 'name' | 'operator' | 'punctuation' | 'literal';
   readonly text: string;
@@ -24,7 +27,7 @@ const lexeme = new RegExp(
   'y',
 );
 
-/** Returns undefined for text that this lexer does not understand. */
+/** Splits SQL text into tokens. Returns undefined for text that this lexer does not understand. */
 export function tokensOf(sql: string): readonly Token[] | undefined {
   const tokens: Token[] = [];
   let offset = 0;
@@ -65,7 +68,7 @@ function pushName(tokens: Token[], text: string, keyword: string | undefined): v
   tokens.push({ kind: 'name', text, qualifier });
 }
 
-/** Block comments nest. */
+/** Returns the offset after the end of a block comment, or -1 if it has no end. In PostgreSQL, block comments nest. */
 function endOfComment(sql: string, start: number): number {
   const marks = /\/\*|\*\//g;
   marks.lastIndex = start;

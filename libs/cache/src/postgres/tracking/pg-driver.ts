@@ -24,12 +24,12 @@ interface QueryConfig {
   readonly submit?: unknown;
 }
 
-/** What the driver needs to know about the followed database. */
+/** What `PgDriver` needs to know about the followed database. */
 export interface DriverHost {
   tick(): number;
   followedServer(): ServerIdentity;
   mayWrite(statement: Readonly<Statement>): boolean;
-  /** Called when DDL of this process may have been committed. */
+  /** Called when a DDL statement that this process sent may have been committed. */
   afterDdl(): void;
 }
 
@@ -89,7 +89,8 @@ export class PgDriver {
       return isActive(this) ? around(this, parameters, call) : call(parameters);
     };
     methods[name] = wrapper;
-    // If other instrumentation has wrapped the method since, the wrapper stays and does nothing.
+    // Store a function that restores the original method. If other instrumentation has wrapped the method in the
+    // meantime, this wrapper stays in place and only forwards calls.
     this.wrapped.set(methods, () => methods[name] === wrapper && (methods[name] = original));
   }
 
@@ -108,8 +109,8 @@ export class PgDriver {
     const statement = statementOf(typeof text === 'string' ? text : undefined);
     const scope = this.tracker.current;
     const server = identityOf(client);
-    // Send no extra query before a SET, which may come from a pool's `connect` listener. The pool does not wait for
-    // that listener, and `pg` warns if several queries are queued.
+    // Do not query the server's identity before a SET, which may come from a pool's `connect` listener. The pool does
+    // not wait for that listener, and `pg` warns if several queries are queued.
     const isSetting = statement.kind === 'neutral' && statement.leavesTransactionOpen !== true;
     if (!isSetting) this.identifyIfIdle(client, call);
     const transaction = transactions.transactionOf(client, statement);

@@ -3,14 +3,17 @@ import type { Statement } from '../sql/statement.js';
 import type { ServerIdentity } from './server-identity.js';
 import type { Transaction, Writes } from './transactions.js';
 
-/** Something that a value may have been built from. Times are ticks of the cache's `RecentChanges`. */
+/**
+ * An SQL statement or a `wrap` result that a cached value may have been built from. Times are ticks of the logical
+ * clock in `RecentChanges`.
+ */
 export type Read = { readonly startedAt: number; endedAt: number } & (
   | {
       readonly kind: 'statement';
       readonly statement: Readonly<Statement>;
       readonly server: ServerIdentity;
       readonly transaction: Transaction | undefined;
-      /** What the transaction had written before this statement. */
+      /** Whether the transaction had written before this statement. */
       readonly earlierWrites: Writes;
     }
   /** The result of `wrap`. */
@@ -37,7 +40,7 @@ export class ReadScope {
   connectionsAwaited = 0;
   /** Whether the request or load is still in flight. Its timers and sockets keep the scope after that. */
   isRunning: () => boolean = never;
-  /** Receives the scope's own reads from the time when it is set. */
+  /** If set, it is called for each further read that this scope makes itself, but not for reads of other scopes. */
   onRead: ((read: Read) => void) | undefined;
 
   /** @param since - The logical time at which the scope's request arrived. */

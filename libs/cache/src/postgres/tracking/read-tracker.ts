@@ -21,7 +21,7 @@ interface Loan {
 export class ReadTracker {
   /** The scope of code that runs outside all requests and loads. */
   readonly background = new ReadScope(0);
-  /** The store is null in detached code. */
+  /** Holds the current scope, or null inside `runDetached`. */
   private readonly storage = new AsyncLocalStorage<ReadScope | null | undefined>();
   private readonly stopHooks: () => void;
   private isInDriverCallback = false;
@@ -73,7 +73,7 @@ export class ReadTracker {
     return this.storage.run(scope, work);
   }
 
-  /** Runs `work` so that the promises that it creates have no owner. Awaiting them borrows no reads. */
+  /** Runs `work` outside all scopes. Code that awaits the promises that it creates inherits no reads from them. */
   runDetached<T>(work: () => T): T {
     return this.storage.run(null, work);
   }

@@ -6,7 +6,7 @@ import { withoutTracing } from '../../calls/background-call.js';
  */
 export interface ServerIdentity {
   readonly address: string;
-  /** Undefined until the server has reported it. */
+  /** The server's start time from `pg_postmaster_start_time()`, or undefined until the server has reported it. */
   startedAt: string | undefined;
   /** Set while the query for `startedAt` is in flight. It never rejects. */
   pending?: Promise<void> | undefined;
@@ -51,7 +51,7 @@ export function identify(
   identity.queriedFor = followed.startedAt;
   identity.pending = new Promise((resolve) => {
     const record: Callback = (_error, result) => {
-      // After an error, the server stays unidentified, and the loads that use the connection log that.
+      // After an error, `startedAt` is undefined, so loads that use this connection are not cached.
       identity.startedAt = result?.rows[0]?.[0];
       identity.pending = undefined;
       resolve();

@@ -108,7 +108,7 @@ function copiedNative(value: object, prototype: object, walk: Walk): object | un
     walk.bytes += value.byteLength;
     return remembered(Buffer.isBuffer(value) ? ownBytes(value) : value.slice(0));
   }
-  // The values of Temporal are immutable.
+  // Temporal objects are immutable, so they need no copy.
   const tag = (value as { readonly [Symbol.toStringTag]?: unknown })[Symbol.toStringTag];
   return typeof tag === 'string' && tag.startsWith('Temporal.') ? value : undefined;
 }
@@ -124,7 +124,7 @@ function copiedInstance(value: object, prototype: object, walk: Walk): object {
   for (const name of Reflect.ownKeys(value)) {
     const property = Object.getOwnPropertyDescriptor(value, name) as PropertyDescriptor;
     if (!('value' in property)) throw new UncopyableError(`${within} has the accessor ${String(name)}`);
-    // decimal.js, which Prisma uses, stores its class in each instance.
+    // Do not copy an own `constructor` property: decimal.js, which Prisma uses, stores its class there.
     if (name !== 'constructor') property.value = copied(property.value, walk);
     // An assignment is several times faster, and equivalent unless the prototype has a setter or a read-only property.
     if (property.enumerable && property.writable && property.configurable && !(name in prototype))

@@ -47,7 +47,7 @@ function snapshotOf(value: unknown, mayBeJson: boolean): { readonly copy: unknow
     return measuredCopyOf(value);
   } catch (error) {
     const json = error instanceof UncopyableError && mayBeJson ? jsonOf(value) : undefined;
-    // Only objects and arrays qualify. A top-level string would be sent as plain text, without its JSON quotes.
+    // Store the JSON form only for objects and arrays. A top-level string would be sent as plain text, without quotes.
     if (json === undefined || !/^[[{]/.test(json)) throw error;
     return measuredCopyOf(JSON.parse(json));
   }

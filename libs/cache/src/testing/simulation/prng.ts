@@ -6,7 +6,7 @@ export class Prng {
     this.state = seed >>> 0;
   }
 
-  /** 0 ≤ x < 1. */
+  /** Returns a random number from 0 (inclusive) to 1 (exclusive). */
   fraction(): number {
     this.state = (this.state + 0x6d2b79f5) >>> 0;
     let mixed = this.state;

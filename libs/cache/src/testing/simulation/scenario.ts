@@ -51,8 +51,8 @@ const leaseMs = 60;
 const clockDrift = 0.1;
 
 /**
- * Combinations of faults that random choice produces too rarely. An empty theme leaves the random mix unchanged, which
- * applies to every second seed.
+ * Combinations of faults that random choice produces too rarely. The seed selects one theme, which overrides parts of
+ * the random scenario. Every second theme is empty and overrides nothing.
  */
 const themes: readonly Partial<Scenario>[] = [
   {},
@@ -94,7 +94,8 @@ function clocksOf(seed: number): Pick<Scenario, 'leaseMarginMs' | 'clockRates'> 
   const random = new Prng(seed ^ 0xc10c);
   if (!random.chance(1 / 3)) return { leaseMarginMs: 0, clockRates: { owner: 1, frontends: 1 } };
   const fast = 1 + clockDrift;
-  // Prefer the dangerous case, in which the owner's clock runs fast.
+  // Prefer the case in which the owner's clock runs fast, because the owner may then consider a lease expired too
+  // early.
   const clockRates = random.chance(0.75) ? { owner: fast, frontends: 1 } : { owner: 1, frontends: fast };
   return { leaseMarginMs: clockDrift * leaseMs, clockRates };
 }

@@ -165,7 +165,7 @@ export class SimFrontend {
     const waiting = this.waiters.get(ticket.id) ?? [];
     this.waiters.delete(ticket.id);
     if (decision.kind === 'answer') {
-      // A cached absence has no value that could hold its revision, so record the revision for the checker.
+      // A cached "not found" entry has no value that could hold its revision, so record the revision for the checker.
       this.world.rememberAbsence(this.name, ticket.key, decision.entry, revision);
       if (decision.verdict === 'stored') this.world.checker.heldBecame(ticket.key, before, revision, revision);
       for (const { read, joined } of waiting) {

@@ -126,7 +126,7 @@ export class SimWorld {
     return session;
   }
 
-  /** Records the revision of a cached absence for the checker, because the cache stores no value for an absence. */
+  /** Records the revision of a cached "not found" entry for the checker, because such an entry has no value. */
   rememberAbsence(frontend: NodeName, key: CacheKey, entry: Entry<number>, revision: number): void {
     if (entry.kind !== 'absence') return;
     this.absences.set(`${frontend} ${key} ${entry.version.epoch}.${entry.version.sequence} ${entry.readAt}`, {

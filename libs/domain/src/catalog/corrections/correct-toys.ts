@@ -36,8 +36,9 @@ export class CorrectToys {
    * @param deadline - The deadline of the proposal, as for `ReplicatedLog.propose`.
    */
   async correct(correction: Correction, key: string, deadline?: number): Promise<CorrectionOutcome> {
-    // A mistyped name must not raise the log version. Once the version is raised, the log decides: a missing toy may
-    // have been removed by an earlier attempt with this key.
+    // A mistyped name must not raise the log version, so it is rejected here. Once the version is raised, the
+    // correction is proposed even for a missing toy, because an earlier attempt with this key may have removed that
+    // toy.
     if (this.logVersion.current < logVersionWithCorrections && this.machine.ledger.find(correction.name) === undefined)
       return { kind: 'unknown', replayed: false };
     const obstacle = await this.logVersion.obstacleTo(logVersionWithCorrections);

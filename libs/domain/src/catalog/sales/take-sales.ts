@@ -20,7 +20,7 @@ export type TakenSales =
   | {
       readonly kind: 'sold';
       readonly outcomes: readonly RecordedOutcome[];
-      /** The same outcomes, each with its cost. */
+      /** The same outcomes as in `outcomes`, together with the cost of each order that was sold. */
       readonly results: readonly SaleResult[];
       readonly version: Version;
     }

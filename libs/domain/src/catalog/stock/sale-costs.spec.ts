@@ -27,7 +27,7 @@ function restored(snapshot: string): StockStateMachine {
   return machine;
 }
 
-/** The snapshot as a release without costs writes it. */
+/** Returns the snapshot as it is written by an earlier release that does not record costs. */
 const earlierSnapshotOf = (machine: StockStateMachine): string =>
   JSON.stringify({ ...machine.ledger.snapshot(), openCosts: undefined });
 

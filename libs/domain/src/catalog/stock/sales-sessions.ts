@@ -5,7 +5,10 @@ import type { OpenSale, RecordedOutcome } from './stock-command.js';
 export interface SessionContents {
   readonly till: number;
   readonly recordedThrough: number;
-  /** Without costs: earlier releases restore these sales verbatim and send them to leaders that reject unknown fields. */
+  /**
+   * The open sales, without their costs. Earlier releases restore these sales verbatim, and send them to leaders that
+   * reject unknown fields.
+   */
   readonly open: readonly OpenSale[];
 }
 

@@ -115,7 +115,7 @@ export type CorrectionVerdict =
   | {
       readonly kind: 'corrected';
       readonly before: InitialProduct;
-      /** Absent after a removal. */
+      /** The product after the correction. Absent if the correction removed it. */
       readonly after?: InitialProduct;
       /** Whether this is the first correction in the log. */
       readonly first: boolean;

@@ -25,7 +25,10 @@ type ImportResult =
 
 /** The ledger's contents as JSON. */
 export interface StockSnapshot {
-  /** Version 2 has a session. Version 3 has corrections, and is written only after the first one. */
+  /**
+   * The snapshot format. Version 2 adds the sales session. Version 3 adds corrections, and is written only after the
+   * first correction.
+   */
   readonly version: 1 | 2 | 3;
   readonly sequence: number;
   readonly loaded: boolean;
@@ -35,7 +38,7 @@ export interface StockSnapshot {
   readonly soldDigest: string;
   readonly products: readonly ProductFigures[];
   readonly debits: readonly DebitRecord[];
-  /** Absent until a lease duration is recorded, and in snapshots that were taken before that. */
+  /** The longest cache lease duration. Absent until a duration has been recorded in the log. */
   readonly longestLeaseMs?: number;
   readonly till?: SessionContents;
   /** The costs of `till.open`, in a field that earlier releases ignore. */
@@ -282,7 +285,8 @@ export class StockLedger {
       const number = first + offset;
       const known = this.sessions.resultOf(number);
       if (known !== undefined) return known;
-      // The negated sale number serves as the intent id. Real intent ids are positive, so the two cannot collide.
+      // A sale in a session has no intent (an order entry logged before its sale), so the negated sale number serves as
+      // its id. Intent ids are positive, so the two cannot collide.
       const { outcome, costCents } = this.execute({ intent: -number, name: order.name, quantity: order.quantity });
       const result = outcome === 'sold' ? { outcome, costCents } : { outcome };
       this.sessions.record({ ...order, ...result });

@@ -22,8 +22,8 @@ export class UnsettledAttemptError extends Error {
 }
 
 /**
- * A server closes a connection that has been idle for too long with this status. An order that is sent at that moment
- * receives the status as its response, and succeeds when it is retried on another connection.
+ * HTTP 408, with which a server closes a connection that has been idle for too long. An order that is sent at that
+ * moment receives this status as its response, and succeeds when it is retried on another connection.
  */
 const requestTimeout = 408;
 

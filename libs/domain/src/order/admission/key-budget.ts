@@ -1,6 +1,6 @@
 import type { OrderLedger } from '../ledger/order-ledger.js';
 
-/** The interval at which one order is accepted although the key memory is full, in ms. */
+/** While the memory for idempotency keys is full, one order is still accepted per this interval, in ms. */
 const exceptionEveryMs = 1_000;
 
 /**

@@ -9,7 +9,7 @@ import { FakeCatalog } from '../testing/fake-catalog.js';
 import { soon, until } from '../testing/shopper.js';
 
 /**
- * Goal: the same guarantees as with the scripted group, but with the real election and the real log.
+ * Goal: orders are placed exactly once with the real election and the real log, as they are with `ScriptedGroup`.
  *
  * Method: three replicas run in one process on a manual clock. Shoppers place orders while the leader is repeatedly
  * killed, loses what was not durable, and restarts.

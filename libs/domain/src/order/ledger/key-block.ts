@@ -6,16 +6,16 @@ import { packedBytesMax, PackedFields } from './packed-fields.js';
 /** The first 8 bytes of a block hold the base time, to which the times of its records are relative. */
 const firstOffset = 8;
 /**
- * A slot holds a record's offset in its lower bits and the upper bits of the key's hash in the rest, so a lookup rarely
- * compares keys that differ.
+ * A hash table slot holds a record's offset in this many lower bits. Its other bits hold the upper bits of the key's
+ * hash, so a lookup rarely compares keys that differ.
  */
 const offsetBits = 20;
 const offsetMask = 2 ** offsetBits - 1;
 /** The maximum load factor of the hash table, which keeps probe sequences short. */
 const fillMax = 0.7;
 /**
- * A block starts small and grows once, to its full size. A store with few keys needs little memory, and there are no
- * repeated delays for resizing.
+ * A block starts at this size and grows only once, to its full size. A few keys therefore need little memory, and there
+ * are no repeated delays for resizing.
  */
 const small = { bytes: 4 * 1024, slots: 2 ** 6 } as const;
 const full = { bytes: 1024 * 1024, slots: 2 ** 16 } as const;

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { SnapshotParts } from '@quorumkit/leader';
 import { OrderLedger } from './order-ledger.js';
 
-/** Enough orders to fill whole blocks of orders and of keys. */
+/** Enough orders to fill at least one `OrderBlock` and one `KeyBlock`. */
 const orderCount = 70_000;
 
 class PartsInMemory implements SnapshotParts {

@@ -30,7 +30,7 @@ function commandOf(each: Step): OrderCommand {
 
 const log = fc.array(step, { maxLength: 40 }).map((steps) => steps.map(commandOf));
 
-/** After this entry, snapshots use the current format. */
+/** The entry that marks the first sales session. After it, the ledger writes snapshots in the current format. */
 const openSession: OrderCommand = { kind: 'sales', first: 1, sales: [] };
 
 function replay(commands: readonly OrderCommand[], ledger = new OrderLedger(), from = 1): OrderLedger {

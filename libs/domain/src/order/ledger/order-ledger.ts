@@ -28,8 +28,8 @@ import { StateHash } from './state-hash.js';
 const keyRetentionMs = 25 * 60 * 60 * 1000;
 
 /**
- * The maximum number of keys that one entry expires. An order with an intent takes more than one entry, so expiring 16
- * keys per entry always catches up.
+ * The maximum number of idempotency keys that one log entry expires, before the allowance for its sales. The limit is
+ * high enough that expiry always catches up with new keys.
  */
 const keysExpiredPerEntryMax = 16;
 /** The number of additional keys that an entry may expire for each sale that it contains. */
@@ -53,7 +53,10 @@ type EndingOrder = OpenIntent & Pick<RecordedSale, 'costCents'>;
 
 /** An order that received its outcome in the applied entry. */
 export interface SettledIntent {
-  /** The intent id or, for an order that had no intent, the negated sale number. */
+  /**
+   * The id of the order's intent, which is the log entry that earlier releases write before a sale. The current release
+   * writes no intents, so its orders use their negated sale number instead.
+   */
   readonly intent: number;
   readonly key: string;
   readonly settlement: Settlement;

@@ -16,9 +16,12 @@ export interface PlacedContents<Block> {
   readonly names: readonly string[];
   readonly sold: readonly number[];
   readonly blocks: readonly Block[];
-  /** Missing while no order has an optional field. */
+  /** The blocks that store the orders' optional fields. Absent while no order has such a field. */
   readonly optional?: readonly Block[] | undefined;
-  /** Missing while no order has a cost. Earlier releases ignore this field, and drop it with their next snapshot. */
+  /**
+   * The unit prices, from which costs are computed. Absent while no order has a cost. Earlier releases ignore this
+   * field, and drop it with their next snapshot.
+   */
   readonly prices?: StoredPrices;
 }
 

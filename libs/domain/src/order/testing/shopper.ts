@@ -1,7 +1,7 @@
 import type { OrderRequest, PlaceOrderResult } from '@toystore/contracts';
 import type { ScriptedGroup } from './scripted-group.js';
 
-/** A timeout that detects broken code. It is long enough that a stalled machine does not trigger it. */
+/** The time limit of a wait in a test. It only detects broken code, so it is long enough for a stalled machine. */
 const patienceMs = 30_000;
 
 /** The responses after which a shopper does not retry. */

@@ -26,7 +26,7 @@ interface AlarmResponse {
 export async function conditionOf(members: readonly EtcdMember[]): Promise<EtcdCondition> {
   const found = await Promise.all(members.map(statusOf));
   const verdicts = found.map(({ version = '' }) => classifyRelease(version));
-  // The errors also include a missing leader. That condition resolves itself, so only alarms count.
+  // A member's `errors` also report a missing etcd leader. That condition resolves itself, so only alarms count.
   const alarms = found.flatMap(({ errors = [] }) => errors.filter((error) => error.includes('alarm:')));
   return {
     refusals: [

@@ -30,7 +30,8 @@ export function checkCredentials(credentials: EtcdCredentials | EtcdPasswordFile
 export function passwordOf(credentials: EtcdCredentials | EtcdPasswordFile): string {
   if ('password' in credentials) return credentials.password;
   const bytes = readOptionFile('credentials.passwordFile', credentials.passwordFile);
-  // Windows PowerShell 5.1 writes UTF-16. The decoder removes the byte-order mark, also that of UTF-8.
+  // Windows PowerShell 5.1 writes files in UTF-16, so the byte-order mark selects the encoding. `TextDecoder` removes
+  // the mark, also in UTF-8.
   const mark = bytes.toString('hex', 0, 2);
   const text = new TextDecoder(mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : 'utf-8').decode(bytes);
   // Editors and `echo` append a newline, which is not part of the password.

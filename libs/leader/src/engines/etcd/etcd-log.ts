@@ -65,8 +65,9 @@ export class EtcdLog implements SharedLog {
     const response = await this.gateway.call<TxnResponse>('/v3/kv/txn', {
       compare: [
         { key, target: 'CREATE', create_revision: '0' },
-        // A value lies between these two bounds if it starts with the id and a line feed. Comparing revisions would be
-        // unsafe, because after a restore from a backup the same revision can refer to a different write.
+        // The two comparisons check that the previous slot's value starts with the id `after` and a line feed, which
+        // sorts between `\t` and `\v`. Comparing revisions would be unsafe, because after a restore from a backup the
+        // same revision can refer to a different write.
         { key: before, target: 'VALUE', result: 'GREATER', value: base64(`${after}\t`) },
         { key: before, target: 'VALUE', result: 'LESS', value: base64(`${after}\v`) },
       ],

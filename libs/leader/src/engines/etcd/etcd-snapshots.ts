@@ -10,8 +10,8 @@ interface SnapshotHead extends Mark {
 type Entry = readonly [key: string, value: string | Uint8Array];
 
 /**
- * The size of a snapshot part, which is about the maximum size of a slot of commands. Earlier releases split a state in
- * the same way.
+ * The size of a snapshot part in bytes, which is about the maximum size of one slot of the log. Earlier releases split
+ * snapshots in the same way.
  */
 const partBytes = 1024 * 1024;
 
@@ -94,7 +94,8 @@ export class EtcdSnapshots {
       success: entries.map(([name, bytes]) => put(base64(name), bytes)),
       failure: [{ request_range: { key: base64(key) } }],
     });
-    // The request may have arrived twice. The second copy then fails its conditions, but finds its own value.
+    // etcd may have received the request twice. The duplicate then fails its conditions, but reads the value that the
+    // first copy wrote.
     return succeeded === true || responses?.[0]?.response_range?.kvs?.[0]?.value === base64(value);
   }
 

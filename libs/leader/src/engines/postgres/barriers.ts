@@ -28,7 +28,7 @@ export class Barriers {
     for (let tries = 0; tries < triesMax; tries++) {
       connection.warning = undefined;
       const { rows } = await client.query<Passed>({ name: 'barrier', text, values: [this.group] });
-      // A warning means that the wait for the standby was cancelled. The next barrier then covers this one too.
+      // A warning means that the server's wait for the standby was cancelled, so the loop commits another barrier.
       if (connection.warning === undefined) return Number(rows[0]?.newest ?? 0);
     }
     throw new Error(`The server acknowledges commits with a warning: ${connection.warning}`);

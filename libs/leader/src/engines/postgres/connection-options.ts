@@ -94,7 +94,7 @@ function rejectMistakes(given: PostgresConnectionOptions): void {
   if (problems.length > 0) throw new TypeError(`Invalid connection options for PostgreSQL: ${problems.join('; ')}.`);
 }
 
-/** The options that have an equivalent among the parameters of a URL. */
+/** Converts the connection options that have an equivalent URL parameter into defaults for those parameters. */
 function defaultParameters(given: PostgresConnectionOptions): Readonly<Partial<Record<string, string>>> {
   const { stream, options, application_name, fallback_application_name, sslnegotiation } = given;
   // A socket from `stream`, such as that of the Cloud SQL connector, is already encrypted, so TLS is off by default.

@@ -12,7 +12,10 @@ import { accessDenied, exposureOf, lacksPrivilege } from './table-privileges.js'
 
 export interface OpeningOptions {
   readonly address: PostgresAddress;
-  /** If undefined, the schema in which the tables are found or may be created is used. */
+  /**
+   * The configured schema. If undefined, the engine looks for existing tables in `quorumkit` and `public`, or creates
+   * them in one of the two.
+   */
   readonly schema: string | undefined;
   readonly group: string;
   readonly acceptLoss: boolean;
@@ -50,7 +53,8 @@ export async function openLog(client: Client, options: OpeningOptions, schemaInU
   await client.query(`SELECT pg_advisory_xact_lock(${creationLock})`);
   // Another instance may have created the group before it released the lock.
   const { isNew, place, surveys } = await locate(client, options, schemaInUse);
-  // Skip the check for an additional log of an existing group (`schemaInUse`), because that group must keep working.
+  // Skip the check for data loss on failover if this is an auxiliary log of an open group (`schemaInUse`), because that
+  // group must keep working.
   const risk =
     isNew && schemaInUse === undefined && !options.acceptLoss ? lossRiskOf(await stateOf(client)) : undefined;
   if (risk !== undefined) throw rejection(options, risk);
@@ -72,7 +76,7 @@ export async function adviceOn(client: Client, options: OpeningOptions, schema: 
   return exposure === undefined ? advice : [...advice, exposure];
 }
 
-/** A warning if the group has a log in both default schemas. */
+/** Returns a warning if no schema is configured and the group has a log in both `quorumkit` and `public`. */
 export async function splitLogOf(client: Client, { schema, group }: OpeningOptions): Promise<string | undefined> {
   if (schema !== undefined) return undefined;
   return chooseSchema(await surveySchemas(client, defaultSchemas, group)).kind === 'split' ? splitLog : undefined;

@@ -7,7 +7,7 @@ interface Internals {
  * Checks the private members of a `pg` client before it connects. Without them the engine could neither detect a pooler
  * nor close a connection that hangs. See docs/internals/protocols.md#private-apis-of-dependencies.
  *
- * @throws Error
+ * @throws Error if the client lacks one of those members.
  */
 export function requirePgInternals(client: object): void {
   const { processID, connection } = client as Internals;

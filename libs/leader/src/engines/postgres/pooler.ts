@@ -32,7 +32,9 @@ export async function poolerBefore(
   return `the connection goes through Pgpool-II, ${hides}: use the address of the server itself`;
 }
 
-/** Call this only for a relayed connection, because a plain PostgreSQL server logs the query as an error. */
+/**
+ * Call this only if the connection goes through a proxy, because a plain PostgreSQL server logs the query as an error.
+ */
 async function isPgpool(client: Client): Promise<boolean> {
   try {
     await client.query('SHOW pool_version');

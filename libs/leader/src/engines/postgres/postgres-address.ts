@@ -128,7 +128,7 @@ function parametersOf(query: string, hasCredentials: boolean): Readonly<Partial<
 }
 
 /**
- * The parameters `host` and `port` override the hosts after the credentials, as in
+ * The URL parameters `host` and `port` override the hosts in the URL's authority, as in
  * `postgres://localhost/shop?host=/cloudsql/x`.
  */
 function hostsOf(

@@ -31,8 +31,8 @@ interface Session {
 
 /**
  * The interval of keep-alive queries on an idle connection, in ms. Firewalls and load balancers silently drop idle
- * connections, and a member that takes over has no time to discover that. The interval is longer than that
- * of a leader's heartbeats with the default leases, so those replace the queries.
+ * connections, which would delay a member that takes over leadership. With the default leases, a leader's heartbeats
+ * are more frequent than this, so its connection needs no such queries.
  */
 const idleMsMax = 7000;
 

@@ -30,7 +30,7 @@ export interface PostgresLogOptions extends OpeningOptions {
   readonly maxSnapshotBytes: number;
 }
 
-/** The channel whose payload identifies a group, followed by its last durable slot. */
+/** The `NOTIFY` channel that announces durable slots. A payload identifies a group and its last durable slot. */
 const durableChannel = 'quorumkit_kept';
 /** Appends within this period are announced in a single notification, in ms. */
 const notifyEveryMs = 5;
@@ -70,8 +70,8 @@ export class PostgresLog implements SharedLog {
       ...options,
       primary,
       settings: 'SET synchronous_commit = on',
-      // A member must always be ready to claim its group's log. An auxiliary log, whose name has a dot, is often only
-      // read.
+      // The connection for a group's own log stays open, so that the member can claim leadership without delay. An
+      // auxiliary log, whose name has a dot, is often only read, so its connection closes when it is idle.
       staysOpen: () => !group.includes('.') || performance.now() < this.appendedAt + writerIdleMs,
     });
     this.reader = new PostgresConnection({

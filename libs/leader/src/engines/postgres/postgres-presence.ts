@@ -3,8 +3,8 @@ import type { Client } from 'pg';
 import type { Presence, PresencePoll } from '../../log-store/shared-log.js';
 
 /**
- * Identifies one run of one server. Recovery from the crash of a backend process ends all sessions and keeps the start
- * time, but it resets the statistics.
+ * An SQL expression that identifies one run of one server. It includes the time of the last statistics reset, because
+ * recovery from the crash of a backend process ends all sessions but does not change the start time.
  */
 const serverRun = `concat(extract(epoch FROM pg_postmaster_start_time()), '/',
   (SELECT extract(epoch FROM stats_reset) FROM pg_stat_bgwriter))`;

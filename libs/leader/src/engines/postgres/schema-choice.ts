@@ -2,7 +2,7 @@ import { qualified } from './postgres-tables.js';
 import { guardName, markerName, ownSchema, type SchemaSurvey } from './schema-survey.js';
 
 export type SchemaChoice =
-  /** The group has started before. */
+  /** The group's log already exists in the schema that `place` describes. */
   | { readonly kind: 'existing'; readonly place: SchemaSurvey }
   | { readonly kind: 'new'; readonly place: SchemaSurvey }
   /** The group may be in tables that the role may not read. */

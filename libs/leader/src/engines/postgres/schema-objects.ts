@@ -38,7 +38,8 @@ async function createTables(client: Client, place: SchemaSurvey): Promise<void> 
       `the schema ${schema} does not exist, and the role ${role} is not allowed to create it`,
       `CREATE SCHEMA ${schema} AUTHORIZATION ${role}`,
     );
-  // Drop the domain that blocks the log table's name in `public`. Only a group with `schema: 'public'` finds one here.
+  // Drop the domain (a PostgreSQL type) that reserves the log table's name in `public`. This happens only for a group
+  // with `schema: 'public'`.
   if (place.domains.includes(guardName)) await client.query(`DROP DOMAIN ${qualified(place.schema, guardName)}`);
   const tables = missingTables(place);
   for (const table of tables) {
@@ -59,8 +60,8 @@ function missingTables({ tables }: SchemaSurvey): readonly TableName[] {
 }
 
 /**
- * Returns the domains to create. The one in `public` (`guardName`) is skipped if the role may not create it, because an
- * earlier release could not create tables in `public` with that role either.
+ * Returns the PostgreSQL domains (`markerName` and `guardName`) that must be created. The guard in `public` is skipped
+ * if the role may not create it, because an earlier release could not create tables there with that role either.
  */
 function missingDomains(place: SchemaSurvey, surveys: readonly SchemaSurvey[]): readonly Domain[] {
   const missing: Domain[] = [];

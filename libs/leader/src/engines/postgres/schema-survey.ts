@@ -6,11 +6,15 @@ export const ownSchema = 'quorumkit';
 /** The default schema of earlier releases, and the fallback for a role that may not create a schema. */
 export const publicSchema = 'public';
 
-/** A domain alongside the tables. Migration tools that drop unknown tables leave it, so it proves that they existed. */
+/**
+ * The name of a PostgreSQL domain (a type) that is created alongside the tables. Migration tools that drop unknown
+ * tables do not drop it, so it proves that the tables existed.
+ */
 export const markerName = 'quorumkit_marker';
 /**
- * A domain in `public` while the tables are in `quorumkit`. Earlier releases look only in `public`, and would start a
- * second group there. They cannot create their table while a type has its name.
+ * The name of a PostgreSQL domain (a type) that is created in `public` if the tables are in `quorumkit`. Earlier
+ * releases look only in `public`, and would start a second group there. They cannot create their log table while a type
+ * has its name.
  */
 export const guardName = 'quorumkit_log';
 

@@ -13,7 +13,9 @@ export class SchemasInUse {
     this.open.delete(log);
   }
 
-  /** The schema of an open log with this name, or of the open group whose auxiliary log has this name. */
+  /**
+   * Returns the schema of the open log with this name. For an auxiliary log, the schema of its open group also counts.
+   */
   of(name: string): string | undefined {
     return [...this.open.values()].find(({ group }) => name === group || name.startsWith(`${group}.`))?.schema;
   }

@@ -14,7 +14,7 @@ export interface ReplicationClient {
 
 export interface Replication {
   readonly clients: readonly ReplicationClient[];
-  /** `synchronous_standby_names` */
+  /** The value of the server setting `synchronous_standby_names`. */
   readonly synchronous: string;
   readonly role: string;
 }

@@ -30,7 +30,9 @@ export class ClaimWatch {
   private isClaimRequested = false;
   private hasLeaderEnded = false;
   private notBefore = 0;
-  /** Until this time, this member leaves the log to members with a higher priority that may still be starting. */
+  /**
+   * Until this time, this member does not claim the log, because members with a higher priority may still be starting.
+   */
   private startWaitUntil = -Infinity;
   private hasCaughtUp = false;
   private claimedTerm = 0;
@@ -157,8 +159,9 @@ export class ClaimWatch {
     const { leaseMs } = this;
     const { random, self } = this.options;
     this.movedAt = now;
-    // The extra delay keeps members from claiming concurrently. It is shorter for a member with a higher priority.
-    // A lease that is long only to save writes does not need a longer delay.
+    // The extra delay `spreadMs` keeps members from claiming concurrently, and is shorter for a higher priority. If the
+    // leader's session is monitored, its lease is long only to save writes, so the delay is based on at most the
+    // default lease.
     const scaleMs = this.leaderPresence === undefined ? leaseMs : Math.min(leaseMs, defaultLeaseMs);
     const spreadMs = (scaleMs / 4) * (1 - Math.min(self.priority, 1000) / 1000) + (scaleMs / 10) * random();
     this.timeoutMs = leaseMs * (1 + driftShare) + spreadMs;

@@ -28,14 +28,17 @@ export class LogMemory {
     return this.lastIndex - this.entries.length + 1;
   }
 
-  /** Every entry in a shared log is committed. */
+  /**
+   * The log's index range in Raft's terms. `commitIndex` is the last index, because every entry in a shared log is
+   * committed.
+   */
   get extent(): Pick<RaftStatus, 'firstLogIndex' | 'lastLogIndex' | 'lastLogTerm' | 'commitIndex'> {
     const lastLogIndex = this.lastIndex as LogIndex;
     const firstLogIndex = this.firstIndex as LogIndex;
     return { firstLogIndex, lastLogIndex, lastLogTerm: this.lastTerm as Term, commitIndex: lastLogIndex };
   }
 
-  /** Numbers entries for the next slot, without adding them to the log. */
+  /** Creates the entries for the next slot with consecutive indexes, without adding them to the log. */
   nextEntries(term: Term, contents: readonly { readonly data: Uint8Array; readonly kind?: Entry['kind'] }[]): Entry[] {
     return contents.map(({ data, kind = 'command' }, offset) => {
       return { index: (this.lastIndex + 1 + offset) as LogIndex, term, kind, data };
@@ -119,7 +122,8 @@ export class LogMemory {
         this.compact(unseen.through);
         return this.saved(unseen.mark, this.retainedBytes);
       case 'snapshotNotSaved':
-        // The next attempt will be just as expensive, so it is delayed according to this size.
+        // The next upload will be just as large, so record the size. `isCrowded` delays the next snapshot in proportion
+        // to it.
         this.retainedBytes = Math.max(this.retainedBytes, unseen.bytes);
     }
   }

@@ -12,7 +12,10 @@ interface SharedLogTuning {
 
 export interface SharedLogMemberOptions extends SharedLogTuning {
   readonly self: Claimant;
-  /** How long this member leaves a log that is vacant at its start to members with a higher priority, in ms. */
+  /**
+   * If the log has no leader when this member starts, how long it waits for a member with a higher priority to claim
+   * it, in ms.
+   */
   readonly startWaitMs?: number;
   /** Returns a random number in [0, 1). */
   readonly random: () => number;

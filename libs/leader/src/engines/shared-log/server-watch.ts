@@ -15,7 +15,10 @@ export class ServerWatch {
     private readonly warn: (message: string) => void,
   ) {}
 
-  /** Undefined before the first inspection, and for a log that does not support inspections. */
+  /**
+   * Whether a failover of the server could lose acknowledged writes. Undefined before the first inspection, and for a
+   * log that does not support inspections.
+   */
   get risksLoss(): boolean | undefined {
     return this.findings?.risksLoss;
   }

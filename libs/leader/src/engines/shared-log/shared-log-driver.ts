@@ -21,7 +21,10 @@ export interface SharedLogDriverPorts {
   readonly health: ServerHealth;
   /** Detects that the leader's process has ended before its lease expires. */
   readonly contact?: Pick<LeaderContact, 'follow'>;
-  /** See `SharedLogEngine.holdsPresence`. */
+  /**
+   * Whether this member keeps a session open on the server to show that it is alive. See
+   * `SharedLogEngine.holdsPresence`.
+   */
   readonly holdsPresence?: boolean | undefined;
 }
 

@@ -31,8 +31,9 @@ export class SharedLogMember {
   private term = 0;
   private leader: Claimant | undefined;
   /**
-   * Whether this member has seen the leader write, and the leader's lease has not expired since. Only such a leader is
-   * reported. In a copy of the database, the last record names the original's leader, which must never be called.
+   * Whether this member has seen the leader write, and the leader's lease has not expired since. `status()` reports
+   * only such a leader, because in a copied database the last record names the leader of the original database, which
+   * must never be called.
    */
   private isLeaderLive = false;
   private lastSlotAtOpen = 0;
@@ -239,7 +240,8 @@ export class SharedLogMember {
     }
     const before = this.status();
     for (const slot of unseen) if (!this.follow(slot)) return;
-    // Followers request a snapshot sooner than the leader, which has more work to do.
+    // A follower requests a snapshot after half as many slots as the leader (factor 1 instead of 2), because the leader
+    // is busier.
     this.effects.crowded = this.log.isCrowded(1);
     this.sawNewSlots(now);
     if (before.term !== this.term || before.leader !== this.status().leader) this.changed();

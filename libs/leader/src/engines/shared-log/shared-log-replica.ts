@@ -189,8 +189,9 @@ export class SharedLogReplica implements GroupEngine {
   }
 
   /**
-   * A read index makes the leader write immediately, so this member does not have to wait for a heartbeat to see that
-   * the leader uses the same database. The request changes nothing if it reaches the leader of another database.
+   * Requests a read index, which makes the leader write to the log immediately. This member then sees that the leader
+   * uses the same database without waiting for a heartbeat. The request changes nothing if it reaches the leader of
+   * another database.
    */
   private promptLeader({ config }: EngineHost): void {
     const { record } = this.end;

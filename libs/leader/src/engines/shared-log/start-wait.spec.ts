@@ -7,7 +7,10 @@ import { SharedLogMember } from './shared-log-member.js';
 
 const startWaitMs = 5000;
 
-/** The time of the first claim of a member that starts at 0 and is nominated at 100, given another member's writes. */
+/**
+ * Returns when a member first claims the log, in ms, if it starts at 0 ms and is nominated at 100 ms. `writes` are the
+ * records that another member appends.
+ */
 function firstClaimAt(writes: readonly (readonly [at: number, kind: 'claim' | 'release'])[]): number {
   const member = new SharedLogMember({
     self: { id: 'low', url: 'http://low', priority: 1, bootId: 'low' },

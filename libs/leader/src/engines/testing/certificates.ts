@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Paths of PEM files in `folder`. */
+/** The paths of the PEM files of a certificate and its private key. */
 export interface TestCertificate {
   readonly certFile: string;
   readonly keyFile: string;

@@ -55,7 +55,7 @@ export function unprivileged(): { readonly uid: number; readonly gid: number } |
 }
 
 export interface PostgresSetup {
-  /** `name=value` */
+  /** PostgreSQL settings, each in the form `name=value`. */
   readonly settings?: readonly string[];
   /** The language of the server's messages, such as `de`. */
   readonly language?: string;

@@ -4,8 +4,8 @@ import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import { encodeFounding } from '../../wire/group-id/founding-entry.js';
 
 /**
- * The delay before the entry with the id is proposed again. It may be rejected, for example during a leadership
- * transfer.
+ * The delay before the entry with the group's id is proposed again. The proposal may be rejected, for example during a
+ * leadership transfer.
  */
 const tryAgainMs = 1000;
 

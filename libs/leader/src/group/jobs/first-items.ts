@@ -3,7 +3,7 @@ const samples = 15;
 /** Collects the first `count` items in a strict order, without storing or sorting all the others. */
 export class FirstItems<T> {
   private items: T[] = [];
-  /** Items that sort after this one are not among the first. */
+  /** An upper bound, once one is known. Items that sort after it cannot be among the first `count` items. */
   private bound: T | undefined;
 
   constructor(

@@ -32,9 +32,9 @@ const pollMs = 10;
 export interface JobLinks {
   readonly bootId: string;
   readonly probe: OwnerProbe;
-  /** Undefined for an observer, and for a group with a custom transport. */
+  /** The channel for reports about attempts. Undefined for an observer, and for a group with a custom transport. */
   readonly reports: ReportChannel | undefined;
-  /** Undefined with embedded Raft. */
+  /** The group's log on PostgreSQL or etcd. Undefined with embedded Raft. */
   readonly server: ServerLog | undefined;
   isLeaderReluctant(): boolean;
 }

@@ -14,9 +14,9 @@ const readTimeoutMs = 1000;
 
 interface JobCallPorts {
   readonly replica: GroupReplica;
-  /** Undefined with embedded Raft. */
+  /** The group's log on PostgreSQL or etcd. Undefined with embedded Raft. */
   readonly server: ServerLog | undefined;
-  /** Handles a request in this process, which leads. */
+  /** Handles a request locally. It is called when this process is the leader. */
   take(request: JobRequest, timeoutMs: number): Promise<JobReceipt>;
   /** Whether this process declares a recorded job that is not in the ledger yet. */
   hasUnrecorded(): boolean;
@@ -25,7 +25,7 @@ interface JobCallPorts {
 
 /** The reads and requests with which `LeaderJobs` reaches a group's leader from any process. */
 export class JobCalls {
-  /** Undefined with embedded Raft. */
+  /** The log of job requests on PostgreSQL or etcd. Undefined with embedded Raft. */
   readonly requestLog: RequestLog | undefined;
   private readonly stored: StoredRequests | undefined;
   private readonly calls: GroupCalls;

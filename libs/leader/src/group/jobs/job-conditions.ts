@@ -48,7 +48,8 @@ export function isHeld(state: JobState, handler: JobState | undefined): boolean 
 }
 
 function waitOf(state: JobState, handler: JobState | undefined, now: number): Wait | undefined {
-  // A due time has no row until a leader with the job has seen it. Runs that have a row come first.
+  // A due time has no row until a leader with the job has seen it, so `nextDueAt` can be the start of a wait. It counts
+  // only if the job has no unfinished row.
   let since = state.open.length > 0 || (handler ?? state).isStopped ? Infinity : (state.nextDueAt ?? Infinity);
   if (since > now && state.open.length === 0) return undefined;
   let retrySince = Infinity;

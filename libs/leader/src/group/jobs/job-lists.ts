@@ -8,7 +8,7 @@ import { dateOf, showJob, showRow } from './show-job.js';
 
 export interface JobFilter {
   readonly name?: string | undefined;
-  /** Text that `name / id` must contain, in any case. */
+  /** Text that the name, or `name / id` for a schedule, must contain. Case is ignored. */
   readonly search?: string | undefined;
   readonly only?: JobCondition | undefined;
 }
@@ -114,7 +114,7 @@ export class JobLists {
     const needle = search.toLowerCase();
     let handler: ScannedHandler | undefined;
     ledger.jobs.forEach((recorded, name) => {
-      // Neighbouring records usually have the same handler, which saves splitting the name.
+      // Consecutive records usually belong to the same handler, so the name is parsed only when the prefix changes.
       if (handler === undefined || !name.startsWith(handler.prefix)) {
         const { job, id } = targetOf(name);
         if (job !== (only ?? job)) return;
@@ -144,7 +144,7 @@ type Visitor = (name: string, recorded: RecordedJob, conditions: Conditions) => 
 interface ScannedHandler {
   /** The common prefix of the record names of the handler's schedules. */
   readonly prefix: string;
-  /** The common prefix of the titles of the handler's schedules. */
+  /** The common prefix of the titles (`name / id`) of the handler's schedules. */
   readonly title: string;
   readonly state: JobState | undefined;
   readonly visit: Visitor;

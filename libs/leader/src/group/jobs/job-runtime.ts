@@ -44,7 +44,10 @@ export class JobRuntime {
     return this.current;
   }
 
-  /** Passes a request that was not stored to the scheduler, if there is one. */
+  /**
+   * Passes a request that arrived directly, and not through the request log, to the scheduler. Rejects it if this
+   * process does not lead.
+   */
   request(...[request, callback]: Parameters<JobScheduler['request']>): void {
     const receiver = this.feed ?? this.current;
     if (receiver === undefined) callback({ kind: 'refused', why: 'notLeader' });

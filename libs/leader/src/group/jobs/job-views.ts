@@ -168,7 +168,10 @@ export interface JobStatus {
   readonly schedules?: ScheduleCounts;
 }
 
-/** `failedEarlier` is a one-off run that stopped counting as `failing` 24 hours after it ended. */
+/**
+ * A condition by which jobs and schedules are counted and filtered. `failedEarlier` applies to a one-off run that
+ * stopped counting as `failing` 24 hours after it ended.
+ */
 export type JobCondition = 'failing' | 'failedEarlier' | 'running' | 'waiting' | 'paused';
 
 /** What a run is waiting for. */

@@ -26,9 +26,10 @@ export function jobsEntryIn({ kind, data }: Entry): JobsEntry | undefined {
 }
 
 /**
- * A member on release 0.2.0 ignores `requests`, so its snapshot would lack the position, and the next leader would
- * apply requests again. These changes create and delete a record, which leaves the position among that member's
- * idempotency keys. `JobLedger.restore` finds it there.
+ * Encodes the position in the request log as an idempotency key. A member on release 0.2.0 ignores an entry's
+ * `requests` field, so its snapshot would lack the position, and the next leader would apply requests again. The
+ * returned changes create and delete a record, which leaves only the key behind. `JobLedger.restore` reads the position
+ * from it.
  */
 function positionAsKey({ log, slot }: RequestPosition): readonly JobChange[] {
   const counts = { term: 0, retries: 0, retryDelayMs: 0, historyMax: 0, settledAt: 0 };

@@ -5,7 +5,7 @@ import type { GroupReplica } from '../runtime/group-replica.js';
 import type { GroupCalls } from './group-calls.js';
 
 const requestTimeoutMs = 2000;
-/** How long to wait until the leader is known from the log. */
+/** The maximum time to wait for the log to show which member is the leader. */
 const leaderKnownMs = 5000;
 /** How long the application must be absent to count as gone. A restart during a deployment takes less time. */
 const goneMs = 30_000;

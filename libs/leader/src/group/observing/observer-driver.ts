@@ -93,7 +93,8 @@ export class ObserverDriver implements GroupDriver {
 
   submit(input: GroupInput): void {
     const { term, leader } = this.status();
-    // This is a fallback. Callers of the group's log or election normally learn earlier that an observer does not lead.
+    // Reject the inputs that need a leader. This is only a fallback, because callers of the group's log or election
+    // normally learn earlier that an observer does not lead.
     if (input.kind === 'propose')
       this.listener.rejected(input.proposals.map(({ id }) => ({ id, reason: 'notLeader', leader, term })));
     if (input.kind === 'readIndex') this.listener.reads([{ id: input.id, index: undefined, term }]);

@@ -14,10 +14,10 @@ export interface LeadershipOffer {
   readonly canLead: boolean;
 }
 
-/** Gives a new leader time to publish its jobs. */
+/** The delay before a follower offers to take over leadership. It gives a new leader time to publish its jobs. */
 const firstOfferMs = 300;
 export const offerEveryMs = 3000;
-/** A process that has just lost or given up leadership does not request it again immediately. */
+/** How long a process that has lost or given up leadership waits before it offers to take over again. */
 const restMs = 5000;
 
 interface OfferPorts {

@@ -8,7 +8,7 @@ import { ReadRounds } from './read-rounds.js';
 export interface CallerSettings {
   readonly readsMax: number;
   readonly waitsMax: number;
-  /** The limit of the Raft core, for the error when the core rejects a proposal. */
+  /** The Raft core's limit on uncommitted bytes. It is for the error for a proposal that the core rejects. */
   readonly maxUncommittedBytes: number;
   readonly now: () => number;
   readonly notLeader: () => NotLeaderError;

@@ -17,7 +17,7 @@ import type { TimeStamp } from './log-time.js';
  * entry. Otherwise, they would continue without the effect of a command that their state machine does not know.
  */
 export interface CommandEnvelope {
-  /** Version 1 contains only the wall clock time. */
+  /** When the command was proposed. An entry in format version 1 contains only the wall clock time. */
   readonly stamp: TimeStamp | { readonly wallMs: number };
   readonly key: string | undefined;
   readonly command: unknown;

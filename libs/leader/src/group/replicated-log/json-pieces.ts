@@ -1,6 +1,6 @@
 /** The number of values in one piece. Serializing this many takes well under a millisecond. */
 const valuesAtOnce = 2000;
-/** A string counts as one additional value for each this many characters. */
+/** When the size of a piece is estimated, a string counts as one more value per this many characters. */
 const charactersPerValue = 64;
 /** At this depth, a value is passed to `JSON.stringify` whole, which also throws for a circular structure. */
 const levelsMax = 16;
@@ -25,7 +25,7 @@ export function* jsonPieces(value: unknown, level = 0): Generator<string> {
     const text = JSON.stringify(isList ? run.map(([, item]) => item) : Object.fromEntries(run)).slice(1, -1);
     run = [];
     runSize = 0;
-    // The text is empty if the run has no items, or only properties that JSON omits.
+    // The text is empty if `run` (the items collected for this piece) is empty, or has only properties that JSON omits.
     if (text === '') return '';
     const before = separator;
     separator = ',';

@@ -14,7 +14,7 @@ it.each([
   ['Raft', ['silent'], false],
   ['Raft', ['refused'], true],
   ['Raft', ['another'], true],
-  // The URL may be wrong, or shared by several processes.
+  // If a server stores the log, the owner's URL may be wrong, or shared by several processes.
   ['a server', ['refused'], false],
   ['a server', ['itself', 'another'], false],
   ['a server', ['itself', 'refused'], true],

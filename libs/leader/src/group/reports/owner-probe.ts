@@ -34,11 +34,14 @@ export class OwnerProbe {
     return ownsUrl && reply.status.bootId !== bootId;
   }
 
-  /** An application that was closed leaves its process running, so this process's own pid proves nothing. */
+  /**
+   * Whether this process can check the given process by its pid. Its own pid proves nothing, because an application
+   * that was closed leaves its process running.
+   */
   private canSee({ host, boot, pidSpace, pid }: ProcessIdentity): boolean {
     const own = this.process;
-    // On Linux, a missing kernel boot id indicates a sandbox. Sandboxes often share a host name, so a match proves
-    // nothing.
+    // On Linux, a missing kernel boot id indicates a sandbox. Sandboxes often share a host name, so equal host names do
+    // not prove that two processes are on the same machine.
     if (boot === undefined && globalThis.process.platform === 'linux') return false;
     return host === own.host && boot === own.boot && pidSpace === own.pidSpace && pid !== own.pid;
   }

@@ -13,7 +13,7 @@ export interface SideLogPlace {
   readonly clock: Clock;
 }
 
-/** A further log on the group's server, to which every instance may append. It is open only while it is in use. */
+/** An additional log on the group's server, to which every instance may append. It is open only while it is in use. */
 export class SideLog {
   private opened: { readonly log: SharedLog; isReady: boolean } | undefined;
   /** Serializes the operations, because the log supports only one at a time. */

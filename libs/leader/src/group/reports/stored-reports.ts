@@ -77,7 +77,7 @@ export class StoredReports implements ReportChannel {
   }
 
   private poll(): void {
-    // A failure is retried by the timer. The group's own log reports what is wrong with the server.
+    // If this read fails, the next poll retries it. The group's main log already reports problems with the server.
     void Promise.allSettled([this.sync()]);
   }
 }

@@ -33,7 +33,7 @@ describe('an event loop that is blocked for longer than the lease', () => {
     block(600);
     const results = [election.isLeader(), election.state().role];
 
-    // The role is unchanged, because no event has been processed yet. Only the clock has advanced.
+    // The role is still `leader`, because the replica has processed no event since the event loop was blocked.
     expect(results).toEqual([false, 'leader']);
     await until('a leader again', led);
   }, 60_000);

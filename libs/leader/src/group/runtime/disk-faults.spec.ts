@@ -20,7 +20,7 @@ const running: { readonly clock: ManualClock; readonly cluster: Cluster }[] = []
 
 afterEach(async () => {
   for (const { clock, cluster } of running.splice(0)) {
-    // Closing waits for syncs, which complete only when the manual clock advances.
+    // Stopping the cluster waits for disk syncs, which complete only when the manual clock advances.
     let stopped = false;
     void cluster.stop().then(() => (stopped = true));
     while (!stopped) await clock.advance(1000);
@@ -133,7 +133,7 @@ describe('a disk that fills up', () => {
     expect(first.election.state().role).toBe('follower');
     expect(acknowledged.filter((note) => note.startsWith('after'))).toHaveLength(30);
     expect(second.stateMachine.notes).toEqual(expect.arrayContaining(acknowledged));
-    // Its in-memory log holds only the entries that it received before it stopped accepting more.
+    // The former leader's in-memory log stopped growing when its disk became full.
     expect(first.election.state().lastLogIndex).toBeLessThan(60);
 
     disk(first.id).free();
@@ -235,7 +235,7 @@ describe('a disk that fills up', () => {
   });
 });
 
-/** Starts members whose sync latency the test controls. */
+/** Starts members whose disk sync latency the test controls. */
 async function onSlowDisks(options: Partial<InMemoryClusterOptions<Notes>> = {}) {
   const clock = new ManualClock(1000);
   const syncMs = new Map<string, number>();

@@ -38,8 +38,8 @@ export interface FirstStartSettings {
 /** The reason why this member's store is empty, as determined from the other members' responses. */
 export type FirstStart =
   /**
-   * Every other member's log is also empty, or was at some time since this process started. Nothing was committed
-   * before.
+   * Every other member's log is also empty, or was empty at some time since this process started. The group therefore
+   * committed nothing before this process started.
    */
   | { readonly kind: 'newGroup'; readonly term: Term; readonly beganWith: readonly string[] }
   /** The member `witness` has a log, so this member has lost its store or is starting late. */

@@ -173,7 +173,7 @@ describe('while the leader waits for the results of fit-to-lead checks', () => {
     for (const id of cluster.ids) fitnessById.set(id, false);
     await clock.advance(2500);
     let late: ((isFit: boolean) => void) | undefined;
-    // The next check returns late. The check just before the transfer returns immediately.
+    // The next fitness check of r3 stays pending. The one after it, just before the transfer, passes immediately.
     fitnessById.set('r3', () => {
       fitnessById.set('r3', true);
       return new Promise((resolve) => (late = resolve));

@@ -54,7 +54,7 @@ describe('a follower that is down for 50,000 proposals', () => {
       logEntriesMax = Math.max(logEntriesMax, lastLogIndex - firstLogIndex + 1);
     }
 
-    // The sum of the trailing entries, the entries since the last snapshot, and the batch that made the next one due.
+    // The bound is `trailingEntries` + `snapshotEveryEntries` + one batch of 1000 proposals.
     expect(logEntriesMax).toBeLessThanOrEqual(500 + 2000 + 1000);
     expect([waitingMax, leader.replica?.flights.size, leader.replica?.applier.backlog]).toEqual([1000, 0, 0]);
     await cluster.startMember('r1');

@@ -16,7 +16,7 @@ export interface EngineHost {
   readonly config: GroupConfig;
   readonly observer: ReplicaObserver;
   readonly listener: DriverListener;
-  /** Returns the members from the options, until the log provides a configuration. */
+  /** Returns the members listed in the options, or those of the log's configuration once the log has one. */
   members(): readonly GroupMember[];
   isStopped(): boolean;
   /**

@@ -248,7 +248,6 @@ describe('the leader of a group', () => {
     const { clock, cluster, leader } = await setUp({
       hooks: (id) => ({
         elected: async () => void events.push(`${id} elected with ${machines.get(id)?.digest()}`),
-        // The hook takes a while to finish.
         deposed: async () => {
           await new Promise<void>((resolve) => clock.setTimer(clock.now() + 50, resolve));
           events.push(`${id} deposed as ${roleOf(id)}`);

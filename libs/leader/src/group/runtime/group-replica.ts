@@ -142,7 +142,7 @@ export class GroupReplica {
     return this.callers.flights;
   }
 
-  /** The bytes of the entries waiting for the disk or of those waiting for `apply`, whichever is more. */
+  /** The size in bytes of the entries that wait for the disk or of those that wait for `apply`, whichever is larger. */
   get backlogBytes(): number {
     return Math.max(this.driver?.unwrittenBytes ?? 0, this.applier.backlogBytes);
   }
@@ -177,7 +177,10 @@ export class GroupReplica {
     return this.reluctant;
   }
 
-  /** The term in which this replica leads and has applied all entries of earlier terms, whether or not it serves. */
+  /**
+   * The term in which this replica leads and has applied all entries of earlier terms, even if it is not serving as
+   * leader yet.
+   */
   get termLed(): number | undefined {
     return this.driver === undefined ? undefined : this.candidacy.termLed;
   }

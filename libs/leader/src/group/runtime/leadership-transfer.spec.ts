@@ -68,7 +68,7 @@ describe('a leader with a follower of higher priority', () => {
 
     await clock.advance(60_000);
 
-    // The transfers start after 2, 4, 8 and 16 s of stable contact.
+    // With the backoff, the four transfers start after 2, 4, 8 and 16 s of stable contact with r3.
     expect(happened.filter((what) => what === 'offered')).toHaveLength(4);
   });
 });

@@ -72,15 +72,15 @@ export class LeadershipTransfer {
     this.checkedAt = now;
     this.checkOwnFitness(now);
     if (!this.hasServed) {
-      // Restart the priority timer, so that an application that was slow to start serving is not stopped again
-      // immediately.
+      // Restart the wait before a member with a higher priority takes over, so that an application that was slow to
+      // start serving is not stopped again immediately.
       this.hasServed = true;
       replica.running.postponeTakeover?.();
       return;
     }
     const due = replica.running.handOverDue?.({ isFit: this.unfitReason === undefined && !isReluctant });
     if (due === undefined) return;
-    // The backoff after an unsuccessful transfer does not count towards the stable period of a higher priority.
+    // Time spent in the backoff after a failed transfer does not count towards `priorityTakeoverStableMs`.
     if (this.pauses[due.reason]?.isOver(now) === false) replica.running.postponeTakeover?.();
     else this.yieldFor(due);
   }
@@ -135,9 +135,10 @@ export class LeadershipTransfer {
       this.pauses[reason]?.again(this.replica.ports.clock.now(), fitnessIntervalMs);
       return;
     }
-    // Check this application again. If a shared dependency was down, the others may just have seen it recover first.
+    // Check this application's fitness again. If a shared dependency was down, the other members may merely have seen
+    // it recover first.
     if (reason === 'unfit' && this.replica.reluctance === undefined && !(await this.isUnfit({ fresh: true }))) return;
-    // The checks take time, in which leadership may have moved and members may have left.
+    // While the fitness checks ran, leadership may have moved and members may have left the group.
     if (this.leads(term) && this.replica.running.status().voters.includes(successor))
       await handOverLeadership(this.replica, successor, reason);
   }
@@ -150,8 +151,8 @@ export class LeadershipTransfer {
     const fit = await Promise.all(
       successors.map(async (successor) => {
         const member = members.find(({ id }) => id === successor);
-        // A transfer for priority also requires the leader's jobs, because a member without them would pass leadership
-        // back.
+        // In a transfer for priority, the successor must also have all of the leader's jobs. Otherwise, it would pass
+        // leadership back.
         return member !== undefined && (await queryFitness(member, { jobs: reason === 'priority' }).catch(() => false));
       }),
     );

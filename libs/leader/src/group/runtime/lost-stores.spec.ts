@@ -329,7 +329,7 @@ describe('decideFirstStart, which determines whether an empty store means a new 
       ],
       newGroup(),
     ],
-    // b was empty in the first round, but c may have elected it before responding in the second.
+    // Member b had no log in the first round, but c may have voted it leader before c responded in the second.
     [
       'stays undecided when the other members report empty stores only in different polling rounds',
       [

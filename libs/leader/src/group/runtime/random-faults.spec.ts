@@ -5,7 +5,7 @@ import type { CommittedEntry, StateMachine } from '../replicated-log/state-machi
 import { InMemoryCluster } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 
-/** Lehmer's generator: small, seeded, good enough to choose among faults. */
+/** A seeded pseudorandom number generator (Lehmer's), which is good enough to choose among faults. */
 class Dice {
   constructor(private state: number) {
     this.state = (state % 2_147_483_646) + 1;
@@ -37,7 +37,7 @@ class Ledger implements StateMachine<string, number> {
   }
 }
 
-/** The results that the callers of one key received, over all attempts. */
+/** The outcomes that were reported for the proposals with one idempotency key, over all attempts. */
 interface Reported {
   acknowledged?: number;
   maybe: boolean;
@@ -117,7 +117,7 @@ class Run {
     );
   }
 
-  /** Closing waits for syncs, which complete only when the manual clock advances. */
+  /** Stopping the cluster waits for disk syncs, which complete only when the manual clock advances. */
   async end(): Promise<void> {
     let stopped = false;
     void this.cluster.stop().then(() => (stopped = true));

@@ -30,8 +30,8 @@ import { outsideTrace } from '../../primitives/tracing.js';
 const lateTickMs = 50;
 
 /**
- * The maximum number of responses waiting for the disk. Beyond it the oldest are dropped, as their requests were resent
- * since.
+ * The maximum number of responses that wait for a disk write. Above it, the oldest are dropped, because their requests
+ * have been resent by then.
  */
 const withheldMax = 4096;
 
@@ -155,7 +155,7 @@ export class ReplicaDriver implements GroupDriver {
     this.timer = undefined;
   }
 
-  // Ignoring these messages loses nothing, because the leader sends them again.
+  // Returns the reason to ignore a message, if there is one. Nothing is lost, because the leader resends it.
   private whyNotTaken(message: Message): string | undefined {
     if (this.appendsHeld && needsDisk(message)) return "this member's disk is full";
     return message.kind === 'appendRequest' && message.entries.length > 0 ? this.listener.overload() : undefined;

@@ -37,9 +37,7 @@ export interface RaftPorts extends CommonPorts {
   readonly engine?: undefined;
   readonly store: LogStore;
   readonly transport: PeerTransport;
-  /**
-   * The boot id of this process. Other members include it when they report with which processes their group started.
-   */
+  /** The id of this run of the process. Other members list it in `beganWith` if they started a new group with it. */
   readonly bootId?: string;
   /** Tracks the group's id and which peers share it. If it is omitted, the group has no id. */
   readonly peerIdentities?: PeerIdentities;

@@ -10,7 +10,7 @@ import { Notes } from '../../../test/state-machines/notes.js';
 import { InMemoryCluster, type MemberStorage } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 
-/** A disk of which an administrator has kept a copy. */
+/** In-memory storage that a test can back up and later restore, as an administrator would do with a disk. */
 class BackedUpStorage implements MemberStorage {
   private disk = new SimulatedDisk();
   private backup = this.disk;
@@ -41,7 +41,7 @@ let running: InMemoryCluster<Notes> | undefined;
 
 afterEach(() => running?.stop());
 
-/** Sets up a group with four notes. One follower is down, and has a backup from when it had only two. */
+/** Sets up a group with four committed notes. One follower is down, and has a backup that contains only two. */
 async function withBackup() {
   const clock = new ManualClock(1000);
   const storages = new Map<string, BackedUpStorage>();

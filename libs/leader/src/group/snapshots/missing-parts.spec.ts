@@ -47,7 +47,7 @@ function follower(responses: readonly (Buffer | Error)[]) {
 
 let requests = 0;
 
-/** A snapshot through `index`, in chunks. */
+/** Splits a snapshot whose last included entry is `index` into `count` chunks. */
 function chunksOf(index: number, count: number): SnapshotRequest[] {
   const contents = { version: 3, time: 0, results: [], state: index, parts: [partNameOf(page)] };
   const data = Buffer.from(JSON.stringify(contents));

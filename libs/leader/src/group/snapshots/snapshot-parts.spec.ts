@@ -148,7 +148,8 @@ describe('the separately stored parts of a snapshot', () => {
     // A slow member may take its snapshot only when further entries arrive, so keep writing.
     while (third.firstLogIndex <= snapshotEveryEntries) await leader.write(50);
     await until('n3 to follow', () => leader.isReplicated && third.diary.text === leader.diary.text);
-    // Count only the full pages in its snapshot. Other parts in its directory may come from an abandoned transfer.
+    // Count only the full diary pages in n3's snapshot. Other parts in its directory may come from an abandoned
+    // snapshot transfer.
     const had = third.diary.pages.slice(0, Math.floor(third.firstLogIndex / notesPerPage) - 1).map(partNameOf);
     await third.stop();
     leader.sent.length = 0;

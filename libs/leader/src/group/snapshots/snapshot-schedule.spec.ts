@@ -78,7 +78,8 @@ describe('SnapshotSchedule', () => {
       number[],
       number[],
     ];
-    // 20 entries, a fiftieth of the threshold, represent what is applied while one replica writes a snapshot.
+    // Snapshots less than 20 entries apart count as simultaneous. That is a fiftieth of the threshold, and stands for
+    // the entries that are applied while one replica writes a snapshot.
     const isNear = (taken: readonly number[], index: number): boolean =>
       taken.some((other) => Math.abs(other - index) < 20);
 

@@ -47,7 +47,7 @@ export function findFrame(file: Buffer, from: number, salt: number): number | un
 }
 
 export interface SegmentScan {
-  /** Valid frames in order, as [offset, end). */
+  /** The byte ranges of the valid frames, in file order. `end` is exclusive. */
   readonly frames: readonly (readonly [offset: number, end: number])[];
   /** The offset at which the valid frames end. */
   readonly end: number;

@@ -6,7 +6,7 @@ export interface SnapshotRef {
   readonly index: LogIndex;
   readonly term: Term;
   readonly bytes: number;
-  /** CRC-32 of the data. */
+  /** The CRC-32 of the snapshot's data. */
   readonly checksum: number;
   /**
    * The group's members at `index`, if the log has ever changed them. They are determined by the index and term, and

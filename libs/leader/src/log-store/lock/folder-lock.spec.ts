@@ -9,7 +9,7 @@ import { takeFolderLock } from './folder-lock.js';
 import type { FolderLock } from './folder-lock.js';
 import type { ProcessTable } from './process-table.js';
 
-// Thousands of small runs take seconds on an idle machine, but can take much longer on a busy one.
+// These tests run thousands of scenarios, which takes seconds on an idle machine and much longer on a busy one.
 jest.setTimeout(120_000);
 
 /** Simulates the processes on one machine, by pid. The test controls which of them are alive. */
@@ -228,7 +228,10 @@ describe('takeFolderLock', () => {
   });
 });
 
-/** Several processes take, hold, release or die, with random pauses between any two file operations. */
+/**
+ * Simulates processes that compete for the lock: they acquire it, hold it, and then release it or die. Random pauses
+ * separate their file operations.
+ */
 async function contend(seed: number): Promise<string[]> {
   const random = seededRandom(seed);
   const machine = new Machine();

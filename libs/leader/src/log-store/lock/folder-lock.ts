@@ -30,7 +30,7 @@ interface LockRecord extends ProcessIdentity {
   readonly released: boolean;
   /** Whether the holder also has a kernel lock on this file, which shows whether the holder is still alive. */
   readonly hasKernelLock: boolean;
-  /** On Windows, the id of the named pipe that the holder keeps open instead. */
+  /** On Windows, the id of the named pipe that the holder keeps open in place of a lock on the file. */
   readonly pipe: string | undefined;
   /** Whether the holder found the folder to be on a disk that only one machine can use at a time. */
   readonly isOnOwnDisk: boolean | undefined;

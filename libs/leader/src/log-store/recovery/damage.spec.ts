@@ -8,7 +8,7 @@ import type { StoreTrace } from '../store-trace.js';
 import { describeState } from '../../../test/log-store/scripted-log.js';
 import { SimulatedDisk } from '../testing/simulated-disk.js';
 
-// Thousands of small runs take seconds on an idle machine, but can take much longer on a busy one.
+// These tests run thousands of scenarios, which takes seconds on an idle machine and much longer on a busy one.
 jest.setTimeout(120_000);
 
 const first = join('/data/log.00000001.wal');
@@ -44,7 +44,7 @@ function logContents(disk: SimulatedDisk): [string, string][] {
     .map(([path, bytes]) => [path, bytes.toString('hex')]);
 }
 
-/** A log whose last frame was written completely, but the process died before it was acknowledged. */
+/** Creates a log whose last frame was written completely, but not acknowledged before the process died. */
 async function withUnacknowledgedFrame(): Promise<{
   disk: SimulatedDisk;
   frame: { offset: number; end: number };

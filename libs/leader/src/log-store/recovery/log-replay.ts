@@ -12,7 +12,7 @@ import type { RecordSink } from '../format/record.js';
 export class LogReplay implements RecordSink {
   #hardState: HardState;
   #snapshot: SnapshotRef | undefined;
-  /** Entries with indexes `#from`, `#from + 1`, … */
+  /** The entries replayed so far, in index order. The first one has the index `#from`. */
   #entries: Entry[] = [];
   #from: number;
   /**

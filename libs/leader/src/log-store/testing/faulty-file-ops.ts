@@ -18,9 +18,9 @@ export type FileOperation =
 export interface FileCall {
   readonly operation: FileOperation;
   readonly path: string;
-  /** 1-based count of all calls so far, this one included. */
+  /** The 1-based position of this call among all file operations so far. */
   readonly number: number;
-  /** 1-based count of the calls of this operation so far, this one included. */
+  /** The 1-based position of this call among the calls of the same operation. */
   readonly ofOperation: number;
   /** The number of bytes for a `write`, and 0 for other operations. */
   readonly bytes: number;

@@ -23,7 +23,7 @@ export async function catchUpAtStart(
   while (replica.status !== undefined && replica.leaderRef() === undefined && clock.now() < deadline)
     await new Promise<void>((resolve) => clock.setTimer(clock.now() + pollMs, resolve));
   const applied = (index: number): Promise<void> => replica.applied(index, clock.now() + catchUpMs);
-  // The server knows the end of the log, so this process does not have to reach the leader.
+  // If a server stores the log, read the last index from it, so that this process does not have to reach the leader.
   const caughtUp =
     server?.readEnd().then(applied) ?? log.read(() => undefined, { consistency: 'linearizable', deadline });
   await caughtUp.catch(() => applied(log.commitIndex));

@@ -49,7 +49,7 @@ interface Setup {
   readonly hasStreams?: boolean;
 }
 
-/** Keeps the leases of `postgres()`, and stores the log in memory. */
+/** Returns an engine with the same lease durations as the given one, but with its log in memory. */
 function inMemory({ forJobs, ...engine }: SharedLogEngine): SharedLogEngine {
   return { ...engine, open: memoryEngine().open, ...(forJobs && { forJobs: inMemory(forJobs) }) };
 }

@@ -250,8 +250,8 @@ export class HostedGroup {
   }
 
   /**
-   * Whether startup can wait for the log. In the other cases, catching up needs either other members, which can reach
-   * this member only after its startup, or a test clock, which is advanced only later.
+   * Whether startup can wait until this process has caught up with the log. It cannot if that needs other members,
+   * which can reach this member only after its startup, or a test clock, which is advanced only later.
    */
   private get canCatchUp(): boolean {
     const { sharedLog, members, isJoining, ports } = this.config;
@@ -431,7 +431,7 @@ export class HostedGroup {
       commands: this.commands,
       commandsNeeded: this.commandsNeeded,
       standalone: this.isStandalone,
-      // With a shared log, no process knows all members, and the caller does not need them.
+      // If a server stores the log, no process knows all members, and readers of the status do not need the list.
       configuration:
         this.current?.status === undefined || this.config.sharedLog !== undefined
           ? null

@@ -18,7 +18,8 @@ let app: INestApplicationContext | undefined;
 afterEach(() => app?.close());
 
 /**
- * Its injected dependency proves that the methods are called on the real provider, not on Nest's placeholder instance.
+ * A dependency of `Reports`. Its use proves that the methods of `Reports` are called on the real provider, and not on
+ * Nest's placeholder instance, which has no dependencies.
  */
 @Injectable()
 class Readers {

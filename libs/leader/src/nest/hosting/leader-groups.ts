@@ -52,9 +52,9 @@ export class LeaderGroups
     () => this.all,
     (error) => this.report('handling a message from another member failed', error),
   );
-  /** Set by a `LeaderJobsModule` that has guards. */
+  /** Whether the jobs page is protected by guards. The controller of `LeaderJobsModule` sets it. */
   hasGuardedJobsPage = false;
-  /** Whether a provider has a hook or a job. */
+  /** Whether any provider has a leadership hook or a job. */
   hasLeaderWork = false;
   private readonly knownProviders = new WeakSet<object>();
   /** The hooks and jobs of each group that has begun to start, by group name. */

@@ -13,7 +13,7 @@ export interface WorkOfProviders {
 
 interface Part extends WorkOfProviders {
   /**
-   * The result of calling this part's `@OnElected` methods in the current term, or undefined if they have not been
+   * The result of calling these providers' `@OnElected` methods in the current term, or undefined if they have not been
    * called.
    */
   entered: Promise<void> | undefined;
@@ -56,7 +56,7 @@ export class LeaderWork implements LeadershipHooks {
     for (const part of parts) part.jobs.begin(fence, signal);
   }
 
-  /** Calls the `@OnDeposed` methods of every part, even if those of another part throw. */
+  /** Calls the `@OnDeposed` methods of every set of providers, even if those of another set throw. */
   async deposed(): Promise<void> {
     this.leadership = undefined;
     const entered = this.parts.filter((part) => part.entered !== undefined);

@@ -31,7 +31,7 @@ export class MemberQueries {
     this.partCalls = new HttpMemberCalls(group, auth, introduction, undefined, undefined, partResponseBytesMax);
   }
 
-  /** Queries a member's history and term. Rejects if there is no usable response. */
+  /** Queries whether a member has a log, and its current term. Rejects if there is no usable response. */
   async ask(member: GroupMember): Promise<PeerHistory> {
     const reply = await this.calls.status(member, requestTimeoutMs);
     if (reply.kind !== 'status') throw new Error(reply.why);

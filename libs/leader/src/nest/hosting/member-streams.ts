@@ -17,7 +17,10 @@ export class MemberStreams {
   private readonly hosts = new Set<StreamHost>();
   private readonly servers = new Set<unknown>();
   private readonly added: { group: HostedGroup; path: string; service: StreamService }[] = [];
-  /** Serves the added services to callers that have no stream, for example behind a proxy that rejects upgrades. */
+  /**
+   * Serves the services registered with `add` by POST, to callers that have no stream, for example behind a proxy that
+   * rejects upgrades.
+   */
   readonly posted = new PostedCalls(
     (group, path) => this.added.find((added) => added.group === group && added.path === path)?.service,
   );

@@ -1,7 +1,10 @@
 import type { GroupConfig } from '../../group/options/parse-group-options.js';
 import { StorageDamagedError } from '../../log-store/errors.js';
 
-/** Adds what to do if the error is about damage to the only copy of a group's data. Returns other errors unchanged. */
+/**
+ * Adds advice to restore a backup if the error reports damage to the only copy of a group's data. Returns other errors
+ * unchanged.
+ */
 export function withRestoreAdvice(error: unknown, { members, isJoining }: GroupConfig): unknown {
   const isOnlyCopy = members.length === 1 && !isJoining;
   if (!(error instanceof StorageDamagedError) || !isOnlyCopy) return error;

@@ -37,7 +37,7 @@ class Notes implements StateMachine<string, number> {
   }
 }
 
-/** A proxy that gives a member a fixed address, regardless of its process's port. A test can cut its connections. */
+/** A proxy that gives a member a fixed address, regardless of its process's port. A test can break its connections. */
 class MemberProxy {
   isCut = false;
   target: number | undefined;
@@ -206,7 +206,8 @@ describe('a snapshot transfer over HTTP', () => {
         toR3.isCut = false;
         return;
       }
-      // Cut only once, because a chunk that is lost after the connection is restored is sent again.
+      // Break the connection only once, because the chunk at `cutAt` may be sent again after the connection is
+      // restored.
       if (offset === cutAt && whileCut.length === 0) toR3.cut();
       (toR3.isCut ? whileCut : whileCut.length > 0 ? after : before).push(offset);
       // The leader has noticed the failure and retried, so restore the connection.

@@ -147,7 +147,7 @@ export class UserCode {
     );
   }
 
-  /** The names that overrides can refer to. */
+  /** The names of all jobs, which are the valid keys of the `jobs.overrides` option. */
   get jobNames(): readonly string[] {
     return [...this.intervals, ...this.crons, ...this.handlers].map(({ value }) => value.registeredAs ?? value.name);
   }

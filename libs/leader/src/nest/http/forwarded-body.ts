@@ -46,7 +46,7 @@ export function bodyOf(incoming: ParsedRequest): ForwardedBody {
 
 function hasBody({ headers, httpVersionMajor, method }: IncomingMessage): boolean {
   const { 'content-length': length, 'transfer-encoding': encoding } = headers;
-  // HTTP/2 has no header for a body of unknown length.
+  // HTTP/2 has no `Transfer-Encoding` header, so a request without `Content-Length` may still have a body.
   const mayFollow = httpVersionMajor > 1 && length === undefined && method !== 'GET' && method !== 'HEAD';
   return encoding !== undefined || Number(length) > 0 || mayFollow;
 }

@@ -37,7 +37,7 @@ import { InjectElection, electionToken } from '../tokens.js';
 import { ForwardToLeader } from './forward-to-leader.decorator.js';
 import { freePort } from '../../testing/free-port.js';
 
-/** What Express and Fastify requests have in common. */
+/** The properties that Express and Fastify requests have in common. */
 interface Seen {
   readonly method: string;
   readonly originalUrl: string;
@@ -86,7 +86,7 @@ class ResponsesController {
     return concat(of({ data: 'first' }), NEVER);
   }
 
-  /** A response that is larger than any buffer on its path. */
+  /** Sends a response that is too large to fit in the buffers between the leader and the client. */
   @Get('large')
   large(@Res() response: RawResponse): void {
     const { raw = response } = response;
@@ -159,7 +159,7 @@ async function until<T>(what: string, probe: () => T | undefined | false): Promi
 }
 
 interface Call {
-  /** Default `/echo/toy`. */
+  /** The request path. Default: `/echo/toy`. */
   readonly path?: string;
   readonly method?: string;
   readonly headers?: OutgoingHttpHeaders;
@@ -193,7 +193,7 @@ function call(base: string, { path = '/echo/toy', from, body, ...options }: Call
   });
 }
 
-/** What the leader's handler saw of the request itself. */
+/** Extracts the response's status and content type, and the request properties that the leader's handler echoed. */
 function seenIn({ status, headers, text }: TestResponse): unknown {
   const { headers: requested, ...seen } = (text === '' ? {} : JSON.parse(text)) as Partial<Seen>;
   return { status, type: headers['content-type'], cookie: requested?.cookie, ...seen };

@@ -30,7 +30,7 @@ export function respondToMessage(error: LeaderError, host: ArgumentsHost): unkno
       return undefined;
     }
     case 'graphql':
-      // A returned error is treated as if it had been thrown, but it is not logged.
+      // A GraphQL server treats a returned error as if it had been thrown, but the error is not logged.
       return error;
     default:
       return undefined;

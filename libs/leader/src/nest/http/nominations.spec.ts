@@ -34,7 +34,7 @@ describe('requests to start an election (nominations) while the leader is alive'
 
   const perSender = 800;
   const inFlight = 16;
-  /** Long enough that only a broken group exceeds it, not a machine that stalls. */
+  /** The deadline for each proposal. Only a broken group exceeds it, and a machine that stalls does not. */
   const proposalLimitMs = 60_000;
 
   /** Sends the nominations of a mistaken, outdated or hostile client, one at a time and to each member in turn. */
@@ -94,7 +94,10 @@ describe('requests to start an election (nominations) while the leader is alive'
   }, 60_000);
 });
 
-/** After a split vote, the members usually agree on a candidate in the next election. See `deferTo`. */
+/**
+ * After a split vote, the members usually agree on a candidate in the next election. See `deferTo` in the Raft core's
+ * election-clock.ts.
+ */
 const termsMax = 8;
 
 /** Wraps a directory's HTTP calls so that n3 does not respond, and only `nominee` and the leader can be nominated. */

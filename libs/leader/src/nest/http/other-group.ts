@@ -10,7 +10,7 @@ import type { HostedGroup } from '../hosting/hosted-group.js';
 export function rejectOtherGroup(group: HostedGroup | undefined, sender: unknown, method: string): void {
   if (sender === undefined) return;
   const other = group?.peerIdentities?.called('a caller from outside', sender, undefined);
-  // A read-only call is served, because its response identifies the group.
+  // A GET from another group is served, because it changes nothing and its response identifies this group.
   if (other === undefined || method === 'GET') return;
   throw new HttpException(
     {

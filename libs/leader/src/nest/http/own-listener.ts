@@ -61,7 +61,8 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
   private isCalledByOthers(group: HostedGroup): boolean {
     const { config, isObserver, jobs } = group;
     if (isObserver || config.ports.transport !== undefined) return false;
-    // If a server stores the log, only the previous release sends `LeaderJobs` calls to a worker's port.
+    // If a server stores the log, only instances of the previous release send job requests over HTTP, so a listener is
+    // opened for them only if the `listen` option is set.
     const takesJobRequests =
       config.sharedLog !== undefined && jobs.declaresAny && this.groups.options.listen !== undefined;
     return (

@@ -13,8 +13,8 @@ const headEnd = '\r\n\r\n';
 const proofLine = new RegExp(`\r\n${socketProofHeader}: ([0-9a-f]{64})(?=\r\n)`, 'i');
 
 /**
- * The status is 503 instead of 401, because a follower that runs 0.1.2 relays this response to a client whose own
- * credentials are not at fault.
+ * The response to a request that does not prove knowledge of the secret. The status is 503 instead of 401, because a
+ * follower that runs release 0.1.2 relays it to a client whose own credentials are not at fault.
  */
 const rejection = JSON.stringify({
   type: 'about:blank',

@@ -58,8 +58,8 @@ export async function routeToLeader(
   const path = incoming.originalUrl ?? incoming.url ?? '/';
   const headers = { [forwardedHeader]: id };
 
-  // This also applies to a request that another member has forwarded, because that member can address only the URL, not
-  // a specific process.
+  // If the leader shares this process's URL, use its local socket. Do so even for a request that another member has
+  // forwarded, because that member can address only the URL, not a specific process.
   const process = incoming.headers[colocatedHeader] === undefined ? member.leaderBehindOwnUrl() : undefined;
   if (process !== undefined && (await isColocated(process))) {
     const origin = `http://${new URL(leaderUrl).host}`;

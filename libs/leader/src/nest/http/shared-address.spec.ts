@@ -60,7 +60,7 @@ interface Pair {
   readonly warnings: readonly string[];
 }
 
-/** Two instances that both announce the follower's address. */
+/** Starts a leader and a follower that both announce the follower's address as their own. */
 async function startPair(leads: {
   adapter: ExpressAdapter | FastifyAdapter;
   isTls: boolean;

@@ -49,9 +49,9 @@ interface Bound {
 type AdapterKind = 'Express' | 'Fastify';
 
 interface Framework {
-  /** Only on Express. */
+  /** Registers a middleware. Only Express has this method. */
   use(handler: unknown): void;
-  /** Only on Fastify. */
+  /** Registers a request hook. Only Fastify has this method. */
   addHook(
     name: string,
     hook: (request: unknown, reply: { status(code: number): { send(text: string): void } }) => void,

@@ -3,11 +3,11 @@ import { countOf, numberOf } from './formats.js';
 
 interface WaitContext {
   readonly hasLeader: boolean;
-  /** The job itself, or the handler of a schedule. */
+  /** The status of the waiting run's job or, for a run of a schedule, of that schedule's `@LeaderJob` handler. */
   readonly job: JobStatus;
 }
 
-/** Completes the phrase "waiting ...". */
+/** Returns the text that follows the word "waiting" on the jobs page, such as "until the next retry". */
 export function explainWait(reason: WaitReason, { hasLeader, job: { isOnLeader, schedules } }: WaitContext): string {
   if (reason === 'pause') return 'held by a pause';
   if (reason === 'retryDelay') return 'until the next retry';

@@ -16,14 +16,14 @@ export const conditionLabels: Readonly<Record<JobCondition, string>> = {
 export interface TableContext {
   hasLeader(group: string): boolean;
   readonly namesGroups?: boolean;
-  /** The handler, in a table of its schedules. */
+  /** The `@LeaderJob` handler whose schedules the table lists. It is undefined in other tables. */
   readonly handler?: JobStatus | undefined;
   schedulesLink?(handler: JobStatus, only?: JobCondition): string;
   readonly expanded?:
     { readonly handler: JobStatus; readonly collapseLink: string; readonly content: Markup } | undefined;
 }
 
-/** @param job - Undefined if the schedule has been removed. */
+/** @param job - The job or schedule whose history is shown, or undefined if the schedule has been removed. */
 export function historyView(job: JobStatus | undefined, rows: readonly JobRow[], context: TableContext): Markup {
   const history = table('History', rows, {
     Due: (row) =>
@@ -72,7 +72,7 @@ function lastOutcomeOf(job: JobStatus, context: TableContext): Markup {
   if (schedules !== undefined && schedules.failing + schedules.failedEarlier > 0)
     return markup`${badgeOf(job, 'failing', context)}${badgeOf(job, 'failedEarlier', context)}<small>${success}</small>`;
   if (last === null) return none;
-  // The newest failure belongs to a schedule that has since been removed.
+  // None of the handler's schedules is failing, so its last failure belongs to a schedule that has been removed.
   if (schedules !== undefined && needsAttention(last)) return markup`none failing<small>${success}</small>`;
   return markup`${outcomeOf(last)}<small>due ${distanceOf(last.lastDueAt ?? last.dueAt)}${last.outcome !== 'done' && ` · ${success}`}</small>`;
 }
@@ -122,7 +122,7 @@ function nextOf(job: JobStatus, context: TableContext): Markup {
   return markup`${timeOf(nextDueAt)}${nextDueAt && markup`<small>${distanceOf(nextDueAt)}</small>`}`;
 }
 
-/** The number of a handler's schedules in one condition, as a link to those schedules. */
+/** Renders the number of a handler's schedules that are in the condition `only`, as a link to those schedules. */
 function badgeOf(job: JobStatus, only: JobCondition, context: TableContext): Markup | false {
   const count = job.schedules?.[only] ?? 0;
   const style = {

@@ -24,7 +24,10 @@ interface Request {
 type Query = Selection &
   Readonly<Partial<Record<'name' | 'id' | 'key' | 'dueAt' | 'limit' | 'offset' | 'schedules' | 'hold', string>>>;
 
-/** The maximum number of rows that one job retains, plus its unfinished runs. A handler can have more rows. */
+/**
+ * The most history rows that one job can have: 1000 retained rows and 16 unfinished runs. A handler with several
+ * schedules can have more.
+ */
 const historyRowsMax = 1016;
 
 /**
@@ -55,7 +58,8 @@ export class JobsController implements OnModuleInit {
   async page(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
     const page = await responseTo(request, async (query) => {
       const { name, id, group } = query;
-      // These calls also wait until this instance has caught up, so the direct queries below are equally fresh.
+      // `list` and `history` wait until this instance has caught up with the log, so the local reads below are up to
+      // date too.
       const [jobs, history] = await Promise.all([
         this.jobs.list({ group, name, schedules: false }),
         name === undefined ? undefined : this.jobs.history(name, { id, group, limit: historyRowsMax }),

@@ -16,13 +16,16 @@ const filters = [
   { id: 'paused', label: 'Paused', takes: (job: JobStatus) => isIn(job, 'paused') },
 ] as const;
 
-/** `open` is the expanded handler, and `only` and `part` are the filter and the page of its schedules. */
+/**
+ * The query parameters of the job list. `open` names the expanded handler. `only` filters that handler's schedules, and
+ * `part` is their page number.
+ */
 export type Selection = Readonly<
   Partial<Record<'group' | 'show' | 'search' | 'page' | 'open' | 'openGroup' | 'only' | 'part', string>>
 >;
 
 interface Source extends Pick<TableContext, 'hasLeader'> {
-  /** The jobs and handlers, without schedules. */
+  /** The statuses of the jobs and `@LeaderJob` handlers. The handlers' individual schedules are not included. */
   readonly jobs: readonly JobStatus[];
   listsOf(group: string): JobLists;
 }
@@ -44,7 +47,7 @@ export function listView(source: Source, selection: Selection): Markup {
     link(queryOf({ group, show: id, search }), id === filter.id, markup`${label} <b>${matching(takes).length}</b>`),
   );
 
-  // A search expands the first handler in which it has found schedules.
+  // Unless the query names a handler to expand, a search expands the first handler that has matching schedules.
   const open =
     selection.open === undefined && search
       ? onPage.find((job) => found.get(job)?.schedules?.total)
@@ -71,7 +74,10 @@ export function listView(source: Source, selection: Selection): Markup {
     ${pager('Pages', { pageOffset, pages: Math.ceil(shown.length / jobsPerPage) }, (number) => queryOf({ ...here, page: number }))}`;
 }
 
-/** Maps each job that matches the search to a status in which a handler counts only its matching schedules. */
+/**
+ * Returns the jobs that match the search. Each maps to a status whose schedule counts include only the matching
+ * schedules.
+ */
 function searchIn({ jobs, listsOf }: Source, search: string): ReadonlyMap<JobStatus, JobStatus> {
   if (search === '') return new Map(jobs.map((job) => [job, job]));
   const keyOf = ({ group, name }: JobStatus): string => JSON.stringify([group, name]);
@@ -89,7 +95,7 @@ function searchIn({ jobs, listsOf }: Source, search: string): ReadonlyMap<JobSta
 
 interface Expansion {
   readonly handler: JobStatus;
-  /** The handler, with the counts of the schedules that the search finds. */
+  /** The handler's status, with schedule counts that include only the schedules that match the search. */
   readonly match: JobStatus;
   schedulesLink(handler: JobStatus, only?: JobCondition, part?: string): string;
 }
@@ -115,7 +121,10 @@ function schedulesView(source: Source, { handler, match, schedulesLink }: Expans
     ${pager('Pages of schedules', { pageOffset, pages }, (number) => schedulesLink(handler, only, number))}`;
 }
 
-/** A page that does not exist, for example because the list has shrunk, becomes the nearest one. */
+/**
+ * Converts the `page` parameter into a zero-based page index. A page that is out of range, for example because the list
+ * has shrunk, becomes the nearest existing page.
+ */
 function pageOffsetOf(page: string | undefined, count: number, perPage: number): number {
   return Math.max(0, Math.min(Number.parseInt(page ?? '', 10) || 1, Math.ceil(count / perPage)) - 1);
 }

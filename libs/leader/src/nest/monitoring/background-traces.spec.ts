@@ -23,10 +23,10 @@ const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcess
 provider.register();
 const tracer = provider.getTracer('application');
 
-/** How often each kind of I/O has occurred, with or without a span. */
+/** The number of I/O operations of each kind so far, whether or not a span was recorded for them. */
 const seen = new Map<string, number>();
 
-/** Simulates an auto-instrumentation. */
+/** Counts an I/O operation and creates a span for it, as an OpenTelemetry auto-instrumentation would. */
 function instrument(name: string, parent = context.active()): void {
   seen.set(name, (seen.get(name) ?? 0) + 1);
   tracer.startSpan(name, {}, parent).end();

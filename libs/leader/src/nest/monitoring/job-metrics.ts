@@ -6,7 +6,7 @@ import type { HostedGroup } from '../hosting/hosted-group.js';
 const labelNames = ['group', 'node', 'name'];
 const buckets = [0.01, 0.1, 1, 10, 60, 600, 3600];
 const outcomes: readonly JobOutcome[] = ['done', 'failed', 'interrupted', 'missed'];
-/** The amount added to the counter for a row whose missed due times were too many to count. */
+/** The amount added to the runs counter for a history row without a count, which covers over 1000 missed due times. */
 const uncountedTimes = 1000;
 const runsName = 'leader_job_runs_total';
 
@@ -42,7 +42,7 @@ export class JobMetrics {
       help: 'Scheduled runs whose final outcome this node recorded as leader',
       labelNames: [...labelNames, 'outcome'],
       registers,
-      // Initialize every series to 0, because `increase()` would otherwise miss its first failure.
+      // Initialize every series to 0, because Prometheus's `increase()` would otherwise miss a job's first failure.
       collect: () =>
         this.forEachJob((labels) => outcomes.forEach((outcome) => this.runs.inc({ ...labels, outcome }, 0))),
     });

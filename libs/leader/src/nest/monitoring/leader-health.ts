@@ -96,7 +96,7 @@ function healthOf(group: HostedGroup, lagMax?: number): GroupHealth {
   const alive = !(group.replica?.hasFailed ?? false);
   const lagEntries = commitIndex - appliedIndex;
   const age = role === 'stopped' ? Infinity : (group.replica?.running.leaderContactAgeMs() ?? Infinity);
-  // On a server, the leader may have a longer lease than this process, and then writes less often.
+  // If a server stores the log, the leader may have a longer lease than this process, and then renews it less often.
   const leaseMs = role === 'stopped' ? 0 : (group.replica?.running.leaderLeaseMs ?? 0);
   const hasQuorum = leader !== undefined && age < Math.max(group.config.raft.electionTimeoutMaxMs, 2 * leaseMs);
   const obstacle = group.obstacle(lagMax);

@@ -86,7 +86,7 @@ describe('LeaderMetrics', () => {
 
       const free = Number(await valueOf('leader_disk_free_bytes', group));
 
-      // Other processes write to the same disk in the meantime.
+      // The comparison is approximate, because other processes write to the same disk in the meantime.
       const { blocks, bavail, bsize } = await statfs(dataDir);
       expect(Math.abs(free - bavail * bsize)).toBeLessThan((blocks * bsize) / 10);
       expect(await valueOf('leader_log_server_silent_seconds', group)).toBeUndefined();

@@ -68,7 +68,7 @@ class Reports {
   }
 }
 
-/** The first span of that name to end. */
+/** Waits until a span with this name has ended, and returns the first such span. */
 async function ended(name: string): Promise<ReadableSpan> {
   for (;;) {
     const span = exporter.getFinishedSpans().find((finished) => finished.name === name);
@@ -77,7 +77,7 @@ async function ended(name: string): Promise<ReadableSpan> {
   }
 }
 
-/** Names from the root down to the span. */
+/** Returns the names of the span's ancestors, starting at the root, followed by its own name. */
 function ancestry({ name, parentSpanContext }: ReadableSpan): string[] {
   const parent = exporter.getFinishedSpans().find((span) => span.spanContext().spanId === parentSpanContext?.spanId);
   return [...(parent === undefined ? [] : ancestry(parent)), name];

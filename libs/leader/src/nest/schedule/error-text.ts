@@ -24,6 +24,6 @@ function describe(thrown: unknown, depth: number): string {
     text += ` [${members.join('; ')}]`;
   }
   const reason = cause === undefined || cause === null ? '' : describe(cause, depth + 1);
-  // Many wrappers quote the message of their cause.
+  // Many errors already quote the message of their cause, which is then not repeated.
   return text.includes(reason) ? text : `${text}; caused by: ${reason}`;
 }

@@ -42,7 +42,7 @@ async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
     if (performance.now() > deadline) throw new Error(`${holds} did not become true:\n${warnings.join('\n')}`);
 }
 
-/** Starts an instance. Without a port it has no listener, and no process listens at its URL. */
+/** Starts an instance. Without a `port`, it has no HTTP listener, so nothing responds at its URL. */
 async function start(options: SoleGroupOptions, port?: number) {
   const logger = { log: () => undefined, warn: (text: string) => warnings.push(text), error: () => undefined };
   const members = [{ id: `instance-${apps.length}`, url: `http://127.0.0.1:${port ?? (await freePort())}` }];
@@ -103,7 +103,7 @@ describe('job requests (schedule, pause, run) that are queued on the log server'
     const log = engine.open('main');
     const { read } = log;
     const gate = sleep(1500);
-    // Delay only the reads that follow the log, which request several slots at a time.
+    // Delay only the reads with which an instance tails the log. They request several slots at a time.
     log.read = async (from, count) => (count > 1 ? gate.then(() => read(from, count)) : read(from, count));
     const { jobs } = await start({ lead: false }, await freePort());
 

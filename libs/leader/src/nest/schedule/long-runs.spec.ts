@@ -27,7 +27,7 @@ afterEach(stop);
 
 const election = (): Election => (app as TestingModule).get(electionToken());
 
-/** Works in steps of a second, and returns early when its signal is aborted. */
+/** Creates a job method that sleeps for `count` seconds, one at a time, and returns early if its signal is aborted. */
 const steps =
   (count: number): JobMethod =>
   async (_, signal) => {

@@ -4,8 +4,8 @@ import { scheduleOf } from './cron-schedule.js';
 import { ownCronTime } from './own-cron-time.js';
 
 /**
- * Represents a recorded job in the `SchedulerRegistry`. It has no timer of its own. Instead, the group's scheduler
- * reads its schedule and whether it is started.
+ * The `SchedulerRegistry` entry of a cron job whose runs are recorded in the group's log. It has no timer of its own.
+ * Instead, the group's scheduler reads its schedule and whether it is started.
  */
 export class RecordedCronJob extends CronJob {
   schedule: Schedule;
@@ -13,7 +13,7 @@ export class RecordedCronJob extends CronJob {
   private isTicking = false;
 
   /**
-   * @param like - The equivalent unrecorded job, which supplies the time, name and threshold.
+   * @param like - A plain `CronJob` from which the cron time, name and threshold are copied.
    * @param fire - The function that `fireOnTick` calls.
    */
   constructor(like: CronJob, fire: () => Promise<void>) {

@@ -1,7 +1,7 @@
 import type { CronJob } from 'cron';
 import type { SchedulerRegistry } from './scheduler-registry.js';
 
-/** The longest delay that Node's timers support. */
+/** The longest delay that Node's timers support, in ms. */
 const longestTimerMs = 2 ** 31 - 1;
 
 /** Adds jobs to the `SchedulerRegistry`, and checks whether the application has stopped them there. */

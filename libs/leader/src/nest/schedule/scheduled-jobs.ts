@@ -60,7 +60,8 @@ export class ScheduledJobs {
   begin(fence: Fence, signal: AbortSignal): void {
     if (signal.aborted) return;
     for (const job of this.jobs) job.enter(fence, signal);
-    // A job without a record cannot be paused and resumed, so it does not run at all in a process that starts paused.
+    // A job whose runs are not recorded in the log cannot be paused and resumed, so it does not run at all in a process
+    // that starts with its jobs paused.
     const runsUnrecorded = !this.host.jobs.startsPaused;
     this.intervals.setServing(runsUnrecorded);
     for (const cron of this.crons) cron.setServing(runsUnrecorded);
@@ -125,7 +126,10 @@ export class ScheduledJobs {
     for (const job of this.jobs) job.leave();
   }
 
-  /** Adds an interval job. Returns it only if it is unrecorded and therefore needs its own timer. */
+  /**
+   * Adds an interval job. Returns the job if its runs are not recorded in the log, because it then needs its own timer.
+   * Otherwise, the group's scheduler runs it, and the result is undefined.
+   */
   private addInterval(method: ScheduledInterval): IntervalMethod | undefined {
     const { name, intervalMs } = method;
     const job = this.add(method);
@@ -142,7 +146,10 @@ export class ScheduledJobs {
     return undefined;
   }
 
-  /** Adds a cron job. Returns it only if it is unrecorded and therefore needs its own timer. */
+  /**
+   * Adds a cron job. Returns the job if its runs are not recorded in the log, because it then needs its own timer.
+   * Otherwise, the group's scheduler runs it, and the result is undefined.
+   */
   private addCron(method: ScheduledCron): UnrecordedCronJob | undefined {
     const job = this.add(method);
     const fire = (): Promise<void> => job.run();

@@ -25,7 +25,10 @@ const reminders = provider(LeaderJob('remind'));
 const pausedJobs = async (): Promise<string[]> =>
   (await finished(jobs.list())).filter((job) => job.paused && job.id === null).map(({ name }) => name);
 
-/** Leaves a stopped group with a cron job, and with a one-off run that is overdue. */
+/**
+ * Starts an application with a cron job, schedules a one-off run, stops the application, and advances the clock until
+ * that run is overdue.
+ */
 async function leaveOverdueRun(): Promise<void> {
   await start([reminders, everyTenSeconds()]);
   await finished(jobs.schedule('remind', { id: 'ada', at: new Date(clock.epochMs() + 5000) }));

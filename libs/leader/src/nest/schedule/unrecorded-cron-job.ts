@@ -2,14 +2,15 @@ import { CronJob, type CronTime } from 'cron';
 import { ownCronTime } from './own-cron-time.js';
 
 /**
- * Represents a job without a record in the `SchedulerRegistry`. `start` and `stop` express what the application wants,
- * which outlasts leadership changes. The timer runs only while the job is started and this replica serves as leader.
+ * The `SchedulerRegistry` entry of a cron job whose runs are not recorded in the group's log. `start` and `stop` set
+ * whether the application wants the job to run, and this setting outlasts leadership changes. The timer runs only while
+ * the job is started and this replica serves as leader.
  */
 export class UnrecordedCronJob extends CronJob {
   private isStarted = false;
   private isServing = false;
 
-  /** @param like - The job that supplies the time, name and threshold. */
+  /** @param like - A plain `CronJob` from which the cron time, name and threshold are copied. */
   constructor(like: CronJob, fire: () => Promise<void>) {
     super(like.cronTime.source, fire, null, false, 'UTC');
     this.cronTime = ownCronTime(like.cronTime);

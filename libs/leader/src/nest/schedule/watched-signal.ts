@@ -1,12 +1,18 @@
 const used = new WeakSet<object>();
 
-/** Every property of a signal is inherited, so any use passes through its prototype. */
+/**
+ * A prototype that records each use of an `AbortSignal`. Every property of a signal is inherited, so every access
+ * passes through this proxy.
+ */
 const watchingPrototype = new Proxy(Object.create(AbortSignal.prototype) as object, {
   get: (target, key, signal: object) => (used.add(signal), Reflect.get(target, key, signal) as unknown),
   set: (target, key, value, signal: object) => (used.add(signal), Reflect.set(target, key, value, signal)),
 });
 
-/** In Bun and Deno, built-in functions can follow a signal without reading its properties. */
+/**
+ * False in Bun and Deno, whose built-in functions can react to an `AbortSignal` without reading its properties, so
+ * `watchingPrototype` does not detect that use.
+ */
 const seesEveryUse = !('bun' in process.versions || 'deno' in process.versions);
 
 /**

@@ -8,7 +8,7 @@ import { groupHeader } from '../group-id/introduction.js';
 import { type MemberRejections, summarizeBody } from '../transport/member-rejections.js';
 import { type MemberReply, parseMemberStatus } from './member-status.js';
 
-/** A member's response to a nomination. */
+/** A member's response to a nomination, which is a request that it start an election. */
 export type NominationReply =
   | { readonly kind: 'accepted' }
   | { readonly kind: 'refused'; readonly why: string }
@@ -19,9 +19,11 @@ export type NominationReply =
  * provide scripted ones.
  */
 export interface MemberCalls {
-  /** Never rejects. */
+  /** Requests the member's status. The promise never rejects, because a failure is returned in the reply. */
   status(member: MemberOptions, timeoutMs: number): Promise<MemberReply>;
-  /** Never rejects. */
+  /**
+   * Requests that the member start an election. The promise never rejects, because a failure is returned in the reply.
+   */
   nominate(
     member: MemberOptions,
     nomination: { readonly observedTerm: number; readonly nominee: string; readonly suspect?: string },
@@ -96,7 +98,7 @@ export class HttpMemberCalls implements MemberCalls {
       timeoutMs,
     );
     const { id, fit, hasJobs } = (json ?? {}) as Readonly<Record<string, unknown>>;
-    // A release that predates this route counts as fit.
+    // A member whose release has no `/leader/fitness` route responds with 404, and is assumed to be fit to lead.
     if (status === 404) return true;
     if (status === 200 && id === member.id && typeof fit === 'boolean')
       return fit && !(needs.jobs && hasJobs === false);

@@ -63,8 +63,8 @@ export interface MemberStatus {
   /** Whether the member's application has no HTTP server of its own. Undefined if its release does not report it. */
   readonly standalone?: boolean | undefined;
   /**
-   * Which commands the member's application can apply (`StateMachine.commands`). Undefined if its release does not
-   * report it.
+   * The version of the commands that the member's state machine supports (`StateMachine.commands`). Undefined if the
+   * member's release does not report it.
    */
   readonly commands?: number | undefined;
   /**
@@ -92,7 +92,7 @@ export interface MemberReport {
 
 const isIndex = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
 
-/** A placeholder for a member id that accepts whichever member responds at an address. */
+/** A wildcard for the expected member id, with which `parseMemberStatus` accepts the status of any member. */
 export const anyMember = '';
 
 /**

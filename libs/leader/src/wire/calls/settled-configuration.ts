@@ -23,7 +23,7 @@ export interface SettledConfiguration {
   readonly members: readonly GroupMember[];
 }
 
-/** The same limit as in the Raft core: fifteen voters, plus members that are about to become voters or used to be. */
+/** The maximum number of members, as in the Raft core: 15 voters, plus room for future and former voters. */
 const membersMax = 31;
 const kinds: readonly unknown[] = ['voter', 'learner', 'returning'] satisfies GroupMember['kind'][];
 

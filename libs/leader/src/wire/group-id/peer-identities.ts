@@ -20,7 +20,7 @@ interface PeerIdentity {
   readonly introduction: Introduction | undefined;
 }
 
-/** This limit exceeds the maximum number of members in a group. */
+/** The maximum number of peers that are tracked. It exceeds the maximum number of members in a group. */
 const peersMax = 64;
 const reportAgainMs = 60_000;
 /**

@@ -64,7 +64,8 @@ export function encodeBatch(frames: readonly Frame[], bytes: number, mac: FrameM
     at += body.length;
   }
   const seal = mac.sealInPlace(buffer);
-  // The space that was reserved for computing the MAC is larger than the batch header, so the batch starts inside it.
+  // Write the batch header (length and MAC) directly before the frames, into the end of the scratch space that
+  // `sealInPlace` used. The rest of that space is not sent.
   const start = macRoomBytes - macBytes - lengthBytes;
   buffer.writeUInt32BE(macBytes + bytes, start);
   buffer.set(seal, start + lengthBytes);

@@ -62,8 +62,8 @@ export interface StreamRejection {
 }
 
 /**
- * The delays before the next upgrade attempt, in ms. The first applies if the peer was unreachable, and the second if
- * it declined the upgrade.
+ * The delay in ms before the next attempt to open a stream if the peer was unreachable. `rejectedPauseMs` applies
+ * instead if the peer declined the upgrade.
  */
 const retryPauseMs = 500;
 const rejectedPauseMs = 10_000;

@@ -31,7 +31,7 @@ export class FrameWriter {
     return this;
   }
 
-  /** A non-negative safe integer in 8 bytes. */
+  /** Writes a non-negative safe integer as 8 bytes. */
   u53(value: number): this {
     return this.u32(Math.floor(value / two32)).u32(value % two32);
   }
@@ -96,7 +96,7 @@ export class FrameReader {
     return this.bytes.toString('utf8', start, start + length);
   }
 
-  /** A view, not a copy. */
+  /** Reads bytes that are preceded by a 32-bit length. The result is a view into the buffer, not a copy. */
   bytes32(): Uint8Array {
     const length = this.u32();
     const start = this.advance(length);

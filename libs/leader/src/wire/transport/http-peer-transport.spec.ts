@@ -13,7 +13,7 @@ import { decodeEnvelope, encodeEnvelope } from './message-codec.js';
 import { bootHeader, type SecondProcess } from './peer-processes.js';
 import { freePort } from '../../testing/free-port.js';
 
-/** A plain listener that does what the Nest controller does. */
+/** Starts a plain HTTP server that passes each request body to the transport, as the Nest controller does. */
 async function listen(
   ofTransport: () => HttpPeerTransport | undefined,
 ): Promise<{ readonly server: Server; readonly url: string }> {

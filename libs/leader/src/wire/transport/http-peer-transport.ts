@@ -33,7 +33,7 @@ export interface HttpPeerTransportOptions {
   readonly onSecondProcess?: (found: SecondProcess) => void;
   /** Detects peers that belong to another group. If omitted, every peer is assumed to belong to this group. */
   readonly peerIdentities?: PeerIdentities;
-  /** Is notified of responses that a working member would not send. */
+  /** Tracks and reports responses that a working member would not send, for example because its URL is wrong. */
   readonly refusals?: MemberRejections;
   /**
    * The maximum number of heartbeats, vote requests and leadership transfers in flight to one peer. The default is 4.
@@ -303,8 +303,8 @@ export class HttpPeerTransport implements PeerTransport {
             return;
           }
           this.noteSender(peer.id, boot);
-          // A later message was sent before the peer's authentication challenge was known, so this one was not signed
-          // again and resent. This 401 does not indicate an authentication problem.
+          // This message was not signed again and resent after the 401, because a later message had already been sent
+          // and the two would arrive out of order. Such a 401 does not indicate an authentication problem.
           if (status === 401 && !couldSignAgain)
             this.drop(envelope, `${peer.id} responded with 401, and a later message is in flight`);
           else this.onResponse(peer, envelope, status, response);

@@ -4,7 +4,7 @@ import { readResponseHead } from './peer-stream.js';
 
 export interface PeerCall {
   readonly body: Buffer;
-  /** The sender's identity, which is used if the message is sent on a stream. */
+  /** The head of the stream frame, which identifies the sender. It is used only if the message is sent on a stream. */
   readonly head: string;
   /**
    * Returns the sender's identity and the signature for a plain HTTP request. It is called only in that case, because

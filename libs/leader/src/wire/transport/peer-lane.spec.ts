@@ -48,7 +48,10 @@ describe('PeerLane', () => {
     await new Promise((resolve) => server.close(resolve));
   });
 
-  /** Resolves with the status of the response, or with the failure. */
+  /**
+   * Sends a request, and resolves with the response's status code or the error message. If `anew` is given, it is the
+   * `authorization` header with which the request is resent after a 401.
+   */
   const post = (body: string, anew?: string): Promise<number | string> =>
     new Promise((resolve) =>
       lane.post(

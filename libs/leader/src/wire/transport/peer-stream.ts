@@ -53,7 +53,7 @@ export interface PeerStreamHost {
   readonly group: string;
   readonly self: string;
   readonly secret: Uint8Array;
-  /** Undefined before the member has started. */
+  /** Returns the member's transport, or undefined before the member has started. */
   transport(): HttpPeerTransport | undefined;
   speaker(): Sender;
   failed(error: unknown): void;

@@ -40,7 +40,7 @@ export class CommittedLog implements Checker {
     return this.history.length;
   }
 
-  /** The command texts in order. */
+  /** The data of the committed commands as strings, in log order. */
   get commands(): readonly string[] {
     this.readTexts();
     return [...this.texts.keys()];
@@ -108,7 +108,7 @@ export class CommittedLog implements Checker {
     );
   }
 
-  /** No proposal is appended twice. */
+  /** Checks that no proposal appears twice in the committed log. */
   private checkCommittedOnce(data: Uint8Array): void {
     if (this.commandsSeen.has(data)) {
       throw new PropertyViolation('Committed Once', `command ${textOf(data)} is in the log twice`);

@@ -47,7 +47,7 @@ export class LogMatching implements Checker {
 
 function isSame(left: Entry, right: Entry): boolean {
   if (left === right) return true;
-  // The simulation passes data by reference, so the arrays are almost always identical.
+  // The simulation passes data by reference, so comparing references almost always avoids comparing the contents.
   return left.kind === right.kind && (left.data === right.data || textOf(left.data) === textOf(right.data));
 }
 

@@ -50,12 +50,12 @@ function byKey<I, O>(operations: readonly Operation<I, O>[]): ReadonlyMap<string
 
 interface Configuration<S> {
   readonly state: S;
-  /** The offsets of the operations that have taken effect but have not returned, in ascending order. */
+  /** The indexes of the operations that have taken effect but have not returned, in ascending order. */
   readonly done: readonly number[];
 }
 
 class KeyCheck<S, I, O> {
-  /** The offsets of the operations that have been invoked but have not returned. */
+  /** The indexes of the operations that have been invoked but have not returned. */
   private readonly open = new Set<number>();
   private configurations: Configuration<S>[];
   private visited = 0;

@@ -35,8 +35,8 @@ export const disturbances: readonly Scenario[] = [
   {
     name: 'a leader that reaches only one replica steps down, so that this replica can join the majority',
     run: () => {
-      // Disable priority takeovers. Otherwise, leadership would be offered back to the highest-priority replica, which
-      // the bridge can still reach.
+      // Disable priority takeovers. Otherwise, the one follower that still reaches the old leader could be elected and
+      // offer leadership back to it, because the old leader has the highest priority.
       const raft = { priorityTakeoverStableMs: 0 };
       const cluster = new SimulatedCluster({ seed: 17, priorities: [5, 4, 3, 2, 1], raft });
       const old = cluster.elect();

@@ -41,7 +41,7 @@ export const elections: readonly Scenario[] = [
       const firstOfTerm = a.last?.persist?.sequence ?? 0;
       a.give({ kind: 'stepDown', reason: 'the test requests it' });
       a.tick();
-      // The entry that a wrote as the leader of term 1 becomes durable, but its vote in term 2 is still pending.
+      // The entry that replica `a` wrote as the leader of term 1 becomes durable, but its vote in term 2 does not yet.
       a.give({ kind: 'persisted', sequence: firstOfTerm });
       expectThat(a.status.role === 'candidate', 'a restart would forget term 2, and lead it again with other entries');
       a.persistAll();

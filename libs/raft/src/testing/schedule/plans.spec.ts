@@ -47,7 +47,10 @@ describe('a generated fault plan for the Raft simulator', () => {
 });
 
 describe('shrinking a failing fault plan', () => {
-  /** Fails if the plan still contains both culprit faults, at the time of the later one. */
+  /**
+   * Returns a stub for `runPlan` that reports a failure only if the plan contains all `culprits`. The failure occurs
+   * just after the last of them.
+   */
   function failsWith(culprits: readonly TimedFault[]): (plan: SchedulePlan) => ScheduleOutcome {
     const { report } = runPlan(drawPlan(1, { faultsMs: 10 }));
     return ({ faults }) => {

@@ -40,7 +40,7 @@ export class ClientGateway implements Checker {
     cluster.listeners.push(this);
   }
 
-  /** @returns False if the target process is down. */
+  /** Submits a client's command to the replica `to`. Returns false if that replica's process is down. */
   propose(to: ReplicaId, data: Uint8Array, listener: Listener): boolean {
     const replica = this.cluster.replica(to);
     if (!replica.isUp) return false;

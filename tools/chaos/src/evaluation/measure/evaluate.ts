@@ -28,7 +28,7 @@ export interface EvaluationOptions {
   readonly meanGapMs: number;
   /** The toy list to sell. Default: the store's own. */
   readonly toys?: string | undefined;
-  /** Records the part in which replicas are killed. */
+  /** Records the phase of the evaluation in which replicas are killed. */
   readonly recorder?: Recorder | undefined;
   /** Ends the evaluation early. The measurements so far are still checked and reported. */
   readonly stop: AbortSignal;

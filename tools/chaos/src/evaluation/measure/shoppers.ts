@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { FleetReport, RunReport } from '@toystore/report';
 
 const client = fileURLToPath(new URL('../../../../../apps/client/dist/main.js', import.meta.url));
-/** More requests than a shopper can send during a run. */
+/** The request limit of each shopper. It is too high to be reached during a run. */
 const requestsOfEach = 50_000;
 
 export interface Shopping {

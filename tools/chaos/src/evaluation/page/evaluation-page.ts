@@ -209,7 +209,7 @@ ${table(
   );
 }
 
-/** Explains why the stores have more orders than the headline counts. */
+/** Explains why the stores contain more orders than the number in the page's headline. */
 function orderTotals({ stores, interrupted }: Evaluation, runs: readonly RunReport[]): Markup | undefined {
   const stored = stores.reduce((sum, { verify }) => sum + verify.orders, 0);
   const measured = runs.reduce((sum, { orders }) => sum + orders.placed, 0);

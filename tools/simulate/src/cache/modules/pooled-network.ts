@@ -19,7 +19,10 @@ export interface Traffic {
   readonly leg: 'request' | 'answer';
 }
 
-/** A `lost` message is never sent. A `held` message stays in the pool until a step selects its traffic explicitly. */
+/**
+ * A `lost` message is never sent. A `held` message stays in the pool until a step selects its kind and direction
+ * explicitly.
+ */
 export type Hindrance = 'lost' | 'held';
 
 interface Message extends Traffic {
@@ -77,7 +80,7 @@ export class PooledNetwork {
     };
   }
 
-  /** @param how.of selects only messages of this traffic, including held ones */
+  /** @param how.of restricts the choice to messages of this kind and direction, including held ones */
   deliver(which: number, { stays = false, of }: { readonly stays?: boolean; readonly of?: Traffic } = {}): void {
     const candidates = this.candidates(of);
     const message = candidates[which % candidates.length];
@@ -98,7 +101,9 @@ export class PooledNetwork {
     return this.cuts.has(linkOf(from, to));
   }
 
-  /** Drops or holds all future messages of this traffic between the owner and one frontend. */
+  /**
+   * Drops or holds all future messages of this kind and direction between the cache's owner service and one frontend.
+   */
   hinder(frontend: string, { what, leg }: Traffic, how: Hindrance): void {
     this.hindered.set(`${frontend} ${what} ${leg}`, how);
   }

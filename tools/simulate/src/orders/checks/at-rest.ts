@@ -12,7 +12,7 @@ export function isAtRest(store: Store): boolean {
   if (leader?.hasUnrecordedOrders !== false) return false;
   const members = leader?.raft?.members ?? [];
   return members.every(({ id, kind }) => {
-    // A replica that lost its store must be a voter again.
+    // A `returning` member has lost its disk. The group is not idle until that member is a voter again.
     const applied = kind === 'returning' ? undefined : store.replica(id).machine?.ledger;
     return applied?.hash === ledger.hash && applied.openCount === 0;
   });

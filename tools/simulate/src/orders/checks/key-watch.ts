@@ -8,7 +8,7 @@ interface Moment {
 
 interface EntrySeen {
   readonly index: number;
-  /** Log time, ms. */
+  /** The timestamp of the log entry, in ms. */
   readonly time: number;
   readonly command: OrderCommand;
 }

@@ -49,9 +49,12 @@ export class Truth {
   /** The same costs, by order number. */
   private readonly orderCosts = new Map<number, number | undefined>();
 
-  /** The last entry that restocked each product. */
+  /** For each product, the index of the last catalog log entry that restocked it. */
   private readonly restocks = new Map<string, number>();
-  /** The last entry that restocked each product in a completed round, which all caches have acknowledged. */
+  /**
+   * For each product, the index of the last catalog log entry that restocked it and whose invalidation all caches have
+   * acknowledged.
+   */
   private readonly restocksKnown = new Map<string, number>();
 
   /** The highest term whose debits were executed. */
@@ -204,7 +207,7 @@ export class Truth {
     for (const name of names) this.restocksKnown.set(name, this.restocks.get(name) ?? 0);
   }
 
-  /** The last entry that restocked the product in a completed round. */
+  /** Returns the index of the last catalog log entry that restocked the product in a completed restock round. */
   restockKnown(name: string): number {
     return this.restocksKnown.get(name) ?? 0;
   }

@@ -72,10 +72,13 @@ const leftOpenAt: ReadonlyMap<ProtocolPoint, ProtocolPoint> = new Map([
   ['session opened with open sales', 'sale answer received'],
 ]);
 
-/** A run sells out only one product, and only once. */
+/** The points that a run reaches only once. A restock is one, because a run sells out only one product, once. */
 const reachedOnce: ReadonlySet<ProtocolPoint> = new Set(['restock logged']);
 
-/** The default is the second visit, because the first one happens just after the processes have started. */
+/**
+ * Returns the visit to the point on which a fault is injected by default. That is usually the second, because the first
+ * one happens just after the processes have started.
+ */
 export function usualVisit(point: ProtocolPoint): number {
   return rarePoints.has(point) ? 1 : 2;
 }
@@ -103,7 +106,8 @@ export async function runAtPoint(
   let reached = 0;
   const strike = (at: string): void => hit(store, fault, at);
   points.watch = (visited, at) => {
-    // A term begins with open orders only if the previous leader left some.
+    // A term begins with open orders only if the previous leader left some, so kill a leader while it has an open
+    // order.
     if (visited === leftOpenAt.get(point) && reached < visit && (points.counts.get(visited) ?? 0) % 2 === 0) {
       return restartLater(store, at);
     }
@@ -204,7 +208,7 @@ export interface DirectedChoice {
   readonly seed: number;
   /** The number of seeds for each fault at each point. Default 1. */
   readonly seeds?: number;
-  /** Default: bare. */
+  /** Whether the groups run without Nest (`bare`) or in the whole Nest module. Default: `bare`. */
   readonly host?: HostKind;
   /** Defaults to each point's usual visit. A point that is reached only once always uses that visit. */
   readonly visits?: readonly number[];

@@ -23,7 +23,7 @@ export class Operator {
     const { store } = this;
     const { leader, world } = store;
     if (leader === undefined) return;
-    // Removing a voter while another voter's store is lost could leave no quorum, and that would not be a bug in the
+    // Removing a voter while another voter has lost its disk could leave no quorum, and that would not be a bug in the
     // group.
     const takesAway = kind === 'remove' || kind === 'demote';
     if (takesAway && leader.raft?.members.some(({ id, storeId }) => this.isLost(id, storeId)) === true) return;
@@ -45,8 +45,8 @@ export class Operator {
   }
 
   /**
-   * Whether the group can survive this loss: its current leader must have a stable configuration of at least three
-   * voters, none of them still recovering.
+   * Whether the group can survive the loss of the victim's disk: its current leader must have a stable configuration of
+   * at least three voters, none of them still recovering.
    */
   canLoseStoreOf(victim: string): boolean {
     const { leader, replicas } = this.store;
@@ -58,7 +58,10 @@ export class Operator {
     return !raft.members.some(({ id, kind, storeId }) => kind === 'voter' && this.isLost(id, storeId));
   }
 
-  /** Whether the replica's store differs from the one in the configuration, or will after its next start. */
+  /**
+   * Whether the replica's disk was replaced: its log store id differs from the one in the group's configuration, or
+   * will after its next start.
+   */
   private isLost(id: string, storeId: number): boolean {
     return this.store.replica(id).disk.storeId !== storeId;
   }

@@ -9,7 +9,7 @@ import { keysOfADay, type OrderPlan } from './order-plan.js';
 const [first, second, third] = catalogNames;
 const [longMs, shortMs] = timing.leaseMsChoices;
 
-/** When the first catalog becomes the leader, and when it is re-elected: just before one long lease has passed. */
+/** The times at which catalog 1 becomes the leader and is re-elected. They are just under one long lease apart. */
 const electedMs = 700;
 const againMs = electedMs + longMs - 100;
 const syncMs = 40;

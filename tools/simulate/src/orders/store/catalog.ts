@@ -339,7 +339,10 @@ export class Catalog implements Service {
     return Object.entries(this.store.options.stock).map(([name, quantity]) => ({ name, quantity, priceCents: 100 }));
   }
 
-  /** Raises every price by one cent while this catalog is open. Stops with the faults, so that the store comes to rest. */
+  /**
+   * Periodically raises every price by one cent while this catalog is serving. It stops when the faults end, so that
+   * the store can become idle.
+   */
   private repriceEvery(intervalMs: number): void {
     this.process.after(intervalMs, () => {
       const { run, store } = this;

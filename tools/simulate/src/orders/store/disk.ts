@@ -44,7 +44,10 @@ export class Disk {
     });
   }
 
-  /** The id of the member's current store, which is 0 for the first. It is also available while the store is closed. */
+  /**
+   * The id of the member's current log store, which is 0 for the first. It is also available while the log store is
+   * closed.
+   */
   get storeId(): number {
     return this.isReplaced ? Number.NaN : (this.log.durableState().storeId ?? 0);
   }

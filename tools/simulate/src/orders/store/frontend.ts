@@ -137,7 +137,8 @@ export class Frontend implements Service {
       if (!hasResponded)
         store.world.violate('Liveness', `${name} has not responded to the order of ${key} by its deadline`);
     };
-    // Wait in two steps, because after a pause all overdue timers fire at the same moment.
+    // Wait in two steps, because after a pause all overdue timers fire at the same moment, and the check could run
+    // before the response.
     process.after(timing.orderDeadlineMs + responseSlackMs / 2, () => void process.after(responseSlackMs / 2, check));
     return () => {
       hasResponded = true;

@@ -55,7 +55,7 @@ export function groupDirectory(store: Store, process: VirtualProcess, found: Fou
         return { kind: 'failed', why: (error as Error).message };
       }
     },
-    // Hints are only advisory: a member checks them against its own state.
+    // The simulation sends no hints. They are only advisory, because a member checks them against its own state.
     hint: () => Promise.resolve(undefined),
     close: () => Promise.resolve(),
   };

@@ -59,7 +59,10 @@ export class Store {
   readonly happened = new Map<StoreEvent, number>();
   /** The processes that had to be upgraded, because the log requires the current release. */
   private readonly upgraded = new Set<string>();
-  /** Replicas that may have been outside the group for a while, so that their release was not checked. */
+  /**
+   * The replicas that may have been outside the group for a while. Only these may encounter a log entry that their
+   * release cannot read.
+   */
   readonly mayHaveLeft = new Set<string>([spareName]);
   /** Whether the period of faults is over. */
   hasHealed = false;

@@ -5,7 +5,10 @@
 export const timing = {
   /** Each incarnation of the catalog uses one of these lease durations. */
   leaseMsChoices: [800, 400],
-  /** The frontends' own setting. A catalog with shorter leases requests more frequent heartbeats. */
+  /**
+   * The heartbeat interval that the frontends are configured with. A catalog with shorter leases requests more frequent
+   * heartbeats.
+   */
   leaseHeartbeatMs: 200,
   heartbeatsPerLease: 4,
   deliveryTimeoutMs: 150,

@@ -29,7 +29,7 @@ export function describePaperMessage(message: Message): MessageDescription {
   };
 }
 
-/** Entries by their terms, as the paper's figures show them. */
+/** Formats log entries as the list of their terms, as the figures of the Raft paper show them. */
 export function entriesText(entries: readonly LogEntry[]): string {
   if (entries.length === 0) return '[]';
   const terms = entries.slice(-termsShown).map((entry) => shown(entry?.term));

@@ -9,7 +9,6 @@ export class ProgressWatch {
   private readonly reached = new Map<string, string>();
   private lastProgress: { readonly atMs: number; readonly what: string } | undefined;
 
-  /** @param json the message */
   sent(from: string, to: string, json: string): void {
     this.lastSent.set(`${from} → ${to}`, json);
   }

@@ -28,7 +28,7 @@ import type { Translation } from './translation.js';
 /** A student's code, as one run of a schedule sees it. */
 export interface StudentProgram {
   createNode(host: Host): RaftNode;
-  /** Every call into the code goes through here. @param what names the call for a verdict. */
+  /** Wraps every call into the student's code. @param what describes the call for a failure message. */
   call<T>(what: () => string, run: () => T): T;
 }
 
@@ -193,7 +193,7 @@ export class StudentCore implements SimulatedCore {
     this.actions.push({ from, to, message: this.translation.toCoreMessage(from, message, json) });
   }
 
-  /** Writes what differs from the last save. */
+  /** Writes the parts of the state that have changed since the last save. */
   private save(state: PersistentState): void {
     const { saved, options } = this;
     checkState(options.id, state);

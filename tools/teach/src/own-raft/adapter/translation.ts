@@ -40,7 +40,7 @@ export class Translation {
     return { term, command: this.names.get(data) ?? null };
   }
 
-  /** @param json what the receiver gets. */
+  /** @param json the serialized message, which the receiving node gets. */
   toCoreMessage(from: string, message: Message, json: string): CoreMessage {
     const translated = this.translate(from, message);
     this.originals.set(translated, json);

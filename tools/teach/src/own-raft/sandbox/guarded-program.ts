@@ -38,7 +38,7 @@ export class GuardedProgram implements StudentProgram {
     try {
       const result = run();
       if (!types.isPromise(result)) return result;
-      // The verdict below is reported however the promise settles.
+      // Prevent an unhandled rejection. Returning a promise is itself the violation, however it settles.
       result.catch(() => undefined);
       return broken('Interface', `${what()} returns a promise, and must be synchronous`);
     } catch (error) {

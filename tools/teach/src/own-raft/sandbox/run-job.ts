@@ -45,7 +45,7 @@ const shrinkRunsMax = 100;
  */
 const calmLeadersMax = 2;
 
-/** Figure 2 has no reads: a read is a command like any other. */
+/** A workload without read operations, because figure 2 of the Raft paper treats a read like any other command. */
 const commandsOnly: typeof countedLogs = {
   ...countedLogs,
   operation(prng, about) {

@@ -67,7 +67,8 @@ export class StudentFiles {
         filename: file,
         swcrc: false,
         sourceMaps: true,
-        // Without define semantics a field's initializer may use a parameter property, such as the host.
+        // With `useDefineForClassFields` off, a field's initializer may use a constructor parameter property, such as
+        // `host`.
         jsc: { parser: { syntax: 'typescript' }, target: 'es2022', transform: { useDefineForClassFields: false } },
         module: { type: 'commonjs' },
       });

@@ -26,7 +26,7 @@ const inFlightMax = 20_000;
 /** The nodes of a scenario, and a network that delivers nothing by itself. */
 export class Group {
   ids: readonly string[] = [];
-  /** The time of the recording. Each node has a clock of its own. */
+  /** The scenario's time, which the recording uses for its timestamps. Each node has a separate clock. */
   elapsedMs = 0;
   progress = new ProgressWatch();
   private readonly prng = new Prng(1);
@@ -82,7 +82,7 @@ export class Group {
     this.recorder?.note(text);
   }
 
-  /** Fails the scenario with its own rule. */
+  /** Unless the condition holds, fails the scenario as a violation of the rule that it tests. */
   expect(condition: boolean, otherwise: string): void {
     if (!condition) this.fail(otherwise);
   }

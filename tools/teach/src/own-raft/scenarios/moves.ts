@@ -3,7 +3,7 @@ import type { AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply }
 import type { Group, Sent } from './group.js';
 import { electionTimeoutMs } from './machine.js';
 
-/** A node must start an election within two timeouts. The rest is tolerance. */
+/** A node must start an election within two election timeouts. This limit is twice that, for tolerance. */
 export const electionStartMsMax = 4 * electionTimeoutMs;
 const exchangesMax = 60;
 

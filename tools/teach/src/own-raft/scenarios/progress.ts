@@ -10,7 +10,7 @@ const timeoutsMax = 20;
 /** Each round uses different random timeouts. */
 const rounds = 5;
 
-/** Runs sets of nodes that can reach only their own set. A message takes one tick. */
+/** Runs a partitioned group, in which a node reaches only the nodes on its own side. A message takes one tick. */
 function run(group: Group, sides: readonly (readonly string[])[], untilMs: number, isDone: () => boolean): boolean {
   while (group.elapsedMs < untilMs && !isDone()) {
     group.elapsedMs += tickMs;

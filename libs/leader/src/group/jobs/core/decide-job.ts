@@ -39,7 +39,10 @@ export interface JobPolicy {
 export interface HandlerPolicy {
   /** How many of its schedules may run at the same time in the whole group. */
   readonly concurrency: number;
-  /** True without `catchUpMs`: a one-off run, and any run that has waited for a slot, starts however late it is. */
+  /**
+   * True if `catchUpMs` is not set. A one-off run, and any run that has waited for a concurrency slot, then starts
+   * however late it is.
+   */
   readonly alwaysRunsOnce: boolean;
   /** Replaces the default of `overrunsMaxOf`, so that the simulator reaches the limit with few schedules. */
   readonly overrunsMax?: number;
@@ -83,19 +86,19 @@ export interface JobInputs {
   readonly runningAt: number;
   /** True if a call of the method has not settled in this process, even if its row already has an outcome. */
   readonly isBusy: boolean;
-  /** True if that call has timed out. */
+  /** True if a call of the job's method in this process has timed out and has not settled. */
   readonly isOverrunning: boolean;
   /** The handler's concurrency allows this schedule to start. */
   readonly hasSlot: boolean;
-  /** The group is below its limit of schedules. */
+  /** True if the group has fewer schedules than its limit, so another one may be added. */
   readonly hasRoom: boolean;
   readonly requests: readonly JobRequest[];
 }
 
 export interface JobDecision {
-  /** Undefined if the record stays as it is. */
+  /** The change to the job's record, or undefined if the record stays as it is. */
   readonly change: JobChange | undefined;
-  /** The row for which the method must be called once the change is applied. */
+  /** The run that this decision starts, if any. The job's method must be called for it once the change is applied. */
   readonly started: StoredRow | undefined;
   readonly answers: readonly JobResponse[];
   /** True if a run is ready to start, but its handler has reached the concurrency limit. */
@@ -203,8 +206,9 @@ function settlePause(draft: JobDraft): void {
 
 function settleAttempt(draft: JobDraft, { ended, runningAt, declared }: JobInputs): void {
   if (draft.running === undefined) return;
-  // Later due times stay pending: if the owner turns out to be dead, the newest one is caught up. A one-off run stays
-  // pending too, because a method may schedule its own next run.
+  // Record the due times that passed while the attempt was known to be running as missed. Later ones stay pending, so
+  // that the newest is caught up if the attempt's process turns out to be dead. A one-off run stays pending too,
+  // because a method may schedule its own next run.
   if (!draft.isOneOff)
     draft.miss(
       Math.min(runningAt, draft.now),
@@ -258,8 +262,8 @@ function settleDueTimes(draft: JobDraft, { declared, isBusy }: JobInputs): void 
   if (declared.isStopped && !isHeld) return draft.miss(now, 'stopped');
   if (isBusy && !isOneOff && !isHeld) return draft.miss(now, 'still running');
   if (draft.running !== undefined) return;
-  // A one-off run waits for the retries of the previous run, whose method may have scheduled it. A retry schedules it
-  // again, which would otherwise repeat it or replace its successor.
+  // A one-off run waits for the retries of the previous run, whose method may have scheduled it. A retry would schedule
+  // it again, and so repeat it or replace the run that it has scheduled in turn.
   if (isOneOff && draft.state.open.some(({ key, attempt }) => key === undefined && attempt > 0)) return;
   const servingSince = Math.round(now - declared.servedMs);
   const newest = lastDueTime(draft.calendar, { first: draft.nextDueAt, through: now });

@@ -7,7 +7,10 @@ import { type Span, spanFrom, withRun } from './run-spans.js';
 
 /** If more due times than this are missed together, they share one row, so that an outage does not fill the history. */
 const missedRowsMax = 10;
-/** The most due times that are counted for one row. It bounds the work of a leader that finds years of missed times. */
+/**
+ * The maximum number of missed due times that are counted for one history row. It bounds the work of a leader that
+ * finds years of missed times.
+ */
 const countedMax = 1000;
 
 export interface AttemptEnd {
@@ -21,8 +24,8 @@ export interface AttemptEnd {
 }
 
 /**
- * A job's next state while the leader is deciding it. No method advances `settledAt` past a due time without giving it
- * a row.
+ * A job's next state while the leader is deciding it. No method advances `settledAt` past a due time without recording
+ * a row for that time.
  */
 export class JobDraft {
   state: JobState;
@@ -132,8 +135,8 @@ export class JobDraft {
   }
 
   /**
-   * Records as missed every due time up to and including `through` that has no row yet. A pause with `hold` does not
-   * miss a one-off run.
+   * Records as missed every due time up to and including `through` that has no row yet. During a pause with `hold`, a
+   * one-off run stays pending instead.
    */
   miss(through: number, reason: MissedReason): void {
     if (this.state.problem !== undefined || (reason === 'paused' && this.isHeld && this.isOnce)) return;

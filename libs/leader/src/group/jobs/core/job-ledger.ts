@@ -17,7 +17,7 @@ import { type Span, spanFrom } from './run-spans.js';
  * The limit for the combined history of all jobs of a group. It is needed because every snapshot contains the history.
  */
 const historyBytesMax = 16 * 2 ** 20;
-/** Added to the limit for each schedule of a handler, so that each keeps its last rows. */
+/** Added to `historyBytesMax` for each schedule of a handler, so that each schedule keeps its newest history rows. */
 const bytesPerSchedule = 1024;
 /**
  * The share of the limit that remains after trimming. Trimming visits every job, so it frees extra space in order to
@@ -25,7 +25,10 @@ const bytesPerSchedule = 1024;
  */
 const trimmedShare = 0.9;
 const keysMax = 10_000;
-/** The number of slots whose results are remembered. A caller collects its results as soon as they are applied. */
+/**
+ * The number of slots of the request log whose responses are remembered. A caller collects its responses as soon as its
+ * slot is applied.
+ */
 const resultsMax = 1024;
 /**
  * The record name under which a snapshot stores the request log's position among the idempotency keys. No job can have

@@ -43,12 +43,12 @@ export interface StoredRow {
 }
 
 /**
- * What a run keeps of the schedule that it came from. It is copied only when that schedule changes, so that an entry
- * usually contains the data once.
+ * The properties of the schedule that created a run. They are copied to the run only when that schedule changes, so
+ * that a log entry usually contains the payload only once.
  */
 interface RunOrigin {
   readonly data?: string | undefined;
-  /** Later due times do not end the retries of a one-off run. */
+  /** Set if the run came from a one-off schedule. Later due times do not end the retries of such a run. */
   readonly isOneOff?: true | undefined;
   /** The schedule was removed during the attempt, so no retry follows even if it has been created again. */
   readonly isUnscheduled?: true | undefined;
@@ -107,11 +107,14 @@ export interface JobState {
   /** Set once the `pauseJobs` option has paused this job. See `InitialPause`. */
   readonly initialPause?: string | undefined;
   /**
-   * When a handler's last pause ended. On a one-off schedule, it is the handler's value at the time of scheduling: that
-   * pause was already over, so it does not affect the run.
+   * On a handler's record, when its last pause ended. On a one-off schedule, a copy of the handler's value from when
+   * the run was scheduled, which shows that this pause was already over and does not affect the run.
    */
   readonly resumedAt?: number | undefined;
-  /** When the last pause with `hold` ended. The lateness of the runs that it kept counts from then. */
+  /**
+   * When the last pause with `hold` ended. The lateness of the runs that waited during that pause counts from this
+   * time.
+   */
   readonly heldUntil?: number | undefined;
   /** A schedule's payload, as JSON. */
   readonly data?: string | undefined;

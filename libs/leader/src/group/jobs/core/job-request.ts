@@ -5,7 +5,10 @@ import type { StoredRow } from './job-record.js';
 import { type JobTarget, recordName } from './record-name.js';
 import { changesDueTimes, removeSchedule, replaceSchedule } from './replace-schedule.js';
 
-/** The limit for a job's unfinished rows. It is low because each change of a job contains all of them. */
+/**
+ * The maximum number of unfinished runs of one job. It is low because each change of the job in the log contains all of
+ * them.
+ */
 const openRowsMax = 16;
 
 interface RunRequest {
@@ -15,7 +18,10 @@ interface RunRequest {
   readonly trace?: StoredRow['trace'];
 }
 
-/** A cancellation identifies its row, so that a repeated request cannot cancel a later run. */
+/**
+ * A request to cancel a run. It identifies the run by due time and key, so that a repeated request cannot cancel a
+ * later run.
+ */
 interface CancelRequest {
   readonly kind: 'cancel';
   readonly dueAt: number;
@@ -83,8 +89,8 @@ export interface RequestContext {
 }
 
 /**
- * Applies a request to the draft. The response is valid once the draft's entry is applied. The caller carries out an
- * accepted `remove`.
+ * Applies a request to the draft. The response is valid once the draft's entry is applied. For an accepted `remove`
+ * request, `decideJob` deletes the record.
  */
 export function decideRequest(draft: JobDraft, request: JobRequest, context: RequestContext): JobResponse {
   if (request.kind === 'schedule') return schedule(draft, request, context);

@@ -18,10 +18,13 @@ export function changesDueTimes(draft: JobDraft, schedule: Schedule): boolean {
   return schedule.kind === 'once' && draft.state.nextDueAt === null && draft.wasMissed(schedule.at);
 }
 
-/** Replaces everything of a handler's schedule that has not started. A run that has started keeps its data. */
+/**
+ * Replaces the timing and the payload of a handler's schedule. A run that has already started keeps its old payload.
+ */
 export function replaceSchedule(draft: JobDraft, { schedule, data, isOwn, catchUpMs }: Replacement): void {
   if (!changesDueTimes(draft, schedule) && data === draft.state.data && draft.state.problem === undefined) return;
-  // The data of a moved one-off run is meant for its new time, so it must not reach a manual run that is waiting now.
+  // If a one-off run is moved to another time, the new payload is meant for that time. A manual run that is already
+  // waiting keeps the old payload.
   const isMoved = schedule.kind === 'once' && changesDueTimes(draft, schedule);
   keepOrigins(draft, ({ attempt, key }) => attempt > 0 || (isMoved && key !== undefined));
   draft.set({ data, isUnscheduled: undefined });

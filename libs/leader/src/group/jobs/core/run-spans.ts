@@ -1,6 +1,8 @@
 import type { Calendar } from '../calendar/schedule.js';
 
-/** A period from one run to another, both included. Every due time within it has had its outcome. */
+/**
+ * A range of due times, from one run's to another's, both included. Every due time within it already has an outcome.
+ */
 export type Span = readonly [from: number, through: number];
 
 /**

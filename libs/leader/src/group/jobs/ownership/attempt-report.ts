@@ -3,14 +3,14 @@ import type { JobLedger } from '../core/job-ledger.js';
 import { type EntryId, type StoredRow, isSameEntry, runningRowOf } from '../core/job-record.js';
 
 export interface AttemptId {
-  /** The record's name. */
+  /** The name of the job's record in the ledger. See `recordName`. */
   readonly name: string;
   readonly start: EntryId;
 }
 
 export type ReportedEnd = AttemptId & AttemptEnd;
 
-/** A report from a process that owns attempts to the leader. It may be lost, delayed or delivered twice. */
+/** A report to the leader from a process that runs job attempts. It may be lost, delayed or delivered twice. */
 export interface AttemptReport {
   readonly kind: 'attempts';
   readonly bootId: string;

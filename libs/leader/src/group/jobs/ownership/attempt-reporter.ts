@@ -3,7 +3,7 @@ import type { AttemptReport, ReportedEnd } from './attempt-report.js';
 import type { OwnAttempts } from './own-attempts.js';
 
 const heartbeatMs = 2000;
-/** The pause between two reports, so that ends are batched and a failing leader is not flooded. */
+/** The pause between two reports, so that the outcomes of attempts are batched and a failing leader is not flooded. */
 const pauseMs = 100;
 const endsMax = 100;
 
@@ -15,7 +15,7 @@ interface ReporterPorts {
 
 /** Reports this process's open attempts and their outcomes while another process leads, or none does. */
 export class AttemptReporter {
-  /** Undefined while this process leads. */
+  /** The newest known term. Undefined while this process leads. */
   private term: number | undefined;
   private delivered = new WeakSet<ReportedEnd>();
   private heartbeatAt = 0;

@@ -7,8 +7,8 @@ import { type AttemptId, type AttemptReport, type ReportedEnd, isClosed, keyOf }
 const silenceMsMax = 30_000;
 const probeEveryMs = 500;
 /**
- * The most that one inquiry adds to an owner's silent time. A stall of the leader itself must not count against the
- * owner.
+ * The maximum that one probe adds to the time for which an attempt's owner has been silent, in ms. A stall of the
+ * leader itself must not count against the owner.
  */
 const countedMsMax = 2000;
 
@@ -48,7 +48,7 @@ interface Watched {
 export class OtherOwners {
   private readonly ends = new Map<string, ReportedEnd>();
   private watched = new Map<string, Watched>();
-  /** Undefined while this process does not lead. */
+  /** The term in which this process leads, or undefined while it does not lead. */
   private term: number | undefined;
 
   constructor(private readonly ports: OtherOwnersPorts) {}

@@ -7,7 +7,7 @@ import { type AttemptId, type ReportedEnd, isClosed, keyOf, rowOf } from './atte
 
 /** An attempt whose start is committed. */
 export interface StartedAttempt {
-  /** The record's name. */
+  /** The name of the job's record in the ledger. See `recordName`. */
   readonly name: string;
   readonly row: StoredRow;
   /** The schedule's payload, as JSON. */

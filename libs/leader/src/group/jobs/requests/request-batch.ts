@@ -4,7 +4,7 @@ import type { JobRequest } from '../core/job-request.js';
 /** The limits of a batch. It must fit into one log entry, and into the body limit of an application's JSON parser. */
 export const batchRequestsMax = 64;
 const batchCharactersMax = 24_000;
-/** Allows for the names of a request's fields, its schedule and its trace headers. */
+/** The estimated size of a request's field names, schedule and trace headers, in characters. */
 const charactersPerRequest = 200;
 
 /** The requests in one slot of the request log. */
@@ -17,8 +17,9 @@ export interface StoredBatch extends RequestPosition {
 }
 
 /**
- * Returns how many of the leading requests a leader can decide in one entry, with the same effect as one after the
- * other. The decision about a schedule reads its handler's record, so a batch never has requests for both.
+ * Returns how many requests from the start of the list a leader can decide in one entry, with the same effect as
+ * deciding them one after the other. The decision about a schedule reads its handler's record, so a batch never has
+ * requests for both a handler and its schedules.
  */
 export function batchLength(requests: Iterable<JobRequest>): number {
   const isForSchedules = new Map<string, boolean>();

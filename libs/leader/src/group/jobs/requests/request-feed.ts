@@ -46,7 +46,7 @@ interface Place {
  * run, and accepts no other request, until it has applied everything that was stored before its term.
  */
 export class RequestFeed {
-  /** Undefined until the server has responded. */
+  /** The read position in the request log. Undefined until the server has responded. */
   private place: Place | undefined;
   private unapplied: readonly StoredBatch[] = [];
   /** Requests that instances of the previous release sent directly. They wait until the stored backlog is applied. */
@@ -66,7 +66,10 @@ export class RequestFeed {
     this.wake();
   }
 
-  /** Passes on a request that was not stored, but never ahead of the backlog. */
+  /**
+   * Passes a request that arrived directly to the scheduler, but only after the backlog of stored requests has been
+   * applied.
+   */
   request(...call: Parameters<JobScheduler['request']>): void {
     if (this.scheduler.hasBacklog) this.deferred.push(call);
     else this.scheduler.request(...call);
@@ -117,7 +120,8 @@ export class RequestFeed {
     if (last === undefined) return this.read(place);
     this.unapplied = this.unapplied.slice(batches.length);
     const stored = batches.flatMap(({ requests }) => requests);
-    // The caller may run a later release, with requests that this one does not know.
+    // Validate the requests, because the process that stored them may run a later release with kinds that this release
+    // does not know.
     const invalid = new Map(stored.flatMap((request) => problemOf(request)));
     const valid = stored.filter((request) => !invalid.has(request));
     const responseTo = (request: JobRequest, responses: readonly JobResponse[]): JobResponse =>
@@ -162,7 +166,9 @@ export class RequestFeed {
   }
 }
 
-/** Returns the leading batches that together form a valid batch. The first one is always included. */
+/**
+ * Returns as many batches from the start of the list as can be decided in one entry. The first one is always included.
+ */
 function leadingBatches(batches: readonly StoredBatch[]): readonly StoredBatch[] {
   let room = batchLength(batches.flatMap(({ requests }) => requests));
   const count = batches.findIndex(({ requests }) => (room -= requests.length) < 0);

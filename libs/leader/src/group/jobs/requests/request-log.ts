@@ -29,10 +29,11 @@ interface StoredRecord {
 
 /**
  * The log `<group>.requests` on the group's server. Every instance appends its job requests to it, and the leader reads
- * them. It is separate from the reports, because release 0.2.0 trims those whether or not they have been read.
+ * them. It is separate from the log of attempt reports, because release 0.2.0 trims that log whether or not it has been
+ * read.
  *
- * Each slot's id begins with the log's id. A position in the ledger therefore says nothing about the request log of
- * another server, to which the group may have been moved.
+ * Each slot's id begins with the log's id. A position that the ledger has recorded therefore does not apply to the
+ * request log of another server, to which the group may have been moved.
  */
 export class RequestLog implements RequestSource {
   private readonly log: SideLog;

@@ -13,7 +13,10 @@ const tryAgainMs = 50;
 export type Delivery = { readonly receipt: Promise<JobReceipt> } | { readonly error: unknown };
 
 interface Routes {
-  /** Makes one attempt to deliver a batch, and returns a result for each request. A rejection applies to all of them. */
+  /**
+   * Makes one attempt to deliver a batch, and returns a result for each request. If the promise rejects, its error
+   * applies to all requests.
+   */
   deliver(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]>;
   /** Returns the error for a request that certainly had no effect before its deadline. */
   explain(request: JobRequest, error: NoLeaderError): LeaderError;
@@ -64,7 +67,8 @@ export class RequestOutbox {
   }
 
   /**
-   * The deadline counts from this call, so that requests in a long queue do not fail while the leader makes progress.
+   * The deadline counts from when the batch is sent, and not from when its requests were queued, so that requests in a
+   * long queue do not fail while the leader makes progress.
    */
   private async sendBatch(batch: readonly Call[]): Promise<void> {
     const { ports, config } = this.replica;
@@ -78,7 +82,7 @@ export class RequestOutbox {
     }
     if (open.length === 0) return;
     const cause = open[0]?.lastFailure;
-    // If no leader was reached at all, the calls that have waited just as long fail too.
+    // If no leader was reached at all, also fail the queued calls that were already waiting when this batch was sent.
     const isStalled = open.length === batch.length && open.every(({ unknownOutcome }) => unknownOutcome === undefined);
     const overdue = isStalled ? [...this.waiting].filter(({ calledAt }) => calledAt <= began) : [];
     for (const call of [...open, ...overdue]) {

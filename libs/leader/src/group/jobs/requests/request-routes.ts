@@ -14,9 +14,9 @@ export interface RequestRoutePorts {
   readonly replica: GroupReplica;
   /** The keep-alive connections to the other members. */
   calls(): GroupCalls;
-  /** Undefined with embedded Raft. */
+  /** Stores requests on PostgreSQL or etcd. Undefined with embedded Raft. */
   readonly stored: StoredRequests | undefined;
-  /** Handles a request in this process, which leads. */
+  /** Handles a request locally. It is called when this process is the leader. */
   take(request: JobRequest, timeoutMs: number): Promise<JobReceipt>;
 }
 
@@ -46,7 +46,10 @@ export class RequestRoutes {
     return receipts.map((receipt) => (receipt instanceof Error ? { error: receipt } : this.applied(receipt, deadline)));
   }
 
-  /** Names the cause if the previous release leads on a server, but cannot be reached at its address. */
+  /**
+   * Returns a more specific error if the leader runs the previous release on PostgreSQL or etcd, and cannot be reached
+   * at its address.
+   */
   explain({ job }: JobRequest, error: NoLeaderError): LeaderError {
     const { replica, stored } = this.ports;
     const isLed = stored?.isLedByEarlierRelease === true && replica.leaderRef() !== undefined;

@@ -12,7 +12,10 @@ import { rejectionOf } from './request-errors.js';
 import type { RequestLog } from './request-log.js';
 import type { Delivery } from './request-outbox.js';
 
-/** How long a group may be without a leader before callers stop waiting for one. It covers a start and a transfer. */
+/**
+ * How long a group may be without a leader before callers stop waiting for one. It is long enough for the election at
+ * startup and for a leadership transfer.
+ */
 const electionMs = 1500;
 const pollMs = 100;
 

@@ -1,6 +1,6 @@
 import type { HandlerPolicy } from '../core/decide-job.js';
 
-/** How one schedule uses its handler's slots. */
+/** How one schedule uses the concurrency slots of its handler. */
 export interface SlotUse {
   readonly isRunning: boolean;
   /** A call has timed out and has not settled. */
@@ -12,7 +12,10 @@ export interface SlotUse {
 
 const defaultOverrunsMax = 100;
 
-/** How many timed-out calls of a handler take no slot. The limit bounds the memory and connections that they hold. */
+/**
+ * Returns how many timed-out calls of a handler may keep running without occupying a concurrency slot. The limit bounds
+ * the memory and connections that they hold.
+ */
 export function overrunsMaxOf({ concurrency, overrunsMax }: HandlerPolicy): number {
   return overrunsMax ?? Math.max(defaultOverrunsMax, concurrency);
 }

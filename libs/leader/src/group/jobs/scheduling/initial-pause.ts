@@ -13,8 +13,8 @@ export class InitialPause {
   private readonly settled = new Set<string>();
 
   /**
-   * @param mark - Undefined without the option. It differs between environments, so that the marks in a copy of another
-   * environment's database do not count.
+   * @param mark - The value that marks a record as paused by `pauseJobs`, or undefined if that option is not set. It
+   * differs between environments, so that the marks in a copy of another environment's database do not count.
    * @param announce - Called with the jobs that are about to be paused.
    */
   constructor(

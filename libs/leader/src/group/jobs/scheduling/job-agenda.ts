@@ -44,7 +44,7 @@ export class JobAgenda {
     return this.active.size < this.schedulesMax;
   }
 
-  /** The oldest retired schedule, if there are too many. */
+  /** The oldest retired schedule (one with no runs left), if there are more than `schedulesMax` of them. */
   get surplus(): string | undefined {
     return this.retired.size > this.schedulesMax ? this.retired.values().next().value : undefined;
   }

@@ -66,7 +66,10 @@ export interface SchedulerPorts {
 /** Requests from the request log, which are decided in one entry. */
 interface StoredRequests {
   readonly requests: readonly JobRequest[];
-  /** Returns what the entry records about the requests. */
+  /**
+   * Returns the data that the log entry records about the requests: their position in the request log and the
+   * responses.
+   */
   receipt(responses: readonly JobResponse[]): AppliedRequests;
   applied(responses: readonly JobResponse[]): void;
 }
@@ -275,7 +278,8 @@ export class JobScheduler {
       if (name === undefined) break;
       this.decide(round, name);
     }
-    // Schedules that wait for a slot have their own budget, so that a backlog of due times does not leave slots empty.
+    // Schedules that wait for a concurrency slot may fill the entry to twice its usual limits, so that a backlog of due
+    // times does not leave slots empty.
     for (const { job, handler } of handlers) {
       const slots = agenda.slotsOf(job);
       for (let name = slots.next; name !== undefined && isBelow(2) && !held.has(job); name = slots.next) {
@@ -402,7 +406,10 @@ export class JobScheduler {
     this.agenda.add(this.inDueOrder(recordName({ job, id: '' })));
   }
 
-  /** Lists the records with a prefix, so that waiting runs keep their order under a new leader and after a pause. */
+  /**
+   * Returns the record names that start with `prefix`, sorted by due time, so that waiting runs keep their order under
+   * a new leader and after a pause.
+   */
   private inDueOrder(prefix: string): string[] {
     const records = [...this.ports.ledger.jobs].filter(([name]) => name.startsWith(prefix));
     return records

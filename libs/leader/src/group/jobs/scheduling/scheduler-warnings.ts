@@ -5,7 +5,10 @@ import { type HandlerSlots, overrunsMaxOf } from './handler-slots.js';
 
 const longWaitMs = 10_000;
 const repeatWaitAfterMs = 300_000;
-/** A count is logged when it has not grown for `quietMs`, or at the latest after `repeatCountAfterMs`. */
+/**
+ * Similar warnings are counted and logged as one line, once the count has not grown for `quietMs`, or at the latest
+ * after `repeatCountAfterMs`.
+ */
 const quietMs = 500;
 const repeatCountAfterMs = 60_000;
 
@@ -16,11 +19,14 @@ interface Tally {
   readonly message: (count: number) => string;
 }
 
-/** Logs why runs wait, are dropped or cannot be evaluated. The number of lines does not grow with that of schedules. */
+/**
+ * Logs why runs wait, are dropped or cannot be evaluated. The number of log lines does not grow with the number of
+ * schedules.
+ */
 export class SchedulerWarnings {
   private readonly tallies = new Map<string, Tally>();
   private readonly loggedAt = new Map<string, number>();
-  /** The records whose problem has been counted. */
+  /** The names of the records that cannot be evaluated and have already been counted in a warning. */
   private readonly broken = new Set<string>();
 
   constructor(private readonly ports: { readonly clock: Clock; warn(text: string): void }) {}
@@ -51,7 +57,7 @@ export class SchedulerWarnings {
     );
   }
 
-  /** Logs the counts that are complete. Call it regularly. */
+  /** Logs the counted warnings that are due (see `quietMs`). Call it regularly. */
   review(): void {
     const now = this.ports.clock.now();
     for (const [topic, { count, firstAt, lastAt, message }] of this.tallies) {
@@ -87,7 +93,7 @@ export class SchedulerWarnings {
       );
   }
 
-  /** Logs the remaining counts at the end of the term. */
+  /** Logs the remaining counted warnings at the end of the term. */
   flush(): void {
     for (const { count, message } of this.tallies.values()) this.ports.warn(message(count));
     this.tallies.clear();

@@ -14,7 +14,10 @@ export interface Call {
   readonly name: string;
   readonly run: StoredRow;
   readonly data: string | undefined;
-  /** The true simulated time of the call. All times in this file are true times, except those in rows. */
+  /**
+   * The simulation's global time of the call. All times in this file are global times, except those in rows, which come
+   * from a leader's clock.
+   */
   readonly at: number;
   readonly boot: Boot;
   hasReturned: boolean;
@@ -50,7 +53,7 @@ export class JobChecks {
   readonly schedules = new ScheduleChecks(this.ledger);
   /** True once a member that started from an earlier release's snapshot has been the leader. */
   mayForgetKeys = false;
-  /** The same ledger without a limit on the history. */
+  /** Like `ledger`, but without a limit on the history. */
   private readonly everything = new JobLedger();
   private readonly expectations = new Map<string, Expected>();
 
@@ -125,8 +128,8 @@ export class JobChecks {
   agrees(member: string, ledger: JobLedger, { hasHistory }: { readonly hasHistory: boolean }): void {
     for (const [name, { state, history }] of this.ledger.jobs) {
       const own = ledger.jobs.get(name);
-      // A member without the history cannot learn of a schedule that has no due time, because that schedule no longer
-      // changes.
+      // A member that lost its job records learns of a schedule only when it changes. A schedule without due times
+      // never changes, so it may be missing.
       if (own === undefined && !hasHistory && targetOf(name).id !== undefined) continue;
       const isEqual = (one: unknown, other: unknown): boolean =>
         one === other || JSON.stringify(one) === JSON.stringify(other);
@@ -152,7 +155,8 @@ export class JobChecks {
       for (const row of state?.open ?? []) assertionsOn(name, row)(false, 'One Outcome', 'has no final outcome');
       if (isOneOffId(id)) checkOnce(name, state?.schedule, history);
       else checkDueTimes(expectation, history, calm.until);
-      // Schedules compete for slots and a blocking job stalls the others, so these may run less often.
+      // A job that blocks its process stalls the others, and schedules compete for concurrency slots. In those cases it
+      // is enough that any job has run.
       const isHindered = this.plan.jobs.some(({ blocks }) => blocks);
       const runs =
         expectation.job.handler === undefined && !isHindered ? [expectation] : [...this.expectations.values()];

@@ -41,14 +41,17 @@ export type Fault = { readonly atMs: number } & (
 export interface JobPlan {
   readonly seed: number;
   /**
-   * Plans deploy other releases only with exact clocks. Otherwise, no one could know when a leader ran a job without
-   * recording it.
+   * How accurate the members' wall clocks are. A plan deploys other releases only with exact clocks, because the checks
+   * could not otherwise determine when a leader ran a job without recording it.
    */
   readonly clocks: 'exact' | 'seconds off' | 'years off';
   readonly commitMsMax: number;
   /** How reports reach the leader: by a call to it, or through a log on the server. */
   readonly reports: 'direct' | 'stored';
-  /** Runs and stalls may last longer than an owner may be silent, and some deaths cannot be detected. */
+  /**
+   * If true, runs and freezes may outlast the timeout for a silent process, and the death of a process may be
+   * undetectable.
+   */
   readonly isSlow: boolean;
   /** The version of the application with which all members start. */
   readonly firstVersion: 0 | 1;

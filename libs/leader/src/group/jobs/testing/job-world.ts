@@ -192,8 +192,8 @@ class JobWorld implements SimulatedEnvironment {
   }
 
   /**
-   * Only C takes snapshots while on an earlier release. If all members did, the job records would be lost and could not
-   * be checked.
+   * Only the member `C` takes snapshots while it runs an earlier release, whose snapshots omit the job records. If all
+   * members did, the records would be lost and could not be checked.
    */
   private takeSnapshots(): void {
     for (const [member, process] of this.processes) {
@@ -239,7 +239,7 @@ class JobWorld implements SimulatedEnvironment {
     then?.();
   }
 
-  /** Repeats the requests until the record shows them. */
+  /** Pauses or resumes all jobs, and repeats the requests until the ledger shows the change. */
   private setAll(kind: 'pause' | 'resume'): void {
     const { checks, time } = this;
     const { jobs } = checks.ledger;

@@ -5,7 +5,9 @@ import { assertionsOn } from './guarantee-violation.js';
 import type { Call } from './job-checks.js';
 import { type JobPlan, origin } from './job-plan.js';
 
-/** What has really happened to one process. Times are those of the timeline. */
+/**
+ * What has really happened to one process. Times are the simulation's global times, and not those of a member's clock.
+ */
 export interface Boot {
   readonly id: string;
   endedAt?: number;
@@ -41,7 +43,8 @@ export class OwnershipChecks {
   called(call: Call): void {
     const must = assertionsOn(call.name, call.run);
     this.calls = this.calls.filter(({ hasSettled, boot }) => hasSettled !== true && boot.endedAt === undefined);
-    // After a timeout, only the owner knows that the method still runs.
+    // Ignore the timed-out calls of other processes, because only the process that made such a call knows that it is
+    // still running.
     const running = this.calls.filter(
       ({ boot, abortedBy }) => boot === call.boot || (abortedBy !== 'timeout' && boot.unreachableMs < timeoutMs),
     );

@@ -12,13 +12,16 @@ import { hungId, isOneOffId } from './schedule-plan.js';
  * checks.
  */
 export class ProgressChecks {
-  /** The true time from which there are no more faults. */
+  /** The simulation's global time from which there are no more faults. */
   calmFrom = Infinity;
   /** When a pause without `hold`, a cancellation, a removal or a move was last requested for a record. */
   private readonly stoppedAt = new Map<string, number>();
   /** The time that was last requested for each one-off schedule. */
   private readonly times = new Map<string, number>();
-  /** The one-off schedules whose own method has moved them. That ends unstarted runs, but no retries. */
+  /**
+   * The one-off schedules that their own method has moved to another time. Such a move ends unstarted runs, but not
+   * retries.
+   */
   private readonly selfMoved = new Set<string>();
   private readonly seen = new WeakSet<JobsEntry>();
 
@@ -50,7 +53,10 @@ export class ProgressChecks {
     }
   }
 
-  /** To be called long after the faults have ended. Short runs have had their turn by then. */
+  /**
+   * Checks that every one-off run has started, unless the plan has blocking or slow jobs. Call it long after the faults
+   * have ended.
+   */
   calmEnded(): void {
     const { jobs } = this.plan;
     if (jobs.some(({ blocks, handler, runMsMax }) => blocks || (handler !== undefined && runMsMax > 800))) return;

@@ -34,7 +34,11 @@ export class RequestWorld {
 
   constructor(private readonly random: Random) {}
 
-  /** @throws GuaranteeViolation */
+  /**
+   * Runs the simulation.
+   *
+   * @throws GuaranteeViolation if a check fails.
+   */
   run(): void {
     const { time, random, member, stored, model } = this;
     this.lead();

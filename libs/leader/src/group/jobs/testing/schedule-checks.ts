@@ -26,7 +26,7 @@ export class ScheduleChecks {
     if (response.kind === 'recorded') this.stored.add(recordName(request));
   }
 
-  /** A schedule that is removed in the entry that creates it leaves no record. */
+  /** Notes that the schedule may have no record, which happens if it is removed in the same entry that creates it. */
   removalRequested(name: string): void {
     this.removed.add(name);
   }

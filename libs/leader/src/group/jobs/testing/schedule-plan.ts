@@ -6,7 +6,7 @@ export interface Payload {
   readonly serial: number;
   /** The time of a one-off run. */
   readonly at?: number;
-  /** How many further steps the method schedules itself. */
+  /** How many more runs the method schedules for itself, one after the other. */
   readonly steps?: number;
   readonly isOwn?: true;
 }
@@ -40,7 +40,7 @@ export function generateScheduling(
     return { kind: 'schedule', job: 'h', id, schedule, data: JSON.stringify({ serial }) };
   };
   const fixed = oneOff(`once-${number}`, { serial, at: origin + 5000 * number });
-  // No two requests move a run to the same time, so a repeated due time is always a fault.
+  // No two requests move a run to the same time, so a due time that runs twice is always a bug.
   const at = now - (now % 1000) + 1000 * random.integer(-1, 3) + 10 * serial;
   const moved = oneOff(`once-moved-${random.integer(1, 2)}`, { serial, at, steps: random.pick([0, 0, 2]) });
   const id = random.pick([`cron-${number}`, `cron-${number}`, `once-${number}`, 'once-moved-1']);

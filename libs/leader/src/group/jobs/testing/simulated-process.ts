@@ -153,7 +153,9 @@ export class SimulatedProcess {
     });
   }
 
-  /** The request may reach the leader after the attempt's outcome. */
+  /**
+   * Simulates a method that schedules its own next run. The request may reach the leader after the attempt's outcome.
+   */
   private scheduleNextStep({ name, run, data }: Call, runMs: number): void {
     const { time, random } = this.world;
     const { serial = 0, steps = 0 } = payloadOf(data) ?? {};

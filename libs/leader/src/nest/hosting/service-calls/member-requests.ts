@@ -19,7 +19,7 @@ export interface MemberAddress {
 
 export interface MemberRequest {
   readonly method: 'GET' | 'POST';
-  /** Path and query below the member's URL. */
+  /** The path and query string, relative to the member's URL. */
   readonly route: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Buffer;
@@ -28,7 +28,7 @@ export interface MemberRequest {
 export interface MemberResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
-  /** Empty if the body is not a JSON object, such as the error page of a proxy. */
+  /** The parsed JSON body. It is empty if the body is not a JSON object, as with the error page of a proxy. */
   readonly fields: Readonly<Record<string, unknown>>;
 }
 

@@ -3,7 +3,10 @@ import type { GroupConfig } from '../../../group/options/parse-group-options.js'
 
 export const serviceCallPath = '/leader/service-calls';
 
-/** Set on the responses of the member routes. Release 0.2.0 assumes that a leader without it lacks `serviceCallPath`. */
+/**
+ * A header on the responses of the member routes. A caller that runs release 0.2.0 assumes that a leader without this
+ * header does not serve `serviceCallPath`.
+ */
 export const serviceCallsHeader = 'x-leader-service-calls';
 
 /** One call of a stream service, sent as a POST request because no stream is open. */
