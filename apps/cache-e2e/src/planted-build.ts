@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 import type { Build } from './test-bed.js';
-import type { PlantedBug } from './traps/trap.js';
+import type { PlantedBug } from './scenarios/scenario.js';
 
 const notNeeded = /^(cjs|spec|testing|trials|leader)$|\.(map|ts|tsbuildinfo)$/;
 

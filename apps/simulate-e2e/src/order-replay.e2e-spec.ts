@@ -38,12 +38,12 @@ describe('a simulated order schedule that fails because of an injected bug', () 
   });
 
   it('is shrunk to the few faults and orders that cause the failure', () => {
-    const drawn = generateOrderPlan(file.plan.seed);
-    const orders = (plan: typeof drawn): number => plan.shoppers.wishes.flat().length;
+    const generated = generateOrderPlan(file.plan.seed);
+    const orders = (plan: typeof generated): number => plan.shoppers.wishes.flat().length;
 
     expect(file.plan.faults.length).toBeLessThanOrEqual(3);
     expect(file.script).toHaveLength(file.plan.faults.length);
-    expect(orders(file.plan)).toBeLessThan(orders(drawn));
+    expect(orders(file.plan)).toBeLessThan(orders(generated));
   });
 
   it('fails with the same message and trace digest when its file is replayed', async () => {

@@ -64,7 +64,8 @@ describe('chaos command line', () => {
     const run = () => Promise.resolve();
     const [coherence] = defineChaos(new Command('chaos'), { shopping: run, coherence: run }).commands;
     coherence?.configureOutput({ writeOut: (text) => (help += text) }).outputHelp();
-    for (const { name, sentence } of coherenceMutants) expect(help).toMatch(new RegExp(`\\n  ${name} +${sentence}\\n`));
+    for (const { name, description } of coherenceMutants)
+      expect(help).toMatch(new RegExp(`\\n  ${name} +${description}\\n`));
   });
 
   it('rejects an unknown bug name in --without, and lists the valid names', async () => {

@@ -114,5 +114,5 @@ function catalogsOption(): Option {
 
 function ruleLines(): string[] {
   const nameLength = Math.max(...coherenceMutants.map(({ name }) => name.length));
-  return coherenceMutants.map(({ name, sentence }) => `  ${name.padEnd(nameLength)}  ${sentence}`);
+  return coherenceMutants.map(({ name, description }) => `  ${name.padEnd(nameLength)}  ${description}`);
 }

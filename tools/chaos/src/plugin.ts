@@ -7,7 +7,7 @@ import { liveGuarantees, storedGuarantees } from './guarantees.js';
 export const campaigns: readonly Campaign[] = [
   {
     name: 'instances-live',
-    sentence: 'Checks every response of five instances on one PostgreSQL database for a stale price.',
+    description: 'Checks every response of five instances on one PostgreSQL database for a stale price.',
     world: 'live',
     faults: 'crashes, pauses and partitions of leaders and followers',
     shoppers: 'four writers, and readers at every instance',
@@ -17,7 +17,7 @@ export const campaigns: readonly Campaign[] = [
   },
   {
     name: 'chaos',
-    sentence: 'Shoppers order from a store whose processes are killed.',
+    description: 'Shoppers order from a store whose processes are killed.',
     world: 'live',
     faults: 'crashes; optionally pauses, partitions and faulty disks',
     shoppers: 'read, order, and retry with the same idempotency key',
@@ -27,7 +27,7 @@ export const campaigns: readonly Campaign[] = [
   },
   {
     name: 'coherence',
-    sentence: 'Checks every response of every frontend for stale stock.',
+    description: 'Checks every response of every frontend for stale stock.',
     world: 'live',
     faults: 'crashes, pauses and partitions of the catalog and the frontends',
     shoppers: 'one buyer per product, and readers at every frontend',
@@ -38,7 +38,7 @@ export const campaigns: readonly Campaign[] = [
   },
   {
     name: 'evaluate',
-    sentence:
+    description:
       'Measures latency with and without the cache and while replicas are killed. Writes an HTML report and JSON.',
     world: 'live',
     faults: 'crashes of order replicas',

@@ -20,7 +20,7 @@ export const campaigns: readonly Campaign[] = [
   {
     name: 'raft',
     aliases: ['run'],
-    sentence: 'The Raft consensus core under random faults.',
+    description: 'The Raft consensus core under random faults.',
     world: 'virtual',
     faults: 'crashes, partitions, lost and delayed messages, faulty disks and clocks, new members',
     shoppers: 'clients that append and read',
@@ -30,7 +30,7 @@ export const campaigns: readonly Campaign[] = [
   },
   {
     name: 'leader',
-    sentence: 'The leader module around the Raft core, checked by the specs that test its rules.',
+    description: 'The leader module around the Raft core, checked by the specs that test its rules.',
     world: 'live',
     faults: 'torn writes, failed syncs, full disks, lost folders, wrong clocks',
     shoppers: 'the callers in each spec',
@@ -42,7 +42,7 @@ export const campaigns: readonly Campaign[] = [
   },
   {
     name: 'jobs',
-    sentence: 'The job scheduler and the job history with random options, on a modelled log.',
+    description: 'The job scheduler and the job history with random options, on a modelled log.',
     world: 'virtual',
     faults: 'kills, pauses, partitions, clock jumps, full disks, leadership transfers, mixed releases',
     shoppers: 'operators who run, pause and resume jobs',
@@ -52,7 +52,7 @@ export const campaigns: readonly Campaign[] = [
   },
   {
     name: 'orders',
-    sentence: 'The whole store, with its real classes, under random faults.',
+    description: 'The whole store, with its real classes, under random faults.',
     world: 'virtual',
     faults: 'crashes, pauses, partitions, slow and lost disks, clock jumps, upgrades',
     shoppers: 'read, order, and retry with the same idempotency key',
@@ -62,7 +62,7 @@ export const campaigns: readonly Campaign[] = [
   },
   {
     name: 'order-points',
-    sentence: 'Each fault at each point of an order’s request path. Also fails if a fault was never injected.',
+    description: 'Each fault at each point of an order’s request path. Also fails if a fault was never injected.',
     world: 'virtual',
     faults: 'one per run, at a named point',
     shoppers: 'read, order, and retry with the same idempotency key',
@@ -72,7 +72,7 @@ export const campaigns: readonly Campaign[] = [
   },
   {
     name: 'cache',
-    sentence: 'The core of the coherent cache: one owner, several frontends.',
+    description: 'The core of the coherent cache: one owner, several frontends.',
     world: 'virtual',
     faults: 'lost, delayed and duplicated messages, partitions, restarts, pauses, clock drift',
     shoppers: 'read and order',
@@ -82,7 +82,7 @@ export const campaigns: readonly Campaign[] = [
   },
   {
     name: 'cache-modules',
-    sentence: 'The cache’s real modules, from interceptor to publisher, one message at a time.',
+    description: 'The cache’s real modules, from interceptor to publisher, one message at a time.',
     world: 'virtual',
     faults: 'lost, delayed and duplicated messages, partitions, restarts',
     shoppers: 'read and order',
@@ -92,7 +92,7 @@ export const campaigns: readonly Campaign[] = [
   },
   {
     name: 'instances',
-    sentence: 'The caches of several instances of one application that share a database.',
+    description: 'The caches of several instances of one application that share a database.',
     world: 'virtual',
     faults: 'crashes around the commit, leader changes, partitions, pauses, delayed messages',
     shoppers: 'read, write, roll back, and nest writes',

@@ -13,7 +13,7 @@ export const commands = (): readonly Command[] => [rulesCommand(), playCommand()
 export const campaigns: readonly Campaign[] = [
   {
     name: 'own-raft',
-    sentence: 'Your own Raft in TypeScript; the verdict names the rule that broke.',
+    description: 'Your own Raft in TypeScript; the verdict names the rule that broke.',
     world: 'virtual',
     faults: 'directed scenarios for figure 2 of the paper, and the faults of `raft` that it has to survive',
     shoppers: 'the same as in `raft`, without reads',
@@ -23,7 +23,7 @@ export const campaigns: readonly Campaign[] = [
   },
   {
     name: 'maelstrom',
-    sentence: "Your own program in any language that speaks Maelstrom's protocol (lin-kv).",
+    description: "Your own program in any language that speaks Maelstrom's protocol (lin-kv).",
     world: 'live',
     faults: 'partitions, pauses, lost and delayed messages; optionally duplicates and crashes',
     shoppers: 'three clients per node that read, write and compare-and-set',

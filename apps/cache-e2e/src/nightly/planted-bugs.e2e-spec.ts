@@ -4,7 +4,7 @@ import { hasPostgres, startPostgres, startStandby, type TestServer } from '@quor
 import { fileURLToPath } from 'node:url';
 
 import { plantedBuild } from '../planted-build.js';
-import { attempt, traps } from '../traps/traps.js';
+import { attempt, scenarios } from '../scenarios/scenarios.js';
 
 const library = fileURLToPath(new URL('../../../../libs/cache', import.meta.url));
 
@@ -19,13 +19,12 @@ const library = fileURLToPath(new URL('../../../../libs/cache', import.meta.url)
     });
     afterAll(() => server?.dispose());
 
-    it.each(traps.flatMap((trap) => trap.bugs.map((bug) => [bug[1], trap.title, trap, bug] as const)))(
-      'fail if the code `%s` is mutated, in the scenario where %s',
-      async (_, __, trap, bug) => {
-        const build = await plantedBuild(library, bug);
+    it.each(
+      scenarios.flatMap((scenario) => scenario.bugs.map((bug) => [bug[1], scenario.title, scenario, bug] as const)),
+    )('fail if the code `%s` is mutated, in the scenario where %s', async (_, __, scenario, bug) => {
+      const build = await plantedBuild(library, bug);
 
-        await expect(attempt(trap, build, servers())).rejects.toMatchObject({ code: 'ERR_ASSERTION' });
-      },
-    );
+      await expect(attempt(scenario, build, servers())).rejects.toMatchObject({ code: 'ERR_ASSERTION' });
+    });
   },
 );

@@ -31,7 +31,7 @@ class LabStore {
   unknownToy = error(404);
   afterOrder = (): void => undefined;
 
-  readonly answer: ScriptedPeer = ({ method, path, headers, body }) => {
+  readonly respond: ScriptedPeer = ({ method, path, headers, body }) => {
     if (method === 'POST' && path === '/orders') {
       this.keysSeen.push(String(headers['idempotency-key']));
       return this.place(JSON.parse(String(body)) as { name: string; quantity: number });
@@ -59,7 +59,7 @@ let url: string;
 
 beforeEach(async () => {
   store = new LabStore();
-  respond = store.answer;
+  respond = store.respond;
   peer = new LoopbackPeer((call) => respond(call));
   url = await peer.start();
 });
@@ -99,7 +99,7 @@ describe('runFleet (the load-testing client) against a third-party implementatio
       store.orders.push({ name: 'Tux', quantity: store.stock });
       store.stock = 100;
       store.afterOrder = () => undefined;
-      respond = (call) => (call.method === 'POST' ? error(400) : store.answer(call));
+      respond = (call) => (call.method === 'POST' ? error(400) : store.respond(call));
     };
 
     const report = await shop({ requests: 4, restock: { kind: 'sold-out', level: 100 } });
@@ -185,7 +185,7 @@ describe('runFleet (the load-testing client) against a store whose requests fail
     body: Buffer.from(body),
   });
   const failOrders = (fault: () => PeerAnswer): void => {
-    respond = (call) => (call.method === 'POST' ? fault() : store.answer(call));
+    respond = (call) => (call.method === 'POST' ? fault() : store.respond(call));
   };
 
   it.each<[string, PeerAnswer, string]>([
@@ -243,7 +243,7 @@ describe('runFleet (the load-testing client) against a store whose requests fail
     'lists a single response with status %i in the report without failing the run',
     async (status) => {
       let orders = 0;
-      respond = (call) => (call.method === 'POST' && (orders += 1) === 2 ? error(status) : store.answer(call));
+      respond = (call) => (call.method === 'POST' && (orders += 1) === 2 ? error(status) : store.respond(call));
 
       expect(await shop({ requests: 3 })).toMatchObject({ ok: true, failedRequests: [{ status, count: 1 }] });
     },

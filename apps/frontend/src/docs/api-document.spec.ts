@@ -44,7 +44,7 @@ const call = { method: 'GET', path: '/', receiver: 'order-3' };
 const order = '{"name":"fox","quantity":3}';
 
 interface Exchange {
-  readonly answer: string;
+  readonly response: string;
   readonly url?: string;
   readonly body?: string;
   readonly headers?: Record<string, string>;
@@ -61,56 +61,56 @@ const useless = new UnexpectedAnswerError(call, { status: 403, reason: 'it faile
 const form = { 'content-type': 'text/plain', origin: 'http://a.example' };
 
 const exchanges: Exchange[] = [
-  { answer: 'GET /products 200' },
-  { answer: 'GET /products 200', url: '/products?page=2' },
-  { answer: 'GET /products 200', url: '/products?page=3' },
-  { answer: 'GET /products 400', url: '/products?page=0' },
-  { answer: 'GET /products 304', headers: { 'if-none-match': '*' } },
-  { answer: 'GET /products 502', catalogFailure: useless },
-  { answer: 'GET /products 503', catalogFailure: unreachable },
-  { answer: 'GET /products/{name} 200', url: '/products/toy%202599' },
-  { answer: 'GET /products/{name} 304', url: '/products/toy%202599', headers: { 'if-none-match': '*' } },
-  { answer: 'GET /products/{name} 404', url: '/products/unicorn' },
-  { answer: 'GET /products/{name} 502', url: '/products/fox', catalogFailure: useless },
-  { answer: 'GET /products/{name} 503', url: '/products/fox', catalogFailure: unreachable },
+  { response: 'GET /products 200' },
+  { response: 'GET /products 200', url: '/products?page=2' },
+  { response: 'GET /products 200', url: '/products?page=3' },
+  { response: 'GET /products 400', url: '/products?page=0' },
+  { response: 'GET /products 304', headers: { 'if-none-match': '*' } },
+  { response: 'GET /products 502', catalogFailure: useless },
+  { response: 'GET /products 503', catalogFailure: unreachable },
+  { response: 'GET /products/{name} 200', url: '/products/toy%202599' },
+  { response: 'GET /products/{name} 304', url: '/products/toy%202599', headers: { 'if-none-match': '*' } },
+  { response: 'GET /products/{name} 404', url: '/products/unicorn' },
+  { response: 'GET /products/{name} 502', url: '/products/fox', catalogFailure: useless },
+  { response: 'GET /products/{name} 503', url: '/products/fox', catalogFailure: unreachable },
   {
-    answer: 'POST /orders 200',
+    response: 'POST /orders 200',
     body: order,
     script: { placements: [{ kind: 'placed', orderNumber: 0, replayed: true, version: '3;41' }] },
   },
-  { answer: 'POST /orders 400', body: '{"name":"=","quantity":0,"x":1}' },
-  { answer: 'POST /orders 400', body: '{' },
-  { answer: 'POST /orders 400', body: order, headers: { 'idempotency-key': 'a b' } },
+  { response: 'POST /orders 400', body: '{"name":"=","quantity":0,"x":1}' },
+  { response: 'POST /orders 400', body: '{' },
+  { response: 'POST /orders 400', body: order, headers: { 'idempotency-key': 'a b' } },
   {
-    answer: 'POST /orders 400',
+    response: 'POST /orders 400',
     body: order,
     script: { placements: [{ kind: 'insufficient_stock', detail: 'None.' }] },
   },
-  { answer: 'POST /orders 404', body: order, script: { placements: [{ kind: 'unknown_product', detail: 'None.' }] } },
-  { answer: 'POST /orders 413', body: ' '.repeat(20_000) },
-  { answer: 'POST /orders 415', body: order, headers: form },
-  { answer: 'POST /orders 422', body: order, script: { placements: [{ kind: 'key_reused', detail: 'Another.' }] } },
-  { answer: 'POST /orders 429', body: order, isFull: true },
-  { answer: 'POST /orders 502', body: order, script: { placements: [useless] } },
-  { answer: 'POST /orders 503', body: order },
-  { answer: 'POST /orders 504', body: order, script: { placements: [broken] } },
+  { response: 'POST /orders 404', body: order, script: { placements: [{ kind: 'unknown_product', detail: 'None.' }] } },
+  { response: 'POST /orders 413', body: ' '.repeat(20_000) },
+  { response: 'POST /orders 415', body: order, headers: form },
+  { response: 'POST /orders 422', body: order, script: { placements: [{ kind: 'key_reused', detail: 'Another.' }] } },
+  { response: 'POST /orders 429', body: order, isFull: true },
+  { response: 'POST /orders 502', body: order, script: { placements: [useless] } },
+  { response: 'POST /orders 503', body: order },
+  { response: 'POST /orders 504', body: order, script: { placements: [broken] } },
   {
-    answer: 'GET /orders/{number} 200',
+    response: 'GET /orders/{number} 200',
     url: '/orders/0',
     script: { lookups: [{ kind: 'order', order: { number: 0, name: 'fox', quantity: 3 } }] },
   },
-  { answer: 'GET /orders/{number} 404', url: '/orders/x' },
-  { answer: 'GET /orders/{number} 429', url: '/orders/0', isFull: true },
-  { answer: 'GET /orders/{number} 502', url: '/orders/0', script: { lookups: [useless] } },
-  { answer: 'GET /orders/{number} 503', url: '/orders/0' },
-  { answer: 'GET /store 200' },
-  { answer: 'GET /lab/cluster 200' },
-  { answer: 'GET /lab/explain/{name} 200', url: '/lab/explain/fox' },
-  { answer: 'GET /lab/explain/{name} 404', url: '/lab/explain/%00' },
-  { answer: 'GET /health/live 200' },
-  { answer: 'GET /health/ready 200' },
-  { answer: 'GET /health/ready 503', notReady: 'no lease from the catalog is in force' },
-  { answer: 'GET /metrics 200' },
+  { response: 'GET /orders/{number} 404', url: '/orders/x' },
+  { response: 'GET /orders/{number} 429', url: '/orders/0', isFull: true },
+  { response: 'GET /orders/{number} 502', url: '/orders/0', script: { lookups: [useless] } },
+  { response: 'GET /orders/{number} 503', url: '/orders/0' },
+  { response: 'GET /store 200' },
+  { response: 'GET /lab/cluster 200' },
+  { response: 'GET /lab/explain/{name} 200', url: '/lab/explain/fox' },
+  { response: 'GET /lab/explain/{name} 404', url: '/lab/explain/%00' },
+  { response: 'GET /health/live 200' },
+  { response: 'GET /health/ready 200' },
+  { response: 'GET /health/ready 503', notReady: 'no lease from the catalog is in force' },
+  { response: 'GET /metrics 200' },
 ];
 
 describe('the frontend’s OpenAPI document', () => {
@@ -119,7 +119,7 @@ describe('the frontend’s OpenAPI document', () => {
   });
 
   it.each(exchanges)('matches the actual response for $answer', async (exchange) => {
-    const [method = '', path = '', status] = exchange.answer.split(' ');
+    const [method = '', path = '', status] = exchange.response.split(' ');
     group.play(exchange.script ?? {});
     group.isFull = exchange.isFull ?? false;
     catalog.failure = exchange.catalogFailure;
@@ -142,7 +142,7 @@ describe('the frontend’s OpenAPI document', () => {
   });
 
   it('documents no response that these tests do not cover', () => {
-    expect(new Set(exchanges.map(({ answer }) => answer))).toEqual(new Set(api.answers()));
+    expect(new Set(exchanges.map(({ response: answer }) => answer))).toEqual(new Set(api.answers()));
   });
 
   it('still has every route, parameter and field of the released API', () => {
@@ -187,7 +187,7 @@ describe('the frontend’s OpenAPI document', () => {
       [[], false],
     ])('agrees on whether the order body %j is valid', async (body, isTaken) => {
       expect(await send('/orders', { body })).toBe(isTaken ? 'taken' : 400);
-      expect(api.objectionsTo('POST /orders', { body }).length === 0).toBe(isTaken);
+      expect(api.violationsIn('POST /orders', { body }).length === 0).toBe(isTaken);
     });
 
     it.each([
@@ -206,7 +206,7 @@ describe('the frontend’s OpenAPI document', () => {
       const body = { name: 'tux', quantity: 3 };
 
       expect(await send('/orders', { body, headers: { 'idempotency-key': key } })).toBe(isTaken ? 'taken' : 400);
-      expect(api.objectionsTo('POST /orders', { header: { 'Idempotency-Key': key } }).length === 0).toBe(isTaken);
+      expect(api.violationsIn('POST /orders', { header: { 'Idempotency-Key': key } }).length === 0).toBe(isTaken);
     });
 
     it.each([
@@ -218,7 +218,7 @@ describe('the frontend’s OpenAPI document', () => {
       ['zero', false],
     ])('agrees on whether the order number %s is valid in GET /orders/{number}', async (number, isTaken) => {
       expect(await send(`/orders/${number}`)).toBe(isTaken ? 'taken' : 404);
-      expect(api.objectionsTo('GET /orders/{number}', { path: { number } }).length === 0).toBe(isTaken);
+      expect(api.violationsIn('GET /orders/{number}', { path: { number } }).length === 0).toBe(isTaken);
     });
   });
 });

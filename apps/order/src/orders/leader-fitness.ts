@@ -22,7 +22,7 @@ export class LeaderFitness {
   }
 
   @FitToLead('orders')
-  async catalogAnswers(): Promise<boolean> {
+  async catalogResponds(): Promise<boolean> {
     const reply = await this.catalog.audit({ deadlineMs: this.limits.catalogCalls.probeTimeoutMs });
     return reply.kind === 'audit';
   }

@@ -10,7 +10,7 @@ import { Writes } from './writes.js';
 
 const seed = Number(process.env['BLOG_SEED'] ?? Date.now() % 2_147_483_647);
 
-export interface Trial {
+export interface BlogUnderTest {
   readonly blog: Blog;
   readonly comparison: Comparison;
   readonly writes: Writes;
@@ -19,28 +19,28 @@ export interface Trial {
 }
 
 /** Starts a blog for the enclosing `describe`. The returned function is for use inside its tests. */
-export function useBlog(application: () => string, stack: Stack, follow?: object): () => Trial {
-  let trial: Trial;
+export function useBlog(application: () => string, stack: Stack, follow?: object): () => BlogUnderTest {
+  let subject: BlogUnderTest;
   beforeAll(async () => {
     const blog = await Blog.open(application(), stack);
     const [comparison, random] = [new Comparison(blog), new Prng(seed)];
     const writes = new Writes(blog, comparison, random.fork());
-    trial = { blog, comparison, writes, traffic: new Traffic(blog, writes, random.fork()), random };
+    subject = { blog, comparison, writes, traffic: new Traffic(blog, writes, random.fork()), random };
     await blog.start(follow);
   });
-  afterAll(() => trial.blog.close());
-  return () => trial;
+  afterAll(() => subject.blog.close());
+  return () => subject;
 }
 
 /** Defines the tests that compare cached responses with uncached ones, for one ORM. */
-export function describeBlog(trial: () => Trial): void {
+export function describeBlog(subject: () => BlogUnderTest): void {
   /** Each test starts with all rows present and all responses cached, and a failure names the seed. */
-  const test = (title: string, body: (trial: Trial) => Promise<void>): void =>
+  const test = (title: string, body: (subject: BlogUnderTest) => Promise<void>): void =>
     it(title, async () => {
       try {
-        await trial().writes.refill();
-        await trial().comparison.untilAllHit('the previous test');
-        await body(trial());
+        await subject().writes.refill();
+        await subject().comparison.untilAllHit('the previous test');
+        await body(subject());
       } catch (error) {
         const replay = `BLOG_SEED=${seed} npx jest packages.e2e-spec matrix.e2e-spec -t follows`;
         throw new Error(`Replay: ${replay}\n${String(error)}`, { cause: error });
@@ -195,8 +195,8 @@ export function describeBlog(trial: () => Trial): void {
     await comparison.untilAllHit('the restart of an instance');
   });
 
-  test('the cache serves no hit while the database is down, and caches again once the database is back', async (trial) => {
-    const { blog, comparison, writes, traffic } = trial;
+  test('the cache serves no hit while the database is down, and caches again once the database is back', async (subject) => {
+    const { blog, comparison, writes, traffic } = subject;
     const urls = [...blog.cached, blog.uncached].flatMap((url) => paths.map((path) => url + path));
 
     await blog.database.crash();
@@ -220,7 +220,7 @@ export function describeBlog(trial: () => Trial): void {
   });
 
   afterAll(() => {
-    const { comparison, traffic } = trial();
+    const { comparison, traffic } = subject();
     const counts = `${comparison.compared} compared (${comparison.hits} hits), ${traffic.checked} concurrent (${traffic.hits} hits)`;
     process.stdout.write(`Responses with seed ${seed}: ${counts}\n`);
   });

@@ -8,7 +8,7 @@ import { compile, copyFixtures, installInto } from '../fresh-application.js';
 import { generatePrismaClient } from '../orm-packages.js';
 import { run } from '../run.js';
 import { type Stack, tables } from './blog.js';
-import { describeBlog, type Trial, useBlog } from './describe-blog.js';
+import { describeBlog, type BlogUnderTest, useBlog } from './describe-blog.js';
 
 export interface Installed {
   readonly folder: string;
@@ -30,10 +30,10 @@ export function describeFollowingPostgres(installed: () => Installed): void {
 
     describe('with a cache that is deliberately configured to ignore writes to one table', () => {
       const stack: Stack = { store: 'pg', platform: 'Fastify', role: 'a superuser', ttlMs: 600_000 };
-      const trial = useBlog(application, stack, { ignoreTables: ['authors'] });
+      const subject = useBlog(application, stack, { ignoreTables: ['authors'] });
 
       it('is detected as stale both by the comparison with an uncached instance and by the check of concurrent reads', async () => {
-        const { blog, comparison, writes, traffic } = trial();
+        const { blog, comparison, writes, traffic } = subject();
         await blog.outside.query(
           "insert into authors select id, 'authors:' || id || ':0' from generate_series(1, 3) id",
         );
@@ -146,17 +146,17 @@ function describeStacks(application: () => string, stacks: Readonly<Record<strin
     const { platform, role, pooler } = stack;
     const title = `${orm} on ${platform}, as ${role}${pooler === undefined ? '' : ', through PgBouncer'}`;
     (pooler === undefined || hasPooler(pooler) ? describe : describe.skip)(title, () => {
-      const trial = useBlog(application, stack);
-      describeBlog(trial);
+      const subject = useBlog(application, stack);
+      describeBlog(subject);
       // Only MikroORM 7 needs these tests, because the schema synchronization of MikroORM 6 does not touch triggers.
-      if (orm === 'MikroORM 7') describeSchemaSynchronization(trial);
+      if (orm === 'MikroORM 7') describeSchemaSynchronization(subject);
     });
   }
 }
 
-function describeSchemaSynchronization(trial: () => Trial): void {
+function describeSchemaSynchronization(subject: () => BlogUnderTest): void {
   it('the cache reinstalls its triggers after the ORM’s schema synchronization has dropped them', async () => {
-    const { blog, comparison, writes } = trial();
+    const { blog, comparison, writes } = subject();
     const triggerIds = async (): Promise<number[]> => {
       const query = "select oid from pg_trigger where tgname = 'quorumkit_cache' and tgrelid = any($1::regclass[])";
       return (await blog.outside.query<{ oid: number }>(query, [tables])).rows.map(({ oid }) => oid);

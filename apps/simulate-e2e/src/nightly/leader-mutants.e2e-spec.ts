@@ -18,11 +18,11 @@ describe('the mutation testing of libs/leader', () => {
   it('lets a harmless mutant survive, and throws for a mutant that does not compile or apply', async () => {
     const mutant = mutantCalled(leaderMutants, 'older-fence-admitted');
     const [file = '', rule = ''] = mutant.edits[0] ?? [];
-    const hunted = (find: string, replace: string) => runMutantSpecs({ ...mutant, edits: [[file, find, replace]] });
+    const run = (find: string, replace: string) => runMutantSpecs({ ...mutant, edits: [[file, find, replace]] });
 
-    await expect(hunted(rule, `${rule} `)).resolves.toBeUndefined();
-    await expect(hunted(rule, 'if (')).rejects.toThrow(/failed to run/);
-    await expect(hunted('what nobody wrote', '')).rejects.toThrow(`${file} has no match for`);
+    await expect(run(rule, `${rule} `)).resolves.toBeUndefined();
+    await expect(run(rule, 'if (')).rejects.toThrow(/failed to run/);
+    await expect(run('what nobody wrote', '')).rejects.toThrow(`${file} has no match for`);
     await expect(runMutantSpecs({ ...mutant, where: `${mutant.where} › nobody's` })).rejects.toThrow(
       'no test has such a title',
     );

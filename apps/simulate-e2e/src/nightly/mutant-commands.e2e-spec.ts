@@ -5,9 +5,9 @@ import { inWorkspace } from '@toystore/simulate/workspace';
 
 describe('a bug injected by the simulate command (a mutant)', () => {
   it('is reported as surviving if no test catches it', async () => {
-    const hunted = await runTool(['mutants', '--schedules', '0', '--only', 'session-table-not-in-snapshot']);
+    const run = await runTool(['mutants', '--schedules', '0', '--only', 'session-table-not-in-snapshot']);
 
-    expect(hunted).toMatchObject({ exitCode: 1, output: expect.stringContaining('SURVIVES') });
+    expect(run).toMatchObject({ exitCode: 1, output: expect.stringContaining('SURVIVES') });
   });
 
   it('can be selected with --without, and the command exits with 0 when the bug violates a guarantee as expected', async () => {
@@ -20,14 +20,14 @@ describe('a bug injected by the simulate command (a mutant)', () => {
 it('a new entry in the table of campaigns gets a command and a mutation run', async () => {
   const entry = `{
     name: 'snapshots',
-    sentence: 'The consensus core with hardly any log.',
+    description: 'The consensus core with hardly any log.',
     world: 'virtual',
     faults: 'those of raft',
     shoppers: 'those of raft',
     guarantees: raftGuarantees,
     mutants: [{
       name: 'old-state-kept',
-      sentence: 'A snapshot replaces the log and leaves the old state.',
+      description: 'A snapshot replaces the log and leaves the old state.',
       rule: 'An installed snapshot replaces the state.',
       source: 'Raft §7',
       breaks: 'State Machine Safety',

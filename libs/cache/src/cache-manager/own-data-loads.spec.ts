@@ -34,7 +34,7 @@ function acrossTwo(time: ManualScheduler) {
       {
         leader: () => ({ term: 1, isSelf }),
         proveLeadership: async () => 1,
-        call: (term, call) => leader.instance.answer(term, call),
+        call: (term, call) => leader.instance.handleCall(term, call),
         hangUp: () => undefined,
       },
       time,

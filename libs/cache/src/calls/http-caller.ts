@@ -25,7 +25,7 @@ export interface HttpCaller {
   close(): Promise<void>;
 }
 
-export class AnswerTooLargeError extends Error {
+export class ResponseTooLargeError extends Error {
   override readonly name = 'AnswerTooLargeError';
   readonly code = 'answer_too_large';
   readonly definite = false;

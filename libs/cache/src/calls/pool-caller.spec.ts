@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 
 import type { OutgoingCall } from './call-authenticator.js';
-import { AnswerTooLargeError, CallTimeoutError } from './http-caller.js';
+import { ResponseTooLargeError, CallTimeoutError } from './http-caller.js';
 import { PoolCaller } from './pool-caller.js';
 
 interface Arrived {
@@ -146,7 +146,7 @@ describe('PoolCaller, a pooled HTTP client that signs its requests', () => {
   it('stops reading a response that is larger than 1 MiB', async () => {
     respond = (response) => void response.writeHead(200).write('x'.repeat(1024 * 1024 + 1));
 
-    await expect(remove('tux')).rejects.toThrow(AnswerTooLargeError);
+    await expect(remove('tux')).rejects.toThrow(ResponseTooLargeError);
   });
 
   it('rejects when the connection is refused', async () => {

@@ -2,7 +2,7 @@ import { type Dispatcher, Pool } from 'undici/index.js';
 
 import type { CallAuthentication } from './call-authenticator.js';
 import {
-  AnswerTooLargeError,
+  ResponseTooLargeError,
   CallTimeoutError,
   type HttpResponse,
   type HttpCall,
@@ -111,7 +111,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     if (this.bytes <= responseBytesMax) this.chunks.push(chunk);
     else
       this.giveUp(
-        new AnswerTooLargeError(`The response is larger than ${responseBytesMax} bytes; the rest was not read.`),
+        new ResponseTooLargeError(`The response is larger than ${responseBytesMax} bytes; the rest was not read.`),
       );
   }
 

@@ -30,7 +30,7 @@ async function twoInstances(options: InstanceOptions = {}, link: Link = { calls:
     call: (term, call) => {
       link.calls.push(call.kind);
       if (link.failure) return Promise.reject(link.failure);
-      const response = leader.instance.answer(term, call);
+      const response = leader.instance.handleCall(term, call);
       if (link.sent) void response.then((received) => link.sent?.push(call, received));
       return link.alter ? response.then(link.alter) : response;
     },

@@ -51,7 +51,7 @@ export class CacheInstance implements OtherInstances {
     let lastId = 0;
     const nextId = (): string => `${runtime.instance}.${(lastId += 1)}`;
     this.holdOffs = new HoldOffs(leaderScheduler, (key) => noteChange(runtime.state.changes, key));
-    this.leader = new LeaderCalls(group, runtime.scheduler, (term, call) => this.answer(term, call));
+    this.leader = new LeaderCalls(group, runtime.scheduler, (term, call) => this.handleCall(term, call));
     // The leader registers without a URL so that it is never listed as a peer, because every write calls the leader
     // anyway.
     const url = () => (group.leader()?.isSelf === true ? undefined : group.url?.());
@@ -112,7 +112,7 @@ export class CacheInstance implements OtherInstances {
   }
 
   /** Handles a call that is addressed to the leader of `term`. */
-  answer(term: number, call: Call): Promise<CallResponse> {
+  handleCall(term: number, call: Call): Promise<CallResponse> {
     const leader = this.group.leader();
     if (leader?.isSelf !== true || leader.term !== term) return Promise.resolve({ kind: 'not-leader' });
     if (this.authority?.term !== term) {
@@ -122,7 +122,7 @@ export class CacheInstance implements OtherInstances {
     return this.authority.handle(call);
   }
 
-  answerPeer(call: PeerCall): boolean {
+  handlePeerCall(call: PeerCall): boolean {
     return this.holder.dropForPeer(call);
   }
 

@@ -21,7 +21,7 @@ export interface InstanceGroup {
 /** A connection to whichever process listens at an address. */
 export interface PeerConnection {
   /**
-   * Sends a call to the peer. `onResponse` receives the result of the peer's `answerPeer`, or false if the call failed.
+   * Sends a call to the peer. `onResponse` receives the result of the peer's `handlePeerCall`, or false if the call failed.
    * It may never be called.
    */
   call(call: PeerCall, onResponse: (isDone: boolean) => void): void;

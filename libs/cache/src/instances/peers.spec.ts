@@ -25,7 +25,7 @@ async function afterOneChange({
     proveLeadership: async () => 1,
     call: (term, call) => {
       if (call.kind === 'poll') network.relayed += call.acknowledged.length;
-      return started[0]!.instance.answer(term, call);
+      return started[0]!.instance.handleCall(term, call);
     },
     hangUp: () => undefined,
     url: () => urlOf(at),
@@ -34,7 +34,7 @@ async function afterOneChange({
       const { instance } = started.find((_, other) => urlOf(other) === url)!;
       return {
         call: (call, onResponse) =>
-          network.state !== 'silent' && onResponse(network.state === 'open' && instance.answerPeer(call)),
+          network.state !== 'silent' && onResponse(network.state === 'open' && instance.handlePeerCall(call)),
         close: () => (network.connections -= 1),
       };
     },

@@ -10,7 +10,7 @@ import { isCall, isPeerCall, type CallResponse, type Call } from '../instances/m
 import { LeaderConnection, type Lane } from './leader-connection.js';
 import { OutgoingStream, type OutgoingStreamOptions } from './outgoing-stream.js';
 
-type CallReceiver = Pick<CacheInstance, 'answer' | 'answerPeer'>;
+type CallReceiver = Pick<CacheInstance, 'handleCall' | 'handlePeerCall'>;
 
 /**
  * The host name in the stream's handshake. It is a constant, because any process behind an address may accept the
@@ -94,13 +94,14 @@ export class InstanceStreams {
     fail: (error: unknown) => void,
   ): void {
     const { to, term, call } = decode<Record<string, unknown>>(body);
-    if (isPeerCall(call)) return instance.answerPeer(call) ? reply(nothing) : fail('another process has this address');
+    if (isPeerCall(call))
+      return instance.handlePeerCall(call) ? reply(nothing) : fail('another process has this address');
     if (typeof term !== 'number' || !isCall(call)) throw new TypeError('the call is not understood');
     // A caller on another machine cannot choose among the processes that share the leader's port, so a process that has
     // a local socket to the leader forwards the call.
     if (this.leader?.isDirectFor(term) === true) this.leader.call(body, laneOf(call), reply, fail);
     else if (to === this.group.config.nodeId)
-      instance.answer(term, call).then((response) => reply(encode(response)), fail);
+      instance.handleCall(term, call).then((response) => reply(encode(response)), fail);
     else reply(encode({ kind: 'not-leader' }));
   }
 

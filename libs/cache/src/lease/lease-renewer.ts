@@ -27,7 +27,7 @@ import type { CacheRuntime } from '../serving/cache-runtime.js';
  * A response that does not follow the protocol. The message describes the response, which helps to diagnose a wrong
  * address or secret.
  */
-class UnexpectedLeaseAnswer extends Error {
+class UnexpectedLeaseResponse extends Error {
   override readonly name = 'UnexpectedLeaseAnswer';
 }
 
@@ -242,13 +242,13 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
 
 function bodyOf<T>(response: HttpResponse, status: number, parse: (body: unknown) => Parsed<T>): T {
   if (response.status !== status) {
-    throw new UnexpectedLeaseAnswer(
+    throw new UnexpectedLeaseResponse(
       `It responded with ${response.status} instead of ${status}: ${response.body.toString('utf8', 0, 300)}`,
     );
   }
   const parsed = parse(JSON.parse(response.body.toString('utf8')));
   if (parsed.ok) return parsed.value;
-  throw new UnexpectedLeaseAnswer(
+  throw new UnexpectedLeaseResponse(
     `Its response is invalid: ${parsed.problems.map(({ pointer, detail }) => `${pointer} ${detail}`).join('; ')}`,
   );
 }

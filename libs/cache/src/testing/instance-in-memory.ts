@@ -8,7 +8,7 @@ import { parseCacheOptions } from '../serving/parse-cache-options.js';
 
 export interface InstanceInMemory {
   readonly cache: CoherentCache;
-  readonly instance: Pick<CacheInstance, 'answer' | 'answerPeer' | 'leaderChanged' | 'leave' | 'stop'>;
+  readonly instance: Pick<CacheInstance, 'handleCall' | 'handlePeerCall' | 'leaderChanged' | 'leave' | 'stop'>;
 }
 
 /**

@@ -234,7 +234,7 @@ describe('LeaderDirectory, when the members of its group change,', () => {
   it('uses the configured members as long as no member reports the membership', async () => {
     const group = await withGroup();
     const { directory, calls, events } = directoryOf(group);
-    calls.tellsMembers = false;
+    calls.reportsMembers = false;
     await group.grow();
     await group.clock.advance(2000);
 

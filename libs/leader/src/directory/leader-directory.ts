@@ -206,7 +206,7 @@ export class LeaderDirectory {
       this.reportFailure(leader, new Error('it is no longer a member'));
       return;
     }
-    const reply = await this.probes.ask(member);
+    const reply = await this.probes.query(member);
     if (reply.kind !== 'status') this.reportFailure(leader, new Error(`the heartbeat failed: ${reply.why}`));
     else if (reply.status.role !== 'leader' || reply.status.term !== leader.term)
       this.reportFailure(leader, new Error(`it is ${reply.status.role} in term ${reply.status.term}`));

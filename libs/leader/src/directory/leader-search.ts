@@ -147,7 +147,7 @@ export class LeaderSearch implements Search {
         for (const member of allMembersOf(this.probes.known)) {
           if (queried.has(member.id)) continue;
           queried.add(member.id);
-          void this.probes.ask(member).then((reply) => replied(member, reply));
+          void this.probes.query(member).then((reply) => replied(member, reply));
         }
       };
       let isConcluded = false;

@@ -40,7 +40,7 @@ export class StatusProbes {
    * Requests the status of one member, or joins a request to that member that is already in flight. When the promise
    * resolves, `known` already reflects the response.
    */
-  ask(member: MemberOptions): Promise<MemberReply> {
+  query(member: MemberOptions): Promise<MemberReply> {
     const existing = this.queried.get(member.id);
     if (existing !== undefined) return existing;
     const queried = this.probeSeparately(member).finally(() => this.queried.delete(member.id));

@@ -180,7 +180,7 @@ export class InMemoryCluster<M extends StateMachine = StateMachine> {
         transport: this.network.transport(id, peerIdentities),
         bootId: bootIdOf(part),
         ...(peerIdentities && { peerIdentities }),
-        ask: (member) => this.peerHistoryOf(id, member.id),
+        queryHistory: (member) => this.peerHistoryOf(id, member.id),
         queryFitness: (member) => this.isFit(id, member.id),
       },
       {

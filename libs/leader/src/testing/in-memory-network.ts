@@ -102,7 +102,7 @@ export class InMemoryNetwork {
     const url = parseIntroduction(introduction)?.url;
     const other = message.kind.endsWith('Request')
       ? receiver?.called(from, introduction, url)
-      : receiver?.answered(from, introduction, url ?? '', false);
+      : receiver?.responded(from, introduction, url ?? '', false);
     return other && `it belongs to group ${other.own}, not ${other.theirs}`;
   }
 }

@@ -10,7 +10,7 @@ export class ClusterCalls implements MemberCalls {
   readonly hanging = new Set<string>();
   readonly nominations: string[] = [];
   /** If false, the members behave like a release whose status does not include the member list. */
-  tellsMembers = true;
+  reportsMembers = true;
   /** The group id that each member reports, by member id. A member without an entry reports no group id. */
   readonly groupIds = new Map<string, string>();
   /** The time that each member takes to respond to a status request. */
@@ -31,7 +31,7 @@ export class ClusterCalls implements MemberCalls {
     const { term, role, leader, inOffice, lastLogIndex, lastLogTerm } = member.election.state();
     const driver = member.replica?.status === undefined ? undefined : member.replica.running;
     const leaderContactAgeMs = driver?.leaderContactAgeMs() ?? Infinity;
-    const configuration = driver === undefined || !this.tellsMembers ? null : settledConfigurationOf(driver.status());
+    const configuration = driver === undefined || !this.reportsMembers ? null : settledConfigurationOf(driver.status());
     return {
       kind: 'status',
       status: {

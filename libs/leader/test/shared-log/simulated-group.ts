@@ -321,7 +321,7 @@ export class SimulatedGroup {
     this.after(callLimitMs, () => settle(failure));
     if (isLost) return;
     this.after(arrivesMs, () => {
-      const response = this.log.answer(sent);
+      const response = this.log.respond(sent);
       const own =
         response.kind === 'appendCompleted' && call.kind === 'append' ? { ...response, id: call.id } : response;
       if (!isResponseLost) this.after(1 + 10 * this.random(), () => settle(own));

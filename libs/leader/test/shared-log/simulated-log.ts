@@ -55,7 +55,7 @@ export class SimulatedLog {
     this.keptSlot = Infinity;
   }
 
-  answer(call: LogCall): LogInput {
+  respond(call: LogCall): LogInput {
     switch (call.kind) {
       case 'append': {
         const outcome = this.append(call);

@@ -7,19 +7,19 @@ export const coherenceMutants = mutantsIn(
   [
     {
       name: 'apply-delete',
-      sentence: 'A DELETE is acknowledged and not applied.',
+      description: 'A DELETE is acknowledged and not applied.',
       rule: 'A cache removes the entry before it acknowledges a DELETE.',
       edits: [['cache/dist/invalidation/apply-invalidation.js', 'cache.invalidate(key, version);', "'unchanged';"]],
     },
     {
       name: 'lease',
-      sentence: 'A frontend serves cached entries without checking its lease.',
+      description: 'A frontend serves cached entries without checking its lease.',
       rule: 'A cache serves its entries only while it has a lease.',
       edits: [['cache/dist/core/coherence-rules.js', 'mayServe: leaseInForce,', 'mayServe: () => true,']],
     },
     {
       name: 'wait',
-      sentence: 'The catalog does not wait for acknowledgements.',
+      description: 'The catalog does not wait for acknowledgements.',
       rule: 'A sale is acknowledged only when no cache can serve the stock from before it.',
       edits: [
         ['cache/dist/publishing/cache-publisher.js', "const awaited = mode === 'strict';", 'const awaited = false;'],
@@ -27,7 +27,7 @@ export const coherenceMutants = mutantsIn(
     },
     {
       name: 'restock-delete',
-      sentence: 'No DELETE is sent after a restock.',
+      description: 'No DELETE is sent after a restock.',
       rule: 'A restock invalidates the caches, as a sale does.',
       edits: [
         ['domain/dist/catalog/restock/restock.js', '(names.map(productKey), async () => {', '([], async () => {'],

@@ -27,7 +27,7 @@ export class ReadTally {
   wrongCount = 0;
   checked = 0;
 
-  constructor(private readonly onWrong?: (sentence: string) => void) {}
+  constructor(private readonly onWrong?: (description: string) => void) {}
 
   at(frontend: string): FrontendReads {
     let reads = this.frontends.get(frontend);
@@ -38,10 +38,10 @@ export class ReadTally {
     return reads;
   }
 
-  noteWrong(sentence: string): void {
-    this.onWrong?.(sentence);
+  noteWrong(description: string): void {
+    this.onWrong?.(description);
     this.wrongCount += 1;
-    if (this.wrong.length < wrongShownMax) this.wrong.push(sentence);
+    if (this.wrong.length < wrongShownMax) this.wrong.push(description);
   }
 
   byFrontend(): Readonly<Record<string, FrontendReads>> {

@@ -11,7 +11,7 @@ export interface ReadResponse {
 }
 
 /** The bytes are not an HTTP/1.1 response as a frontend sends it, so the rest of the stream cannot be parsed. */
-export class UnreadableAnswerError extends Error {
+export class UnreadableResponseError extends Error {
   override readonly name = 'UnreadableAnswerError';
   readonly code = 'unreadable-answer';
   readonly definite = false;
@@ -46,7 +46,7 @@ export class ResponseStream {
     }
     this.pending = this.pending.slice(at);
     if (this.pending.length > headBytesMax + bodyBytesMax) {
-      throw new UnreadableAnswerError(`A response is longer than ${headBytesMax + bodyBytesMax} bytes.`);
+      throw new UnreadableResponseError(`A response is longer than ${headBytesMax + bodyBytesMax} bytes.`);
     }
     return responses;
   }
@@ -56,7 +56,7 @@ function statusOf(head: string): number {
   // The status line has the form `HTTP/1.1 200 OK`.
   const status = Number(head.slice(9, 12));
   if (!head.startsWith('HTTP/1.1 ') || !(status >= 200 && status <= 599)) {
-    throw new UnreadableAnswerError(`'${head.slice(0, 40)}' is not the start of an HTTP/1.1 response.`);
+    throw new UnreadableResponseError(`'${head.slice(0, 40)}' is not the start of an HTTP/1.1 response.`);
   }
   return status;
 }
@@ -65,7 +65,7 @@ function contentLengthOf(head: string): number {
   const found = /\r\ncontent-length: (\d{1,6})\r\n/i.exec(head);
   const length = Number(found?.[1]);
   if (found === null || length > bodyBytesMax) {
-    throw new UnreadableAnswerError(`A response has no usable Content-Length: ${head.slice(0, 200)}`);
+    throw new UnreadableResponseError(`A response has no usable Content-Length: ${head.slice(0, 200)}`);
   }
   return length;
 }

@@ -14,7 +14,7 @@ export class PriceConnection {
 
   constructor(private readonly port: number) {}
 
-  ask(method: 'GET' | 'PUT', path: string): Promise<PriceResponse> {
+  request(method: 'GET' | 'PUT', path: string): Promise<PriceResponse> {
     if (this.unsent === '') queueMicrotask(() => this.send());
     this.unsent += `${method} ${path} HTTP/1.1\r\nHost: toys\r\n\r\n`;
     return new Promise((resolve) => this.waiting.push(resolve));

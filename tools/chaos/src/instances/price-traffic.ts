@@ -58,7 +58,7 @@ export class PriceTraffic {
     for (let turn = writer; !this.isStopped; turn += 1) {
       const toy = Math.floor(Math.random() * toyCount);
       const beganAt = performance.now();
-      const response = await writing[turn % writing.length]?.ask('PUT', `${path}/${toy}`);
+      const response = await writing[turn % writing.length]?.request('PUT', `${path}/${toy}`);
       this.counts[response === undefined ? 'failedChanges' : 'changes'] += 1;
       if (response !== undefined) {
         this.changeMs.push(performance.now() - beganAt);
@@ -74,7 +74,7 @@ export class PriceTraffic {
 
   private async read(connection: PriceConnection, toy: number): Promise<boolean> {
     const due = this.acknowledged[toy] ?? 0;
-    const response = await connection.ask('GET', `${this.options.path}/${toy}`);
+    const response = await connection.request('GET', `${this.options.path}/${toy}`);
     this.counts[response === undefined ? 'failedReads' : 'reads'] += 1;
     if (response === undefined) return false;
     if (response.isHit) this.counts.hits += 1;

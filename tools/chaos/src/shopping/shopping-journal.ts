@@ -9,11 +9,11 @@ export class ShoppingJournal {
   failedReads = 0;
   retries = 0;
 
-  constructor(private readonly onStaleRead?: (sentence: string) => void) {}
+  constructor(private readonly onStaleRead?: (description: string) => void) {}
 
-  noteStaleRead(sentence: string): void {
-    this.staleReads.push(sentence);
-    this.onStaleRead?.(sentence);
+  noteStaleRead(description: string): void {
+    this.staleReads.push(description);
+    this.onStaleRead?.(description);
   }
 
   /** The longest time in which no order was acknowledged, ms. */

@@ -19,16 +19,16 @@ export function judgeCacheWaits(
   readings: readonly CacheWaits[],
   { leaseMs, renewGuardMs }: LeaseTimes,
 ): CacheWaitVerdict {
-  const lives = [...new Map(readings.map((reading) => [reading.pid, reading])).values()];
+  const incarnations = [...new Map(readings.map((reading) => [reading.pid, reading])).values()];
   const boundMs = leaseMs + renewGuardMs + timerAllowanceMs;
   return {
-    waits: lives.reduce((sum, { waits }) => sum + waits, 0),
-    longestMs: Math.round(Math.max(0, ...lives.map((incarnation) => incarnation.longestMs))),
-    longestRunningMs: Math.round(Math.max(0, ...lives.map((incarnation) => incarnation.longestRunningMs))),
+    waits: incarnations.reduce((sum, { waits }) => sum + waits, 0),
+    longestMs: Math.round(Math.max(0, ...incarnations.map((incarnation) => incarnation.longestMs))),
+    longestRunningMs: Math.round(Math.max(0, ...incarnations.map((incarnation) => incarnation.longestRunningMs))),
     boundMs,
     violations: [
-      ...(lives.length === 0 ? ['The catalog never reported how long sales waited for caches.'] : []),
-      ...lives
+      ...(incarnations.length === 0 ? ['The catalog never reported how long sales waited for caches.'] : []),
+      ...incarnations
         .filter((incarnation) => incarnation.longestRunningMs > boundMs)
         .map(
           (incarnation) =>

@@ -51,7 +51,7 @@ describe('judgeOrders', () => {
     ],
     ['an order number listed twice', [acknowledged(0)], [tux(0), tux(0)], /listed twice/],
   ];
-  it.each(cases)('reports %s', (_title, records, stored, sentence) => {
-    expect(judgeOrders(records, stored).join('\n')).toMatch(sentence);
+  it.each(cases)('reports %s', (_title, records, stored, description) => {
+    expect(judgeOrders(records, stored).join('\n')).toMatch(description);
   });
 });

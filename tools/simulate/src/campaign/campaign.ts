@@ -11,7 +11,7 @@ export interface Campaign {
   readonly name: string;
   readonly aliases?: readonly string[];
   /** A one-sentence description of what the campaign tests. */
-  readonly sentence: string;
+  readonly description: string;
   readonly world: 'virtual' | 'live';
   readonly faults: string;
   readonly shoppers: string;

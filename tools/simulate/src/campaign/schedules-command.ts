@@ -58,7 +58,8 @@ export async function defineSchedules(command: Command, { name, mutants }: Campa
     const variant = Object.keys(variants).find((flag) => command.getOptionValue(flag) === true) ?? without?.where;
     const options = { ...given, campaign: name, variant };
     const held = await (given.replay === undefined ? runSchedules(simulation, options) : replay(given.replay, options));
-    if (without !== undefined) console.error(`${without.name}: ${held ? 'NOT FOUND' : 'found'}. ${without.sentence}`);
+    if (without !== undefined)
+      console.error(`${without.name}: ${held ? 'NOT FOUND' : 'found'}. ${without.description}`);
     process.exitCode = held === (without === undefined) ? 0 : 1;
   });
 }

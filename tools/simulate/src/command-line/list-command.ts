@@ -14,10 +14,10 @@ export function listCommand(campaigns: readonly Campaign[]): Command {
     });
 }
 
-function summaryOf({ name, sentence, world, faults, shoppers, guarantees, mutants }: Campaign): string[] {
+function summaryOf({ name, description, world, faults, shoppers, guarantees, mutants }: Campaign): string[] {
   const known = Object.values(knownBugsOf(name)).flat().length;
   return [
-    `${name}: ${sentence}`,
+    `${name}: ${description}`,
     `  world       ${world}`,
     `  faults      ${faults}`,
     `  shoppers    ${shoppers}`,
@@ -32,8 +32,8 @@ function detailsOf(campaign: Campaign): string[] {
     ...summaryOf(campaign),
     ...Object.entries(campaign.guarantees).map(([name, promise]) => `${name}: ${promise}`),
     ...campaign.mutants.map(
-      ({ name, sentence, rule, source, breaks }) =>
-        `\n${name}\n  ${sentence}\n  rule    ${rule}\n  source  ${source}\n  breaks  ${breaks}`,
+      ({ name, description, rule, source, breaks }) =>
+        `\n${name}\n  ${description}\n  rule    ${rule}\n  source  ${source}\n  breaks  ${breaks}`,
     ),
   ];
 }

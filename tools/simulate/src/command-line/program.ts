@@ -35,7 +35,7 @@ export async function programFor(args: readonly string[], plugins: readonly Plug
     const command = program
       .command(campaign.name)
       .aliases(campaign.aliases ?? [])
-      .description(campaign.sentence);
+      .description(campaign.description);
     if (requested !== undefined && !isRequested(command)) continue;
     await (campaign.command === undefined ? defineSchedules(command, campaign) : campaign.command(command));
   }

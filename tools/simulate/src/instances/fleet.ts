@@ -11,13 +11,13 @@ import { changeMs, type InstancesPlan } from './plan.js';
 interface Leadership {
   readonly term: number;
   readonly member: Member;
-  readonly life: number;
+  readonly incarnation: number;
 }
 
 interface Route {
   readonly from: Member;
   /** The incarnation of the calling process. */
-  readonly life: number;
+  readonly incarnation: number;
   readonly to: Member;
   readonly call: string;
 }
@@ -41,7 +41,7 @@ export class Fleet {
   readonly members: readonly Member[];
   /** Pending operations that wait for a `release` step. If undefined, operations proceed after a random delay. */
   held: (() => void)[] | undefined;
-  private readonly lives: InstanceInMemory[] = [];
+  private readonly incarnations: InstanceInMemory[] = [];
   private leadership: Leadership | undefined;
 
   constructor(
@@ -67,13 +67,13 @@ export class Fleet {
       const withoutLeader = role === 'proceeds' ? 'proceed' : 'refuse';
       const options = { changeMs, withoutLeader, serve: role === 'serves' || role === 'proceeds' } as const;
       member.running = createInstanceInMemory(this.groupOf(member), process.scheduler(), options);
-      this.lives.push(member.running);
+      this.incarnations.push(member.running);
     });
     if (wasLeader) this.elect(this.world.prng.pick(this.members), []);
   }
 
   elect(member: Member, heardAfterMs: readonly number[]): void {
-    const leadership = { term: (this.leadership?.term ?? 0) + 1, member, life: member.process.life };
+    const leadership = { term: (this.leadership?.term ?? 0) + 1, member, incarnation: member.process.incarnation };
     this.leadership = leadership;
     this.world.trace(`${member.process.name} leads in term ${leadership.term}`);
     this.members.forEach((other, at) =>
@@ -89,12 +89,12 @@ export class Fleet {
 
   /** Simulates one network hop. Never resolves if the member restarts meanwhile. */
   hop({ process }: Member): Promise<void> {
-    const { life: incarnation } = process;
+    const { incarnation } = process;
     const { prng } = this.world;
     return new Promise((arrive) => {
       const go = () => {
         const delayMs = this.held === undefined ? prng.between(0.02, prng.chance(0.05) ? 300 : 0.5) : 0;
-        if (process.life === incarnation) process.after(delayMs, arrive);
+        if (process.incarnation === incarnation) process.after(delayMs, arrive);
       };
       if (this.held === undefined) go();
       else this.held.push(go);
@@ -103,7 +103,7 @@ export class Fleet {
 
   /** Stops all instances, including killed ones, whose async contexts would otherwise slow down later schedules. */
   stop(): void {
-    for (const { instance } of this.lives) instance.stop();
+    for (const { instance } of this.incarnations) instance.stop();
   }
 
   releaseAll(): void {
@@ -121,11 +121,13 @@ export class Fleet {
   }
 
   private groupOf(member: Member): InstanceGroup {
-    const { life: incarnation } = member.process;
+    const { incarnation } = member.process;
     return {
       leader: () => {
         const { follows } = member;
-        return follows && { term: follows.term, isSelf: follows.member === member && follows.life === incarnation };
+        return (
+          follows && { term: follows.term, isSelf: follows.member === member && follows.incarnation === incarnation }
+        );
       },
       proveLeadership: async () => {
         await this.hop(member);
@@ -136,8 +138,8 @@ export class Fleet {
       },
       call: (term, call) =>
         this.exchange(
-          { from: member, life: incarnation, to: (member.follows as Leadership).member, call: call.kind },
-          (instance) => instance.answer(term, call),
+          { from: member, incarnation, to: (member.follows as Leadership).member, call: call.kind },
+          (instance) => instance.handleCall(term, call),
           ({ kind }) => `${kind} in term ${term}`,
         ),
       hangUp: () => undefined,
@@ -155,9 +157,9 @@ export class Fleet {
     return {
       call: (call, onResponse) => {
         const to = this.world.prng.pick(this.members.filter((other) => this.urlOf(other) === url));
-        const route = { from, life: incarnation, to, call: call.kind };
+        const route = { from, incarnation, to, call: call.kind };
         const describe = (isDone: boolean) => (isDone ? 'done' : 'not for this process');
-        void this.exchange(route, (instance) => instance.answerPeer(call), describe).then(onResponse);
+        void this.exchange(route, (instance) => instance.handlePeerCall(call), describe).then(onResponse);
       },
       close: () => undefined,
     };
@@ -165,13 +167,13 @@ export class Fleet {
 
   /** Simulates a request and its response. Never settles if either is lost. */
   private async exchange<Answer>(
-    { from, life: incarnation, to, call }: Route,
+    { from, incarnation, to, call }: Route,
     serve: (instance: InstanceInMemory['instance']) => Answer | Promise<Answer>,
     describe: (response: Answer) => string,
   ): Promise<Answer> {
     const lost = new Promise<never>(() => undefined);
     const isLost = () =>
-      from.process.life !== incarnation ||
+      from.process.incarnation !== incarnation ||
       this.world.now < Math.max(from.cutUntil, to.cutUntil, from.severedUntil.get(to) ?? 0);
     const called = this.record(from, to, call);
     await this.hop(to);

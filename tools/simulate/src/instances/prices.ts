@@ -28,7 +28,7 @@ export class Prices {
   }
 
   /** Call this when a request arrives. It returns a function that checks the response. */
-  asked(toy: Toy, instance: string): (price: number) => void {
+  readStarted(toy: Toy, instance: string): (price: number) => void {
     const due = this.duties.filter((duty) => duty.toy === toy && duty.fromMs <= this.world.now);
     return (price) => {
       const broken = due.find((duty) => price < duty.price);

@@ -71,7 +71,7 @@ export class Shoppers {
   }
 
   private async read(member: Member, cache: CoherentCache, toy: Toy): Promise<void> {
-    const check = this.prices.asked(toy, member.process.name);
+    const check = this.prices.readStarted(toy, member.process.name);
     this.counts.reads += 1;
     if (cache.get(`toys/${toy}`) !== undefined) this.counts.hits += 1;
     check(await this.priceOf(member, cache, toy));
@@ -79,7 +79,7 @@ export class Shoppers {
 
   /** An offer is an entry whose load reads another entry: the toy's price. */
   private async readOffer(member: Member, cache: CoherentCache, toy: Toy): Promise<void> {
-    const check = this.prices.asked(toy, `the offer of ${member.process.name}`);
+    const check = this.prices.readStarted(toy, `the offer of ${member.process.name}`);
     check(await cache.wrap(offerOf(toy), () => this.priceOf(member, cache, toy), { groups: [toy] }));
   }
 

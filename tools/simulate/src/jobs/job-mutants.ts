@@ -6,7 +6,8 @@ const shared = { source: 'docs/internals/protocols.md#how-jobs-are-recorded', br
 const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'call-before-applied',
-    sentence: 'The leader calls the method although the entry that starts the run was rejected or is still in flight.',
+    description:
+      'The leader calls the method although the entry that starts the run was rejected or is still in flight.',
     rule: 'A run starts only after the entry that starts it is applied.',
     breaks: 'Recorded Start',
     edits: [['scheduling/job-scheduler.js', '!this.ports.ledger.hasApplied(entry)', 'false']],
@@ -14,7 +15,7 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'call-without-lease',
     likelySeed: 31,
-    sentence: 'A leader that resumes after a pause calls the method although it has been deposed.',
+    description: 'A leader that resumes after a pause calls the method although it has been deposed.',
     rule: 'Only the leader that appended a start calls the method, and only while its lease is valid.',
     breaks: 'Recorded Start',
     edits: [
@@ -25,26 +26,26 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'call-while-leaving',
     likelySeed: 19,
-    sentence: 'A leader calls the method after it has stopped serving.',
+    description: 'A leader calls the method after it has stopped serving.',
     rule: 'No run starts during a leadership transfer.',
     breaks: 'Recorded Start',
     edits: [['scheduling/job-scheduler.js', 'job.servedMs === undefined', 'false']],
   },
   {
     name: 'two-entries-at-once',
-    sentence: 'The leader makes its next decision before its previous entry is applied.',
+    description: 'The leader makes its next decision before its previous entry is applied.',
     rule: 'The scheduler has only one entry in flight at a time.',
     edits: [['scheduling/job-scheduler.js', 'this.isOver || this.pending !== undefined', 'this.isOver']],
   },
   {
     name: 'entry-applied-twice',
-    sentence: 'An entry that was sent again is applied again.',
+    description: 'An entry that was sent again is applied again.',
     rule: 'Entries are numbered within their term.',
     edits: [['core/job-ledger.js', '!== term || this.hasApplied(entry)', '!== term']],
   },
   {
     name: 'change-needs-earlier-state',
-    sentence: 'A member that does not define a job ignores later changes to it.',
+    description: 'A member that does not define a job ignores later changes to it.',
     rule: 'Each change carries the whole state of its job.',
     breaks: 'Agreement',
     edits: [
@@ -58,41 +59,41 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'snapshot-without-keys',
     likelySeed: 769,
-    sentence: 'A member that starts from a snapshot has lost the idempotency keys.',
+    description: 'A member that starts from a snapshot has lost the idempotency keys.',
     rule: 'Idempotency keys are part of the snapshot.',
     breaks: 'Once a Key',
     edits: [['core/job-ledger.js', 'keys.filter((each) => !isPosition(each))', '[]']],
   },
   {
     name: 'key-taken-twice-at-once',
-    sentence: 'Two requests with the same key that are processed together each start a run.',
+    description: 'Two requests with the same key that are processed together each start a run.',
     rule: 'The leader also looks for a key among the requests that it is processing.',
     breaks: 'Once a Key',
     edits: [['core/job-request.js', 'row.key === key', 'false']],
   },
   {
     name: 'old-schedule-dropped',
-    sentence: 'A new schedule drops the pending times of the old one.',
+    description: 'A new schedule drops the pending times of the old one.',
     rule: 'The due times of the old schedule are settled before the new schedule takes effect.',
     edits: [['core/reschedule.js', "draft.miss(now, draft.isPaused ? 'paused' : reason);", ';']],
   },
   {
     name: 'settle-without-row',
-    sentence: 'Of several missed due times, only the last gets a history row.',
+    description: 'Of several missed due times, only the last gets a history row.',
     rule: 'The settled time advances only past due times that have a history row.',
     edits: [['core/job-draft.js', 'times.map(missed)', 'times.slice(-1).map(missed)']],
   },
   {
     name: 'count-every-missed-time',
     likelySeed: 46,
-    sentence: 'A leader counts hours of missed times one by one.',
+    description: 'A leader counts hours of missed times one by one.',
     rule: 'Beyond 1,000 missed times, the last one is found by bisection.',
     breaks: 'In Time',
     edits: [['core/job-draft.js', 'countedMax = 1000', 'countedMax = 30000']],
   },
   {
     name: 'catch-up-without-limit',
-    sentence: 'The most recent missed run starts, however late it is.',
+    description: 'The most recent missed run starts, however late it is.',
     rule: 'A run starts at most catchUpMs after its due time.',
     breaks: 'In Time',
     edits: [
@@ -102,34 +103,34 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   },
   {
     name: 'wrong-clock-believed',
-    sentence: 'After a leader whose clock was years ahead, the job waits for that year.',
+    description: 'After a leader whose clock was years ahead, the job waits for that year.',
     rule: 'A leader appends an entry that discards what was settled far ahead of its own clock.',
     breaks: 'In Time',
     edits: [['core/decide-job.js', 'draft.rewind();', ';']],
   },
   {
     name: 'wrong-rows-kept',
-    sentence: 'Due times that a wrong clock marked as missed keep that history row and get a second one.',
+    description: 'Due times that a wrong clock marked as missed keep that history row and get a second one.',
     rule: 'A clock correction is part of the log entry, and every member applies it.',
     edits: [['core/job-draft.js', 'this.withdrawAfter = now;', '']],
   },
   {
     name: 'run-again-after-correction',
     likelySeed: 46,
-    sentence: 'After a clock is set back, a due time runs again if its row is no longer in the history.',
+    description: 'After a clock is set back, a due time runs again if its row is no longer in the history.',
     rule: 'The state records the ranges of due times that have run.',
     breaks: 'Attempts',
     edits: [['core/job-draft.js', 'this.set({ ran: withRun(dueAt, calendar, this.state.ran) });', ';']],
   },
   {
     name: 'repeated-hour-runs-again',
-    sentence: 'A job that is due at a fixed hour runs twice when daylight saving time ends.',
+    description: 'A job that is due at a fixed hour runs twice when daylight saving time ends.',
     rule: 'Due times are instants, and a repeated hour counts only for hourly jobs.',
     edits: [['calendar/cron-calendar.js', 'this.isRepetition(due)', 'false']],
   },
   {
     name: 'due-beside-running',
-    sentence: 'A run starts while the previous run is still in progress in another process.',
+    description: 'A run starts while the previous run is still in progress in another process.',
     rule: 'A due time that occurs during a run is recorded as missed.',
     breaks: 'No Overlap',
     edits: [
@@ -143,14 +144,14 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   },
   {
     name: 'retry-beside-timed-out',
-    sentence: 'A retry starts while the method that timed out still runs.',
+    description: 'A retry starts while the method that timed out still runs.',
     rule: 'After a timeout, no attempt starts until the method has returned or thrown.',
     breaks: 'No Overlap',
     edits: [['core/decide-job.js', '&& inputs.hasSlot && !inputs.isBusy', '&& inputs.hasSlot']],
   },
   {
     name: 'retry-after-next-time',
-    sentence: 'A retry is still pending after the next due time has run.',
+    description: 'A retry is still pending after the next due time has run.',
     rule: 'A new due time cancels the pending retries of the previous one.',
     breaks: 'Attempts',
     edits: [
@@ -163,21 +164,21 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   },
   {
     name: 'one-retry-too-many',
-    sentence: 'A run gets one more retry than its job allows.',
+    description: 'A run gets one more retry than its job allows.',
     rule: 'The last allowed attempt gives the final outcome.',
     breaks: 'Attempts',
     edits: [['core/job-draft.js', 'attempt > retries', 'attempt > retries + 1']],
   },
   {
     name: 'paused-job-starts',
-    sentence: 'A paused job starts at its due time.',
+    description: 'A paused job starts at its due time.',
     rule: 'Due times during a pause are recorded as missed.',
     breaks: 'Paused',
     edits: [['core/decide-job.js', 'if (draft.isPaused && !(isHeld && draft.isOnce))', 'if (false)']],
   },
   {
     name: 'pause-leaves-retries',
-    sentence: 'A pending retry starts after the job is paused.',
+    description: 'A pending retry starts after the job is paused.',
     rule: 'Pausing a job cancels its pending retries.',
     breaks: 'Paused',
     edits: [
@@ -188,14 +189,14 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'resume-catches-up',
     likelySeed: 2637,
-    sentence: 'A due time from within the pause runs when the job is resumed.',
+    description: 'A due time from within the pause runs when the job is resumed.',
     rule: 'Resuming a job first settles the due times of the pause.',
     breaks: 'Paused',
     edits: [['core/job-request.js', "draft.miss(now, 'paused');", ';']],
   },
   {
     name: 'nothing-caught-up',
-    sentence: 'A run that was due while there was no leader never starts.',
+    description: 'A run that was due while there was no leader never starts.',
     rule: 'The most recent missed run starts if it is at most catchUpMs late.',
     breaks: 'Progress',
     edits: [['core/decide-job.js', 'newest < servingSince ? catchUpMs :', 'newest < servingSince ? -1 :']],
@@ -203,7 +204,7 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'no-catch-up-after-new-expression',
     likelySeed: 82,
-    sentence: 'A due time that matches both the old and the new cron expression is missed.',
+    description: 'A due time that matches both the old and the new cron expression is missed.',
     rule: 'A schedule change keeps the most recent due time that both schedules have in common.',
     breaks: 'Progress',
     edits: [['core/reschedule.js', "schedule.kind !== 'cron'", 'true']],
@@ -211,14 +212,14 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'catch-up-after-unrecorded-run',
     likelySeed: 42,
-    sentence: 'A leader catches up a run that the previous leader may have executed without recording it.',
+    description: 'A leader catches up a run that the previous leader may have executed without recording it.',
     rule: 'A leader that runs a job with record: false marks the job as having unrecorded runs.',
     breaks: 'Attempts',
     edits: [['core/decide-job.js', 'if (state.ranUnrecorded)', 'if (false)']],
   },
   {
     name: 'nothing-retried',
-    sentence: 'Every failed attempt is final.',
+    description: 'Every failed attempt is final.',
     rule: 'A failed attempt is retried if the job has retries left.',
     breaks: 'Progress',
     edits: [['core/job-draft.js', 'attempt > retries', 'true']],
@@ -226,7 +227,7 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'retry-never-starts',
     likelySeed: 418,
-    sentence: 'A retry stays pending until the next due time cancels it.',
+    description: 'A retry stays pending until the next due time cancels it.',
     rule: 'A retry starts after retryDelayMs.',
     breaks: 'Progress',
     edits: [['core/decide-job.js', '({ retryAt = now }) => retryAt <= now', '({ retryAt }) => retryAt === undefined']],
@@ -234,14 +235,14 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'retry-after-caught-up-time',
     likelySeed: 11394,
-    sentence: 'An attempt is retried after a new schedule has caught up a later due time.',
+    description: 'An attempt is retried after a new schedule has caught up a later due time.',
     rule: 'A later pending due time cancels the retries of an earlier one.',
     breaks: 'Attempts',
     edits: [['core/job-draft.js', 'else if (isSuperseded)', 'else if (false)']],
   },
   {
     name: 'new-leader-interrupts',
-    sentence: 'A new leader interrupts an attempt whose owner is alive.',
+    description: 'A new leader interrupts an attempt whose owner is alive.',
     rule: 'An attempt belongs to the process that runs it, even after the leader changes.',
     breaks: 'Ownership',
     edits: [['ownership/other-owners.js', "if (state === 'dead')", 'if (true)']],
@@ -249,14 +250,14 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'no-heartbeats',
     likelySeed: 3022,
-    sentence: 'An owner reports only the ends of its attempts.',
+    description: 'An owner reports only the ends of its attempts.',
     rule: 'An owner reports every 2 s while it has an open attempt.',
     breaks: 'Ownership',
     edits: [['ownership/attempt-reporter.js', 'heartbeatMs = 2000', 'heartbeatMs = 200000']],
   },
   {
     name: 'silence-never-ends',
-    sentence: 'An owner whose crash cannot be detected keeps its attempt forever.',
+    description: 'An owner whose crash cannot be detected keeps its attempt forever.',
     rule: 'An attempt is interrupted after 30 s without a report from its owner.',
     breaks: 'In Time',
     edits: [['ownership/other-owners.js', 'watched.silentMs >= silenceMsMax', 'false']],
@@ -264,7 +265,7 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'outcome-sent-once',
     likelySeed: 6838,
-    sentence: 'An outcome that one leader received and did not record is not sent to the next.',
+    description: 'An outcome that one leader received and did not record is not sent to the next.',
     rule: 'An owner repeats its outcomes in each term until the ledger has them.',
     breaks: 'Ownership',
     edits: [['ownership/attempt-reporter.js', 'this.delivered = new WeakSet();', ';']],
@@ -272,7 +273,7 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'skipped-start-not-reported',
     likelySeed: 51,
-    sentence: 'A deposed leader does not report that it never called the method for a recorded start.',
+    description: 'A deposed leader does not report that it never called the method for a recorded start.',
     rule: 'A recorded start whose method was never called is reported and started again.',
     breaks: 'Ownership',
     edits: [['scheduling/job-scheduler.js', 'this.own.skip(name, started);', ';']],
@@ -280,7 +281,7 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'stale-end-believed',
     likelySeed: 31,
-    sentence: 'The end of an earlier attempt is mistaken for the end of the running attempt.',
+    description: 'The end of an earlier attempt is mistaken for the end of the running attempt.',
     rule: 'An attempt is identified by the entry that started it.',
     breaks: 'True Outcome',
     edits: [
@@ -291,7 +292,8 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'missed-for-dead-owner',
     likelySeed: 26,
-    sentence: 'A due time is recorded as missed because of a running attempt before the state of its owner is known.',
+    description:
+      'A due time is recorded as missed because of a running attempt before the state of its owner is known.',
     rule: 'Due times stay pending until the owner reports or is known to have crashed.',
     breaks: 'Progress',
     edits: [['ownership/other-owners.js', 'runningAt: contactAt', 'runningAt: now']],
@@ -299,7 +301,7 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'concurrency-per-leader',
     likelySeed: 2540,
-    sentence: 'A new leader does not count the schedules that other processes are running.',
+    description: 'A new leader does not count the schedules that other processes are running.',
     rule: 'Every run that the ledger records as running occupies a concurrency slot.',
     breaks: 'No Overlap',
     edits: [
@@ -313,7 +315,7 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'queue-never-served',
     likelySeed: 140,
-    sentence: 'A schedule that found no free slot is never checked again.',
+    description: 'A schedule that found no free slot is never checked again.',
     rule: 'A freed slot goes to the schedule that has waited longest.',
     breaks: 'One Outcome',
     edits: [['scheduling/job-scheduler.js', 'name !== undefined && isBelow(2)', 'false']],
@@ -321,7 +323,7 @@ const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'handler-pause-overtaken',
     likelySeed: 440,
-    sentence: 'A schedule starts in the entry that pauses its handler.',
+    description: 'A schedule starts in the entry that pauses its handler.',
     rule: 'The schedules of a handler with a pending request do not start.',
     breaks: 'Paused',
     edits: [['scheduling/job-scheduler.js', 'this.pendingRequests.has(job) ? job : []', '[]']],

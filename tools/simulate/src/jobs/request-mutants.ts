@@ -6,31 +6,32 @@ const feed = 'requests/request-feed.js';
 export const requestMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
   {
     name: 'requests-applied-again',
-    sentence: 'A new leader reads the request log from its beginning.',
+    description: 'A new leader reads the request log from its beginning.',
     rule: 'The entry that applies stored requests also records their position.',
     edits: [[feed, 'this.ports.ledger.lastAppliedSlot(last.log) + 1', '1']],
   },
   {
     name: 'position-not-in-snapshot',
-    sentence: 'A snapshot lacks the position in the request log.',
+    description: 'A snapshot lacks the position in the request log.',
     rule: 'A member that starts from a snapshot knows which requests have been applied.',
     edits: [['core/job-ledger.js', '[...this.keys, ...position]', '[...this.keys]']],
   },
   {
     name: 'start-before-backlog',
-    sentence: 'A new leader starts a run that a stored request has moved or removed.',
+    description: 'A new leader starts a run that a stored request has moved or removed.',
     rule: 'No run starts before the requests from earlier terms are applied.',
     edits: [['scheduling/job-scheduler.js', 'this.hasBacklog ? notServing(declared) : declared', 'declared']],
   },
   {
     name: 'direct-request-overtakes',
-    sentence: 'A new leader handles a direct call from the previous release before the stored ones.',
+    description: 'A new leader handles a direct call from the previous release before the stored ones.',
     rule: 'A direct request waits for the requests from earlier terms.',
     edits: [[feed, 'if (this.scheduler.hasBacklog)', 'if (false)']],
   },
   {
     name: 'handler-and-schedule-together',
-    sentence: 'A request for a schedule is decided in the same entry as the pause of its handler, and does not see it.',
+    description:
+      'A request for a schedule is decided in the same entry as the pause of its handler, and does not see it.',
     rule: 'A batch never has requests for both a handler and its schedules.',
     edits: [['requests/request-batch.js', 'isForSchedules.get(job) === (id === undefined)', 'false']],
   },

@@ -12,19 +12,19 @@ interface Plan {
 
 interface Witness {
   begin(now: () => number): void;
-  say(line: string): void;
+  trace(line: string): void;
   sent(member: string, text: string): (() => void) | undefined;
 }
 
 interface Model {
-  drawJobPlan(seed: number, random: Prng): Plan;
+  generateJobPlan(seed: number, random: Prng): Plan;
   runJobPlan(plan: Plan, random: Prng, witness?: Witness): Pick<Outcome, 'breach' | 'counts'>;
 }
 
 // Imported by path, because the package exports neither its scheduler nor the model around it.
 const model = (file: string) =>
   import(pathToFileURL(inWorkspace(`libs/leader/dist/group/jobs/testing/${file}`)).href) as Promise<Model>;
-const { drawJobPlan } = await model('job-plan.js');
+const { generateJobPlan } = await model('job-plan.js');
 const { runJobPlan } = await model('job-world.js');
 
 function run(plan: Plan, { record = false, recorder }: RunOptions = {}): Outcome {
@@ -32,7 +32,7 @@ function run(plan: Plan, { record = false, recorder }: RunOptions = {}): Outcome
   const clock = recorder ?? { now: () => 0 };
   const witness: Witness = {
     begin: (now) => (clock.now = now),
-    say(line) {
+    trace(line) {
       if (record) sequence.push(`${clock.now()} ms: ${line}`);
       recorder?.note(line);
     },
@@ -43,7 +43,7 @@ function run(plan: Plan, { record = false, recorder }: RunOptions = {}): Outcome
 }
 
 export const simulation: Simulation<Plan> = {
-  generate: (seed) => drawJobPlan(seed, new Prng(seed)),
+  generate: (seed) => generateJobPlan(seed, new Prng(seed)),
   run,
   async shrink(plan) {
     const broken = run(plan).breach?.promise;

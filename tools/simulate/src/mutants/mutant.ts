@@ -7,7 +7,7 @@ export interface Mutant {
   /** A former name that the flags still accept. */
   readonly alias?: string;
   /** What the code does with the bug in it. */
-  readonly sentence: string;
+  readonly description: string;
   /** The rule that it removes. */
   readonly rule: string;
   /** Where the rule is explained: a section of a paper or a page of the docs. */

@@ -133,7 +133,7 @@ function lineOf(
 ): string {
   const how =
     result === undefined
-      ? `SURVIVES: ${mutant.sentence}`
+      ? `SURVIVES: ${mutant.description}`
       : typeof result === 'string'
         ? `NOT RUN: ${result}`
         : howCaught(result);

@@ -20,7 +20,7 @@ export class VirtualProcess {
    * The incarnation number, which every kill increments. Timers and responses for an earlier incarnation are not
    * delivered.
    */
-  life = 1;
+  incarnation = 1;
   isAlive = false;
   /** The process runs no code and receives no messages before this simulated time. */
   pausedUntil = 0;
@@ -75,7 +75,7 @@ export class VirtualProcess {
   kill(): void {
     if (!this.isAlive) return;
     this.isAlive = false;
-    this.life += 1;
+    this.incarnation += 1;
     const endings = [...this.endings];
     this.endings.clear();
     for (const ended of endings) ended();

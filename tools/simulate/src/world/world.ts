@@ -14,7 +14,7 @@ interface Event extends Scheduled {
   readonly run: () => void;
   /** Undefined for an event of the world itself, which cannot be killed. */
   readonly process: VirtualProcess | undefined;
-  readonly life: number;
+  readonly incarnation: number;
   at: number;
   sequence: number;
   cancelled: boolean;
@@ -75,7 +75,7 @@ export class World<Rule extends string = string> {
   }
 
   schedule(at: number, label: string, run: () => void, process?: VirtualProcess): Cancel {
-    const incarnation = process?.life ?? 0;
+    const incarnation = process?.incarnation ?? 0;
     if (process !== undefined && !process.isAlive) return () => undefined;
     const event: Event = {
       at,
@@ -83,7 +83,7 @@ export class World<Rule extends string = string> {
       label,
       run,
       process,
-      life: incarnation,
+      incarnation,
       cancelled: false,
       isHeldBack: false,
     };
@@ -152,7 +152,7 @@ export class World<Rule extends string = string> {
     const { process } = event;
     if (event.cancelled) return undefined;
     if (process !== undefined) {
-      if (process.life !== event.life) return undefined;
+      if (process.incarnation !== event.incarnation) return undefined;
       if (process.pausedUntil > event.at) {
         // Reuse the event object, because its creator may still cancel it.
         event.at = process.pausedUntil;

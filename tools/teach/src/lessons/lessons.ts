@@ -96,7 +96,12 @@ export async function findLesson(typed: string, signal?: AbortSignal): Promise<L
   return { rule: ruleOf(taught), ...explanation, found, withoutRule, withRule };
 }
 
-function ruleOf({ subject, campaign, mutant: { name, rule, source, sentence, breaks, edits }, chapter }: Taught): Rule {
+function ruleOf({
+  subject,
+  campaign,
+  mutant: { name, rule, source, description, breaks, edits },
+  chapter,
+}: Taught): Rule {
   const promise = chapter?.harm ?? breaks;
   return {
     name,
@@ -104,7 +109,7 @@ function ruleOf({ subject, campaign, mutant: { name, rule, source, sentence, bre
     sentence: rule,
     source,
     file: (edits[0]?.[0] ?? '').replace('/dist/', '/src/').replace(/\.js$/, '.ts'),
-    without: sentence,
+    without: description,
     promise: `${promise}: ${campaignCalled(campaign).guarantees[promise]}`,
   };
 }

@@ -18,7 +18,7 @@ export interface Action {
   readonly byLeader: boolean;
   /** The client's request in this move. */
   readonly request?: 'write' | 'read';
-  readonly tell: (turn: Turn) => string;
+  readonly describe: (turn: Turn) => string;
   readonly act: (turn: Turn) => void;
 }
 
@@ -31,38 +31,38 @@ const standsAndWrites = ({ actor, command }: Turn): string =>
 const writes = ({ actor, command }: Turn): string => `the client writes ${command} at ${actor.id}`;
 
 export const actions = {
-  stand: { byLeader: false, tell: ({ actor }) => `${actor.id} starts an election`, act: stand },
+  stand: { byLeader: false, describe: ({ actor }) => `${actor.id} starts an election`, act: stand },
   'stand once': {
     byLeader: false,
-    tell: ({ actor }) => `${actor.id} starts an election`,
+    describe: ({ actor }) => `${actor.id} starts an election`,
     act: ({ group, actor }) => group.startElection(actor),
   },
   read: {
     byLeader: true,
     request: 'read',
-    tell: ({ actor }) => `the client reads x at ${actor.id}`,
+    describe: ({ actor }) => `the client reads x at ${actor.id}`,
     act: ({ client, actor }) => client.read(actor),
   },
   'two stand': {
     byLeader: false,
-    tell: ({ actor, peers: [rival = actor] }) =>
+    describe: ({ actor, peers: [rival = actor] }) =>
       `${actor.id} and ${rival.id} start elections concurrently, and cannot reach each other`,
     act: ({ group, actor, peers: [rival = actor] }) => {
       group.network.cut(actor.id, rival.id);
       for (const candidate of [actor, rival]) group.startElection(candidate);
     },
   },
-  'stand and write': { byLeader: false, request: 'write', tell: standsAndWrites, act: standAndWrite },
+  'stand and write': { byLeader: false, request: 'write', describe: standsAndWrites, act: standAndWrite },
   'stand and write alone': {
     byLeader: false,
     request: 'write',
-    tell: (turn) => `${standsAndWrites(turn)}, but every AppendEntries is lost`,
+    describe: (turn) => `${standsAndWrites(turn)}, but every AppendEntries is lost`,
     act: standAndWriteAlone,
   },
   'stand, write and crash': {
     byLeader: false,
     request: 'write',
-    tell: (turn) => `${standsAndWrites(turn)}, but ${turn.actor.id} crashes before it replicates the write`,
+    describe: (turn) => `${standsAndWrites(turn)}, but ${turn.actor.id} crashes before it replicates the write`,
     act: (turn) => {
       standAndWriteAlone(turn);
       restartAtRest(turn, turn.actor);
@@ -71,7 +71,7 @@ export const actions = {
   'stand, write, commit notice lost': {
     byLeader: false,
     request: 'write',
-    tell: (turn) => `${standsAndWrites(turn)}, but no follower learns that it is committed`,
+    describe: (turn) => `${standsAndWrites(turn)}, but no follower learns that it is committed`,
     act: (turn) => {
       turn.group.network.dropIf = ({ message }) => message.kind === 'heartbeatRequest';
       standAndWrite(turn);
@@ -79,30 +79,31 @@ export const actions = {
   },
   'stand, copy old entries and crash': {
     byLeader: false,
-    tell: ({ actor }) => `${actor.id} starts an election, replicates only its entries of earlier terms, and crashes`,
+    describe: ({ actor }) =>
+      `${actor.id} starts an election, replicates only its entries of earlier terms, and crashes`,
     act: standAndCopyOldEntries,
   },
   'stand and read': {
     byLeader: false,
     request: 'read',
-    tell: ({ actor }) => `${actor.id} starts an election, and the client reads x there as soon as it leads`,
+    describe: ({ actor }) => `${actor.id} starts an election, and the client reads x there as soon as it leads`,
     act: (turn) => onceElected(turn, () => turn.client.read(turn.actor)),
   },
   'stand, voters lose power': {
     byLeader: false,
-    tell: ({ actor, peers }) => `${actor.id} starts an election, and ${powerFails(peers)}`,
+    describe: ({ actor, peers }) => `${actor.id} starts an election, and ${powerFails(peers)}`,
     act: (turn) => losePower(turn, turn.peers, stand),
   },
   'write, followers lose power': {
     byLeader: true,
     request: 'write',
-    tell: (turn) => `${writes(turn)}, and ${powerFails(turn.peers)}`,
+    describe: (turn) => `${writes(turn)}, and ${powerFails(turn.peers)}`,
     act: (turn) => losePower(turn, turn.peers, write),
   },
   'write, leader loses power': {
     byLeader: true,
     request: 'write',
-    tell: (turn) => `${writes(turn)}, and ${powerFails([turn.actor])}`,
+    describe: (turn) => `${writes(turn)}, and ${powerFails([turn.actor])}`,
     act: (turn) => losePower(turn, [turn.actor], write),
   },
 } satisfies Record<string, Action>;

@@ -57,7 +57,7 @@ function play(group: ThreeReplicas, moves: readonly RaftMove[], recorder?: Recor
     const startMs = (offset + 1) * moveMs;
     const endMs = startMs + 2 * restMs;
     clock.runUntil(startMs);
-    const { byLeader, request, tell: describe, act }: Action = actions[kind];
+    const { byLeader, request, describe, act }: Action = actions[kind];
     if (request === 'write') writeCount += 1;
     const peers = replicas.filter(({ id }) => id !== name && id !== away);
     const turn: Turn = { group, client, actor: group.replica(name), peers, command: `x=${writeCount}` };

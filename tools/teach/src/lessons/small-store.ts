@@ -35,7 +35,7 @@ const moments = {
 } satisfies Partial<Record<ProtocolPoint, string>>;
 
 const actions = {
-  'second click': ['the shopper sends the same order again, through the other frontend', (visit) => visit.ask(1)],
+  'second click': ['the shopper sends the same order again, through the other frontend', (visit) => visit.sendOrder(1)],
   'lost answer': [
     'the catalog’s responses to the leader are briefly lost',
     ({ store }) => store.network.cut('catalog', firstLeader, store.world.now + lossMs),
@@ -120,7 +120,7 @@ class Visit {
         act(this);
       }
     };
-    this.ask(0);
+    this.sendOrder(0);
     // The campaign's checkers report protocol internals. Continue until there is a violation that the shopper would
     // notice.
     do {
@@ -139,7 +139,7 @@ class Visit {
   }
 
   /** Retries with the same key while the outcome is unknown. */
-  ask(frontendOffset: number): void {
+  sendOrder(frontendOffset: number): void {
     const frontend = this.store.frontends[frontendOffset];
     if (frontend === undefined) throw new RangeError(`there is no frontend at offset ${frontendOffset}`);
     this.waiting += 1;
@@ -147,7 +147,7 @@ class Visit {
       from: this.shopper,
       to: frontend.process,
       what: 'POST /orders',
-      says: `Order ${describeOrder(order)}`,
+      summary: `Order ${describeOrder(order)}`,
       deadlineMs: endMs,
       serve: () => frontend.placeOrder(order),
     }).then(({ kind }) => {
@@ -155,7 +155,7 @@ class Visit {
       const isInDoubt = kind !== 'placed' && this.responses.includes('outcome_unknown');
       this.shopper.after(isInDoubt ? 2_000 : 100, () => {
         this.waiting -= 1;
-        if (isInDoubt) this.ask(frontendOffset);
+        if (isInDoubt) this.sendOrder(frontendOffset);
       });
     });
   }

@@ -6,7 +6,7 @@ const isolation = { atMs: 100, fault: { kind: 'isolate', victim: 'n0', direction
 
 function write(node: string, sentMs: number, atMs: number): Call {
   const response = { body: { type: 'write_ok' }, atMs, from: node };
-  return { client: 'c3', node, msgId: 1, request: { type: 'write' }, sentMs, answer: response };
+  return { client: 'c3', node, msgId: 1, request: { type: 'write' }, sentMs, response };
 }
 
 it.each<[boolean, string, Call[], number]>([

@@ -16,6 +16,6 @@ export function stalledByIsolation({ atMs, fault }: TimedFault, calls: readonly 
       hasSucceeded(call) &&
       call.node !== fault.victim &&
       call.sentMs > atMs &&
-      (call.answer?.atMs ?? Infinity) < atMs + fault.forMs,
+      (call.response?.atMs ?? Infinity) < atMs + fault.forMs,
   );
 }

@@ -99,20 +99,20 @@ export class Clients {
     const sent = `${from} sent ${line.slice(0, 200)}`;
     const call = typeof id === 'number' ? this.all.find(({ name }) => name === to)?.calls[id - 1] : undefined;
     if (call === undefined) return warn(unknownRequest, sent);
-    if (call.answer !== undefined) return warn(secondResponse, sent);
+    if (call.response !== undefined) return warn(secondResponse, sent);
     const expected = `${call.request['type']}_ok`;
     if (type !== expected && type !== 'error') {
       return fail('Protocol', `${sent}, which is neither ${expected} nor an error`, from);
     }
     const deviation = deviationOf(body);
     if (deviation !== undefined) warn(deviation, sent);
-    call.answer = { body, atMs: clock.now, from };
+    call.response = { body, atMs: clock.now, from };
     this.learnFrom(call);
     this.waiting.get(call)?.();
   }
 
   private learnFrom(call: Call): void {
-    const { request, answer: response } = call;
+    const { request, response } = call;
     const probe = this.probes.get(call);
     probe?.observe(call);
     if (outcomeOf(call) === 'answered') this.unread.delete(this.lastReads.get(call) ?? -1);

@@ -11,7 +11,7 @@ export interface Call {
   readonly msgId: number;
   readonly sentMs: number;
   /** `from` differs from `node` if the request was forwarded. */
-  answer?: { readonly body: Body; readonly atMs: number; readonly from: string };
+  response?: { readonly body: Body; readonly atMs: number; readonly from: string };
 }
 
 export interface HistoryBreach extends Breach {
@@ -23,7 +23,7 @@ const callsShown = 8;
 /**
  * `answered` reveals the key's state. `refused` had no effect. `unknown` may take effect at any later time, or never.
  */
-export function outcomeOf({ request: { type }, answer: response }: Call): 'answered' | 'refused' | 'unknown' {
+export function outcomeOf({ request: { type }, response }: Call): 'answered' | 'refused' | 'unknown' {
   if (response === undefined) return 'unknown';
   if (response.body['type'] !== 'error') return 'answered';
   const { code } = response.body;
@@ -37,17 +37,17 @@ export function checkHistory(calls: readonly Call[]): HistoryBreach | undefined 
     const outcome = outcomeOf(call);
     const { request: input, sentMs: invoked } = call;
     if (outcome === 'refused' || (outcome === 'unknown' && input['type'] === 'read')) return [];
-    const response = outcome === 'answered' ? call.answer : undefined;
+    const response = outcome === 'answered' ? call.response : undefined;
     // Each call is modelled as a separate client, because a call that timed out overlaps with the next one.
     return [{ client, key: String(input['key']), input, invoked, returned: response?.atMs, output: response?.body }];
   });
   const verdict = checkLinearizable(register, operations, { configurationsMax: 2_000_000 });
   if (verdict.kind === 'linearizable') return undefined;
   const culprit = verdict.kind === 'violation' ? calls[verdict.operation.client] : undefined;
-  if (culprit?.answer === undefined) {
+  if (culprit?.response === undefined) {
     return { promise: 'Checkable', detail: `the operations on key ${verdict.key} have too many possible orders` };
   }
-  const { atMs, body } = culprit.answer;
+  const { atMs, body } = culprit.response;
   const staleRead = explainStaleRead(culprit, calls);
   if (staleRead !== undefined) {
     const labels = labelsOf(staleRead);
@@ -60,9 +60,7 @@ export function checkHistory(calls: readonly Call[]): HistoryBreach | undefined 
   const seen = body['value'] ?? culprit.request['from'];
   const relevant = new Set([
     earlier.find(({ request }) => seen !== undefined && (request['value'] ?? request['to']) === seen),
-    earlier.findLast(
-      ({ answer: response }) => response?.body['type'] === 'write_ok' || response?.body['type'] === 'cas_ok',
-    ),
+    earlier.findLast(({ response }) => response?.body['type'] === 'write_ok' || response?.body['type'] === 'cas_ok'),
     ...earlier.filter((call) => outcomeOf(call) === 'answered').slice(-callsShown),
   ]);
   const lines = earlier.filter((call) => relevant.has(call)).map((call) => describeCall(call));
@@ -74,7 +72,7 @@ export function checkHistory(calls: readonly Call[]): HistoryBreach | undefined 
   return { promise: 'Linearizability', detail: detail.join('\n'), atMs };
 }
 
-export function describeCall({ client, node, request, sentMs, answer: response }: Call, label?: string): string {
+export function describeCall({ client, node, request, sentMs, response }: Call, label?: string): string {
   const mark = label === undefined ? '' : `  <-- ${label}`;
   const { type, value, from, to } = request;
   const requested = type === 'read' ? 'read' : type === 'write' ? `write ${value}` : `cas ${from} to ${to}`;

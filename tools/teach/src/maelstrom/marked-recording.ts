@@ -10,7 +10,7 @@ export function markStaleRead(recording: Recording, stale: StaleRead): Recording
   const events = [...recording.events];
   for (const [call, label] of labelsOf(stale)) {
     if (call === stale.olderWrite) continue;
-    const { request, answer: response } = call;
+    const { request, response } = call;
     const value = request['value'] ?? request['to'] ?? response?.body['value'] ?? 'no value';
     // A write that was not acknowledged in time is marked at its request.
     const message = call === stale.read || call === stale.witness ? responseOf(call) : requestOf(call);
@@ -34,8 +34,8 @@ function requestOf({ client, node, request, msgId, sentMs }: Call): Message {
 }
 
 function responseOf(call: Call): Message {
-  if (call.answer === undefined) return requestOf(call);
-  const { from, body, atMs } = call.answer;
+  if (call.response === undefined) return requestOf(call);
+  const { from, body, atMs } = call.response;
   const description = describePacket(packetOf({ from, to: call.client }, body));
   return { kind: 'message', atMs, heardMs: atMs, from, to: laneOf(call.client), ...description };
 }

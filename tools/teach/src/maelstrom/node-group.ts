@@ -31,7 +31,7 @@ export class NodeGroup {
   /** The caller advances this clock in step with real time. */
   readonly clock = new VirtualClock();
   readonly recorder = new Recorder();
-  readonly network: SimulatedNetwork<Packet & { readonly heard: () => void }>;
+  readonly network: SimulatedNetwork<Packet & { readonly onReceived: () => void }>;
   readonly replicas: readonly NodeProcess[];
   /** The recipients of messages that are not addressed to a node. */
   readonly listeners = new Map<string, (packet: Packet) => void>();
@@ -59,7 +59,7 @@ export class NodeGroup {
     });
     this.network = new SimulatedNetwork(clock, prng, (packet) => {
       if (!this.replica(packet.to).deliver(packet)) return;
-      packet.heard();
+      packet.onReceived();
       this.guess.observe(packet);
     });
     recorder.now = () => this.clock.now;
@@ -113,7 +113,7 @@ export class NodeGroup {
       onReceived();
       listener(packet);
     } else if (from !== to && this.nodes.includes(from)) {
-      this.network.send({ ...packet, heard: onReceived });
+      this.network.send({ ...packet, onReceived });
     } else if (this.replica(to).deliver(packet)) onReceived();
   }
 

@@ -6,7 +6,7 @@ export type OperationKind = (typeof operationKinds)[number];
 export type Request = Body & { readonly type: OperationKind; readonly key: number };
 
 /** A read succeeds only if it returns a value, and a `cas` only if it swaps. */
-export function hasSucceeded({ request, answer: response }: Call): boolean {
+export function hasSucceeded({ request, response }: Call): boolean {
   if (response?.body['type'] !== `${request['type']}_ok`) return false;
   return request['type'] !== 'read' || (response.body['value'] ?? null) !== null;
 }

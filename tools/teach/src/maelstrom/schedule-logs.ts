@@ -38,7 +38,7 @@ export class ScheduleLogs {
   history(calls: readonly Call[], labels: ReadonlyMap<Call, string> | undefined): void {
     const lines = calls.map((call) => `key ${call.request['key']}${describeCall(call, labels?.get(call))}\n`);
     const records = calls.map((call) => {
-      const { client, node, msgId, request, sentMs, answer: response } = call;
+      const { client, node, msgId, request, sentMs, response } = call;
       const end = { outcome: outcomeOf(call), response: response?.body, respondedMs: response?.atMs };
       return `${JSON.stringify({ client, node, msgId, request, sentMs, ...end, mark: labels?.get(call) })}\n`;
     });

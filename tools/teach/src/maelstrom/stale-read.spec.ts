@@ -8,7 +8,7 @@ import { explainStaleRead, type StaleRead } from './stale-read.js';
 
 function call(request: Body, body: Body, [sentMs = 0, atMs]: readonly number[]): Call {
   const response = atMs === undefined ? undefined : { body, atMs, from: 'n0' };
-  return { client: 'c3', node: 'n0', msgId: 1, request: { ...request, key: 4 }, sentMs, answer: response };
+  return { client: 'c3', node: 'n0', msgId: 1, request: { ...request, key: 4 }, sentMs, response };
 }
 
 const write = (value: number, ...ms: number[]): Call => call({ type: 'write', value }, { type: 'write_ok' }, ms);

@@ -17,7 +17,7 @@ function writtenBy({ request }: Call): unknown {
 
 /** The value that the key had at some moment of a successful call. */
 function shownBy(call: Call): unknown {
-  const body = call.answer?.body;
+  const body = call.response?.body;
   if (body === undefined || body['type'] === 'error') return undefined;
   return body['type'] === 'read_ok' ? (body['value'] ?? undefined) : writtenBy(call);
 }
@@ -29,12 +29,12 @@ function shownBy(call: Call): unknown {
  * @returns undefined if the call is not such a read.
  */
 export function explainStaleRead(read: Call, history: readonly Call[]): StaleRead | undefined {
-  const body = read.answer?.body;
+  const body = read.response?.body;
   if (read.request['type'] !== 'read' || body === undefined) return undefined;
   if (body['type'] === 'error' && body['code'] !== keyMissing) return undefined;
   const calls = history.filter((call) => call !== read && call.request['key'] === read.request['key']);
   const writeOf = (value: unknown): Call | undefined => calls.find((call) => writtenBy(call) === value);
-  const endOf = (call: Call): number => call.answer?.atMs ?? Infinity;
+  const endOf = (call: Call): number => call.response?.atMs ?? Infinity;
 
   const stale = shownBy(read);
   const olderWrite = stale === undefined ? undefined : writeOf(stale);
@@ -65,7 +65,7 @@ export function labelsOf({ read, olderWrite, newerWrite, witness }: StaleRead): 
 export function describeStaleRead({ read, newerWrite, witness }: StaleRead): string {
   const stale = shownBy(read);
   const newer = writtenBy(newerWrite);
-  const leadMs = read.sentMs - (witness.answer?.atMs ?? 0);
+  const leadMs = read.sentMs - (witness.response?.atMs ?? 0);
   const proof =
     witness === newerWrite
       ? `${witness.node} had acknowledged the write of ${newer}`

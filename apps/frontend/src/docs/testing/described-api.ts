@@ -69,7 +69,7 @@ export class DescribedApi {
   }
 
   /** Lists the ways in which a request violates the document. An empty list means that the store should accept it. */
-  objectionsTo(name: string, { body, ...parameters }: Request): string[] {
+  violationsIn(name: string, { body, ...parameters }: Request): string[] {
     const { requestBody, parameters: described = [] } = this.operation(name);
     const schema = ((requestBody ?? {}) as Described).content?.['application/json']?.schema;
     return [

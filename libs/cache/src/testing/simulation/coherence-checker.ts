@@ -87,7 +87,7 @@ export class CoherenceChecker {
    * Records that a frontend has responded to a DELETE request. From now on, reads from that frontend must return at
    * least this revision.
    */
-  invalidationAnswered(frontend: string, key: CacheKey, revision: number): void {
+  invalidationAcknowledged(frontend: string, key: CacheKey, revision: number): void {
     const revisions = this.invalidated.get(frontend) ?? new Map<CacheKey, number>();
     this.invalidated.set(frontend, revisions.set(key, Math.max(revision, revisions.get(key) ?? 0)));
   }

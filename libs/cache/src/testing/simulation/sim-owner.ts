@@ -60,7 +60,7 @@ interface WaitingOrder {
 export interface DurableStock {
   readonly rows: Map<CacheKey, { revision: number; present: boolean }>;
   commits: number;
-  lives: number;
+  incarnations: number;
 }
 
 /** One run of the owner process. It commits writes, and drives the real ledger over the simulated network. */
@@ -82,9 +82,9 @@ export class SimOwner {
     private readonly flaws: OwnerFlaws,
   ) {
     const { leaseMs, renewGuardMs } = world.scenario;
-    stock.lives += 1;
-    this.epoch = flaws.noEpochs ? 1 : stock.lives;
-    const isFirstRun = stock.lives === 1;
+    stock.incarnations += 1;
+    this.epoch = flaws.noEpochs ? 1 : stock.incarnations;
+    const isFirstRun = stock.incarnations === 1;
     this.clock = new NodeClock(() => world.now(), world.scenario.clockRates.owner);
     const graceEndsAt = this.clock.now() + (isFirstRun || flaws.noGrace ? 0 : leaseMs);
     const limits = { leaseMs, renewGuardMs, subscribersMax: 16, pendingKeysMax: 8 };

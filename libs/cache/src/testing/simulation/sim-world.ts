@@ -44,7 +44,7 @@ export class SimWorld {
   readonly network: SimNetwork;
   readonly checker: CoherenceChecker;
   readonly waits: WaitMeter;
-  private readonly stock: DurableStock = { rows: new Map(), commits: 0, lives: 0 };
+  private readonly stock: DurableStock = { rows: new Map(), commits: 0, incarnations: 0 };
   private readonly absences = new Map<string, { readonly version: Version; readonly revision: number }>();
   private readonly frontends = new Map<NodeName, SimFrontend>();
   private readonly keys: readonly CacheKey[];
@@ -122,7 +122,7 @@ export class SimWorld {
     covered.forEach((each, index) =>
       this.checker.heldBecame(each, before[index], frontend.heldRevision(each), revision),
     );
-    if (revision !== undefined) for (const each of covered) this.checker.invalidationAnswered(name, each, revision);
+    if (revision !== undefined) for (const each of covered) this.checker.invalidationAcknowledged(name, each, revision);
     return session;
   }
 

@@ -46,7 +46,7 @@ class QuietGroup {
     for (const call of member.step(input, this.now).calls) {
       this.now += 0.001;
       this.calls.push(call);
-      this.input(member, this.log.answer(call));
+      this.input(member, this.log.respond(call));
       if (call.kind === 'append') for (const each of this.members) this.input(each, { kind: 'woken' });
     }
   }

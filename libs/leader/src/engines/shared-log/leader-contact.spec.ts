@@ -66,7 +66,7 @@ function contactWith(url: string) {
     gone: () => goneId,
     until,
     /** Triggers one status request, and waits for its response or failure. */
-    ask: async (): Promise<void> => {
+    request: async (): Promise<void> => {
       const again = probeAgain;
       probeAgain = undefined;
       if (again === undefined) contact.follow({ id: 'a', url, priority: 1, bootId: 'boot-1' });
@@ -80,7 +80,7 @@ describe('LeaderContact', () => {
   it("reports immediately that the leader's process has ended", async () => {
     const leader = await listen('boot-1');
     const contact = contactWith(leader.url);
-    await contact.ask();
+    await contact.request();
 
     leader.kill();
     await contact.until(() => contact.gone() !== undefined);
@@ -91,7 +91,7 @@ describe('LeaderContact', () => {
   it('does not report the leader as gone if a connection breaks but its process is still listening', async () => {
     const leader = await listen('boot-1');
     const contact = contactWith(leader.url);
-    await contact.ask();
+    await contact.request();
 
     leader.server.closeAllConnections();
     await contact.until(() => contact.found.length > 0);
@@ -102,10 +102,10 @@ describe('LeaderContact', () => {
   it('does not report the leader as gone if its port refuses connections but only another process responded there', async () => {
     const other = await listen('boot-2');
     const contact = contactWith(other.url);
-    await contact.ask();
+    await contact.request();
 
     other.kill();
-    await contact.ask();
+    await contact.request();
 
     expect([contact.found, contact.gone()]).toEqual([[], undefined]);
   });
@@ -115,8 +115,8 @@ describe('LeaderContact', () => {
     nobody.kill();
     const contact = contactWith(nobody.url);
 
-    await contact.ask();
-    await contact.ask();
+    await contact.request();
+    await contact.request();
 
     expect([contact.found, contact.gone()]).toEqual([[], undefined]);
   });

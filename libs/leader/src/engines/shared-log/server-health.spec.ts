@@ -10,9 +10,9 @@ describe('ServerHealth', () => {
   it('reports a problem of the log server once, and then reports the recovery', () => {
     const { server, told: reported } = health();
 
-    for (let now = 0; now < 5; now++) server.answered('read', 'no route', now);
-    server.answered('read', undefined, 5);
-    server.answered('read', undefined, 6);
+    for (let now = 0; now < 5; now++) server.responded('read', 'no route', now);
+    server.responded('read', undefined, 5);
+    server.responded('read', undefined, 6);
 
     expect(reported).toEqual(['no route', undefined]);
   });
@@ -20,10 +20,10 @@ describe('ServerHealth', () => {
   it('does not clear a write problem after a successful read', () => {
     const { server, told: reported } = health();
 
-    server.answered('write', 'full', 0);
-    server.answered('read', undefined, 1);
-    server.answered('write', 'full', 2);
-    server.answered('write', undefined, 3);
+    server.responded('write', 'full', 0);
+    server.responded('read', undefined, 1);
+    server.responded('write', 'full', 2);
+    server.responded('write', undefined, 3);
 
     expect(reported).toEqual(['full', undefined]);
   });
@@ -32,7 +32,7 @@ describe('ServerHealth', () => {
     const { server, told: reported } = health();
 
     server.saw(7, 0);
-    server.answered('write', 'full', 1);
+    server.responded('write', 'full', 1);
     server.saw(7, 2);
     expect(reported).toEqual(['full']);
 
@@ -43,9 +43,9 @@ describe('ServerHealth', () => {
   it('rate-limits reports: a different problem is reported only some time after the previous report', () => {
     const { server, told: reported } = health();
 
-    server.answered('read', 'no route', 0);
-    server.answered('read', 'timeout', 100);
-    server.answered('read', 'wrong password', 20_000);
+    server.responded('read', 'no route', 0);
+    server.responded('read', 'timeout', 100);
+    server.responded('read', 'wrong password', 20_000);
 
     expect(reported).toEqual(['no route', 'wrong password']);
   });

@@ -21,7 +21,7 @@ export class ServerHealth {
   }
 
   /** @param problem - Why the call failed, or undefined if it succeeded. */
-  answered(call: 'read' | 'write', problem: string | undefined, now: number): void {
+  responded(call: 'read' | 'write', problem: string | undefined, now: number): void {
     if (problem === undefined) this.problems.delete(call);
     else this.problems.set(call, problem);
     const current = this.problem;
@@ -39,6 +39,6 @@ export class ServerHealth {
   saw(slot: number, now: number): void {
     if (slot <= this.newestSlot) return;
     this.newestSlot = slot;
-    this.answered('write', undefined, now);
+    this.responded('write', undefined, now);
   }
 }

@@ -213,14 +213,14 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     this.response(call).then(
       (response) => {
         if (this.stopped) return;
-        health.answered(kind, undefined, clock.now());
+        health.responded(kind, undefined, clock.now());
         if (response.kind === 'slotsRead') health.saw(response.slots.at(-1)?.slot ?? 0, clock.now());
         this.presence?.renew(kind, clock.now());
         this.submit(response);
       },
       (error: unknown) => {
         if (this.stopped) return;
-        health.answered(kind, error instanceof Error ? error.message : String(error), clock.now());
+        health.responded(kind, error instanceof Error ? error.message : String(error), clock.now());
         if (call.kind === 'append') this.submit({ kind: 'appendCompleted', id: call.id, outcome: 'unknown' });
         else this.submit({ kind: 'readFailed' });
       },

@@ -143,14 +143,14 @@ export class SharedLogReplica implements GroupEngine {
       const { acceptedSecrets: accepted, engine } = settings;
       if (accepted !== undefined)
         await rejectOtherSecret(this.log, snapshot?.mark, { accepted, group: this.group, server: engine.server });
-      health.answered('read', undefined, clock.now());
+      health.responded('read', undefined, clock.now());
       for (const message of this.log.advice ?? []) host.observer.serverAdvice?.(message);
       if (!host.isStopped()) this.takePart(host, snapshot);
       return true;
     } catch (error) {
       if (error instanceof InvalidOptionsError) await this.log.close();
       if (error instanceof SharedLogRefusedError || error instanceof InvalidOptionsError) throw error;
-      health.answered('read', error instanceof Error ? error.message : String(error), clock.now());
+      health.responded('read', error instanceof Error ? error.message : String(error), clock.now());
       return false;
     }
   }

@@ -27,7 +27,7 @@ export class FitnessCheckRunner {
    *
    * With `fresh`, the result comes from a new call instead of a running one, unless the limit of calls is reached.
    */
-  objection({ fresh }: { readonly fresh: boolean }): Promise<string | undefined> {
+  unfitReason({ fresh }: { readonly fresh: boolean }): Promise<string | undefined> {
     const mayBegin = this.inFlight < callsInFlightMax;
     if (this.inTime !== undefined && !(fresh && mayBegin)) return this.inTime;
     if (!mayBegin)

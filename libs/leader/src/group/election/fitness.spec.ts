@@ -38,14 +38,14 @@ describe("Fitness, which runs the application's fit-to-lead check methods,", () 
   ])('reports the member as unfit if a method throws %s', async (_, thrown, why) => {
     const { fitness } = setUp(throwing(thrown));
 
-    expect(await fitness.objection()).toBe(`Database.isReachable failed: ${why}`);
+    expect(await fitness.unfitReason()).toBe(`Database.isReachable failed: ${why}`);
   });
 
   it('returns the first reason if several methods report unfit, and no reason if all return true', async () => {
     const yes = { name: 'a', run: () => true };
 
-    expect(await setUp(yes, yes).fitness.objection()).toBeUndefined();
-    expect(await setUp(yes, { name: 'b', run: () => false }, throwing(new Error('late'))).fitness.objection()).toBe(
+    expect(await setUp(yes, yes).fitness.unfitReason()).toBeUndefined();
+    expect(await setUp(yes, { name: 'b', run: () => false }, throwing(new Error('late'))).fitness.unfitReason()).toBe(
       'b returned false',
     );
   });
@@ -54,13 +54,13 @@ describe("Fitness, which runs the application's fit-to-lead check methods,", () 
     const check = new HeldCheck();
     const { clock, fitness } = setUp(check);
 
-    const checks = Array.from({ length: 1000 }, () => fitness.objection());
+    const checks = Array.from({ length: 1000 }, () => fitness.unfitReason());
     await clock.settle();
     expect(check.ends).toHaveLength(1);
     check.ends[0]?.(false);
 
     expect(new Set(await Promise.all(checks))).toEqual(new Set(['Database.isReachable returned false']));
-    const next = fitness.objection();
+    const next = fitness.unfitReason();
     await clock.settle();
     check.ends[1]?.(true);
     expect(await next).toBeUndefined();
@@ -69,10 +69,10 @@ describe("Fitness, which runs the application's fit-to-lead check methods,", () 
   it('calls the method again for a caller that requests a fresh result', async () => {
     const check = new HeldCheck();
     const { clock, fitness } = setUp(check);
-    const before = fitness.objection();
+    const before = fitness.unfitReason();
     await clock.settle();
 
-    const fresh = fitness.objection({ fresh: true });
+    const fresh = fitness.unfitReason({ fresh: true });
     await clock.settle();
     check.ends[1]?.(true);
     expect(await fresh).toBeUndefined();
@@ -85,18 +85,18 @@ describe("Fitness, which runs the application's fit-to-lead check methods,", () 
     const check = new HeldCheck();
     const { clock, fitness } = setUp(check);
     for (let count = 1; count <= 50; count++) {
-      const checks = [fitness.objection(), fitness.objection({ fresh: count % 2 === 0 })];
+      const checks = [fitness.unfitReason(), fitness.unfitReason({ fresh: count % 2 === 0 })];
       await clock.advance(timeoutMs);
       for (const reason of await Promise.all(checks)) expect(reason).toMatch(/did not return|is not called again/);
     }
     expect(check.ends).toHaveLength(callsInFlightMax);
-    expect(await fitness.objection()).toBe(
+    expect(await fitness.unfitReason()).toBe(
       'Database.isReachable is not called again until one of its 8 pending calls ends: add a timeout to the operations that it waits for',
     );
 
     check.ends[0]?.(true);
     await clock.settle();
-    const checks = fitness.objection();
+    const checks = fitness.unfitReason();
     await clock.settle();
     check.ends.at(-1)?.(true);
 
@@ -106,10 +106,10 @@ describe("Fitness, which runs the application's fit-to-lead check methods,", () 
   it('does not mistake the late result of a timed-out call for the result of the next call', async () => {
     const check = new HeldCheck();
     const { clock, fitness } = setUp(check);
-    const first = fitness.objection();
+    const first = fitness.unfitReason();
     await clock.advance(timeoutMs);
     expect(await first).toBe('Database.isReachable did not return within 1000 ms');
-    const second = fitness.objection();
+    const second = fitness.unfitReason();
     await clock.settle();
 
     check.ends[0]?.(true);

@@ -28,8 +28,8 @@ export class Fitness {
    *
    * With `fresh`, the methods are called again instead of sharing the results of calls that are already running.
    */
-  async objection({ fresh = false } = {}): Promise<string | undefined> {
-    const reasons = await Promise.all(this.checks.map((check) => this.runnerOf(check).objection({ fresh })));
+  async unfitReason({ fresh = false } = {}): Promise<string | undefined> {
+    const reasons = await Promise.all(this.checks.map((check) => this.runnerOf(check).unfitReason({ fresh })));
     return reasons.find((reason) => reason !== undefined);
   }
   private runnerOf(check: FitnessCheck): FitnessCheckRunner {

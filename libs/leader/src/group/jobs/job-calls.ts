@@ -76,14 +76,14 @@ export class JobCalls {
   private indexAtLeader(deadline: number): Promise<number> {
     const { replica, server } = this.ports;
     return atLeader(replica, deadline, {
-      ask: async (leader, timeoutMs) => {
+      send: async (leader, timeoutMs) => {
         if (replica.status?.role !== 'leader')
           return server?.readEnd() ?? this.callsToGroup().readIndex(leader, timeoutMs);
         if (this.ports.hasUnrecorded()) throw replica.notLeader();
         return (await replica.confirmLeadership(deadline)).index;
       },
       isRepeatable: true,
-      unanswered: () => replica.notLeader(),
+      noResponseError: () => replica.notLeader(),
     });
   }
 

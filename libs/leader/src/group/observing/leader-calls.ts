@@ -18,11 +18,11 @@ const attemptMs = 2000;
 const retryMs = 50;
 
 interface LeaderCall<T> {
-  readonly ask: (leader: MemberOptions, timeoutMs: number) => Promise<T>;
+  readonly send: (leader: MemberOptions, timeoutMs: number) => Promise<T>;
   /** Whether the call is safe to repeat even after an attempt that may have had an effect. */
   readonly isRepeatable: boolean;
   /** Creates the error to throw if the leader did not respond, so that the outcome is unknown. */
-  readonly unanswered: (leader: LeaderRef, cause: unknown) => LeaderError;
+  readonly noResponseError: (leader: LeaderRef, cause: unknown) => LeaderError;
 }
 
 /** Forwards proposals and read index requests to the leader, for a process that does not lead itself. */
@@ -40,9 +40,9 @@ export class LeaderCalls {
     deadline: number,
   ): Promise<Outcome<unknown>> {
     const outcome = await atLeader(replica, deadline, {
-      ask: (leader, timeoutMs) => this.calls.propose(leader, commandJson, { key, needs, timeoutMs }),
+      send: (leader, timeoutMs) => this.calls.propose(leader, commandJson, { key, needs, timeoutMs }),
       isRepeatable: key !== undefined,
-      unanswered: (leader, cause) =>
+      noResponseError: (leader, cause) =>
         cause instanceof IndeterminateError
           ? cause
           : new IndeterminateError(0, replica.status?.term ?? 0, 'deadlinePassed', leader, { cause }),
@@ -58,9 +58,9 @@ export class LeaderCalls {
    */
   readIndex(replica: GroupReplica, deadline: number): Promise<number> {
     return atLeader(replica, deadline, {
-      ask: (leader, timeoutMs) => this.calls.readIndex(leader, timeoutMs),
+      send: (leader, timeoutMs) => this.calls.readIndex(leader, timeoutMs),
       isRepeatable: true,
-      unanswered: ({ url }) => new DeadlineExceededError(`a response from the leader at ${url}`),
+      noResponseError: ({ url }) => new DeadlineExceededError(`a response from the leader at ${url}`),
     });
   }
 }
@@ -79,12 +79,12 @@ export async function atLeader<T>(replica: GroupReplica, deadline: number, call:
     const leftMs = Math.ceil(deadline - clock.now());
     try {
       if (leader !== undefined)
-        return await call.ask({ ...leader, priority: 1 }, call.isRepeatable ? Math.min(leftMs, attemptMs) : leftMs);
+        return await call.send({ ...leader, priority: 1 }, call.isRepeatable ? Math.min(leftMs, attemptMs) : leftMs);
     } catch (error) {
       const kind = classifyFailure(error);
       if (kind === 'final') throw error;
       rejection = error;
-      if (kind === 'indeterminate') unanswered = call.unanswered(leader as LeaderRef, error);
+      if (kind === 'indeterminate') unanswered = call.noResponseError(leader as LeaderRef, error);
       if (unanswered !== undefined && !call.isRepeatable) throw unanswered;
     }
     await new Promise<void>((resolve) => clock.setTimer(Math.min(clock.now() + retryMs, deadline), resolve));

@@ -28,7 +28,7 @@ export interface FirstStartSettings {
   readonly others: readonly GroupMember[];
   readonly bootId: string;
   readonly clock: Clock;
-  readonly ask: QueryPeerHistory;
+  readonly query: QueryPeerHistory;
   /** Returns true if the replica has been stopped, so that the decision is no longer needed. */
   readonly isStopped: () => boolean;
   /** Called when the decision has to wait for members that do not respond, and again whenever that set changes. */
@@ -75,7 +75,7 @@ export function isEmptyStore({ hardState, snapshot, entries, storeId }: StoredSt
  * were empty in step 2, and A finds itself among them.
  */
 export async function decideFirstStart(settings: FirstStartSettings): Promise<FirstStart> {
-  const { others, bootId, clock, ask: query, isStopped, waiting } = settings;
+  const { others, bootId, clock, query, isStopped, waiting } = settings;
   let reported = '';
   for (let pauseMs = roundPauseMs.first; ; pauseMs = Math.min(pauseMs * 2, roundPauseMs.longest)) {
     const peers = await Promise.all(

@@ -61,12 +61,12 @@ async function setUp({ stableMs = 0 } = {}) {
   await cluster.start();
   const leaderIs = (id: string): Promise<void> => clock.until(() => cluster.leader?.id === id, `${id} to lead`);
   await leaderIs('r3');
-  return { clock, cluster, says: fitnessById, objections, handOvers, problems, leaderIs };
+  return { clock, cluster, fitnessById, objections, handOvers, problems, leaderIs };
 }
 
 describe('a leader whose application fails its fit-to-lead check', () => {
   it('transfers leadership to the fit member with the highest priority', async () => {
-    const { cluster, clock, says: fitnessById, objections, leaderIs } = await setUp();
+    const { cluster, clock, fitnessById, objections, leaderIs } = await setUp();
     fitnessById.set('r3', false).set('r2', false);
 
     await leaderIs('r1');
@@ -81,14 +81,14 @@ describe('a leader whose application fails its fit-to-lead check', () => {
     ['throws', () => Promise.reject(new Error('no route to it'))],
     ['does not settle in time', () => new Promise(() => undefined)],
   ])('transfers leadership when the check method %s', async (_, response) => {
-    const { says: fitnessById, leaderIs } = await setUp();
+    const { fitnessById, leaderIs } = await setUp();
     fitnessById.set('r3', response);
 
     await leaderIs('r2');
   });
 
   it('keeps serving while no member is fit, and transfers leadership once one is', async () => {
-    const { clock, cluster, says: fitnessById, handOvers, leaderIs } = await setUp();
+    const { clock, cluster, fitnessById, handOvers, leaderIs } = await setUp();
     for (const id of cluster.ids) fitnessById.set(id, false);
 
     await clock.advance(60_000);
@@ -99,7 +99,7 @@ describe('a leader whose application fails its fit-to-lead check', () => {
   });
 
   it('keeps its leadership when a dependency that was down for all members recovers for all of them', async () => {
-    const { clock, cluster, says: fitnessById, handOvers } = await setUp();
+    const { clock, cluster, fitnessById, handOvers } = await setUp();
     for (const id of cluster.ids) fitnessById.set(id, false);
     await clock.advance(5000);
 
@@ -120,11 +120,11 @@ describe('while the leader waits for the results of fit-to-lead checks', () => {
     const setting = await setUp();
     const open = new Set<(isFit: boolean) => void>();
     const held = (): Promise<boolean> => new Promise((resolve) => open.add(resolve));
-    setting.says.set('r1', held).set('r2', held).set('r3', false);
+    setting.fitnessById.set('r1', held).set('r2', held).set('r3', false);
     await setting.clock.until(() => open.size === 2, 'the checks of the other members');
     const response = async (isFit: boolean): Promise<void> => {
       for (const resolve of open) resolve(isFit);
-      setting.says.set('r1', isFit).set('r2', isFit);
+      setting.fitnessById.set('r1', isFit).set('r2', isFit);
       await setting.clock.settle();
     };
     return { ...setting, answer: response };
@@ -141,7 +141,7 @@ describe('while the leader waits for the results of fit-to-lead checks', () => {
   });
 
   it('a leader that is deposed does not transfer leadership afterwards, even in its next term', async () => {
-    const { cluster, clock, says: fitnessById, answer: response, problems } = await checkedSuccessors();
+    const { cluster, clock, fitnessById, answer: response, problems } = await checkedSuccessors();
     await cluster.member('r3').election.resign();
     fitnessById.set('r3', true);
     await clock.until(() => cluster.leader !== undefined, 'a leader');
@@ -169,7 +169,7 @@ describe('while the leader waits for the results of fit-to-lead checks', () => {
   });
 
   it('a late result does not override the result of a newer check', async () => {
-    const { clock, cluster, says: fitnessById, objections, handOvers } = await setUp();
+    const { clock, cluster, fitnessById, objections, handOvers } = await setUp();
     for (const id of cluster.ids) fitnessById.set(id, false);
     await clock.advance(2500);
     let late: ((isFit: boolean) => void) | undefined;
@@ -202,7 +202,7 @@ describe('a leader that fails its fit-to-lead check during a membership change',
   }
 
   it('does not transfer leadership to a learner, whatever its priority', async () => {
-    const { clock, cluster, says: fitnessById, leaderIs } = await withNewcomer();
+    const { clock, cluster, fitnessById, leaderIs } = await withNewcomer();
     fitnessById.set('r3', false).set('r2', false).set('r1', false);
     await clock.advance(10_000);
     expect(cluster.leader?.id).toBe('r3');
@@ -218,7 +218,7 @@ describe('a leader that fails its fit-to-lead check during a membership change',
     ['removes itself', (leader) => leader.remove('r3'), 'r2', ['r1', 'r2']],
     ['removes a follower', (leader) => leader.remove('r2'), 'r1', ['r1', 'r3']],
   ])('completes both the leadership transfer and the change when it %s', async (_, change, successor, voters) => {
-    const { clock, cluster, says: fitnessById, problems } = await withNewcomer();
+    const { clock, cluster, fitnessById, problems } = await withNewcomer();
     const { membership } = cluster.member('r3');
     let settled = false;
     const changed = change(membership).catch((error: unknown) => {
@@ -242,7 +242,7 @@ describe('a leader that fails its fit-to-lead check during a membership change',
 
 describe('a higher-priority member whose application fails its fit-to-lead check', () => {
   it('does not receive leadership until it is fit', async () => {
-    const { clock, cluster, says: fitnessById, handOvers, leaderIs } = await setUp({ stableMs: 2000 });
+    const { clock, cluster, fitnessById, handOvers, leaderIs } = await setUp({ stableMs: 2000 });
     fitnessById.set('r3', false);
     await leaderIs('r2');
 

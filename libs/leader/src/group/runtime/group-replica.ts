@@ -170,7 +170,7 @@ export class GroupReplica {
    */
   unfitReason(options?: { readonly fresh: boolean }): Promise<string | undefined> {
     if (this.reluctant !== undefined) return Promise.resolve(reluctanceTexts[this.reluctant]);
-    return this.leadershipTransfer.fitness.objection(options);
+    return this.leadershipTransfer.fitness.unfitReason(options);
   }
 
   get reluctance(): Reluctance | undefined {

@@ -101,7 +101,7 @@ export class LeadershipTransfer {
   private async isUnfit(options?: { readonly fresh: boolean }): Promise<boolean> {
     const term = this.replica.status?.term;
     const checkNumber = ++this.checkCount;
-    const unfitReason = await this.fitness.objection(options);
+    const unfitReason = await this.fitness.unfitReason(options);
     // A late result must not overwrite the result of a check that started after it.
     const isNewest = checkNumber === this.checkCount;
     if (isNewest && this.leads(term) && unfitReason !== this.unfitReason) {

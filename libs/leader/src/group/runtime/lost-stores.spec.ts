@@ -283,7 +283,7 @@ describe('decideFirstStart, which determines whether an empty store means a new 
       others,
       bootId: 'a1',
       clock,
-      ask: query,
+      query,
       isStopped: () => false,
       waiting: () => undefined,
     }).then((decision) => (found = decision));

@@ -36,20 +36,20 @@ export async function openingOf(stored: StoredState, member: OpeningMember): Pro
   if (config.isJoining) {
     return { kind: 'ready', stored: await prepared(stored, { kind: 'lostStore', witness: 'its group' }, member) };
   }
-  if (ports.ask === undefined || config.firstStart === 'assumeNew') return { kind: 'ready', stored };
-  return { kind: 'asking', prepared: queryPeersFirst(stored, { ...member, ask: ports.ask }) };
+  if (ports.queryHistory === undefined || config.firstStart === 'assumeNew') return { kind: 'ready', stored };
+  return { kind: 'asking', prepared: queryPeersFirst(stored, { ...member, query: ports.queryHistory }) };
 }
 
 async function queryPeersFirst(
   stored: StoredState,
-  member: OpeningMember & { readonly ask: NonNullable<RaftPorts['ask']> },
+  member: OpeningMember & { readonly query: NonNullable<RaftPorts['queryHistory']> },
 ): Promise<StoredState | undefined> {
-  const { ports, observer, others, isStopped, begins, ask: query } = member;
+  const { ports, observer, others, isStopped, begins, query } = member;
   const found = await decideFirstStart({
     others,
     bootId: ports.bootId ?? '',
     clock: ports.clock,
-    ask: query,
+    query,
     isStopped,
     waiting: (silent) => observer.waitingForMembers?.(silent),
   });

@@ -46,5 +46,3 @@ export interface ReplicaObserver {
   /** Reports an error that no caller can receive, such as a failed hook or an exception in other application code. */
   problem?(what: string, error: unknown): void;
 }
-
-export const silentObserver: ReplicaObserver = {};

@@ -42,7 +42,7 @@ export interface RaftPorts extends CommonPorts {
   /** Tracks the group's id and which peers share it. If it is omitted, the group has no id. */
   readonly peerIdentities?: PeerIdentities;
   /** Queries whether a member has a log. If it is omitted, an empty store is assumed to belong to a new group. */
-  readonly ask?: QueryPeerHistory;
+  readonly queryHistory?: QueryPeerHistory;
   /** Fetches a snapshot part from a member. If it is omitted, snapshots contain all their data and have no parts. */
   readonly fetchPart?: (member: GroupMember, name: string) => Promise<Uint8Array>;
   /** Called whenever the membership changes, with the members that the transport must be able to reach. */

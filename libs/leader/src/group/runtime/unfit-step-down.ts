@@ -42,7 +42,7 @@ export class UnfitStepDown {
 
   private async check(): Promise<void> {
     const { replica } = this;
-    const unfitReason = await this.fitness.objection();
+    const unfitReason = await this.fitness.unfitReason();
     if (replica.status === undefined) return;
     if (unfitReason !== this.unfitReason) replica.user.observer.fitness?.(unfitReason);
     this.unfitReason = unfitReason;

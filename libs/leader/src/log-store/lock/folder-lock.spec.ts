@@ -52,7 +52,7 @@ class Container {
         kernelLocks.set(file, this);
         return Promise.resolve({ release: () => Promise.resolve(void kernelLocks.delete(file)) });
       },
-      askKernelLock: (path) => Promise.resolve(kernelLocks.has(path) ? 'held' : 'free'),
+      queryKernelLock: (path) => Promise.resolve(kernelLocks.has(path) ? 'held' : 'free'),
     };
   }
 
@@ -168,7 +168,7 @@ describe('takeFolderLock', () => {
           pipes.add(`of-${pid}`);
           return Promise.resolve({ pipe: `of-${pid}`, release: () => Promise.resolve() });
         },
-        askPipeLock: (pipe) => Promise.resolve(host === 'here' && pipes.has(pipe) ? 'held' : 'free'),
+        queryPipeLock: (pipe) => Promise.resolve(host === 'here' && pipes.has(pipe) ? 'held' : 'free'),
       });
     await take(11);
 

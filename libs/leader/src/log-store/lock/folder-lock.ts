@@ -160,8 +160,8 @@ async function evidenceOf(options: FolderLockOptions, record: LockRecord, path: 
   // cannot be another machine that uses the disk through this one, such as a virtual machine with a shared folder.
   const wasOwnDisk = record.isOnOwnDisk ?? Date.parse(record.since) < (processes.bootedAt?.() ?? -Infinity);
   return {
-    kernelLock: record.hasKernelLock ? await processes.askKernelLock?.(path) : undefined,
-    pipeLock: record.pipe === undefined ? undefined : await processes.askPipeLock?.(record.pipe),
+    kernelLock: record.hasKernelLock ? await processes.queryKernelLock?.(path) : undefined,
+    pipeLock: record.pipe === undefined ? undefined : await processes.queryPipeLock?.(record.pipe),
     isOnOwnDisk: wasOwnDisk && (await processes.isOwnDisk?.(folder)) === true,
   };
 }

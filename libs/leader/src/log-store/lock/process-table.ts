@@ -46,9 +46,9 @@ export interface ProcessTable {
    */
   takeKernelLock?(path: string): Promise<KernelLock | undefined>;
   /** Checks whether a process holds the kernel lock on a file. Resolves to undefined if that cannot be determined. */
-  askKernelLock?(path: string): Promise<'held' | 'free' | undefined>;
+  queryKernelLock?(path: string): Promise<'held' | 'free' | undefined>;
   /** Like `askKernelLock`, but for a lock that is a named pipe. */
-  askPipeLock?(pipe: string): Promise<'held' | 'free' | undefined>;
+  queryPipeLock?(pipe: string): Promise<'held' | 'free' | undefined>;
   /** Whether the folder is on a disk that no other machine can use at the same time. */
   isOwnDisk?(folder: string): Promise<boolean>;
   /** Returns the boot time of this machine, in ms since the Unix epoch. */
@@ -87,8 +87,8 @@ export const systemProcessTable: ProcessTable = {
     return { kind: 'gone' };
   },
   ...(process.platform === 'win32'
-    ? { takeKernelLock: takePipeLock, askPipeLock: queryPipeLock }
-    : { takeKernelLock, askKernelLock: queryKernelLock }),
+    ? { takeKernelLock: takePipeLock, queryPipeLock }
+    : { takeKernelLock, queryKernelLock }),
   isOwnDisk,
   bootedAt: () => Date.now() - uptime() * 1000,
 };

@@ -323,7 +323,7 @@ export class HostedGroup {
         bootId: this.bootId,
         ...(http && {
           peerIdentities,
-          ask: (member) => this.memberQueries.ask(member),
+          queryHistory: (member) => this.memberQueries.queryHistory(member),
           queryFitness: (member, needs) => this.memberQueries.isFit(member, 2 * config.limits.fitnessTimeoutMs, needs),
           reach: (members) => http.reach(members),
           fetchPart: (member, name) => this.memberQueries.snapshotPart(member, name),

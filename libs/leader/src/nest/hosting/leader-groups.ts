@@ -295,7 +295,7 @@ export class LeaderGroups
             `[${name}] this replica is the leader but is not fit to lead (${unfitReason}); it transfers leadership if another member is fit`,
           );
       },
-      memberRejects: ({ member, url, status, answer: response }) =>
+      memberRejects: ({ member, url, status, response }) =>
         this.logger.error(
           `[${name}] member ${member} does not respond like a member: ${url} responded with ${status}: ${response.replace(/\.$/, '')}. ${adviceAbout(status, group.config.auth)}`,
         ),

@@ -32,7 +32,7 @@ export class MemberQueries {
   }
 
   /** Queries whether a member has a log, and its current term. Rejects if there is no usable response. */
-  async ask(member: GroupMember): Promise<PeerHistory> {
+  async queryHistory(member: GroupMember): Promise<PeerHistory> {
     const reply = await this.calls.status(member, requestTimeoutMs);
     if (reply.kind !== 'status') throw new Error(reply.why);
     const { history, term, bootId, beganWith } = reply.status;

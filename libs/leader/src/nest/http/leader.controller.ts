@@ -14,71 +14,71 @@ export class LeaderController {
 
   @Get('status')
   status(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
-    return this.routes.answer('GET /leader/status', call, reply);
+    return this.routes.handle('GET /leader/status', call, reply);
   }
 
   @Get('fitness')
   fitness(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
-    return this.routes.answer('GET /leader/fitness', call, reply);
+    return this.routes.handle('GET /leader/fitness', call, reply);
   }
 
   @Get('snapshot-part')
   snapshotPart(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
-    return this.routes.answer('GET /leader/snapshot-part', call, reply);
+    return this.routes.handle('GET /leader/snapshot-part', call, reply);
   }
 
   @Post('nominations')
   nominate(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
-    return this.routes.answer('POST /leader/nominations', call, reply);
+    return this.routes.handle('POST /leader/nominations', call, reply);
   }
 
   @Post('hints')
   hint(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
-    return this.routes.answer('POST /leader/hints', call, reply);
+    return this.routes.handle('POST /leader/hints', call, reply);
   }
 
   @Post('transfers')
   transfer(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
-    return this.routes.answer('POST /leader/transfers', call, reply);
+    return this.routes.handle('POST /leader/transfers', call, reply);
   }
 
   @Get('members')
   members(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
-    return this.routes.answer('GET /leader/members', call, reply);
+    return this.routes.handle('GET /leader/members', call, reply);
   }
 
   @Post('members')
   changeMembers(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
-    return this.routes.answer('POST /leader/members', call, reply);
+    return this.routes.handle('POST /leader/members', call, reply);
   }
 
   @Get('log')
   log(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
-    return this.routes.answer('GET /leader/log', call, reply);
+    return this.routes.handle('GET /leader/log', call, reply);
   }
 
   @Post('read-index')
   readIndex(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
-    return this.routes.answer('POST /leader/read-index', call, reply);
+    return this.routes.handle('POST /leader/read-index', call, reply);
   }
 
   @Post('job-requests')
   requestJob(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
-    return this.routes.answer('POST /leader/job-requests', call, reply);
+    return this.routes.handle('POST /leader/job-requests', call, reply);
   }
 
   @Post('reports')
   report(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
-    return this.routes.answer('POST /leader/reports', call, reply);
+    return this.routes.handle('POST /leader/reports', call, reply);
   }
 
   @Post('service-calls')
   callService(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
-    return this.routes.answer('POST /leader/service-calls', call, reply);
+    return this.routes.handle('POST /leader/service-calls', call, reply);
   }
 
   @Post('proposals')
   propose(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
-    return this.routes.answer('POST /leader/proposals', call, reply);
+    return this.routes.handle('POST /leader/proposals', call, reply);
   }
 }

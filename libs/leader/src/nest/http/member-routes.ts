@@ -53,7 +53,7 @@ export class MemberRoutes {
       ['POST /leader/reports', ({ body }) => observers.report(body)],
       [
         `POST ${serviceCallPath}`,
-        ({ query, body, socket }) => groups.memberStreams.posted.answer(groups.find(query.group), body, socket),
+        ({ query, body, socket }) => groups.memberStreams.posted.handle(groups.find(query.group), body, socket),
       ],
     ]);
   }
@@ -68,11 +68,11 @@ export class MemberRoutes {
    *
    * @throws `HttpException` if the call is rejected.
    */
-  async answer(route: string, call: MemberCall, reply: MemberReply): Promise<void> {
+  async handle(route: string, call: MemberCall, reply: MemberReply): Promise<void> {
     // A proxy that keeps reusing its connection would keep the application's server from closing.
     if (this.groups.memberStreams.posted.isDraining) reply.header('connection', 'close');
     const handler = this.handlers.get(route);
-    if (handler === undefined) return this.peers.answer(groupOfMessage(route) ?? '', call, reply);
+    if (handler === undefined) return this.peers.handle(groupOfMessage(route) ?? '', call, reply);
     const query = (call.query ?? {}) as RouteRequest['query'];
     const body = route.startsWith('POST') ? await contentOf(call) : undefined;
     rejectOtherGroup(this.groups.find(groupNamedIn(query, body)), call.headers[groupHeader], call.method);

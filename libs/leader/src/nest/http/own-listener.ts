@@ -110,7 +110,7 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
     const call = callIn(request, groupOfMessage(route), body);
     const verdict = this.verification.judge(request, call, body);
     if (verdict instanceof HttpException) throw verdict;
-    await this.routes.answer(route, call, reply);
+    await this.routes.handle(route, call, reply);
   }
 
   private withoutBasePath(pathname: string): string {

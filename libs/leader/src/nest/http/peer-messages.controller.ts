@@ -11,6 +11,6 @@ export class PeerMessagesController {
 
   @Post(':group/messages')
   message(@Req() call: MemberCall, @Res() reply: MemberReply): Promise<void> {
-    return this.routes.answer(`POST /raft/${call.params?.group}/messages`, call, reply);
+    return this.routes.handle(`POST /raft/${call.params?.group}/messages`, call, reply);
   }
 }

@@ -11,7 +11,7 @@ import type { MemberCall, MemberReply } from './member-call.js';
 export class PeerMessages {
   constructor(private readonly groups: LeaderGroups) {}
 
-  async answer(name: string, request: MemberCall, reply: MemberReply): Promise<void> {
+  async handle(name: string, request: MemberCall, reply: MemberReply): Promise<void> {
     const group = this.groups.find(name);
     const http = group?.http;
     if (group === undefined || http === undefined) {

@@ -77,7 +77,7 @@ export class VerifiedCalls implements OnModuleInit {
     await this.routes.serve(response, async (reply) => {
       if (verdict !== 'verified') throw verdict;
       const body = group !== undefined && !isHeld ? await bytesIn(request) : call.body;
-      await this.routes.answer(route, { ...call, body }, reply);
+      await this.routes.handle(route, { ...call, body }, reply);
     });
   }
 

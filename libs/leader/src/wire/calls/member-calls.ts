@@ -77,10 +77,10 @@ export class HttpMemberCalls implements MemberCalls {
       const { status, json, text } = await this.call(member, 'GET', path, undefined, timeoutMs);
       const parsed = status === 200 ? parseMemberStatus(member.id, json) : undefined;
       if (parsed !== undefined) {
-        this.rejections?.answered(member.id);
+        this.rejections?.responded(member.id);
         return { kind: 'status', status: parsed };
       }
-      this.rejections?.refused({ member: member.id, url: member.url + path, status, answer: summarizeBody(text) });
+      this.rejections?.refused({ member: member.id, url: member.url + path, status, response: summarizeBody(text) });
       return { kind: 'silent', why: rejectionIn(status, json, `a body that is not the status of ${member.id}`) };
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;

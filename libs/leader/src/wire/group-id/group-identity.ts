@@ -9,25 +9,25 @@ import { foundingIn } from './founding-entry.js';
  */
 export class GroupIdentity {
   private inLog: { readonly index: number; readonly groupId: string } | undefined;
-  private kept: string | undefined;
+  private stored: string | undefined;
 
   /**
-   * @param kept - The id that is stored in the member's data directory.
+   * @param stored - The id that is stored in the member's data directory.
    * @param settled - Called once when the id becomes final, unless the data directory already has it.
    */
   constructor(
-    kept: string | undefined,
+    stored: string | undefined,
     private readonly settled: (groupId: string) => void = () => undefined,
   ) {
-    this.kept = kept;
+    this.stored = stored;
   }
 
   get id(): string | undefined {
-    return this.kept ?? this.inLog?.groupId;
+    return this.stored ?? this.inLog?.groupId;
   }
 
   get isSettled(): boolean {
-    return this.kept !== undefined;
+    return this.stored !== undefined;
   }
 
   /** Called when a batch has been written to this member's log. */
@@ -52,7 +52,7 @@ export class GroupIdentity {
   /** Makes the id final. A member that missed the founding entry also uses this method to adopt its leader's id. */
   settle(groupId: string): void {
     if (this.isSettled) return;
-    this.kept = groupId;
+    this.stored = groupId;
     this.settled(groupId);
   }
 }

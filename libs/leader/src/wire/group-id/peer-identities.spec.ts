@@ -40,9 +40,9 @@ describe('a member that knows its group id', () => {
   it('accepts responses from members that have no group id yet, at any address, but not from another group', () => {
     const { peerIdentities } = member('a');
 
-    expect(peerIdentities.answered('n2', `- ${otherUrl}`, peerUrl, false)).toBeUndefined();
-    expect(peerIdentities.answered('n2', `b? ${otherUrl}`, peerUrl, false)).toBeUndefined();
-    expect(peerIdentities.answered('n2', `b ${otherUrl}`, peerUrl, false)).toMatchObject({ theirs: 'b', own: 'a' });
+    expect(peerIdentities.responded('n2', `- ${otherUrl}`, peerUrl, false)).toBeUndefined();
+    expect(peerIdentities.responded('n2', `b? ${otherUrl}`, peerUrl, false)).toBeUndefined();
+    expect(peerIdentities.responded('n2', `b ${otherUrl}`, peerUrl, false)).toMatchObject({ theirs: 'b', own: 'a' });
   });
 
   it('reports contact with another group immediately, and then once a minute', () => {
@@ -91,7 +91,7 @@ describe('a member that has no group id yet', () => {
   it('ignores the response when a member of another group rejects its call', () => {
     const { peerIdentities } = member(undefined);
 
-    expect(peerIdentities.answered('n2', `b ${otherUrl}`, otherUrl, true)).toMatchObject({ theirs: 'b' });
+    expect(peerIdentities.responded('n2', `b ${otherUrl}`, otherUrl, true)).toMatchObject({ theirs: 'b' });
 
     expect(peerIdentities.groupOf('n2')).toBeUndefined();
   });

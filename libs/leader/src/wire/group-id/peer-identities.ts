@@ -90,7 +90,7 @@ export class PeerIdentities {
    *
    * @param isRejection - Whether the peer rejected the request.
    */
-  answered(peer: string, header: unknown, url: string, isRejection: boolean): OtherGroup | undefined {
+  responded(peer: string, header: unknown, url: string, isRejection: boolean): OtherGroup | undefined {
     const theirs = this.introductionIn(peer, header);
     const { own } = this;
     if (theirs?.isSettled === true && theirs.groupId !== own.id && (own.isSettled || isRejection))

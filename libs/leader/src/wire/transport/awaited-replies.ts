@@ -1,6 +1,6 @@
 interface Awaiting {
   readonly since: number;
-  readonly answer: (body: Buffer | undefined) => void;
+  readonly settle: (body: Buffer | undefined) => void;
 }
 
 /**
@@ -22,23 +22,23 @@ export class AwaitedReplies {
 
   expect(requestId: number): Promise<Buffer | undefined> {
     // A restarted sender reuses request ids, so an older request may still be waiting under this id.
-    this.take(requestId)?.answer(undefined);
+    this.take(requestId)?.settle(undefined);
     this.dropStale();
-    return new Promise((resolve) => this.awaiting.set(requestId, { since: this.now(), answer: resolve }));
+    return new Promise((resolve) => this.awaiting.set(requestId, { since: this.now(), settle: resolve }));
   }
 
   /**
    * Responds to a request, and returns whether it was still waiting. An undefined body means that the core will not
    * send a response.
    */
-  answer(requestId: number, body: Buffer | undefined): boolean {
+  settle(requestId: number, body: Buffer | undefined): boolean {
     const awaiting = this.take(requestId);
-    awaiting?.answer(body);
+    awaiting?.settle(body);
     return awaiting !== undefined;
   }
 
   resolveAllEmpty(): void {
-    for (const requestId of [...this.awaiting.keys()]) this.take(requestId)?.answer(undefined);
+    for (const requestId of [...this.awaiting.keys()]) this.take(requestId)?.settle(undefined);
   }
 
   private take(requestId: number): Awaiting | undefined {
@@ -49,7 +49,7 @@ export class AwaitedReplies {
 
   private dropStale(): void {
     const now = this.now();
-    for (const [requestId, { since, answer: response }] of this.awaiting) {
+    for (const [requestId, { since, settle: response }] of this.awaiting) {
       if (this.awaiting.size < this.limits.countMax && now - since < this.limits.patienceMs) return;
       this.awaiting.delete(requestId);
       response(undefined);

@@ -196,8 +196,8 @@ export class HttpPeerTransport implements PeerTransport {
   }
 
   private response(to: string, requestId: number, body: Buffer | undefined): boolean {
-    const waits = this.peers.get(to)?.awaited.answer(requestId, body) ?? false;
-    return waits || (this.unknownPeers.get(to)?.answer(requestId, body) ?? false);
+    const waits = this.peers.get(to)?.awaited.settle(requestId, body) ?? false;
+    return waits || (this.unknownPeers.get(to)?.settle(requestId, body) ?? false);
   }
 
   /**
@@ -297,7 +297,7 @@ export class HttpPeerTransport implements PeerTransport {
         },
         answered: (status, response, { [bootHeader]: boot, [groupHeader]: theirs }) => {
           this.unpark(peer);
-          const other = peerIdentities?.answered(peer.id, theirs, peer.url, status === 403);
+          const other = peerIdentities?.responded(peer.id, theirs, peer.url, status === 403);
           if (other !== undefined) {
             this.drop(envelope, `${peer.url} belongs to group ${other.theirs}`);
             return;
@@ -330,10 +330,10 @@ export class HttpPeerTransport implements PeerTransport {
       const response = summarizeBody(body.toString('utf8'));
       this.drop(request, `${peer.id} responded with ${status}: ${response}`);
       const url = new URL(peer.path, peer.url).href;
-      this.options.refusals?.refused({ member: peer.id, url, status, answer: response });
+      this.options.refusals?.refused({ member: peer.id, url, status, response });
       return;
     }
-    this.options.refusals?.answered(peer.id);
+    this.options.refusals?.responded(peer.id);
     if (status === 204) return;
     try {
       const { from, message } = decodeEnvelope(body);
@@ -353,7 +353,7 @@ export class HttpPeerTransport implements PeerTransport {
   }
 
   private noteSender(from: string, boot: unknown): void {
-    const found = this.processes.heard(from, boot);
+    const found = this.processes.received(from, boot);
     if (found !== undefined) this.options.onSecondProcess?.(found);
   }
 

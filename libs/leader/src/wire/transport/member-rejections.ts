@@ -4,7 +4,7 @@ export interface MemberRejection {
   readonly url: string;
   readonly status: number;
   /** The response, shortened to fit into a log line. */
-  readonly answer: string;
+  readonly response: string;
 }
 
 /** The interval at which a persisting rejection is reported again, in ms. */
@@ -42,7 +42,7 @@ export class MemberRejections {
   }
 
   /** Records that the member has responded normally. */
-  answered(member: string): void {
+  responded(member: string): void {
     this.rejecting.delete(member);
   }
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { PeerProcesses } from './peer-processes.js';
 
 function hear(boots: string, processes = new PeerProcesses(() => 0)): number {
-  return [...boots].filter((boot) => processes.heard('b', boot) !== undefined).length;
+  return [...boots].filter((boot) => processes.received('b', boot) !== undefined).length;
 }
 
 describe('PeerProcesses, which detects two processes that use the same member id,', () => {
@@ -18,7 +18,7 @@ describe('PeerProcesses, which detects two processes that use the same member id
   it('reports two processes that alternate under one id, even if one of them rarely sends', () => {
     expect(hear('PQPQPQ')).toBe(1);
     expect(hear('PPPPPQPPPPPPPQPPPPPPQ')).toBe(1);
-    expect(new PeerProcesses(() => 0).heard('b', 'P')).toBeUndefined();
+    expect(new PeerProcesses(() => 0).received('b', 'P')).toBeUndefined();
   });
 
   it('reports both boot ids, and repeats the report once a minute', () => {
@@ -26,7 +26,7 @@ describe('PeerProcesses, which detects two processes that use the same member id
     const processes = new PeerProcesses(() => now);
     hear('PQPQP', processes);
 
-    expect(processes.heard('b', 'Q')).toEqual({ peer: 'b', boots: ['Q', 'P'] });
+    expect(processes.received('b', 'Q')).toEqual({ peer: 'b', boots: ['Q', 'P'] });
     expect(hear('PQPQPQPQ', processes)).toBe(0);
     now = 60_000;
     expect(hear('PQPQPQPQ', processes)).toBe(1);
@@ -35,7 +35,7 @@ describe('PeerProcesses, which detects two processes that use the same member id
   it('tracks each member separately', () => {
     const processes = new PeerProcesses(() => 0);
 
-    const reported = ['b', 'c', 'b', 'c', 'b', 'c', 'b', 'c'].map((peer) => processes.heard(peer, `of ${peer}`));
+    const reported = ['b', 'c', 'b', 'c', 'b', 'c', 'b', 'c'].map((peer) => processes.received(peer, `of ${peer}`));
 
     expect(reported.every((each) => each === undefined)).toBe(true);
   });
@@ -44,11 +44,11 @@ describe('PeerProcesses, which detects two processes that use the same member id
     const processes = new PeerProcesses(() => 0);
 
     for (let count = 0; count < 1000; count++) {
-      expect(processes.heard(`stranger ${count}`, `boot ${count}`)).toBeUndefined();
-      expect(processes.heard('b', undefined)).toBeUndefined();
-      expect(processes.heard('b', ['P', 'Q'])).toBeUndefined();
-      expect(processes.heard('b', 'x'.repeat(65))).toBeUndefined();
-      expect(processes.heard('b', `boot ${count}`)).toBeUndefined();
+      expect(processes.received(`stranger ${count}`, `boot ${count}`)).toBeUndefined();
+      expect(processes.received('b', undefined)).toBeUndefined();
+      expect(processes.received('b', ['P', 'Q'])).toBeUndefined();
+      expect(processes.received('b', 'x'.repeat(65))).toBeUndefined();
+      expect(processes.received('b', `boot ${count}`)).toBeUndefined();
     }
   });
 });

@@ -42,7 +42,7 @@ export class PeerProcesses {
   constructor(private readonly now: () => number) {}
 
   /** Records a message from a process that claims to be `peer`. Returns a conflict if one should be reported now. */
-  heard(peer: string, boot: unknown): SecondProcess | undefined {
+  received(peer: string, boot: unknown): SecondProcess | undefined {
     // Earlier releases do not send a boot id.
     if (typeof boot !== 'string' || boot.length > bootLengthMax) return undefined;
     const sender = this.senders.get(peer);

@@ -55,7 +55,7 @@ export interface FaultLimits {
 /** Generates all faults of a schedule, ordered by time. */
 export function generateFaults(prng: Prng, limits: FaultLimits): readonly TimedFault[] {
   const generator = new FaultGenerator(prng, limits);
-  return generator.draw();
+  return generator.generate();
 }
 
 class FaultGenerator {
@@ -67,7 +67,7 @@ class FaultGenerator {
     private readonly limits: FaultLimits,
   ) {}
 
-  draw(): readonly TimedFault[] {
+  generate(): readonly TimedFault[] {
     const { durationMs, meanPauseMs } = this.limits;
     if (this.limits.recipes.length === 0) return [];
     for (;;) {

@@ -14,7 +14,7 @@ const wiring = mutantsIn(
   [
     {
       name: 'counts the lease from the arrival of the answer, in the lease renewer',
-      sentence: 'The lease renewer starts the lease when the response arrives.',
+      description: 'The lease renewer starts the lease when the response arrives.',
       rule: 'A lease starts when the cache requested it, not when the response arrived.',
       edits: [
         [
@@ -26,7 +26,7 @@ const wiring = mutantsIn(
     },
     {
       name: 'acknowledges what a heartbeat’s answer brought and does not apply it',
-      sentence: 'A cache skips the invalidations in a heartbeat response.',
+      description: 'A cache skips the invalidations in a heartbeat response.',
       rule: 'A cache applies an invalidation before it acknowledges the invalidation.',
       edits: [
         [
@@ -38,7 +38,7 @@ const wiring = mutantsIn(
     },
     {
       name: 'acknowledges in a heartbeat what its answer is still to bring',
-      sentence: 'A heartbeat acknowledges invalidations that the cache has not received.',
+      description: 'A heartbeat acknowledges invalidations that the cache has not received.',
       rule: 'A cache acknowledges only what it has applied.',
       edits: [
         [
@@ -50,7 +50,7 @@ const wiring = mutantsIn(
     },
     {
       name: 'answers the DELETE before it is applied',
-      sentence: 'An entry is still cached after the response to its DELETE.',
+      description: 'An entry is still cached after the response to its DELETE.',
       rule: 'A cache applies an invalidation before it acknowledges the invalidation.',
       edits: [
         [
@@ -62,7 +62,7 @@ const wiring = mutantsIn(
     },
     {
       name: 'takes any answer to a DELETE for an acknowledgement',
-      sentence: 'A failed DELETE counts as acknowledged, and the sale completes.',
+      description: 'A failed DELETE counts as acknowledged, and the sale completes.',
       rule: 'Only a response with status 204 acknowledges a DELETE.',
       edits: [
         ['publishing/subscriber-calls.js', 'if (response.status !== 204)', 'if (false)'],
@@ -75,19 +75,19 @@ const wiring = mutantsIn(
     },
     {
       name: 'waits after a restart for its own lease, whatever is on record',
-      sentence: 'An owner that restarts with a shorter lease duration acknowledges sales too early.',
+      description: 'An owner that restarts with a shorter lease duration acknowledges sales too early.',
       rule: 'A restarted owner waits for the longest lease duration that it has recorded.',
       edits: [[publisher, 'this.open(epoch, { graceMs });', 'this.open(epoch);']],
     },
     {
       name: 'grants its first lease before that is on record',
-      sentence: 'A restarted owner does not know the duration of its earlier leases.',
+      description: 'A restarted owner does not know the duration of its earlier leases.',
       rule: 'The owner records the lease duration before it grants a lease.',
       edits: [[publisher, 'if (longestMs !== recordedMs)', 'if (false)']],
     },
     {
       name: 'resolves a mutation when its DELETEs are sent',
-      sentence: 'A sale is acknowledged while its DELETE requests are still in flight.',
+      description: 'A sale is acknowledged while its DELETE requests are still in flight.',
       rule: 'A write waits until each cache has acknowledged the invalidation or its lease has expired.',
       edits: [
         [
@@ -99,7 +99,7 @@ const wiring = mutantsIn(
     },
     {
       name: 'takes no notice of what the client has seen acknowledged',
-      sentence: 'The interceptor ignores the version that the client requires.',
+      description: 'The interceptor ignores the version that the client requires.',
       rule: 'A cache serves an entry only if it is at least as new as the version that the client requires.',
       edits: [
         [
@@ -111,13 +111,13 @@ const wiring = mutantsIn(
     },
     {
       name: 'answers who joined a load without a look at what it brought',
-      sentence: 'A buyer shares a load that began before their own order.',
+      description: 'A buyer shares a load that began before their own order.',
       rule: 'A shared load must be at least as new as the version that the client requires.',
       edits: [[readThrough, 'if (request.round === 2 ||', 'if (true ||']],
     },
     {
       name: 'starts a load at once that others may join until it starts',
-      sentence: 'Requests join a load without a lease after it has already read its value.',
+      description: 'Requests join a load without a lease after it has already read its value.',
       rule: 'Without a lease, a request can join a load only before the load starts.',
       edits: [
         [
@@ -129,7 +129,7 @@ const wiring = mutantsIn(
     },
     {
       name: 'goes on with a session that the owner has voided',
-      sentence: 'A cache never registers again.',
+      description: 'A cache never registers again.',
       rule: 'A cache whose session is no longer valid begins a new session.',
       breaks: 'Liveness',
       edits: [
@@ -177,7 +177,7 @@ export const moduleMutants: readonly Mutant[] = [
     ],
   },
   ofCore('acknowledges orders without waiting for the caches'),
-  { ...ofCore('has no epochs'), edits: [[service, 'const epoch = this.lives;', 'const epoch = 1;']] },
+  { ...ofCore('has no epochs'), edits: [[service, 'const epoch = this.incarnations;', 'const epoch = 1;']] },
   ofCore('forgets floors without raising the global floor'),
   ofCore('renews leases past an outstanding invalidation'),
   ofCore('counts an acknowledgement for later changes too'),

@@ -30,7 +30,7 @@ interface Message extends Traffic {
   readonly to: string;
   /** The message's text in a recording. */
   readonly text: string;
-  readonly heard?: (() => void) | undefined;
+  readonly onDelivered?: (() => void) | undefined;
   readonly arrive: () => void;
 }
 
@@ -50,7 +50,7 @@ export class PooledNetwork {
     const topic = what === 'heartbeat' ? what : 'cache';
     const onReceived = this.recorder?.send(from, to, { topic, isAnswer: leg === 'answer', text });
     if (this.hindranceOf(message) === 'lost') return;
-    this.messages.push({ ...message, heard: onReceived });
+    this.messages.push({ ...message, onDelivered: onReceived });
     if (this.messages.length > messagesMax) this.messages.shift();
   }
 
@@ -127,7 +127,7 @@ export class PooledNetwork {
   private hand(message: Message, stays: boolean): void {
     if (!stays) this.messages.splice(this.messages.indexOf(message), 1);
     if (this.isCut(message.from, message.to)) return;
-    message.heard?.();
+    message.onDelivered?.();
     message.arrive();
   }
 

@@ -73,7 +73,7 @@ export class RealStore {
   private readonly revisionsRead = new Map<string, number>();
   private readonly frontends = new Map<string, FrontendIncarnation>();
   private owner: OwnerIncarnation | undefined;
-  private lives = 0;
+  private incarnations = 0;
   private own: OwnChange | undefined;
 
   constructor(
@@ -233,13 +233,13 @@ export class RealStore {
   }
 
   private async startOwner(leaseMs: number): Promise<void> {
-    this.lives += 1;
-    const epoch = this.lives;
+    this.incarnations += 1;
+    const epoch = this.incarnations;
     const options = { leaseMs, renewGuardMs, heartbeatMs: 250, mutationsWaitingMax: limits.mutationsWaitingMax };
     const callerOf = (id: string) => this.network.callerTo('owner', id, () => this.endpointOf(id));
     const ports = { scheduler: this.scheduler, callerOf };
     const { publisher, endpoint } = createPublisherInMemory(options, ports);
-    await publisher.openRecorded(epoch, this.leases, this.lives === 1 ? { unrecordedMs: 0 } : {});
+    await publisher.openRecorded(epoch, this.leases, this.incarnations === 1 ? { unrecordedMs: 0 } : {});
     this.owner = { epoch, publisher, endpoint, sequence: 0 };
   }
 

@@ -6,7 +6,7 @@ const source = 'docs/leader/guarantees.md#guarantees';
 export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }, [
   {
     name: 'open-outcome-called-refused',
-    sentence: 'A command that may still commit is reported as rejected.',
+    description: 'A command that may still commit is reported as rejected.',
     rule: 'An appended command has an unknown outcome unless it is known to have been truncated.',
     breaks: 'True Answers',
     where: 'group/replicated-log/flights',
@@ -20,7 +20,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
   },
   {
     name: 'overwritten-called-done',
-    sentence: 'A caller gets the result of another command.',
+    description: 'A caller gets the result of another command.',
     rule: 'Another leader’s entry at the same index is not the outcome of a proposal.',
     breaks: 'True Answers',
     where: 'group/replicated-log/flights',
@@ -34,7 +34,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
   },
   {
     name: 'passed-over-waits-on',
-    sentence: 'A caller waits for an entry that will never be applied here.',
+    description: 'A caller waits for an entry that will never be applied here.',
     rule: 'A caller whose entry was replaced by a snapshot is told that the outcome is unknown.',
     breaks: 'Liveness',
     where: 'group/replicated-log/flights',
@@ -48,7 +48,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
   },
   {
     name: 'hand-over-tells-nobody',
-    sentence: 'After a leader resigns, its callers do not learn their outcomes.',
+    description: 'After a leader resigns, its callers do not learn their outcomes.',
     rule: 'A leader that resigns waits for the outcomes of its proposals.',
     breaks: 'True Answers',
     where: 'group/runtime/group-replica › when its successor commits them',
@@ -62,7 +62,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
   },
   {
     name: 'deposed-callers-wait-on',
-    sentence: 'Callers of a deposed leader wait until their deadlines.',
+    description: 'Callers of a deposed leader wait until their deadlines.',
     rule: 'A leader that is deposed by a partition notifies its callers immediately.',
     breaks: 'Liveness',
     where: 'group/runtime/group-replica › makes a partitioned leader step down',
@@ -70,7 +70,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
   },
   {
     name: 'flight-not-joined',
-    sentence: 'Each retry of a command is appended.',
+    description: 'Each retry of a command is appended.',
     rule: 'A key whose command is in flight is not proposed again.',
     where: 'group/runtime/group-replica › the result of the proposal in flight',
     edits: [
@@ -83,21 +83,21 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
   },
   {
     name: 'proposals-without-bound',
-    sentence: 'The number of pending proposals is unlimited.',
+    description: 'The number of pending proposals is unlimited.',
     rule: 'The number of callers that wait for an outcome is limited.',
     where: 'group/runtime/group-replica › names the limit that was reached',
     edits: [['group/replicated-log/group-log.ts', 'if (flights.size >= limits.proposalsMax)', 'if (false)']],
   },
   {
     name: 'backlog-without-bound',
-    sentence: 'Unwritten entries pile up at the leader.',
+    description: 'Unwritten entries pile up at the leader.',
     rule: 'The size of a leader’s unwritten entries is limited.',
     where: 'group/runtime/backlog › instead of accumulating',
     edits: [['group/replicated-log/group-log.ts', 'if (replica.backlogBytes >= limits.backlogBytesMax)', 'if (false)']],
   },
   {
     name: 'apply-backlog-without-bound',
-    sentence: 'Unapplied entries pile up.',
+    description: 'Unapplied entries pile up.',
     rule: 'The number of committed entries that wait to be applied is limited.',
     where: 'group/runtime/backlog',
     edits: [
@@ -106,7 +106,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
   },
   {
     name: 'follower-without-bound',
-    sentence: 'Unwritten entries pile up at a follower.',
+    description: 'Unwritten entries pile up at a follower.',
     rule: 'A follower accepts no more entries than its memory limit allows.',
     where: 'group/runtime/backlog › accepts no more entries than its memory limit',
     edits: [
@@ -119,28 +119,28 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
   },
   {
     name: 'reads-without-bound',
-    sentence: 'The number of pending reads is unlimited.',
+    description: 'The number of pending reads is unlimited.',
     rule: 'The number of reads that wait for a quorum is limited.',
     where: 'group/runtime/backlog › too many reads are waiting',
     edits: [['group/replicated-log/read-rounds.ts', 'if (this.waiting >= this.readersMax)', 'if (false)']],
   },
   {
     name: 'waits-without-bound',
-    sentence: 'Any number of callers wait for an index.',
+    description: 'Any number of callers wait for an index.',
     rule: 'The number of callers that wait for an index is limited.',
     where: 'group/runtime/backlog',
     edits: [['group/replicated-log/applied-waits.ts', 'if (this.waits.length >= this.waitsMax)', 'if (false)']],
   },
   {
     name: 'command-without-bound',
-    sentence: 'A command may have any size.',
+    description: 'A command may have any size.',
     rule: 'The size of a command is limited.',
     where: 'group/runtime/group-replica › a command above the size limit',
     edits: [['group/replicated-log/group-log.ts', 'if (data.length > limits.commandBytesMax)', 'if (false)']],
   },
   {
     name: 'deadline-ignored',
-    sentence: 'A caller waits beyond its deadline.',
+    description: 'A caller waits beyond its deadline.',
     rule: 'No caller waits beyond its deadline.',
     breaks: 'Liveness',
     where: 'group/runtime/group-replica › or the deadline passes',
@@ -154,7 +154,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
   },
   {
     name: 'read-joins-a-running-round',
-    sentence: 'A read relies on a quorum check that began before the read.',
+    description: 'A read relies on a quorum check that began before the read.',
     rule: 'A read does not join a quorum check that began before the read.',
     breaks: 'True Answers',
     where: 'group/replicated-log/read-rounds',
@@ -168,7 +168,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
   },
   {
     name: 'read-before-applied',
-    sentence: 'A read sees a stale state.',
+    description: 'A read sees a stale state.',
     rule: 'A read waits until everything that was committed before it is applied.',
     breaks: 'True Answers',
     where: 'group/runtime/group-replica › until an index is applied',
@@ -182,7 +182,7 @@ export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }
   },
   {
     name: 'read-without-quorum',
-    sentence: 'A leader serves reads without checking that it is still the leader.',
+    description: 'A leader serves reads without checking that it is still the leader.',
     rule: 'A linearizable read needs a quorum check.',
     breaks: 'True Answers',
     where: 'group/runtime/backlog › too many reads are waiting',

@@ -6,7 +6,7 @@ const source = 'docs/leader/leadership.md#call-the-leader-from-another-service';
 export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Liveness' }, [
   {
     name: 'leader-without-majority',
-    sentence: 'Callers use any member that claims to be the leader.',
+    description: 'Callers use any member that claims to be the leader.',
     rule: 'A caller accepts a leader only if a majority follows it.',
     breaks: 'One Leader',
     where: 'directory/decide-leader',
@@ -20,7 +20,7 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
   },
   {
     name: 'leader-of-the-past',
-    sentence: 'Callers go back to a deposed leader.',
+    description: 'Callers go back to a deposed leader.',
     rule: 'A caller does not accept a leader of an earlier term.',
     breaks: 'One Leader',
     where: 'directory/decide-leader',
@@ -29,7 +29,7 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
   {
     name: 'leader-not-serving',
     alias: 'leader-not-in-office',
-    sentence: 'Callers go to a leader that does not serve yet.',
+    description: 'Callers go to a leader that does not serve yet.',
     rule: 'A caller accepts a leader only after it has started serving.',
     where: 'directory/decide-leader',
     edits: [
@@ -42,28 +42,28 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
   },
   {
     name: 'nominated-despite-leader',
-    sentence: 'A partitioned caller nominates a candidate although the leader is working.',
+    description: 'A partitioned caller nominates a candidate although the leader is working.',
     rule: 'A caller nominates no member while a majority is in contact with a leader.',
     where: 'directory/decide-leader',
     edits: [['directory/decide-leader.ts', 'if (leaderless.length < majority)', 'if (false)']],
   },
   {
     name: 'nominated-with-a-short-log',
-    sentence: 'A member with a short log is nominated.',
+    description: 'A member with a short log is nominated.',
     rule: 'A caller does not nominate a member that cannot win the election.',
     where: 'directory/decide-leader',
     edits: [['directory/decide-leader.ts', 'compareLogs(voter, candidate) <= 0', 'voter !== undefined']],
   },
   {
     name: 'learner-nominated',
-    sentence: 'A member that cannot be elected is nominated.',
+    description: 'A member that cannot be elected is nominated.',
     rule: 'A learner is not nominated.',
     where: 'directory/decide-leader',
     edits: [['directory/decide-leader.ts', "    .filter((candidate) => candidate.role !== 'learner')\n", '']],
   },
   {
     name: 'nominations-unpaced',
-    sentence: 'Nominations follow each other without a pause.',
+    description: 'Nominations follow each other without a pause.',
     rule: 'Nominations are rate-limited.',
     breaks: 'Bounds',
     where: 'directory/leader-directory',
@@ -73,14 +73,14 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
   },
   {
     name: 'members-of-the-past',
-    sentence: 'An old list of members replaces a newer one.',
+    description: 'An old list of members replaces a newer one.',
     rule: 'A list of members is never replaced by an older one.',
     where: 'directory/known-members',
     edits: [['directory/known-members.ts', 'if (reported.asOfIndex <= known.asOfIndex) return known;', '']],
   },
   {
     name: 'change-told-too-early',
-    sentence: 'Callers learn of a change that may be undone.',
+    description: 'Callers learn of a change that may be undone.',
     rule: 'A membership change is reported only after it is committed.',
     breaks: 'True Answers',
     where: 'wire/calls/settled-configuration',
@@ -88,7 +88,7 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
   },
   {
     name: 'learners-counted',
-    sentence: 'Learners count towards a majority.',
+    description: 'Learners count towards a majority.',
     rule: 'Only voters count towards a majority.',
     breaks: 'One Leader',
     where: 'directory/known-members, directory/following-members',
@@ -98,7 +98,7 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
   },
   {
     name: 'open-outcome-retried',
-    sentence: 'A call that may have taken effect is retried although the caller did not allow it.',
+    description: 'A call that may have taken effect is retried although the caller did not allow it.',
     rule: 'A call that may have taken effect is retried only if the caller allows it.',
     breaks: 'Same State',
     where: 'directory/leader-directory',
@@ -112,7 +112,7 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
   },
   {
     name: 'open-outcome-denied',
-    sentence: 'A call with an unknown outcome is reported as having had no effect.',
+    description: 'A call with an unknown outcome is reported as having had no effect.',
     rule: 'A call that may have taken effect is never reported as having had no effect.',
     breaks: 'True Answers',
     where: 'directory/leader-directory',
@@ -120,14 +120,14 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
   },
   {
     name: 'hanging-leader-awaited',
-    sentence: 'A call waits for a leader that hangs.',
+    description: 'A call waits for a leader that hangs.',
     rule: 'An attempt that hangs is abandoned.',
     where: 'directory/leader-directory',
     edits: [['directory/attempt.ts', 'if (lateAfterMs > 0) awaitLateness();', '']],
   },
   {
     name: 'calls-without-bound',
-    sentence: 'The number of calls in flight is unlimited.',
+    description: 'The number of calls in flight is unlimited.',
     rule: 'The number of calls in flight is limited.',
     breaks: 'Bounds',
     where: 'directory/leader-directory',
@@ -135,7 +135,7 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
   },
   {
     name: 'timeout-called-harmless',
-    sentence: 'A call whose connection broke is reported as having had no effect.',
+    description: 'A call whose connection broke is reported as having had no effect.',
     rule: 'A call whose connection broke has an unknown outcome.',
     breaks: 'True Answers',
     where: 'wire/calls/classify-failure',

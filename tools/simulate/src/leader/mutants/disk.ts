@@ -6,7 +6,7 @@ const source = 'docs/internals/decisions.md#the-log-store-is-an-append-only-file
 export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' }, [
   {
     name: 'acknowledged-before-sync',
-    sentence: 'A batch is acknowledged while it is only in the page cache.',
+    description: 'A batch is acknowledged while it is only in the page cache.',
     rule: 'A batch is acknowledged only after its frame is synced.',
     where: 'log-store/file-log-store',
     edits: [
@@ -15,14 +15,14 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
   },
   {
     name: 'file-renamed-before-sync',
-    sentence: 'A file is renamed before its contents are durable.',
+    description: 'A file is renamed before its contents are durable.',
     rule: 'A file that replaces another file is synced before it is renamed.',
     where: 'log-store/crash',
     edits: [['log-store/replace-file.ts', '    await file.syncData();\n  } finally {', '  } finally {']],
   },
   {
     name: 'folder-never-synced',
-    sentence: 'A crash can undo a rename.',
+    description: 'A crash can undo a rename.',
     rule: 'A rename is durable only after its folder is synced.',
     where: 'log-store/crash',
     edits: [
@@ -35,7 +35,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
   },
   {
     name: 'recovered-tail-not-rewritten',
-    sentence: 'Recovery trusts pages that the kernel has never written.',
+    description: 'Recovery trusts pages that the kernel has never written.',
     rule: 'Recovered data is rewritten before it is synced, because the kernel marks pages as clean after a failed fsync.',
     where: 'log-store/crash › does not trust unsynced data',
     edits: [
@@ -48,7 +48,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
   },
   {
     name: 'recovered-log-not-synced',
-    sentence: 'A recovered log is used without a sync.',
+    description: 'A recovered log is used without a sync.',
     rule: 'A recovered log is made durable before it is used.',
     where: 'log-store/crash',
     edits: [
@@ -61,14 +61,14 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
   },
   {
     name: 'failed-sync-forgotten',
-    sentence: 'The log store keeps writing after a failed sync.',
+    description: 'The log store keeps writing after a failed sync.',
     rule: 'The log store accepts no writes after a failed sync.',
     where: 'log-store/file-log-store',
     edits: [['log-store/file-log-store.ts', '    this.#dead ??= error;\n', '']],
   },
   {
     name: 'failed-append-goes-on',
-    sentence: 'A replica continues without a batch that it failed to write.',
+    description: 'A replica continues without a batch that it failed to write.',
     rule: 'A replica that fails to write a batch stops and reports the error.',
     where: 'group/runtime/replica-driver',
     edits: [
@@ -77,14 +77,14 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
   },
   {
     name: 'failed-disk-lives-on',
-    sentence: 'The process keeps running with a failed disk.',
+    description: 'The process keeps running with a failed disk.',
     rule: 'A process exits when a sync fails.',
     where: 'nest/hosting/failing-disk › EIO',
     edits: [['nest/hosting/leader-groups.ts', '    process.exit(1);\n', '']],
   },
   {
     name: 'failed-sync-tried-again',
-    sentence: 'A failed sync is retried.',
+    description: 'A failed sync is retried.',
     rule: 'A failed sync is never retried, even if it failed only because the disk was full.',
     where: 'nest/hosting/failing-disk › ENOSPC',
     edits: [
@@ -93,7 +93,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
   },
   {
     name: 'full-disk-is-final',
-    sentence: 'A full disk stops the log store permanently.',
+    description: 'A full disk stops the log store permanently.',
     rule: 'A write that fails because the disk is full is retried after a delay.',
     breaks: 'Liveness',
     where: 'log-store/full-disk › delays appends until there is space',
@@ -107,7 +107,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
   },
   {
     name: 'full-disk-takes-entries',
-    sentence: 'Entries pile up in memory while the disk is full.',
+    description: 'Entries pile up in memory while the disk is full.',
     rule: 'A replica with a full disk accepts no entries.',
     breaks: 'Bounds',
     where: 'group/runtime/disk-faults › makes the leader transfer leadership',
@@ -115,7 +115,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
   },
   {
     name: 'full-disk-campaigns',
-    sentence: 'A replica with a full disk starts elections.',
+    description: 'A replica with a full disk starts elections.',
     rule: 'A replica with a full disk does not start an election.',
     breaks: 'Liveness',
     where: 'group/runtime/disk-faults › keeps a replica from campaigning',
@@ -129,7 +129,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
   },
   {
     name: 'full-disk-leads-on',
-    sentence: 'A leader with a full disk remains the leader.',
+    description: 'A leader with a full disk remains the leader.',
     rule: 'A leader with a full disk transfers leadership.',
     breaks: 'Liveness',
     where: 'group/runtime/disk-faults › makes a single-member group step down',
@@ -137,7 +137,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
   },
   {
     name: 'full-disk-accepts',
-    sentence: 'A leader with a full disk accepts proposals.',
+    description: 'A leader with a full disk accepts proposals.',
     rule: 'A leader with a full disk rejects proposals.',
     breaks: 'Liveness',
     where: 'group/runtime/disk-faults › makes the leader reject proposals immediately',
@@ -151,7 +151,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
   },
   {
     name: 'fsync-limit-not-passed-on',
-    sentence: 'The sync latency limit is not passed to the Raft core.',
+    description: 'The sync latency limit is not passed to the Raft core.',
     rule: 'The Raft core uses the group’s sync latency limit to detect slow disks.',
     breaks: 'Liveness',
     where: 'group/runtime/disk-faults › that stalls repeatedly',
@@ -159,7 +159,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
   },
   {
     name: 'hand-over-never-rests',
-    sentence: 'Failed leadership transfers are retried at a constant rate.',
+    description: 'Failed leadership transfers are retried at a constant rate.',
     rule: 'A failed leadership transfer is retried with increasing delays.',
     breaks: 'Liveness',
     where: 'group/runtime/disk-faults › whose successor cannot take over',
@@ -169,7 +169,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
   },
   {
     name: 'sent-before-durable',
-    sentence: 'The driver sends every message immediately.',
+    description: 'The driver sends every message immediately.',
     rule: 'The driver sends a message only after the batch that it depends on is durable.',
     where: 'group/runtime/replica-driver',
     edits: [
@@ -182,7 +182,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
   },
   {
     name: 'withheld-without-bound',
-    sentence: 'Responses pile up while the disk is slow.',
+    description: 'Responses pile up while the disk is slow.',
     rule: 'The number of responses that wait for the disk is limited.',
     breaks: 'Bounds',
     where: 'group/runtime/replica-driver',

@@ -6,14 +6,14 @@ const source = 'docs/leader/leadership.md#fencing-tokens';
 export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }, [
   {
     name: 'older-fence-admitted',
-    sentence: 'A deposed leader’s call is served.',
+    description: 'A deposed leader’s call is served.',
     rule: 'A fence of an earlier term is rejected.',
     where: 'nest/fencing/durable-fences',
     edits: [['nest/fencing/reject-fence.ts', 'if (term < seen.highest)', 'if (false)']],
   },
   {
     name: 'any-fence-believed',
-    sentence: 'One implausibly high term locks out every leader.',
+    description: 'One implausibly high term locks out every leader.',
     rule: 'A term that is far above the highest known term is rejected.',
     breaks: 'Liveness',
     where: 'nest/fencing/durable-fences',
@@ -21,7 +21,7 @@ export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }
   },
   {
     name: 'fence-served-before-durable',
-    sentence: 'A restart forgets a term that was served.',
+    description: 'A restart forgets a term that was served.',
     rule: 'A call with a new term is served only after the term is on disk.',
     where: 'nest/fencing/durable-fences',
     edits: [
@@ -34,7 +34,7 @@ export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }
   },
   {
     name: 'overtaken-fence-served',
-    sentence: 'A call is served although a later term arrived while it waited.',
+    description: 'A call is served although a later term arrived while it waited.',
     rule: 'A call’s fence is checked again after the call has waited for the disk.',
     where: 'nest/fencing/durable-fences',
     edits: [
@@ -47,7 +47,7 @@ export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }
   },
   {
     name: 'fences-checksum-ignored',
-    sentence: 'A corrupt file of fences is accepted.',
+    description: 'A corrupt file of fences is accepted.',
     rule: 'A file of fences with a wrong checksum is rejected.',
     where: 'nest/fencing/durable-fences',
     edits: [
@@ -60,7 +60,7 @@ export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }
   },
   {
     name: 'fence-of-any-group',
-    sentence: 'A fence of another group is accepted.',
+    description: 'A fence of another group is accepted.',
     rule: 'A fence of another group is rejected.',
     where: 'nest/leader.module › with @RequireFence',
     edits: [

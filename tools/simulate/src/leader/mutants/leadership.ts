@@ -6,7 +6,7 @@ const source = 'docs/leader/leadership.md#hooks';
 export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Leader' }, [
   {
     name: 'leads-by-its-own-word',
-    sentence: 'A leader that was paused believes that it still leads.',
+    description: 'A leader that was paused believes that it still leads.',
     rule: '`isLeader()` is false on the first call after a pause longer than the lease.',
     where: 'group/runtime/group-replica › returns false from isLeader on the first call',
     edits: [
@@ -15,7 +15,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'lease-by-wall-clock',
-    sentence: 'A clock that is set back extends the lease.',
+    description: 'A clock that is set back extends the lease.',
     rule: 'The lease is measured with a monotonic clock.',
     where: 'group/runtime/wrong-clocks › no jump extends the lease',
     edits: [
@@ -28,7 +28,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'sleep-not-counted',
-    sentence: 'A lease is still valid after the machine wakes from sleep.',
+    description: 'A lease is still valid after the machine wakes from sleep.',
     rule: 'The time that the machine sleeps counts against the lease.',
     where: 'group/runtime/wrong-clocks › no jump extends the lease',
     edits: [
@@ -41,7 +41,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'fence-without-quorum',
-    sentence: 'A leader verifies its leadership without contacting other members.',
+    description: 'A leader verifies its leadership without contacting other members.',
     rule: '`verifyLeader()` checks with a quorum.',
     where: 'group/runtime/group-replica › rejects verifyLeader() on a partitioned leader',
     edits: [
@@ -55,7 +55,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   {
     name: 'serving-before-applied',
     alias: 'office-before-applied',
-    sentence: 'A leader serves from a stale state.',
+    description: 'A leader serves from a stale state.',
     rule: 'A leader starts serving only after it has applied every committed entry.',
     where: 'group/election/candidacy',
     edits: [['group/election/candidacy.ts', '&& this.appliedIndex() >= this.leads.readyAt', '']],
@@ -63,7 +63,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   {
     name: 'serving-before-the-first-commit',
     alias: 'office-before-the-first-commit',
-    sentence: 'A leader serves before it knows what is committed.',
+    description: 'A leader serves before it knows what is committed.',
     rule: 'A leader starts serving only after the first entry of its term is committed.',
     where: 'group/election/candidacy',
     edits: [['group/election/candidacy.ts', "if (role === 'leader' && committedInTerm)", "if (role === 'leader')"]],
@@ -71,7 +71,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   {
     name: 'leadership-passes-while-serving',
     alias: 'leadership-passes-in-office',
-    sentence: 'A new leader starts while its predecessor is still working.',
+    description: 'A new leader starts while its predecessor is still working.',
     rule: '`@OnDeposed` finishes before leadership is transferred.',
     where: 'group/runtime/group-replica › before leadership is handed over',
     edits: [
@@ -80,7 +80,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'never-readmitted',
-    sentence: 'After a failed leadership transfer, no member serves.',
+    description: 'After a failed leadership transfer, no member serves.',
     rule: 'A leader whose transfer failed starts serving again.',
     breaks: 'Liveness',
     where: 'group/runtime/disk-faults › whose successor cannot take over',
@@ -88,7 +88,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'failed-election-leads-on',
-    sentence: 'A leader whose hook has failed remains the leader.',
+    description: 'A leader whose hook has failed remains the leader.',
     rule: 'A leader that cannot start serving resigns.',
     breaks: 'Liveness',
     where: 'group/runtime/group-replica › resigns when @OnElected throws',
@@ -98,7 +98,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'hanging-hook-is-awaited',
-    sentence: 'A hook that hangs blocks leadership forever.',
+    description: 'A hook that hangs blocks leadership forever.',
     rule: 'A hook that hangs is abandoned.',
     breaks: 'Liveness',
     where: 'group/election/leadership',
@@ -112,7 +112,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'deposed-without-elected',
-    sentence: 'The application is deposed without having been elected.',
+    description: 'The application is deposed without having been elected.',
     rule: '`@OnDeposed` runs only after `@OnElected`.',
     where: 'group/election/leadership',
     edits: [
@@ -125,7 +125,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'two-terms-at-once',
-    sentence: 'The application is elected twice in a row.',
+    description: 'The application is elected twice in a row.',
     rule: 'The application is deposed before it is elected again.',
     where: 'group/election/leadership',
     edits: [
@@ -139,7 +139,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   {
     name: 'interval-outlives-leadership',
     alias: 'interval-out-of-office',
-    sentence: 'A deposed leader’s intervals keep running.',
+    description: 'A deposed leader’s intervals keep running.',
     rule: 'Intervals stop when leadership ends.',
     where: 'nest/schedule/leader-intervals',
     edits: [
@@ -153,14 +153,14 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   {
     name: 'serving-before-bootstrap',
     alias: 'office-before-bootstrap',
-    sentence: 'Hooks run in an application that is still starting.',
+    description: 'Hooks run in an application that is still starting.',
     rule: 'No hook runs before the application listens.',
     where: 'nest/hosting/leadership-and-bootstrap',
     edits: [['nest/hosting/leader-groups.ts', 'this.adapterHost.listen$.pipe(take(1)).subscribe(open);', 'open();']],
   },
   {
     name: 'liveness-wants-a-leader',
-    sentence: 'An election makes healthy members look dead.',
+    description: 'An election makes healthy members look dead.',
     rule: 'The liveness check never fails because there is no leader.',
     breaks: 'Liveness',
     where: 'nest/monitoring/leader-health',
@@ -174,7 +174,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'failed-replica-called-alive',
-    sentence: 'A stopped replica reports that it is alive.',
+    description: 'A stopped replica reports that it is alive.',
     rule: 'A replica that has stopped permanently fails the liveness check.',
     breaks: 'Liveness',
     where: 'nest/monitoring/leader-health',
@@ -188,7 +188,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'unfit-leader-leads-on',
-    sentence: 'A leader that cannot work remains the leader.',
+    description: 'A leader that cannot work remains the leader.',
     rule: 'A leader whose application is not fit to lead transfers leadership.',
     breaks: 'Liveness',
     where: 'group/runtime/fitness',
@@ -196,7 +196,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'unfit-successor-is-chosen',
-    sentence: 'Leadership is transferred to a member that cannot work.',
+    description: 'Leadership is transferred to a member that cannot work.',
     rule: 'Leadership is not transferred to a member whose application is not fit to lead.',
     breaks: 'Liveness',
     where: 'group/runtime/fitness',
@@ -210,14 +210,14 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'core-hands-over-by-itself',
-    sentence: 'The Raft core transfers leadership while the application is still working as the leader.',
+    description: 'The Raft core transfers leadership while the application is still working as the leader.',
     rule: 'Application code stops leading before a member with a higher priority takes over.',
     where: 'group/runtime/leadership-transfer',
     edits: [['group/runtime/raft-member.ts', 'driverHandsOver: true', 'driverHandsOver: false']],
   },
   {
     name: 'refusals-not-counted',
-    sentence: 'A member that declines leadership is offered it again at a constant rate.',
+    description: 'A member that declines leadership is offered it again at a constant rate.',
     rule: 'A member that declined leadership is offered it again with increasing delays.',
     breaks: 'Liveness',
     where: 'group/runtime/leadership-transfer',
@@ -225,7 +225,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'late-timeout-believed',
-    sentence: 'A member acts on a timeout with unread messages waiting.',
+    description: 'A member acts on a timeout with unread messages waiting.',
     rule: 'After a pause, a member processes the messages that have arrived before it acts on a timeout.',
     breaks: 'Liveness',
     where: 'group/runtime/replica-driver',
@@ -233,7 +233,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
   },
   {
     name: 'campaigns-in-shutdown',
-    sentence: 'A member starts an election while it shuts down.',
+    description: 'A member starts an election while it shuts down.',
     rule: 'A member that is shutting down starts no election.',
     breaks: 'Liveness',
     where: 'group/runtime/replica-driver',

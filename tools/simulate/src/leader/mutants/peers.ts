@@ -6,35 +6,35 @@ const source = 'docs/leader/deploy.md#security';
 export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }, [
   {
     name: 'unsigned-calls-taken',
-    sentence: 'A member accepts unauthenticated calls.',
+    description: 'A member accepts unauthenticated calls.',
     rule: 'Calls that the authenticator rejects change nothing.',
     where: 'nest/leader.module › reject calls that the authenticator',
     edits: [['nest/http/call-verification.ts', 'return rejection as HttpException;', "return 'verified';"]],
   },
   {
     name: 'calls-unsigned',
-    sentence: 'Calls are sent without a signature.',
+    description: 'Calls are sent without a signature.',
     rule: 'Every call to a peer is signed for its receiver.',
     where: 'wire/transport/http-peer-transport',
     edits: [['wire/transport/http-peer-transport.ts', ', ...signatureOf(auth, call)', '']],
   },
   {
     name: 'message-of-another-taken',
-    sentence: 'A member accepts messages that are addressed to another member.',
+    description: 'A member accepts messages that are addressed to another member.',
     rule: 'A member rejects a message that is addressed to another member.',
     where: 'wire/transport/http-peer-transport',
     edits: [['wire/transport/http-peer-transport.ts', 'if (to !== this.options.self)', 'if (false)']],
   },
   {
     name: 'own-name-answered',
-    sentence: 'A member responds to another process that uses its id.',
+    description: 'A member responds to another process that uses its id.',
     rule: 'A member rejects a message that is sent with its own id.',
     where: 'wire/transport/http-peer-transport',
     edits: [['wire/transport/http-peer-transport.ts', 'if (from === this.options.self)', 'if (false)']],
   },
   {
     name: 'answer-of-another-taken',
-    sentence: 'Any response is attributed to the member that the request was sent to.',
+    description: 'Any response is attributed to the member that the request was sent to.',
     rule: 'A response counts only if it comes from the member that the request was sent to.',
     where: 'wire/transport/http-peer-transport',
     edits: [
@@ -43,14 +43,14 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'answer-to-another-request',
-    sentence: 'A response is matched with the wrong request.',
+    description: 'A response is matched with the wrong request.',
     rule: 'A response counts only for its own request.',
     where: 'wire/transport/http-peer-transport',
     edits: [['wire/transport/http-peer-transport.ts', '|| message.requestId !== request.message.requestId', '']],
   },
   {
     name: 'strangers-without-bound',
-    sentence: 'A member remembers an unlimited number of unknown senders.',
+    description: 'A member remembers an unlimited number of unknown senders.',
     rule: 'The number of unknown senders that a member responds to is limited.',
     breaks: 'Bounds',
     where: 'wire/transport/http-peer-transport',
@@ -58,7 +58,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'stuck-connection-kept',
-    sentence: 'A dead connection is used forever.',
+    description: 'A dead connection is used forever.',
     rule: 'A connection that delivers no responses is closed.',
     breaks: 'Liveness',
     where: 'wire/transport/http-peer-transport',
@@ -72,21 +72,21 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'message-with-a-tail',
-    sentence: 'Trailing bytes after a message are ignored.',
+    description: 'Trailing bytes after a message are ignored.',
     rule: 'A message with trailing bytes is invalid.',
     where: 'wire/transport/message-codec',
     edits: [['wire/transport/message-codec.ts', '  frame.end();\n', '']],
   },
   {
     name: 'any-version-spoken',
-    sentence: 'A message of any version is read.',
+    description: 'A message of any version is read.',
     rule: 'A message of an unknown version is rejected.',
     where: 'wire/transport/message-codec',
     edits: [['wire/transport/message-codec.ts', 'if (found !== version && found !== extendedVersion)', 'if (false)']],
   },
   {
     name: 'gone-at-the-first-drop',
-    sentence: 'A dropped connection is treated as a crash of the peer.',
+    description: 'A dropped connection is treated as a crash of the peer.',
     rule: 'One dropped connection does not prove that a process has exited.',
     breaks: 'One Leader',
     where: 'wire/transport/process-probe',
@@ -94,7 +94,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'unreachable-is-gone',
-    sentence: 'A partitioned member is treated as crashed.',
+    description: 'A partitioned member is treated as crashed.',
     rule: 'An unreachable member is not assumed to have exited.',
     breaks: 'One Leader',
     where: 'wire/transport/process-probe',
@@ -108,14 +108,14 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'second-process-starts',
-    sentence: 'A member starts twice.',
+    description: 'A member starts twice.',
     rule: 'A member does not start if another process responds at its address.',
     where: 'nest/hosting/second-process',
     edits: [['nest/hosting/hosted-group.ts', 'if (boot !== undefined && boot !== this.bootId)', 'if (false)']],
   },
   {
     name: 'second-process-unheard',
-    sentence: 'Two processes with the same member id are not detected.',
+    description: 'Two processes with the same member id are not detected.',
     rule: 'Two processes that alternately send messages as the same member are reported.',
     where: 'wire/transport/peer-processes',
     edits: [
@@ -128,7 +128,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'restart-called-second-process',
-    sentence: 'A restart raises a false alarm.',
+    description: 'A restart raises a false alarm.',
     rule: 'A restart is not reported as a second process.',
     where: 'wire/transport/peer-processes',
     edits: [
@@ -141,7 +141,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'unknown-group-answered',
-    sentence: 'A process responds for any group.',
+    description: 'A process responds for any group.',
     rule: 'A process does not respond for a group that it does not host.',
     where: 'nest/leader.module › for unknown groups',
     edits: [
@@ -154,35 +154,35 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
   },
   {
     name: 'status-of-another-believed',
-    sentence: 'One member’s status is attributed to another member.',
+    description: 'One member’s status is attributed to another member.',
     rule: 'A status from the wrong member is treated as no response.',
     where: 'directory/decide-leader, wire/calls/member-calls',
     edits: [['wire/calls/member-status.ts', "(id !== anyMember && rest['id'] !== id) ||", '']],
   },
   {
     name: 'other-group-heard',
-    sentence: 'Calls from another group are accepted.',
+    description: 'Calls from another group are accepted.',
     rule: 'Calls from another group are rejected, regardless of the sender that they name.',
     where: 'wire/group-id/peer-identities',
     edits: [['wire/group-id/peer-identities.ts', 'if (theirs.isSettled || isElsewhere)', 'if (false && isElsewhere)']],
   },
   {
     name: 'other-group-answers',
-    sentence: 'Responses from another group are counted.',
+    description: 'Responses from another group are counted.',
     rule: 'Responses from another group are ignored.',
     where: 'wire/group-id/peer-identities, wire/transport/http-peer-transport',
     edits: [['wire/group-id/peer-identities.ts', '(own.isSettled || isRejection)', 'isRejection']],
   },
   {
     name: 'id-drawn-too-early',
-    sentence: 'A group gets an id that some members cannot store.',
+    description: 'A group gets an id that some members cannot store.',
     rule: 'A group gets its id only when every member runs a release that stores it.',
     where: 'group/identity/founding',
     edits: [['group/identity/founding.ts', 'if (!this.doAllKnowIds(status)) return undefined;', '']],
   },
   {
     name: 'copied-folder-opened',
-    sentence: 'Two members run on copies of one folder.',
+    description: 'Two members run on copies of one folder.',
     rule: 'A folder that was copied from another member is rejected.',
     where: 'group/identity/identity-file',
     edits: [['group/identity/identity-file.ts', 'found.member !== member', 'false']],

@@ -6,7 +6,7 @@ const source = 'docs/internals/decisions.md#the-log-store-is-an-append-only-file
 export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durability' }, [
   {
     name: 'frame-checksum-ignored',
-    sentence: 'A corrupt frame is read as data.',
+    description: 'A corrupt frame is read as data.',
     rule: 'A frame is valid only if its checksum matches.',
     where: 'log-store/format/frame',
     edits: [
@@ -15,7 +15,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'frame-of-any-segment',
-    sentence: 'A frame of another segment is read as data.',
+    description: 'A frame of another segment is read as data.',
     rule: 'A frame is valid only in the segment that it was written for.',
     where: 'log-store/format/frame',
     edits: [
@@ -24,14 +24,14 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'frame-of-any-place',
-    sentence: 'A misplaced frame is read as data.',
+    description: 'A misplaced frame is read as data.',
     rule: 'A frame is valid only at the offset that it was written for.',
     where: 'log-store/format/frame',
     edits: [['log-store/format/frame.ts', '|| file.readUInt32LE(offset + 8) !== offset', '']],
   },
   {
     name: 'torn-tail-refused',
-    sentence: 'A log store does not open after a crash during a write.',
+    description: 'A log store does not open after a crash during a write.',
     rule: 'A write that a crash interrupted is not treated as corruption.',
     breaks: 'Liveness',
     where: 'log-store/recovery/damage › torn at any byte',
@@ -45,14 +45,14 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'torn-tail-kept',
-    sentence: 'Half a frame stays in the log.',
+    description: 'Half a frame stays in the log.',
     rule: 'Recovery truncates the partial write that a crash left behind.',
     where: 'log-store/recovery/damage › interrupted a long write',
     edits: [['log-store/log-writer.ts', '      await file.truncate(tail.end);\n', '']],
   },
   {
     name: 'damage-cut-off',
-    sentence: 'Everything after a corrupt frame is discarded.',
+    description: 'Everything after a corrupt frame is discarded.',
     rule: 'Corruption before an intact frame is an error, and the log is not truncated.',
     where: 'log-store/recovery/damage › precedes an intact frame',
     edits: [
@@ -65,7 +65,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'note-not-read',
-    sentence: 'A log that has lost acknowledged frames opens.',
+    description: 'A log that has lost acknowledged frames opens.',
     rule: 'A log that ends before the recorded acknowledged position is corrupt.',
     where: 'log-store/recovery/damage › in the very last frame',
     edits: [
@@ -78,7 +78,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'lost-segment-accepted',
-    sentence: 'A log opens without its last segments.',
+    description: 'A log opens without its last segments.',
     rule: 'A log without its last segments is corrupt.',
     where: 'log-store/recovery/damage › reports a missing segment',
     edits: [
@@ -91,7 +91,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'shortened-segment-accepted',
-    sentence: 'A log opens with a shortened segment.',
+    description: 'A log opens with a shortened segment.',
     rule: 'Each segment records the length of the previous segment.',
     where: 'log-store/recovery/damage › whose last frame is gone',
     edits: [
@@ -104,21 +104,21 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'segments-of-two-logs',
-    sentence: 'Segments of different logs are joined.',
+    description: 'Segments of different logs are joined.',
     rule: 'A segment begins where the previous segment ended.',
     where: 'log-store/recovery/log-replay',
     edits: [['log-store/recovery/log-replay.ts', '    if (agrees) return;\n', '    return;\n']],
   },
   {
     name: 'snapshot-checksum-ignored',
-    sentence: 'A corrupt snapshot is restored.',
+    description: 'A corrupt snapshot is restored.',
     rule: 'A snapshot is valid only if its checksum matches.',
     where: 'log-store/recovery/damage › any single bit of any file',
     edits: [['log-store/recovery/recover-log.ts', 'if (!isSnapshotData(data, ref)) {', 'if (false) {']],
   },
   {
     name: 'later-format-set-aside',
-    sentence: 'The log of a later release is set aside.',
+    description: 'The log of a later release is set aside.',
     rule: 'A log that a later release wrote is not treated as corrupt.',
     where: 'log-store/recovery/set-aside',
     edits: [
@@ -131,7 +131,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'set-aside-undecided',
-    sentence: 'A crash leaves a log half set aside.',
+    description: 'A crash leaves a log half set aside.',
     rule: 'The decision to set a corrupt log aside is made durable before any file is moved.',
     where: 'log-store/recovery/set-aside',
     edits: [
@@ -144,7 +144,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'only-copy-set-aside',
-    sentence: 'The only copy of the data is set aside.',
+    description: 'The only copy of the data is set aside.',
     rule: 'A group of one never sets its log aside, because no other member has the data.',
     where: 'nest/leader.module › does not start with a corrupted log',
     edits: [
@@ -157,7 +157,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'lock-of-the-living-taken',
-    sentence: 'A second process takes a folder that is in use.',
+    description: 'A second process takes a folder that is in use.',
     rule: 'A folder belongs to one running process.',
     breaks: 'Identity',
     where: 'log-store/lock/folder-lock › while the holder lives',
@@ -165,7 +165,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'lock-of-another-host-taken',
-    sentence: 'A process breaks the lock of another machine.',
+    description: 'A process breaks the lock of another machine.',
     rule: 'A lock holder that cannot be checked is assumed to be running.',
     breaks: 'Identity',
     where: 'log-store/lock/folder-lock › that another host holds',
@@ -173,7 +173,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'lock-not-looked-at-again',
-    sentence: 'Two processes that take the lock concurrently both continue.',
+    description: 'Two processes that take the lock concurrently both continue.',
     rule: 'A process checks again after it creates its lock, and withdraws if another lock has a higher number.',
     breaks: 'Identity',
     where: 'log-store/lock/folder-lock',
@@ -181,7 +181,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'lock-numbers-begin-again',
-    sentence: 'A lock number is reused.',
+    description: 'A lock number is reused.',
     rule: 'Lock numbers are never reused.',
     breaks: 'Identity',
     where: 'log-store/lock/folder-lock › found the holder dead but then stalled',
@@ -195,7 +195,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
   },
   {
     name: 'pid-names-a-process',
-    sentence: 'An unrelated process that reuses a crashed holder’s pid keeps the folder locked.',
+    description: 'An unrelated process that reuses a crashed holder’s pid keeps the folder locked.',
     rule: 'A process that reuses a pid is not mistaken for the lock holder.',
     breaks: 'Liveness',
     where: 'log-store/lock/classify-holder',

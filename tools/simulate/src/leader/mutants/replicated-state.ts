@@ -6,28 +6,28 @@ const source = 'docs/leader/state.md#replicated-state';
 export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'Same State' }, [
   {
     name: 'results-not-in-snapshot',
-    sentence: 'A snapshot omits the results of idempotency keys.',
+    description: 'A snapshot omits the results of idempotency keys.',
     rule: 'The results of idempotency keys are part of the state.',
     where: 'group/replicated-log/applied-state',
     edits: [['group/replicated-log/applied-state.ts', 'results: this.results.rows(),', 'results: [],']],
   },
   {
     name: 'results-not-restored',
-    sentence: 'A restored member keeps its old results.',
+    description: 'A restored member keeps its old results.',
     rule: 'Restoring a snapshot replaces the results of idempotency keys.',
     where: 'group/replicated-log/applied-state',
     edits: [['group/replicated-log/applied-state.ts', '    this.results.replaceBy(contents.results);\n', '']],
   },
   {
     name: 'log-time-not-in-snapshot',
-    sentence: 'A snapshot omits the log time.',
+    description: 'A snapshot omits the log time.',
     rule: 'Log time is part of the state.',
     where: 'group/replicated-log/applied-state',
     edits: [['group/replicated-log/applied-state.ts', 'time: ms,', 'time: 0,']],
   },
   {
     name: 'leadership-not-in-snapshot',
-    sentence: 'A snapshot omits the leader’s last timestamp.',
+    description: 'A snapshot omits the leader’s last timestamp.',
     rule: 'The leader’s last timestamp is part of the state.',
     where: 'group/replicated-log/applied-state',
     edits: [
@@ -40,7 +40,7 @@ export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'S
   },
   {
     name: 'keys-expire-by-wall-clock',
-    sentence: 'Each member expires idempotency keys by its own clock.',
+    description: 'Each member expires idempotency keys by its own clock.',
     rule: 'Idempotency keys expire by log time, which is the same on every member.',
     where: 'group/runtime/group-replica › expires a key after its TTL',
     edits: [
@@ -49,7 +49,7 @@ export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'S
   },
   {
     name: 'keys-never-expire',
-    sentence: 'Idempotency keys are kept forever.',
+    description: 'Idempotency keys are kept forever.',
     rule: 'Idempotency keys expire after their retention period.',
     breaks: 'Bounds',
     where: 'group/runtime/group-replica › expires a key after its TTL',
@@ -57,7 +57,7 @@ export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'S
   },
   {
     name: 'results-without-bound',
-    sentence: 'The table of results grows without limit.',
+    description: 'The table of results grows without limit.',
     rule: 'The number of stored results of idempotency keys is limited.',
     breaks: 'Bounds',
     where: 'group/replicated-log/result-table',
@@ -71,7 +71,7 @@ export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'S
   },
   {
     name: 'log-time-jumps',
-    sentence: 'Log time follows a wall clock that jumps.',
+    description: 'Log time follows a wall clock that jumps.',
     rule: 'A jump of the wall clock makes log time run at most 1/24 faster or slower.',
     where: 'group/runtime/wrong-clocks',
     edits: [
@@ -80,7 +80,7 @@ export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'S
   },
   {
     name: 'log-time-goes-back',
-    sentence: 'Log time runs backwards.',
+    description: 'Log time runs backwards.',
     rule: 'Log time never goes back.',
     where: 'group/replicated-log/log-time',
     edits: [
@@ -89,21 +89,21 @@ export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'S
   },
   {
     name: 'stamp-of-another-leadership',
-    sentence: 'Timestamps of two leaders are compared.',
+    description: 'Timestamps of two leaders are compared.',
     rule: 'A timestamp counts only in the term in which it was created.',
     where: 'group/replicated-log/log-time',
     edits: [['group/replicated-log/log-time.ts', '  if (term !== entryTerm) return before;\n', '']],
   },
   {
     name: 'key-applied-twice',
-    sentence: 'A repeated command is applied again.',
+    description: 'A repeated command is applied again.',
     rule: 'A command that is retried with the same key reaches the state machine once.',
     where: 'group/replicated-log/applied-state',
     edits: [['group/replicated-log/applied-state.ts', 'if (earlier !== undefined)\n', 'if (earlier === null)\n']],
   },
   {
     name: 'throwing-command-ends-all',
-    sentence: 'A command that throws stops every member.',
+    description: 'A command that throws stops every member.',
     rule: 'An error that apply throws is the outcome of the command.',
     breaks: 'Liveness',
     where: 'group/runtime/group-replica › rejects if apply() throws',
@@ -117,7 +117,7 @@ export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'S
   },
   {
     name: 'unreadable-entry-skipped',
-    sentence: 'An entry that cannot be read is skipped.',
+    description: 'An entry that cannot be read is skipped.',
     rule: 'A member never skips an entry that it cannot read.',
     where: 'group/replicated-log/applier',
     edits: [
@@ -130,21 +130,21 @@ export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'S
   },
   {
     name: 'entries-out-of-order',
-    sentence: 'Entries are applied in any order.',
+    description: 'Entries are applied in any order.',
     rule: 'Entries are applied in order, each exactly once.',
     where: 'group/replicated-log/applied-state',
     edits: [['group/replicated-log/applied-state.ts', 'if (entry.index !== this.index + 1)', 'if (false)']],
   },
   {
     name: 'queue-outlives-snapshot',
-    sentence: 'Queued entries are applied on top of a snapshot.',
+    description: 'Queued entries are applied on top of a snapshot.',
     rule: 'Entries that a snapshot covers are not applied again.',
     where: 'group/replicated-log/applier',
     edits: [['group/replicated-log/applier.ts', '.filter((entry) => entry.index > snapshot.index)', '']],
   },
   {
     name: 'snapshots-all-at-once',
-    sentence: 'All members pause for a snapshot at the same entry.',
+    description: 'All members pause for a snapshot at the same entry.',
     rule: 'Replicas take snapshots at different log indexes.',
     breaks: 'Liveness',
     where: 'group/snapshots/snapshot-schedule',
@@ -158,7 +158,7 @@ export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'S
   },
   {
     name: 'log-without-bound',
-    sentence: 'A log of large entries is not compacted.',
+    description: 'A log of large entries is not compacted.',
     rule: 'A snapshot is taken when the log has grown by a certain number of bytes.',
     breaks: 'Bounds',
     where: 'group/snapshots/snapshot-schedule',

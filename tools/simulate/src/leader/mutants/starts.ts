@@ -6,23 +6,27 @@ const source = 'docs/internals/decisions.md#a-member-with-an-empty-data-folder-q
 export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability' }, [
   {
     name: 'empty-folder-takes-part',
-    sentence: 'A member that has lost its folder votes immediately.',
+    description: 'A member that has lost its folder votes immediately.',
     rule: 'A member with an empty folder queries the other members before it votes.',
     where: 'group/runtime/lost-stores',
     edits: [
-      ['group/runtime/opening.ts', "if (ports.ask === undefined || config.firstStart === 'assumeNew')", 'if (true)'],
+      [
+        'group/runtime/opening.ts',
+        "if (ports.queryHistory === undefined || config.firstStart === 'assumeNew')",
+        'if (true)',
+      ],
     ],
   },
   {
     name: 'new-group-by-majority',
-    sentence: 'A majority with empty folders creates the group again.',
+    description: 'A majority with empty folders creates the group again.',
     rule: 'A group is new only if all other members report that they have no log.',
     where: 'group/runtime/lost-stores',
     edits: [['group/runtime/first-start.ts', 'if (silent.length === 0)', 'if (silent.length <= others.length / 2)']],
   },
   {
     name: 'witness-not-believed',
-    sentence: 'A member’s report that it has a log is ignored.',
+    description: 'A member’s report that it has a log is ignored.',
     rule: 'One member with a log proves that the group exists.',
     where: 'group/runtime/lost-stores',
     edits: [
@@ -31,7 +35,7 @@ export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability
   },
   {
     name: 'first-members-not-remembered',
-    sentence: 'A founding member that starts late is treated as having lost its log.',
+    description: 'A founding member that starts late is treated as having lost its log.',
     rule: 'A member that had no log when the group was created is not treated as having lost one.',
     breaks: 'Liveness',
     where: 'group/runtime/lost-stores',
@@ -45,7 +49,7 @@ export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability
   },
   {
     name: 'rounds-of-answers-mixed',
-    sentence: 'A mix of old and new responses makes a group look new.',
+    description: 'A mix of old and new responses makes a group look new.',
     rule: 'Responses from different rounds are not combined, because a member may have been elected in between.',
     where: 'group/runtime/lost-stores',
     edits: [
@@ -63,7 +67,7 @@ export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability
   },
   {
     name: 'lost-store-keeps-its-name',
-    sentence: 'An empty log store votes in place of the voter whose log is lost.',
+    description: 'An empty log store votes in place of the voter whose log is lost.',
     rule: 'The replacement of a lost log store gets its own durable id, and does not count as the voter.',
     where: 'group/runtime/lost-stores',
     edits: [
@@ -76,7 +80,7 @@ export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability
   },
   {
     name: 'vote-of-a-running-term-free',
-    sentence: 'A member may vote again in a term that it has forgotten.',
+    description: 'A member may vote again in a term that it has forgotten.',
     rule: 'A member that has lost its log acts as if it had already voted in the term that the others report.',
     breaks: 'One Leader',
     where: 'group/runtime/lost-stores',
@@ -84,7 +88,7 @@ export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability
   },
   {
     name: 'waiting-member-says-some',
-    sentence: 'Members of a new group tell each other that it exists.',
+    description: 'Members of a new group tell each other that it exists.',
     rule: 'A member that is still querying the others reports that it knows of no log.',
     breaks: 'Liveness',
     where: 'group/runtime/lost-stores',
@@ -98,14 +102,14 @@ export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability
   },
   {
     name: 'lost-store-denies-the-group',
-    sentence: 'A member that has lost its log reports that the group has none.',
+    description: 'A member that has lost its log reports that the group has none.',
     rule: 'A member that knows that it lost its log reports that its group has a log.',
     where: 'group/runtime/lost-stores',
     edits: [['group/runtime/group-replica.ts', 'this.lostStore || this.driver.status()', 'this.driver.status()']],
   },
   {
     name: 'waiting-member-campaigns',
-    sentence: 'A member starts an election while it is still querying the others.',
+    description: 'A member starts an election while it is still querying the others.',
     rule: 'A member that does not know whether its group is new rejects nominations.',
     where: 'group/runtime/lost-stores',
     edits: [

@@ -12,7 +12,7 @@ const source = 'docs/internals/decisions.md#an-order-is-sold-first-recorded-once
 export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   {
     name: 'no settled watermark',
-    sentence: 'A long-delayed duplicate of a debit reduces the stock again.',
+    description: 'A long-delayed duplicate of a debit reduces the stock again.',
     rule: 'The catalog does not execute a debit again after it has discarded the debit’s record.',
     breaks: 'Sold Once',
     likelySeed: 1,
@@ -21,7 +21,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'watermark passes open intents',
-    sentence: 'The catalog is told to forget debits that are still open.',
+    description: 'The catalog is told to forget debits that are still open.',
     rule: 'The leader never reports an open intent as settled.',
     likelySeed: 1,
     where: 'intents',
@@ -35,7 +35,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'debit not idempotent',
-    sentence: 'Each duplicate of a debit reduces the stock.',
+    description: 'Each duplicate of a debit reduces the stock.',
     rule: 'The catalog responds to a repeated debit with the recorded result.',
     breaks: 'Sold Once',
     likelySeed: 17,
@@ -44,7 +44,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'no term check at the catalog',
-    sentence: 'The catalog executes the debits of a deposed leader.',
+    description: 'The catalog executes the debits of a deposed leader.',
     rule: 'The catalog rejects the debits of a deposed leader.',
     breaks: 'Terms Rise',
     likelySeed: 35,
@@ -56,7 +56,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'last outcome wins',
-    sentence: 'Each new outcome of an intent replaces the previous one.',
+    description: 'Each new outcome of an intent replaces the previous one.',
     rule: 'The first outcome of an intent is final, and later ones change nothing.',
     breaks: 'No Crash',
     likelySeed: 213,
@@ -71,7 +71,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'intent not deduplicated by key',
-    sentence: 'Two requests with the same idempotency key become two intents.',
+    description: 'Two requests with the same idempotency key become two intents.',
     rule: 'A replica ignores a second intent with the same idempotency key.',
     breaks: 'One Intent a Key',
     likelySeed: 2,
@@ -91,7 +91,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'order number at propose',
-    sentence: 'A leader numbers orders before they are committed.',
+    description: 'A leader numbers orders before they are committed.',
     rule: 'An order receives its number when its outcome is applied.',
     breaks: 'Acknowledged Stays',
     likelySeed: 4,
@@ -116,7 +116,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'open intents not taken up',
-    sentence: 'A new leader leaves its predecessor’s orders open.',
+    description: 'A new leader leaves its predecessor’s orders open.',
     rule: 'A new leader completes the intents that are open in its applied state.',
     likelySeed: 16,
     where: 'intents',
@@ -124,7 +124,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'outcome proposed once',
-    sentence: 'An outcome whose proposal failed is dropped.',
+    description: 'An outcome whose proposal failed is dropped.',
     rule: 'A leader proposes an outcome until it is committed or the term ends.',
     likelySeed: 275,
     where: 'intents',
@@ -148,7 +148,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'failed batch not asked again',
-    sentence: 'A leader gives up after one failed call.',
+    description: 'A leader gives up after one failed call.',
     rule: 'A leader retries the debits of a failed call.',
     likelySeed: 12,
     where: 'intents',
@@ -156,7 +156,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'DELETE not awaited',
-    sentence: 'A sale is acknowledged while its DELETE requests are still in flight.',
+    description: 'A sale is acknowledged while its DELETE requests are still in flight.',
     rule: 'A sale is acknowledged only when no cache can serve the stock from before it.',
     source: 'docs/cache/instances.md#invalidation-by-another-service',
     breaks: 'Fresh Reads',
@@ -165,7 +165,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'restocking not invalidated',
-    sentence: 'A restock does not invalidate the caches.',
+    description: 'A restock does not invalidate the caches.',
     rule: 'A restock is complete only when no cache can serve the stock from before it.',
     source: 'docs/cache/instances.md#invalidation-by-another-service',
     breaks: 'Fresh Reads',
@@ -180,7 +180,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'no grace after a restart',
-    sentence: 'A restarted catalog sells while caches that it has forgotten still serve their entries.',
+    description: 'A restarted catalog sells while caches that it has forgotten still serve their entries.',
     rule: 'A restarted catalog waits until the leases from before the restart have expired.',
     source: 'docs/cache/instances.md#invalidation-by-another-service',
     breaks: 'Fresh Reads',
@@ -189,7 +189,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'leases forgotten in a later term',
-    sentence: 'A catalog erases the record of leases that another catalog granted.',
+    description: 'A catalog erases the record of leases that another catalog granted.',
     rule: 'A re-elected catalog keeps the record of leases that another leader granted in between.',
     source: 'docs/cache/instances.md#invalidation-by-another-service',
     breaks: 'Fresh Reads',
@@ -199,7 +199,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'version ahead of the read',
-    sentence: 'A read is labelled with the version of the next write.',
+    description: 'A read is labelled with the version of the next write.',
     rule: 'A value and its version are read in the same turn of the event loop.',
     source: 'docs/cache/instances.md#invalidation-by-another-service',
     breaks: 'Fresh Reads',
@@ -214,7 +214,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'repetitions not invalidated',
-    sentence: 'The catalog responds to a repeated debit before the caches are invalidated.',
+    description: 'The catalog responds to a repeated debit before the caches are invalidated.',
     rule: 'The catalog responds to a repeated debit only after its invalidation is acknowledged.',
     source: 'docs/cache/instances.md#invalidation-by-another-service',
     breaks: 'Fresh Reads',
@@ -235,7 +235,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'retry with a new key',
-    sentence: 'The frontend generates a new idempotency key for each attempt.',
+    description: 'The frontend generates a new idempotency key for each attempt.',
     rule: 'Every attempt to place an order carries the same idempotency key.',
     breaks: 'Placed If Sold',
     likelySeed: 3,
@@ -249,7 +249,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'doubt forgotten',
-    sentence: 'An order that may have been placed is reported as not placed.',
+    description: 'An order that may have been placed is reported as not placed.',
     rule: 'The frontend never reports "nothing was placed" after an attempt with an unknown outcome.',
     breaks: 'Nothing Placed',
     likelySeed: 31,
@@ -263,7 +263,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'log time is a wall clock',
-    sentence: 'A clock that jumps ahead makes idempotency keys expire.',
+    description: 'A clock that jumps ahead makes idempotency keys expire.',
     rule: 'A jump of the wall clock never expires an idempotency key while its client may still retry.',
     source: 'docs/internals/decisions.md#log-time-is-measured-by-leaders-monotonic-clocks',
     breaks: 'Keys Remembered',
@@ -278,7 +278,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'keys remembered for half the time',
-    sentence: 'Idempotency keys expire after half of the retention period.',
+    description: 'Idempotency keys expire after half of the retention period.',
     rule: 'An idempotency key is kept for the whole retention period, measured in log time.',
     source: 'docs/store/README.md#limits',
     breaks: 'Keys Remembered',
@@ -293,7 +293,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   },
   {
     name: 'answered before the outcome is committed',
-    sentence: 'A shopper receives a response before the order is committed.',
+    description: 'A shopper receives a response before the order is committed.',
     rule: 'An order is acknowledged only after it is durable on a majority.',
     breaks: 'Acknowledged Stays',
     likelySeed: 16,

@@ -21,7 +21,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   {
     name: 'session forgets what it sold',
     alias: 'till forgets what it sold',
-    sentence: 'A new leader does not learn about sales that were never recorded.',
+    description: 'A new leader does not learn about sales that were never recorded.',
     rule: 'The catalog keeps the full details of each sale until the order log contains it.',
     likelySeed: 44,
     edits: [
@@ -35,7 +35,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   {
     name: 'session forgets keys',
     alias: 'till forgets keys',
-    sentence: 'A new leader learns about sales, but not about their idempotency keys.',
+    description: 'A new leader learns about sales, but not about their idempotency keys.',
     rule: 'The catalog keeps the idempotency key of each sale that the order log may lack.',
     likelySeed: 41,
     edits: [
@@ -49,7 +49,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   {
     name: 'orders taken before the session is open',
     alias: 'orders taken before the till is open',
-    sentence: 'A new leader sells again what its predecessor has sold.',
+    description: 'A new leader sells again what its predecessor has sold.',
     rule: 'A new leader learns what was sold before it accepts orders.',
     likelySeed: 31,
     edits: [
@@ -65,7 +65,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   {
     name: 'earlier sessions go on selling',
     alias: 'earlier tills go on selling',
-    sentence: 'The catalog sells for a deposed leader.',
+    description: 'The catalog sells for a deposed leader.',
     rule: 'The catalog rejects sales from an earlier leader after a new leader has opened its session.',
     breaks: 'Terms Rise',
     likelySeed: 14,
@@ -82,7 +82,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   {
     name: 'session opened before the log is applied',
     alias: 'till opened before the log is applied',
-    sentence: 'A new leader assumes that all open sales are recorded.',
+    description: 'A new leader assumes that all open sales are recorded.',
     rule: 'A new leader applies its log before it looks for sales that are missing from the log.',
     likelySeed: 41,
     edits: [
@@ -95,7 +95,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'key in hand not joined',
-    sentence: 'Two concurrent requests with the same idempotency key both result in a sale.',
+    description: 'Two concurrent requests with the same idempotency key both result in a sale.',
     rule: 'Requests with the same idempotency key are one order, even before the log contains it.',
     likelySeed: 2,
     edits: [
@@ -108,7 +108,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'unanswered sale given up',
-    sentence: 'A leader abandons a sale whose response was lost.',
+    description: 'A leader abandons a sale whose response was lost.',
     rule: 'A leader retries a sale with the same number until it receives a response.',
     breaks: 'Liveness',
     likelySeed: 51,
@@ -123,7 +123,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'unanswered sale asked for under a new number',
-    sentence: 'A leader retries a sale whose response was lost as a new sale.',
+    description: 'A leader retries a sale whose response was lost as a new sale.',
     rule: 'A leader retries a sale with the same number until it receives a response.',
     likelySeed: 51,
     edits: [
@@ -142,7 +142,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'sale in doubt called not placed',
-    sentence: 'A leader rejects an order that the catalog may have sold.',
+    description: 'A leader rejects an order that the catalog may have sold.',
     rule: 'When the catalog is down, a leader rejects an order only if no request for it can have reached the catalog.',
     breaks: 'Nothing Placed',
     likelySeed: 57,
@@ -150,7 +150,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'repeated sale sold again',
-    sentence: 'Each duplicate of a sale reduces the stock.',
+    description: 'Each duplicate of a sale reduces the stock.',
     rule: 'The catalog executes a retried sale only once.',
     breaks: 'Sold Once',
     likelySeed: 14,
@@ -164,7 +164,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'sale recorded as often as it is proposed',
-    sentence: 'A sale that is proposed twice becomes two orders.',
+    description: 'A sale that is proposed twice becomes two orders.',
     rule: 'A sale that is in the log twice creates only one order.',
     breaks: 'Same Outcome',
     likelySeed: 57,
@@ -178,7 +178,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'sales written for members that cannot apply them',
-    sentence: 'A new field is logged while an earlier release still reads the log.',
+    description: 'A new field is logged while an earlier release still reads the log.',
     rule: 'An order includes a new field only when every order replica supports it.',
     source: 'docs/internals/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
     breaks: 'No Crash',
@@ -187,7 +187,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'new field sold before the catalog knows it',
-    sentence: 'A new field is sent to a catalog of an earlier release.',
+    description: 'A new field is sent to a catalog of an earlier release.',
     rule: 'An order includes a new field only when every catalog supports it.',
     source: 'docs/internals/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
     breaks: 'Same Log',
@@ -196,7 +196,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'silent member taken for a new one',
-    sentence: 'An unresponsive member is assumed to be upgraded.',
+    description: 'An unresponsive member is assumed to be upgraded.',
     rule: 'A member that has never responded is not assumed to support a new field.',
     source: 'docs/internals/decisions.md#a-logs-version-rises-when-something-new-is-first-used',
     breaks: 'No Crash',
@@ -206,7 +206,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'session forgets optional fields',
-    sentence: 'An order loses its note when the leader changes.',
+    description: 'An order loses its note when the leader changes.',
     rule: 'The catalog keeps every field of a sale that the order log may lack.',
     breaks: 'Acknowledged Stays',
     likelySeed: 57,
@@ -220,7 +220,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'repeated sale at the current price',
-    sentence: 'A retried batch is charged at the price at the time of the retry.',
+    description: 'A retried batch is charged at the price at the time of the retry.',
     rule: 'The catalog keeps the cost of each sale that the order log may lack.',
     source: costSource,
     breaks: 'Cost At Sale',
@@ -236,7 +236,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'price change not recorded',
-    sentence: 'The order ledger keeps the first price of each product for all of its orders.',
+    description: 'The order ledger keeps the first price of each product for all of its orders.',
     rule: 'The order ledger records a new price at the first order that pays it.',
     source: costSource,
     breaks: 'Cost At Sale',
@@ -246,7 +246,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
   },
   {
     name: 'asked order called not placed',
-    sentence: 'A leader abandons an order while the catalog is selling it.',
+    description: 'A leader abandons an order while the catalog is selling it.',
     rule: 'A shopper is told that nothing was placed only if it is certain that nothing was sold.',
     likelySeed: 17,
     edits: [

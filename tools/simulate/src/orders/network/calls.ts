@@ -10,7 +10,7 @@ export interface Call<T> {
   /** `METHOD /path`, for messages and the trace. */
   readonly what: string;
   /** The description of the request in a recording. Default: `what`. */
-  readonly says?: string | undefined;
+  readonly summary?: string | undefined;
   readonly deadlineMs: number;
   readonly signal?: AbortSignal | undefined;
   /**
@@ -37,9 +37,9 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
     return Promise.reject(new CallAbortedError(target, { definite: true, cause: signal.reason }));
   if (deadlineMs <= 0) return Promise.reject(new DeadlineExceededError(target, { deadlineMs, definite: true }));
   return new Promise<T>((resolve, reject) => {
-    const onReceived = world.recorder?.send(from.name, to.name, describeCall(what, call.says));
+    const onReceived = world.recorder?.send(from.name, to.name, describeCall(what, call.summary));
     let isOver = false;
-    const incarnation = from.life;
+    const incarnation = from.incarnation;
     const end = (finish: () => void): void => {
       if (isOver) return;
       isOver = true;
@@ -68,7 +68,7 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
 
     const backTo = (sender: VirtualProcess | undefined, finish: () => void): void => {
       const delay = sender === undefined ? network.transmit(to, from.name) : network.transmit(sender, from.name);
-      if (delay === undefined || from.life !== incarnation) return;
+      if (delay === undefined || from.incarnation !== incarnation) return;
       world.schedule(world.now + delay, `answer ${what}`, () => end(finish), from);
     };
     const fail = (definite: boolean, why: string): void =>
@@ -84,12 +84,12 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
     let stopWatching: () => void = () => undefined;
     const serve = (isDelivered: boolean): void => {
       onReceived?.();
-      const servedIn = to.life;
+      const servedIn = to.incarnation;
       void Promise.resolve()
         .then(() => call.serve())
         .then(
           (response) => {
-            if (!isDelivered || to.life !== servedIn) return;
+            if (!isDelivered || to.incarnation !== servedIn) return;
             stopWatching();
             if (isRecorded(path)) world.note(() => `${to.name} → ${from.name} ${what}: ${shortJson(response)}`);
             const responseReceived = world.recorder?.send(
@@ -103,7 +103,7 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
             });
           },
           (error: unknown) => {
-            if (to.life !== servedIn) return;
+            if (to.incarnation !== servedIn) return;
             world.violate(
               'No Crash',
               `${to.name} failed at ${what}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,

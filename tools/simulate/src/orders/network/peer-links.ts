@@ -19,11 +19,11 @@ export class PeerLinks {
   }
 
   transport(process: VirtualProcess): PeerTransport {
-    const incarnation = process.life;
+    const incarnation = process.incarnation;
     return {
       open: (receiver) => void this.receivers.set(process.name, { process, receiver }),
       send: ({ from, to, message }) => {
-        if (process.life !== incarnation) return;
+        if (process.incarnation !== incarnation) return;
         // A response uses the connection on which its request arrived.
         const isResponse = message.kind.endsWith('Response');
         if (isResponse && this.network.isRefused(to, from)) return;

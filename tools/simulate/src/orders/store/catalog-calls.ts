@@ -46,7 +46,7 @@ export class CatalogCalls extends CatalogClient {
     const { store, from } = this;
     const serve = (catalog: Catalog) => catalog.openSession(term);
     const summary = `Open a session for term ${term}`;
-    const reply = await this.call({ what: 'POST /tills', says: summary, term, serve }, options, {
+    const reply = await this.call({ what: 'POST /tills', summary, term, serve }, options, {
       before: 'session not opened',
     });
     if (reply.kind === 'till')
@@ -57,7 +57,7 @@ export class CatalogCalls extends CatalogClient {
   override sell(batch: SalesBatch, options: CallOptions = {}): Promise<SalesBatchResult> {
     const serve = (catalog: Catalog) => catalog.sell(batch);
     const summary = `Sale ${batch.first}: ${batch.orders.map(describeOrder).join(', ')}`;
-    const call = { what: 'POST /sales', says: summary, term: batch.term, serve };
+    const call = { what: 'POST /sales', summary, term: batch.term, serve };
     return this.call(call, options, { before: 'sale not sent', after: 'sale answer received' });
   }
 
@@ -67,20 +67,20 @@ export class CatalogCalls extends CatalogClient {
     { before, after }: { readonly before: ProtocolPoint; readonly after?: ProtocolPoint },
   ): Promise<T> {
     const { store, from } = this;
-    const { what, says: summary, serve } = sent;
+    const { what, summary, serve } = sent;
     store.points.reach(before, from.name);
     store.sentToCatalog.push(sent);
-    const reply = await this.way.ask<T>({ what, says: summary, deadlineMs, signal, serve });
+    const reply = await this.way.send<T>({ what, summary, deadlineMs, signal, serve });
     if (after !== undefined) store.points.reach(after, from.name);
     return reply;
   }
 
   override raiseLogVersion(version: number): Promise<LogVersionResult> {
     const serve = (catalog: Catalog) => catalog.raiseLogVersion(version);
-    return this.way.ask({ what: 'POST /log-version', deadlineMs: timing.debitTimeoutMs, serve });
+    return this.way.send({ what: 'POST /log-version', deadlineMs: timing.debitTimeoutMs, serve });
   }
 
   override audit({ deadlineMs = 5_000, signal }: CallOptions = {}): Promise<CatalogAuditResult> {
-    return this.way.ask({ what: 'GET /audit', deadlineMs, signal, serve: (catalog) => catalog.audit() });
+    return this.way.send({ what: 'GET /audit', deadlineMs, signal, serve: (catalog) => catalog.audit() });
   }
 }

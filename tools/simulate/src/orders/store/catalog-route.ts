@@ -16,7 +16,7 @@ export type Misdirected = typeof misdirected;
 export interface CatalogRequest<T> {
   /** `METHOD /path`. */
   readonly what: string;
-  readonly says?: string | undefined;
+  readonly summary?: string | undefined;
   readonly deadlineMs: number;
   readonly signal?: AbortSignal | undefined;
   readonly serve: (catalog: Catalog) => T | Misdirected | Promise<T | Misdirected>;
@@ -62,12 +62,12 @@ export class CatalogRoute {
     this.directory?.start();
   }
 
-  async ask<T>(question: CatalogRequest<T>): Promise<T> {
+  async send<T>(request: CatalogRequest<T>): Promise<T> {
     const { store, from, group } = this;
-    const { what, says: summary, deadlineMs, signal, serve } = question;
+    const { what, summary, deadlineMs, signal, serve } = request;
     if (group === undefined) {
       const { catalog } = store;
-      const call = { from, to: catalog.process, what, says: summary, deadlineMs, signal, serve: () => serve(catalog) };
+      const call = { from, to: catalog.process, what, summary, deadlineMs, signal, serve: () => serve(catalog) };
       return (await carry(store.network, call)) as T;
     }
     const [method, path] = what.split(' ') as [TransportCall['method'], string];

@@ -131,9 +131,9 @@ export class Catalog implements Service {
   begin(): void {
     const { store, process, name } = this;
     const machine = new WatchedStock(store.versionOf(process));
-    const incarnation = process.life;
+    const incarnation = process.incarnation;
     machine.onApplied = (entry, result) => {
-      if (process.life !== incarnation) return;
+      if (process.incarnation !== incarnation) return;
       if (entry.command.kind === 'sales') store.expectKnown(process, entry.command.orders);
       for (const { key, intent } of store.truth.stockApplied(entry, result, machine.ledger.list()))
         store.keyWatch.taken(key, intent);
@@ -164,7 +164,7 @@ export class Catalog implements Service {
         elected: (fence, signal) => this.run?.opening.open(fence, signal),
         deposed: () => this.run?.leadership.leave(),
         fatal: (error) => {
-          if (process.life === incarnation) store.ends(this, `cannot go on: ${error.stack ?? error.message}`);
+          if (process.incarnation === incarnation) store.ends(this, `cannot go on: ${error.stack ?? error.message}`);
         },
       },
       (hosted) => {
@@ -193,7 +193,7 @@ export class Catalog implements Service {
         };
       },
     ).catch((error: unknown) => {
-      if (process.life === incarnation) store.ends(this, `does not start: ${String(error)}`);
+      if (process.incarnation === incarnation) store.ends(this, `does not start: ${String(error)}`);
     });
     const restockAgain = (): void => {
       void this.restock();
@@ -357,9 +357,9 @@ export class Catalog implements Service {
   }
 
   private async restock(): Promise<void> {
-    const { life: incarnation } = this.process;
+    const { incarnation } = this.process;
     const round = await this.run?.restock.round(restockLevel);
-    if (round?.kind === 'restocked' && this.process.life === incarnation)
+    if (round?.kind === 'restocked' && this.process.incarnation === incarnation)
       this.store.truth.restockAcknowledged(round.names);
     if (round?.kind !== 'failed') return;
     const { error } = round;

@@ -68,7 +68,7 @@ export class Disk {
   /** Creates the log store for a new incarnation. */
   store(listener: DiskListener): LogStore {
     const { process, log } = this;
-    const { life: incarnation } = process;
+    const { incarnation } = process;
     this.listener = listener;
     this.failure = undefined;
     return {
@@ -82,7 +82,8 @@ export class Disk {
         return { ...stored, storeId };
       },
       identify: () => log.identify(),
-      append: (batch) => (process.life === incarnation ? this.append(batch) : new Promise<never>(() => undefined)),
+      append: (batch) =>
+        process.incarnation === incarnation ? this.append(batch) : new Promise<never>(() => undefined),
       close: () => log.close(),
     };
   }

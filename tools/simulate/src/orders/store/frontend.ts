@@ -153,7 +153,7 @@ export class Frontend implements Service {
   }
 
   private async load(way: CatalogRoute, product: string): ReturnType<Load<ProductSeen>> {
-    const response = await way.ask({
+    const response = await way.send({
       what: `GET /products/${product}`,
       deadlineMs: 400,
       serve: (catalog) => catalog.product(product),
@@ -183,7 +183,7 @@ export class Frontend implements Service {
               from: process,
               to: replica.process,
               what: 'POST /orders',
-              says: `Order ${describeOrder(order)}`,
+              summary: `Order ${describeOrder(order)}`,
               mayRepeat: false,
               deadlineMs,
               signal,

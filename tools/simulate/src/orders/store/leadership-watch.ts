@@ -16,11 +16,11 @@ export class LeadershipWatch {
 
   watch(election: Election): void {
     const { process } = this.replica;
-    const { life: incarnation } = process;
+    const { incarnation } = process;
     this.isRequested = false;
     this.successor = undefined;
     election.state$.subscribe(({ role, term, transferringTo }) => {
-      if (process.life !== incarnation) return;
+      if (process.incarnation !== incarnation) return;
       const isNew = transferringTo !== undefined && this.successor === undefined;
       this.successor = transferringTo;
       if (isNew && role === 'leader' && !this.isRequested) this.countTransfer(transferringTo, term);

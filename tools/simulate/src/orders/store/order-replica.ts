@@ -142,11 +142,11 @@ export class OrderReplica implements Service {
   begin(): void {
     const { store, process, name } = this;
     const machine = new WatchedLedger(store.options.keys.retentionMs, store.versionOf(process));
-    const incarnation = process.life;
+    const incarnation = process.incarnation;
     const isLeader = (): boolean =>
       this.run?.service.leadership.isServing === true || this.run?.twoRounds !== undefined;
     machine.onApplied = (entry, result) => {
-      if (process.life !== incarnation) return;
+      if (process.incarnation !== incarnation) return;
       const { ledger } = machine;
       if (entry.command.kind === 'sales') store.expectKnown(process, entry.command.sales);
       if (store.truth.orderApplied(name, entry, { result, hash: ledger.hash }))
@@ -171,7 +171,7 @@ export class OrderReplica implements Service {
         elected: (fence) => this.elected(fence),
         deposed: () => this.deposed(),
         fatal: (error) => {
-          if (process.life !== incarnation) return;
+          if (process.incarnation !== incarnation) return;
           if (error.name === 'LaterCommandError' && store.isEarlier(process)) return store.upgrade(name);
           store.ends(this, `cannot go on: ${error.stack ?? error.message}`);
         },
@@ -198,10 +198,10 @@ export class OrderReplica implements Service {
         this.leadership.watch(hosted.election);
       },
     ).catch((error: unknown) => {
-      if (process.life === incarnation) store.ends(this, `does not start: ${String(error)}`);
+      if (process.incarnation === incarnation) store.ends(this, `does not start: ${String(error)}`);
     });
     machine.changes$.subscribe((change) => {
-      if (process.life !== incarnation) return;
+      if (process.incarnation !== incarnation) return;
       if (change.kind === 'restored' && this.state?.role !== 'stopped') store.count('snapshot installed');
       if (change.kind === 'settled') store.truth.orderSettled(name, change.intent, change.settlement);
       if (isLeader() && change.kind === 'settled')

@@ -43,7 +43,7 @@ export interface StoreOptions {
 /** A request that an order leader has sent to the catalog. */
 export interface SentToCatalog {
   readonly what: string;
-  readonly says?: string;
+  readonly summary?: string;
   readonly term: number;
   readonly serve: (catalog: Catalog) => Promise<unknown>;
 }
@@ -140,7 +140,7 @@ export class Store {
   }
 
   /** Whether a process runs the previous release. */
-  isEarlier({ name, life: incarnation }: VirtualProcess): boolean {
+  isEarlier({ name, incarnation }: VirtualProcess): boolean {
     const { earlier, upgradedByRestart } = this.options.releases ?? { earlier: [], upgradedByRestart: false };
     return earlier.includes(name) && !(upgradedByRestart && incarnation > 1) && !this.upgraded.has(name);
   }

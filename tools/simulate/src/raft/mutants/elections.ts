@@ -9,7 +9,7 @@ const source = 'docs/internals/decisions.md#the-frontend-nominates-the-replicas-
 export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable Leader' }, [
   {
     name: 'vote-sent-before-durable',
-    sentence: 'A replica sends its vote while it is still writing the vote to disk.',
+    description: 'A replica sends its vote while it is still writing the vote to disk.',
     rule: 'A replica writes its vote to disk before it sends the vote.',
     source: 'Raft, figure 2',
     breaks: 'Persisted Before Sent',
@@ -23,7 +23,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'vote-asked-before-durable',
-    sentence: 'A candidate requests votes while it is still writing its own vote to disk.',
+    description: 'A candidate requests votes while it is still writing its own vote to disk.',
     rule: 'A candidate requests votes only after its own vote is on disk.',
     source: 'Raft, figure 2',
     breaks: 'Persisted Before Sent',
@@ -37,7 +37,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'no-up-to-date-check',
-    sentence: 'A candidate receives votes regardless of what its log contains.',
+    description: 'A candidate receives votes regardless of what its log contains.',
     rule: 'A replica votes only for a candidate whose log is at least as up to date as its own.',
     source: 'Raft §5.4.1',
     breaks: 'Leader Completeness',
@@ -45,7 +45,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'up-to-date-by-length',
-    sentence: 'The longer log counts as more up to date, regardless of its terms.',
+    description: 'The longer log counts as more up to date, regardless of its terms.',
     rule: 'The log with the later last term is more up to date, even if it is shorter.',
     source: 'Raft §5.4.1',
     breaks: 'Leader Completeness',
@@ -53,7 +53,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'two-votes-a-term',
-    sentence: 'A replica votes for every candidate that requests its vote.',
+    description: 'A replica votes for every candidate that requests its vote.',
     rule: 'A replica votes for at most one candidate in each term.',
     source: 'Raft, figure 2',
     breaks: 'One Vote a Term',
@@ -68,7 +68,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'quorum-of-half',
-    sentence: 'Half of the voters, rounded down, count as a majority.',
+    description: 'Half of the voters, rounded down, count as a majority.',
     rule: 'A majority is more than half of the voters.',
     source: 'Raft §5.2',
     breaks: 'Election Safety',
@@ -76,7 +76,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'vote-of-an-earlier-term',
-    sentence: 'A candidate counts a delayed vote from an earlier term.',
+    description: 'A candidate counts a delayed vote from an earlier term.',
     rule: 'A vote counts only in the term in which it was granted.',
     source: 'Raft §5.1',
     breaks: 'Election Safety',
@@ -84,7 +84,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'own-vote-counted-before-durable',
-    sentence: 'A candidate counts a vote of its own that a crash would erase.',
+    description: 'A candidate counts a vote of its own that a crash would erase.',
     rule: 'A candidate counts its own vote only after the vote is on disk.',
     source: 'Raft, figure 2',
     breaks: 'Election Safety',
@@ -92,7 +92,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'leader-votes-again',
-    sentence: 'A follower grants a vote in a term whose leader it already knows.',
+    description: 'A follower grants a vote in a term whose leader it already knows.',
     rule: 'A replica that knows the leader of a term grants no new vote in that term.',
     source: 'Raft §5.2',
     breaks: 'Election Safety',
@@ -100,7 +100,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'stickiness-removed',
-    sentence: 'A follower votes for a candidate although its leader is working.',
+    description: 'A follower votes for a candidate although its leader is working.',
     rule: 'A follower that is in contact with a leader ignores vote requests.',
     source: 'dissertation §4.2.3',
     breaks: 'Leader Lease',
@@ -108,14 +108,14 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'pre-vote-despite-leader',
-    sentence: 'A follower grants a pre-vote although its leader is working.',
+    description: 'A follower grants a pre-vote although its leader is working.',
     rule: 'A follower that is in contact with a leader grants no pre-vote.',
     source: 'dissertation §9.6',
     edits: [[votes, 'if (hasLiveLeader(raft))\n        return leaderContactReason(raft);', '']],
   },
   {
     name: 'no-pre-vote',
-    sentence: 'A partitioned replica increments its term at each election timeout.',
+    description: 'A partitioned replica increments its term at each election timeout.',
     rule: 'A replica increments its term only after a majority has granted it a pre-vote.',
     source: 'dissertation §9.6',
     edits: [
@@ -124,14 +124,14 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'pre-vote-by-own-word',
-    sentence: 'A replica treats its own pre-vote as a majority.',
+    description: 'A replica treats its own pre-vote as a majority.',
     rule: 'A pre-vote needs a majority, as an election does.',
     source: 'dissertation §9.6',
     edits: [[campaign, 'return votes >= raft.majority;', 'return true;']],
   },
   {
     name: 'nomination-forgets-vote',
-    sentence: 'A nominated replica forgets which candidate it has voted for.',
+    description: 'A nominated replica forgets which candidate it has voted for.',
     rule: 'A nomination never overrides a vote.',
     breaks: 'One Vote a Term',
     edits: [
@@ -144,32 +144,32 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'nomination-despite-leader',
-    sentence: 'A nominated replica starts an election although it is in contact with a leader.',
+    description: 'A nominated replica starts an election although it is in contact with a leader.',
     rule: 'A replica that is in contact with a leader ignores nominations.',
     edits: [[nomination, 'if (raft.election.hadLeaderContactWithin(raft.now, believedMs))', 'if (false)']],
   },
   {
     name: 'nomination-of-the-past',
-    sentence: 'A delayed nomination starts an election.',
+    description: 'A delayed nomination starts an election.',
     rule: 'A replica ignores a nomination that is based on an earlier term.',
     edits: [[nomination, 'if (observedTerm < raft.term)', 'if (false)']],
   },
   {
     name: 'nomination-flood',
-    sentence: 'Every nomination starts an election.',
+    description: 'Every nomination starts an election.',
     rule: 'Nominations start at most one election per election timeout.',
     edits: [[nomination, 'return waitMs > 0 ?', 'return false ?']],
   },
   {
     name: 'rounds-never-forgotten',
-    sentence: 'A candidate remembers every vote request that it has ever sent.',
+    description: 'A candidate remembers every vote request that it has ever sent.',
     rule: 'A candidate remembers its vote requests for a limited number of rounds.',
     breaks: 'Bounds',
     edits: [['election/campaign.js', 'if (requests.size <= max)', 'if (true)']],
   },
   {
     name: 'lease-ends-with-the-term',
-    sentence: 'A follower that learns of a later term may vote immediately.',
+    description: 'A follower that learns of a later term may vote immediately.',
     rule: 'A follower honours the lease of a leader that recently contacted it, even after that term has ended.',
     source: 'dissertation §6.4.1',
     breaks: 'Leader Lease',
@@ -183,7 +183,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'hurry-despite-leader',
-    sentence: 'A delayed vote response makes the follower of a working leader start an election.',
+    description: 'A delayed vote response makes the follower of a working leader start an election.',
     rule: 'A vote response starts no new election if the replica has found a leader in the meantime.',
     edits: [
       [
@@ -195,7 +195,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'gone-leader-is-owed',
-    sentence: 'Followers wait for the lease of a leader that they know has crashed.',
+    description: 'Followers wait for the lease of a leader that they know has crashed.',
     rule: 'Followers do not wait for the lease of a leader whose process has exited.',
     breaks: 'Liveness',
     edits: [
@@ -208,7 +208,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'pre-vote-counts-as-contact',
-    sentence: 'A replica treats a pre-vote request as contact with a leader.',
+    description: 'A replica treats a pre-vote request as contact with a leader.',
     rule: 'Granting a pre-vote does not count as contact with a leader.',
     source: 'hashicorp/raft#609',
     breaks: 'Liveness',
@@ -216,7 +216,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'silent-leader-is-waited-for',
-    sentence: 'A follower waits forever for an unresponsive leader.',
+    description: 'A follower waits forever for an unresponsive leader.',
     rule: 'A follower that has had no contact with its leader for an election timeout votes for another candidate.',
     source: 'hashicorp/raft#605',
     breaks: 'Liveness',
@@ -230,7 +230,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
   },
   {
     name: 'priority-vetoes-votes',
-    sentence: 'A replica rejects candidates with a lower priority.',
+    description: 'A replica rejects candidates with a lower priority.',
     rule: 'Priority decides which replica starts an election, never which one receives a vote.',
     source: 'NuRaft#569',
     breaks: 'Liveness',

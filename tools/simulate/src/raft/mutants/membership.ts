@@ -7,7 +7,7 @@ const source = 'dissertation §4.1';
 export const membership = mutantsIn('libs/raft/dist', { source, breaks: 'Election Safety' }, [
   {
     name: 'learner-counted-as-voter',
-    sentence: 'Learners count towards a majority.',
+    description: 'Learners count towards a majority.',
     rule: 'A learner does not count towards any majority.',
     source: 'dissertation §4.2.1',
     breaks: 'Durable Majority',
@@ -21,13 +21,13 @@ export const membership = mutantsIn('libs/raft/dist', { source, breaks: 'Electio
   },
   {
     name: 'second-change-while-pending',
-    sentence: 'Two membership changes run concurrently, so their majorities may not overlap.',
+    description: 'Two membership changes run concurrently, so their majorities may not overlap.',
     rule: 'Only one membership change is in progress at a time.',
     edits: [[change, 'if (raft.pendingChange !== undefined) {', 'if (false) {']],
   },
   {
     name: 'change-before-own-term-commit',
-    sentence: 'A new leader changes the membership immediately.',
+    description: 'A new leader changes the membership immediately.',
     rule: 'A leader commits an entry of its own term before it changes the membership.',
     source: 'raft-dev, 2015',
     breaks: 'Leader Completeness',
@@ -35,13 +35,13 @@ export const membership = mutantsIn('libs/raft/dist', { source, breaks: 'Electio
   },
   {
     name: 'truncation-keeps-configuration',
-    sentence: 'A configuration stays in effect after its entry is removed from the log.',
+    description: 'A configuration stays in effect after its entry is removed from the log.',
     rule: 'A configuration is no longer in effect when its entry is truncated from the log.',
     edits: [['state/membership.js', 'offset === 0 || recorded.index < index', 'true']],
   },
   {
     name: 'suffix-without-configurations',
-    sentence: 'A replica that installs a snapshot forgets later membership changes.',
+    description: 'A replica that installs a snapshot forgets later membership changes.',
     rule: 'Configurations in the entries that remain after a snapshot stay in effect.',
     source: 'Raft §7',
     edits: [
@@ -54,7 +54,7 @@ export const membership = mutantsIn('libs/raft/dist', { source, breaks: 'Electio
   },
   {
     name: 'snapshot-without-configuration',
-    sentence: 'A snapshot does not list the members.',
+    description: 'A snapshot does not list the members.',
     rule: 'A snapshot includes the configuration.',
     source: 'Raft §7',
     edits: [
@@ -67,7 +67,7 @@ export const membership = mutantsIn('libs/raft/dist', { source, breaks: 'Electio
   },
   {
     name: 'promoted-before-caught-up',
-    sentence: 'A learner with an empty log becomes a voter.',
+    description: 'A learner with an empty log becomes a voter.',
     rule: 'A learner becomes a voter only after it has caught up.',
     source: 'dissertation §4.2.1',
     breaks: 'Liveness',
@@ -75,7 +75,7 @@ export const membership = mutantsIn('libs/raft/dist', { source, breaks: 'Electio
   },
   {
     name: 'present-by-a-late-answer',
-    sentence: 'Delayed responses make crashed members appear available.',
+    description: 'Delayed responses make crashed members appear available.',
     rule: 'A membership change needs a majority that has responded to recent requests.',
     breaks: 'Liveness',
     edits: [
@@ -84,7 +84,7 @@ export const membership = mutantsIn('libs/raft/dist', { source, breaks: 'Electio
   },
   {
     name: 'vote-of-a-lost-store-counted',
-    sentence: 'A member that has lost its disk still counts as a voter.',
+    description: 'A member that has lost its disk still counts as a voter.',
     rule: 'A member counts as a voter only with the log store that the configuration names.',
     source: 'docs/internals/decisions.md#a-member-is-identified-by-its-name-and-its-log-store',
     breaks: 'Leader Completeness',
@@ -98,7 +98,7 @@ export const membership = mutantsIn('libs/raft/dist', { source, breaks: 'Electio
   },
   {
     name: 'later-store-by-its-number',
-    sentence: 'The log store with the higher id is assumed to be the newer one.',
+    description: 'The log store with the higher id is assumed to be the newer one.',
     rule: 'The leader determines a member’s newer log store from the order of its requests, not from the store ids.',
     source: 'docs/internals/decisions.md#a-member-is-identified-by-its-name-and-its-log-store',
     breaks: 'Liveness',
@@ -108,7 +108,7 @@ export const membership = mutantsIn('libs/raft/dist', { source, breaks: 'Electio
   },
   {
     name: 'any-other-store-is-the-later-one',
-    sentence: 'A delayed response from a lost log store displaces the store that replaced it.',
+    description: 'A delayed response from a lost log store displaces the store that replaced it.',
     rule: 'The leader ignores another log store’s response to a request that predates the current store.',
     source: 'docs/internals/decisions.md#a-member-is-identified-by-its-name-and-its-log-store',
     breaks: 'Liveness',

@@ -10,7 +10,7 @@ const source = 'Raft §5.3';
 export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durable Majority' }, [
   {
     name: 'old-term-commit',
-    sentence: 'A leader commits an entry of an earlier term as soon as a majority has it.',
+    description: 'A leader commits an entry of an earlier term as soon as a majority has it.',
     rule: 'A leader commits by counting replicas only for entries of its own term.',
     source: 'Raft §5.4.2, figure 8',
     breaks: 'Commit Rule',
@@ -24,7 +24,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'own-log-counted-before-durable',
-    sentence: 'A leader counts its own copy of entries that it is still writing to disk.',
+    description: 'A leader counts its own copy of entries that it is still writing to disk.',
     rule: 'A leader counts its own copy of an entry only after the entry is on disk.',
     source: 'dissertation §10.2.1',
     edits: [
@@ -37,7 +37,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'truncation-without-conflict',
-    sentence: 'A delayed AppendEntries request truncates the entries that arrived after it was sent.',
+    description: 'A delayed AppendEntries request truncates the entries that arrived after it was sent.',
     rule: 'A follower truncates its log only at a conflicting entry.',
     source: 'Raft, figure 2',
     breaks: 'Durable Matches',
@@ -51,14 +51,14 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'no-consistency-check',
-    sentence: 'A follower appends entries after an entry whose term does not match the leader’s.',
+    description: 'A follower appends entries after an entry whose term does not match the leader’s.',
     rule: 'A follower appends entries only if its log matches prevLogIndex and prevLogTerm.',
     breaks: 'Log Matching',
     edits: [[request, 'if (ownTerm === request.prevLogTerm)', 'if (true)']],
   },
   {
     name: 'stale-leader-obeyed',
-    sentence: 'A follower accepts entries from a deposed leader.',
+    description: 'A follower accepts entries from a deposed leader.',
     rule: 'A replica rejects requests from an earlier term.',
     source: 'Raft §5.1',
     breaks: 'State Machine Safety',
@@ -66,7 +66,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'commit-beyond-last-new-entry',
-    sentence: 'A follower commits entries that may not match the leader’s log.',
+    description: 'A follower commits entries that may not match the leader’s log.',
     rule: 'A follower advances its commit index no further than the last new entry.',
     source: 'Raft, figure 2',
     breaks: 'State Machine Safety',
@@ -80,14 +80,14 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'commit-beyond-match',
-    sentence: 'A heartbeat commits whatever the follower has at that index.',
+    description: 'A heartbeat commits whatever the follower has at that index.',
     rule: 'The commit index in a heartbeat never exceeds the follower’s matchIndex.',
     breaks: 'State Machine Safety',
     edits: [[heartbeat, 'return Math.min(raft.commitIndex, follower.matchIndex);', 'return raft.commitIndex;']],
   },
   {
     name: 'acknowledged-before-durable',
-    sentence: 'A follower acknowledges entries that it is still writing to disk.',
+    description: 'A follower acknowledges entries that it is still writing to disk.',
     rule: 'A follower writes entries to disk before it acknowledges them.',
     source: 'Raft, figure 2',
     breaks: 'Persisted Before Sent',
@@ -101,7 +101,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'stale-append-answer-counted',
-    sentence: 'A leader counts an acknowledgement from an earlier term.',
+    description: 'A leader counts an acknowledgement from an earlier term.',
     rule: 'A response counts only in the term in which it was sent.',
     source: 'Raft §5.1',
     edits: [
@@ -114,7 +114,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'term-not-raised-by-append-answer',
-    sentence: 'A leader ignores a later term in an AppendEntries response.',
+    description: 'A leader ignores a later term in an AppendEntries response.',
     rule: 'A replica that sees a later term adopts it and becomes a follower.',
     source: 'Raft, figure 2',
     breaks: 'Terms Are Adopted',
@@ -122,7 +122,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'term-not-raised-by-heartbeat-answer',
-    sentence: 'A leader ignores a later term in a heartbeat response.',
+    description: 'A leader ignores a later term in a heartbeat response.',
     rule: 'A replica that sees a later term adopts it and becomes a follower.',
     source: 'Raft, figure 2',
     breaks: 'Terms Are Adopted',
@@ -130,7 +130,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'match-of-what-was-sent',
-    sentence: 'A leader counts entries that are still in flight.',
+    description: 'A leader counts entries that are still in flight.',
     rule: 'matchIndex reflects what the follower has acknowledged, not what the leader has sent.',
     edits: [
       [
@@ -142,21 +142,21 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'durable-index-not-cut',
-    sentence: 'New entries count as durable because the entries that they replace were durable.',
+    description: 'New entries count as durable because the entries that they replace were durable.',
     rule: 'Entries that replace truncated entries are not durable until they have been written.',
     breaks: 'Persisted Before Sent',
     edits: [[durability, 'this.index = Math.min(this.index, index - 1);', '']],
   },
   {
     name: 'batches-not-cut',
-    sentence: 'The disk write of truncated entries counts for the entries that replace them.',
+    description: 'The disk write of truncated entries counts for the entries that replace them.',
     rule: 'A write whose entries were truncated makes nothing durable beyond the point of truncation.',
     breaks: 'Persisted Before Sent',
     edits: [[durability, 'batch.through = Math.min(batch.through, index - 1);', ';']],
   },
   {
     name: 'conflict-waits-for-disk',
-    sentence: 'A follower delays a rejection until its disk write has finished.',
+    description: 'A follower delays a rejection until its disk write has finished.',
     rule: 'A follower reports a log conflict immediately, because that response does not depend on its disk.',
     breaks: 'Liveness',
     edits: [
@@ -169,7 +169,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'batch-without-byte-limit',
-    sentence: 'An AppendEntries request has no size limit.',
+    description: 'An AppendEntries request has no size limit.',
     rule: 'A batch stays within its size limit, unless it consists of a single entry.',
     source: 'dissertation §10.2.2',
     breaks: 'Bounds',
@@ -177,7 +177,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'pipeline-without-end',
-    sentence: 'A leader keeps sending requests to an unresponsive follower.',
+    description: 'A leader keeps sending requests to an unresponsive follower.',
     rule: 'The number of requests in flight to a follower is limited.',
     source: 'hashicorp/raft#541',
     breaks: 'Bounds',
@@ -185,7 +185,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'late-answers-teach-nothing',
-    sentence: 'A leader never learns that a follower has a high latency.',
+    description: 'A leader never learns that a follower has a high latency.',
     rule: 'A leader also measures the round-trip time of responses that arrive after their timeout.',
     source: 'dissertation §10.2.2',
     breaks: 'Bounds',
@@ -193,7 +193,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'patience-never-learned',
-    sentence: 'A leader resends entries faster than the follower can respond.',
+    description: 'A leader resends entries faster than the follower can respond.',
     rule: 'A leader waits longer before it resends entries to a follower that responds slowly.',
     source: 'dissertation §10.2.2',
     breaks: 'Bounds',
@@ -207,14 +207,14 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'who-is-back-is-not-asked',
-    sentence: 'An idle leader never notices that a follower has lost entries.',
+    description: 'An idle leader never notices that a follower has lost entries.',
     rule: 'When a follower returns, the leader checks that it still has the entries that it acknowledged.',
     breaks: 'Liveness',
     edits: [['state/follower.js', 'this.needsCheckAfterReconnect = this.hasResponded;', '']],
   },
   {
     name: 'lost-append-never-repeated',
-    sentence: 'A lost AppendEntries request is never sent again.',
+    description: 'A lost AppendEntries request is never sent again.',
     rule: 'A leader retries an AppendEntries request that receives no response.',
     source: 'Raft §5.5',
     breaks: 'Liveness',
@@ -222,7 +222,7 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
   },
   {
     name: 'no-first-entry-of-the-term',
-    sentence: 'A new leader appends nothing until a client sends a command.',
+    description: 'A new leader appends nothing until a client sends a command.',
     rule: 'A leader begins its term with a no-op entry, so that entries of earlier terms can be committed.',
     source: 'Raft §8',
     breaks: 'Liveness',

@@ -8,13 +8,13 @@ const source = 'Raft §7';
 export const snapshots = mutantsIn('libs/raft/dist', { source, breaks: 'State Machine Safety' }, [
   {
     name: 'snapshot-over-newer-log',
-    sentence: 'A delayed snapshot reverts the state.',
+    description: 'A delayed snapshot reverts the state.',
     rule: 'A replica does not install a snapshot whose entries it has already committed.',
     edits: [[install, 'if (request.snapshotIndex <= raft.commitIndex) {', 'if (false) {']],
   },
   {
     name: 'snapshot-without-term-check',
-    sentence: 'A replica keeps the entries after a snapshot although its log conflicts with the snapshot.',
+    description: 'A replica keeps the entries after a snapshot although its log conflicts with the snapshot.',
     rule: 'A replica keeps the entries after a snapshot only if its log matches the snapshot.',
     breaks: 'Log Matching',
     edits: [
@@ -27,7 +27,7 @@ export const snapshots = mutantsIn('libs/raft/dist', { source, breaks: 'State Ma
   },
   {
     name: 'snapshot-drops-suffix',
-    sentence: 'Installing a snapshot deletes the entries that follow it.',
+    description: 'Installing a snapshot deletes the entries that follow it.',
     rule: 'A replica keeps the entries after a matching snapshot, because it may have acknowledged them.',
     breaks: 'Durable Matches',
     edits: [
@@ -36,7 +36,7 @@ export const snapshots = mutantsIn('libs/raft/dist', { source, breaks: 'State Ma
   },
   {
     name: 'snapshot-confirmed-before-durable',
-    sentence: 'A follower acknowledges a snapshot that it is still writing to disk.',
+    description: 'A follower acknowledges a snapshot that it is still writing to disk.',
     rule: 'A follower writes a snapshot to disk before it acknowledges the snapshot.',
     breaks: 'Persisted Before Sent',
     edits: [
@@ -49,7 +49,7 @@ export const snapshots = mutantsIn('libs/raft/dist', { source, breaks: 'State Ma
   },
   {
     name: 'snapshot-mixed-chunks',
-    sentence: 'A follower joins snapshot chunks in the order of arrival, without checking them.',
+    description: 'A follower joins snapshot chunks in the order of arrival, without checking them.',
     rule: 'A follower assembles a snapshot only from all the chunks of that snapshot, in order.',
     edits: [
       [
@@ -62,14 +62,14 @@ export const snapshots = mutantsIn('libs/raft/dist', { source, breaks: 'State Ma
   },
   {
     name: 'snapshot-checksum-ignored',
-    sentence: 'A follower installs a corrupt snapshot.',
+    description: 'A follower installs a corrupt snapshot.',
     rule: 'A follower does not install a snapshot that arrived corrupt.',
     source: 'nats-server#7556',
     edits: [[incoming, 'if (crc32(this.bytes) !== this.about.checksum)', 'if (false)']],
   },
   {
     name: 'compacted-too-far',
-    sentence: 'Compaction deletes entries that no snapshot covers.',
+    description: 'Compaction deletes entries that no snapshot covers.',
     rule: 'The log is compacted up to the snapshot, not up to the commit index.',
     edits: [
       [
@@ -81,20 +81,20 @@ export const snapshots = mutantsIn('libs/raft/dist', { source, breaks: 'State Ma
   },
   {
     name: 'restore-forgotten',
-    sentence: 'A snapshot replaces the log, but the state machine keeps its old state.',
+    description: 'A snapshot replaces the log, but the state machine keeps its old state.',
     rule: 'An installed snapshot replaces the contents of the state machine.',
     edits: [[install, 'raft.out.restore = snapshot;', '']],
   },
   {
     name: 'session-table-not-in-snapshot',
-    sentence: 'A restored replica applies a repeated command again.',
+    description: 'A restored replica applies a repeated command again.',
     rule: 'The session table is part of the state.',
     source: 'dissertation §6.3',
     edits: [['testing/workload/session-machine.js', 'sessions: [...this.sessions] }));', 'sessions: [] }));']],
   },
   {
     name: 'damage-cut-off',
-    sentence: 'A replica truncates its log at the corrupt entry and continues.',
+    description: 'A replica truncates its log at the corrupt entry and continues.',
     rule: 'A replica sets a corrupt log aside as a whole, because truncating it would lose acknowledged entries.',
     source: 'docs/internals/decisions.md#a-member-is-identified-by-its-name-and-its-log-store',
     breaks: 'Durable Matches',
@@ -113,7 +113,7 @@ export const snapshots = mutantsIn('libs/raft/dist', { source, breaks: 'State Ma
   },
   {
     name: 'driver-sends-before-durable',
-    sentence: 'The driver sends every message immediately.',
+    description: 'The driver sends every message immediately.',
     rule: 'The driver sends a message only after the batch that it depends on is durable.',
     source: 'Raft, figure 2',
     breaks: 'Persisted Before Sent',

@@ -76,10 +76,10 @@ interface StoredRequests {
 
 interface PendingRequest {
   readonly request: JobRequest;
-  readonly answer: (response: JobResponse) => void;
+  readonly respond: (response: JobResponse) => void;
 }
 
-type Decided = JobDecision & { readonly name: string; readonly asked: readonly PendingRequest[] };
+type Decided = JobDecision & { readonly name: string; readonly pendingRequests: readonly PendingRequest[] };
 
 /** The decisions that go into one entry. */
 interface Round {
@@ -154,14 +154,14 @@ export class JobScheduler {
     this.wake();
   }
 
-  request(request: JobRequest, response: PendingRequest['answer']): void {
+  request(request: JobRequest, response: PendingRequest['respond']): void {
     const { jobs, ledger } = this.ports;
     const name = recordName(request);
     const waiting = this.pendingRequests.get(name) ?? [];
     const isKnown = jobs.has(request.job) || ledger.jobs.has(request.job) || request.caller?.declaresHandler;
     if (!isKnown) return response({ kind: 'refused', why: 'unknown' });
     if (waiting.length >= requestsMax) return response({ kind: 'refused', why: 'tooManyWaiting' });
-    this.pendingRequests.set(name, [...waiting, { request, answer: response }]);
+    this.pendingRequests.set(name, [...waiting, { request, respond: response }]);
     this.review(name);
   }
 
@@ -190,11 +190,11 @@ export class JobScheduler {
     this.isOver = true;
     this.warnings.flush();
     this.timer?.cancel();
-    for (const { name, started, asked: pendingRequests } of this.pending?.decided ?? []) {
+    for (const { name, started, pendingRequests } of this.pending?.decided ?? []) {
       if (started !== undefined) this.own.skip(name, started);
-      for (const { answer: response } of pendingRequests) response({ kind: 'indeterminate' });
+      for (const { respond: response } of pendingRequests) response({ kind: 'indeterminate' });
     }
-    for (const { answer: response } of [...this.pendingRequests.values()].flat())
+    for (const { respond: response } of [...this.pendingRequests.values()].flat())
       response({ kind: 'refused', why: 'notLeader' });
     for (const done of this.whenIdle.splice(0)) done();
   }
@@ -220,7 +220,7 @@ export class JobScheduler {
     const id = { term: this.term, sequence: this.sequence + 1 };
     const pendingRequests = (stored?.requests ?? []).map((request): PendingRequest => ({
       request,
-      answer: () => undefined,
+      respond: () => undefined,
     }));
     const decided = this.decideRound({ ledger, entry: id, instance, owner, now }, pendingRequests);
     // Even a request that changes nothing goes through the log, so that a deposed leader cannot respond from stale
@@ -270,7 +270,7 @@ export class JobScheduler {
     for (let name = agenda.surplus; name !== undefined && isBelow(0.5); name = agenda.surplus) {
       if (this.pendingRequests.has(name)) break;
       const change = { name, state: null, rows: [] };
-      this.note(round, { name, change, started: undefined, answers: [], asked: [], needsSlot: false });
+      this.note(round, { name, change, started: undefined, answers: [], pendingRequests: [], needsSlot: false });
     }
     for (const name of new Set(required.map(({ request }) => recordName(request)))) this.decide(round, name);
     for (let count = 0; count < decisionsMax && isBelow(1); count++) {
@@ -307,7 +307,7 @@ export class JobScheduler {
     const paused = names.filter((name) => initialPause.pauses(name));
     if (paused.length > 0) initialPause.announce(paused);
     for (const job of paused) {
-      const pause: PendingRequest = { request: { kind: 'pause', job, hold: true }, answer: () => undefined };
+      const pause: PendingRequest = { request: { kind: 'pause', job, hold: true }, respond: () => undefined };
       this.pendingRequests.set(job, [pause, ...(this.pendingRequests.get(job) ?? [])]);
     }
     for (const name of names) this.decide(round, name, (change) => initialPause.marked(name, change, ledger));
@@ -336,7 +336,7 @@ export class JobScheduler {
       hasSlot: limits === undefined || (!round.held.has(job) && this.agenda.slotsOf(job).mayStart(name, limits)),
       requests: pendingRequests.map(({ request }) => request),
     });
-    this.note(round, { ...decision, change: amend(decision.change), name, asked: pendingRequests });
+    this.note(round, { ...decision, change: amend(decision.change), name, pendingRequests });
   }
 
   /** Returns the handler's state after the decisions that the round has made so far. */
@@ -350,7 +350,7 @@ export class JobScheduler {
    */
   private addHandler(round: Round, name: string): void {
     const change = { name, state: firstHandlerState(round.leader), rows: [] };
-    round.decided.push({ name, change, started: undefined, answers: [], asked: [], needsSlot: false });
+    round.decided.push({ name, change, started: undefined, answers: [], pendingRequests: [], needsSlot: false });
   }
 
   private callOf(name: string, now: number): CallState {
@@ -369,7 +369,7 @@ export class JobScheduler {
   }
 
   private note(round: Round, decided: Decided): void {
-    const { name, change, asked: pendingRequests } = decided;
+    const { name, change, pendingRequests } = decided;
     const state = change === undefined ? (this.ports.ledger.jobs.get(name)?.state ?? null) : change.state;
     this.agenda.decided(name, state, decided, this.callOf(name, round.leader.now));
     this.warnings.evaluated(name, state?.problem);
@@ -390,12 +390,12 @@ export class JobScheduler {
     // Wait for the lease. Without it, every start would be skipped and decided again, as fast as the log can commit.
     if (!this.ports.holdsLease()) return this.after(tryAgainMs, () => this.act());
     this.pending = undefined;
-    for (const { name, change, started, answers: responses, asked: pendingRequests, dropped = 0 } of decided) {
+    for (const { name, change, started, answers: responses, pendingRequests, dropped = 0 } of decided) {
       this.warnings.dropped(name, dropped);
       for (const row of change?.rows ?? []) this.ports.recorded(name, row);
       if (change?.state === null || change?.state.isHandler) this.reviewSchedulesOf(name);
       if (started !== undefined) this.call(name, started, dataOf(started, change?.state));
-      responses.forEach((response, offset) => pendingRequests[offset]?.answer(response));
+      responses.forEach((response, offset) => pendingRequests[offset]?.respond(response));
     }
     applied();
     this.step();
@@ -434,7 +434,9 @@ export class JobScheduler {
 
 function responsesTo(pendingRequests: readonly PendingRequest[], decided: readonly Decided[]): readonly JobResponse[] {
   if (pendingRequests.length === 0) return [];
-  const responses = new Map(decided.flatMap((each) => each.asked.map((one, offset) => [one, each.answers[offset]])));
+  const responses = new Map(
+    decided.flatMap((each) => each.pendingRequests.map((one, offset) => [one, each.answers[offset]])),
+  );
   return pendingRequests.map((one) => responses.get(one) as JobResponse);
 }
 

@@ -60,7 +60,7 @@ export interface JobPlan {
   readonly faults: readonly Fault[];
 }
 
-export function drawJobPlan(seed: number, random: Random): JobPlan {
+export function generateJobPlan(seed: number, random: Random): JobPlan {
   const clocks = random.pick(['exact', 'exact', 'seconds off', 'years off'] as const);
   const isSlow = random.chance(0.25);
   const jobs = ['a', 'b', 'c'].slice(random.integer(0, 2)).map((name) => generateJob(name, { clocks, isSlow }, random));

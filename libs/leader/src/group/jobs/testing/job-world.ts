@@ -17,7 +17,7 @@ const handOverMsMax = 2000;
 /** Observes the simulation without affecting it. */
 interface Witness {
   begin(now: () => number): void;
-  readonly say: (line: string) => void;
+  readonly trace: (line: string) => void;
   sent(member: string, text: string): (() => void) | undefined;
 }
 
@@ -41,7 +41,7 @@ export function runJobPlan(plan: JobPlan, random: Random, witness?: Witness) {
 /** Simulates three members through the faults of a plan, followed by a period without faults. */
 class JobWorld implements SimulatedEnvironment {
   readonly checks: JobChecks;
-  readonly say: SimulatedEnvironment['say'];
+  readonly trace: SimulatedEnvironment['trace'];
   readonly mailbox: AttemptReport[] = [];
   leader: SimulatedTerm | undefined;
   private readonly log: CommittedLog = [];
@@ -55,7 +55,7 @@ class JobWorld implements SimulatedEnvironment {
     readonly time: Timeline,
     private readonly witness: Witness | undefined,
   ) {
-    this.say = witness?.say;
+    this.trace = witness?.trace;
     this.checks = new JobChecks(plan);
     for (const member of ['A', 'B', 'C'].map((id) => new SimulatedMember(id, time, this.log))) {
       member.version = plan.firstVersion;
@@ -95,7 +95,7 @@ class JobWorld implements SimulatedEnvironment {
   commit(term: number, entry?: JobsEntry): number {
     for (const { name, rows } of entry?.changes ?? [])
       for (const { key, dueAt, reason, outcome } of rows)
-        this.say?.(`committed: ${name} for ${key ?? dueAt - origin} is ${outcome}${reason ? `: ${reason}` : ''}`);
+        this.trace?.(`committed: ${name} for ${key ?? dueAt - origin} is ${outcome}${reason ? `: ${reason}` : ''}`);
     this.checks.committed(term, entry, origin + this.time.now);
     return this.log.push(entry === undefined ? { term } : { term, entry });
   }
@@ -113,7 +113,7 @@ class JobWorld implements SimulatedEnvironment {
     member = this.leader?.process.member ?? this.random.pick([...this.processes.keys()]),
   ): void {
     const process = this.processes.get(member) as SimulatedProcess;
-    this.say?.(`${JSON.stringify(fault)} at ${member.id}`);
+    this.trace?.(`${JSON.stringify(fault)} at ${member.id}`);
     switch (fault.kind) {
       case 'kill':
         return this.restart(process, { afterMs: fault.forMs, wasKilled: true });
@@ -140,11 +140,11 @@ class JobWorld implements SimulatedEnvironment {
       case 'cancel':
         for (const [name, { state }] of this.checks.ledger.jobs)
           for (const { dueAt, key } of state.open.slice(0, 1))
-            this.ask({ kind: 'cancel', ...targetOf(name), dueAt, key });
+            this.request({ kind: 'cancel', ...targetOf(name), dueAt, key });
         return;
       case 'request':
-        if (this.random.chance(0.3)) this.ask(fault.request);
-        return this.ask(fault.request);
+        if (this.random.chance(0.3)) this.request(fault.request);
+        return this.request(fault.request);
       default:
         return unreachable(fault);
     }
@@ -233,7 +233,7 @@ class JobWorld implements SimulatedEnvironment {
     this.terms += this.random.integer(1, 2);
     process.apply(this.commit(this.terms));
     this.checks.mayForgetKeys ||= !member.hasHistory;
-    this.say?.(`${member.id} (version ${member.version}) leads in term ${this.terms}`);
+    this.trace?.(`${member.id} (version ${member.version}) leads in term ${this.terms}`);
     this.leader = new SimulatedTerm(this.terms, process, this);
     process.lead(this.leader);
     then?.();
@@ -247,12 +247,12 @@ class JobWorld implements SimulatedEnvironment {
     const paused = kind === 'resume' ? [...jobs.keys()].filter((name) => !isSet(name)) : [];
     const names = [...new Set([...this.plan.jobs.map(({ name }) => name), ...paused])];
     for (let tries = 0; tries === 0 || (tries < 50 && !names.every(isSet)); tries++) {
-      for (const name of names) this.ask({ kind, ...targetOf(name) });
+      for (const name of names) this.request({ kind, ...targetOf(name) });
       time.runUntil(time.now + 700);
     }
   }
 
-  ask(request: JobRequest): void {
+  request(request: JobRequest): void {
     const { pauses, time, checks } = this;
     const name = recordName(request);
     const pause = pauses.get(name) ?? { from: Infinity, until: Infinity };

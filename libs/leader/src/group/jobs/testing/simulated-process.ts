@@ -23,9 +23,9 @@ export interface SimulatedEnvironment {
   readonly mailbox: AttemptReport[];
   /** Commits an entry, and returns the new length of the log. */
   commit(term: number, entry: JobsEntry): number;
-  ask(request: JobRequest): void;
+  request(request: JobRequest): void;
   stall(process: SimulatedProcess, forMs: number): void;
-  readonly say: ((line: string) => void) | undefined;
+  readonly trace: ((line: string) => void) | undefined;
   /** Reports that an entry was sent, and returns the function to call when it is committed. */
   sent(member: string, entry: JobsEntry): (() => void) | undefined;
 }
@@ -167,12 +167,12 @@ export class SimulatedProcess {
       isOwn: true,
     });
     const caller = { declaresHandler: true, isRunning: true } as const;
-    time.at(time.now + random.integer(0, runMs + 400), () => this.world.ask({ ...request, caller }));
+    time.at(time.now + random.integer(0, runMs + 400), () => this.world.request({ ...request, caller }));
   }
 
   private runnable(job: PlannedJob, schedule: Schedule): RunnableJob {
     const { policy, handler, runMsMax, failureShare } = job;
-    const { random, time, checks, say: print } = this.world;
+    const { random, time, checks, trace: print } = this.world;
     const servedMs = () => (this.servingSince === undefined ? undefined : time.now - this.servingSince);
     return {
       ...{ schedule, policy, handler, isStopped: false },

@@ -24,7 +24,7 @@ export class PostedCalls {
    *
    * @throws `HttpException` if the group is unknown, the process is shutting down, or the signature is invalid.
    */
-  async answer(group: HostedGroup | undefined, sealed: unknown, connection: Duplex): Promise<Sealed> {
+  async handle(group: HostedGroup | undefined, sealed: unknown, connection: Duplex): Promise<Sealed> {
     if (group === undefined) throw rejection(404, 'This process is not a member of that group.');
     if (this.isDraining) throw rejection(503, 'This process is shutting down.');
     for (const key of serviceCallKeys(group.config)) {

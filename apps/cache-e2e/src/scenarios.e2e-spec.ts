@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { hasPostgres, startPostgres, startStandby, type TestServer } from '@quorumkit/leader/internal/testing';
 
 import * as cache from '@quorumkit/cache';
-import { attempt, traps } from './traps/traps.js';
+import { attempt, scenarios } from './scenarios/scenarios.js';
 import * as postgres from '@quorumkit/cache/postgres';
 
 (hasPostgres ? describe : describe.skip)('a cache that is invalidated by PostgreSQL writes (followPostgres)', () => {
@@ -15,10 +15,10 @@ import * as postgres from '@quorumkit/cache/postgres';
   });
   afterAll(() => server?.dispose());
 
-  it.each(traps.map((trap) => [trap.title, trap] as const))(
+  it.each(scenarios.map((scenario) => [scenario.title, scenario] as const))(
     'serves no stale response and fails no write when %s',
-    async (_, trap) => {
-      await expect(attempt(trap, { ...cache, ...postgres }, servers())).resolves.toBeUndefined();
+    async (_, scenario) => {
+      await expect(attempt(scenario, { ...cache, ...postgres }, servers())).resolves.toBeUndefined();
     },
   );
 });

@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 
 import { createGate } from '@quorumkit/cache/testing';
 import { until, type Instance, type Request, type Route, type Setup, type TestBed } from '../test-bed.js';
-import { expectFreshAfter, expectUncached, type Trap } from './trap.js';
+import { expectFreshAfter, expectUncached, type Scenario } from './scenario.js';
 
 const price = 'select price from toys where id = 1';
 const name = 'select name from users';
@@ -29,7 +29,7 @@ async function startWithRate(bed: TestBed, setup: Setup = {}): Promise<Instance 
 }
 
 /** Situations in which a response is not a function of its URL and its tables alone. */
-export const inputTraps: readonly Trap[] = [
+export const inputScenarios: readonly Scenario[] = [
   {
     title: 'a request header selects the response',
     async run(bed) {

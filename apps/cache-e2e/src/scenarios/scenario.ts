@@ -3,7 +3,7 @@ import { deepStrictEqual } from 'node:assert';
 import type { Instance, TestBed } from '../test-bed.js';
 
 /** A situation in which a simpler implementation serves a stale response or fails a write. */
-export interface Trap {
+export interface Scenario {
   readonly title: string;
   /** Runs the scenario, and fails with an AssertionError if the guarantee is violated. */
   run(bed: TestBed): Promise<void>;

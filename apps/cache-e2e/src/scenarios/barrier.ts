@@ -3,7 +3,7 @@ import { deepStrictEqual } from 'node:assert';
 import { createGate } from '@quorumkit/cache/testing';
 import { startLine } from '../held-line.js';
 import { runOnce, until } from '../test-bed.js';
-import { expectFreshAfter, type Trap } from './trap.js';
+import { expectFreshAfter, type Scenario } from './scenario.js';
 
 const setPrice = 'update toys set price = 11';
 const price = 'select price from toys where id = 1';
@@ -14,7 +14,7 @@ const price = 'select price from toys where id = 1';
 const prices = [11, 12, 13, 14, 15, 16, 17, 18];
 const trimNow = `update quorumkit_cache.last_trim set trimmed_at = 'epoch'; select quorumkit_cache.trim_log()`;
 
-export const barrierTraps: readonly Trap[] = [
+export const barrierScenarios: readonly Scenario[] = [
   {
     title: 'a write precedes a hit on Express, or of wrap',
     async run(bed) {

@@ -1,14 +1,14 @@
 import { deepStrictEqual, doesNotReject } from 'node:assert';
 
 import { schemaWindow } from '../test-bed.js';
-import { expectFreshAfter, expectUncached, type PlantedBug, type Trap } from './trap.js';
+import { expectFreshAfter, expectUncached, type PlantedBug, type Scenario } from './scenario.js';
 
 const setPrice = 'update toys set price = 11';
 const catalog = 'postgres/catalog.js';
 const changeLog = 'postgres/sql/change-log.js';
 
 /** Creates a test case which asserts that `query` is not cached after the superuser has run the SQL in `setup`. */
-function uncached(title: string, setup: string, query: string, reason: RegExp, ...bugs: PlantedBug[]): Trap {
+function uncached(title: string, setup: string, query: string, reason: RegExp, ...bugs: PlantedBug[]): Scenario {
   return {
     title,
     bugs,
@@ -22,7 +22,7 @@ function uncached(title: string, setup: string, query: string, reason: RegExp, .
 
 const readsToys = `as 'select sum(price) from public.toys' language sql`;
 
-export const schemaTraps: readonly Trap[] = [
+export const schemaScenarios: readonly Scenario[] = [
   {
     title: 'rows are written by COPY, a cascade, a view or a replica session',
     async run(bed) {

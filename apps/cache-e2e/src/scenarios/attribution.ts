@@ -4,7 +4,7 @@ import { AsyncResource } from 'node:async_hooks';
 import { createGate } from '@quorumkit/cache/testing';
 import { startLine } from '../held-line.js';
 import { until, type Request, type TestBed } from '../test-bed.js';
-import { expectFreshAfter, expectUncached, type Trap } from './trap.js';
+import { expectFreshAfter, expectUncached, type Scenario } from './scenario.js';
 
 const setPrice = 'update toys set price = 11';
 const price = 'select price from toys where id = 1';
@@ -58,7 +58,7 @@ async function expectOldRowNotStored(
   deepStrictEqual((await get('menu')).value, ['Bo', 10]);
 }
 
-export const attributionTraps: readonly Trap[] = [
+export const attributionScenarios: readonly Scenario[] = [
   {
     title: 'a guard reads the row that the handler returns',
     async run(bed) {

@@ -6,7 +6,7 @@ import pg from 'pg';
 
 import { createGate } from '@quorumkit/cache/testing';
 import type { TestBed } from '../test-bed.js';
-import { expectFreshAfter, expectUncached, type Trap } from './trap.js';
+import { expectFreshAfter, expectUncached, type Scenario } from './scenario.js';
 
 const price = 'select price from toys where id = 1';
 const name = 'select name from users';
@@ -73,7 +73,7 @@ async function inTransaction(bed: TestBed, statements: readonly string[]): Promi
 }
 
 /** Test cases in which the async context does not show which request made a query, or on which server it runs. */
-export const sharingTraps: readonly Trap[] = [
+export const sharingScenarios: readonly Scenario[] = [
   {
     title: 'a request joins the promise of another route after its first query',
     run: (bed) => expectLateJoinerNotStored(bed, sharePromise, 'request'),
