@@ -3,6 +3,7 @@ import { expect, it } from '@jest/globals';
 import { campaignCalled, campaigns } from './campaigns.js';
 import { specsOf } from './leader/run-specs.js';
 import { describeMutants } from './testing/describe-mutants.js';
+import { inWorkspace } from './workspace.js';
 
 describeMutants(campaigns);
 
@@ -11,4 +12,12 @@ it('every leader mutant names spec files that exist, and a test title that they 
   const textOf = (files: readonly string[]) => files.map((file) => readFileSync(file, 'utf8')).join();
 
   expect(specs.filter(({ files, titles }) => !textOf(files).includes(titles))).toEqual([]);
+});
+
+it('npm run prove names every campaign that has mutants', () => {
+  const names = readFileSync(inWorkspace('.ci/prove'), 'utf8')
+    .match(/(?<=(?:^|&& )mutants )[\w -]+/gm)
+    ?.join(' ');
+
+  for (const { name, mutants } of campaigns) if (mutants.length > 0) expect(names?.split(' ')).toContain(name);
 });
