@@ -30,7 +30,12 @@ const cases: readonly Case[] = [
   ],
   ['reject Date.now() in the consensus core', 'raft/src/election/a.ts', 'Date.now();', "Unexpected use of 'Date'"],
   ['reject Date.now() in the core of the cache', 'cache/src/core/a.ts', 'Date.now();', "Unexpected use of 'Date'"],
-  ['reject importing the demo package in a service', '../apps/order/src/a.ts', demonstration, 'does not know the demo'],
+  [
+    'reject importing the demo package in a service',
+    '../apps/order/src/a.ts',
+    demonstration,
+    'must not import the demo',
+  ],
   [
     'allow importing the demo package in the root module of a service',
     '../apps/order/src/app.module.ts',

@@ -95,14 +95,15 @@ class Nothing {
   });
 
   it('keeps working when its signed auth token has expired', async () => {
-    await signTokens('1s');
+    // etcd rounds the expiry down to a whole second, so a token for 1 s can expire as soon as it is issued.
+    await signTokens('4s');
     await administrator.enable();
     const log = logWith({ credentials });
     await log.open();
     const write = writerOn(log);
     expect(await write()).toBe('appended');
 
-    await sleep(2100);
+    await sleep(5100);
 
     expect(await write()).toBe('appended');
   });

@@ -121,9 +121,12 @@ const foreign = writeRecording({
     expect(await halves('[data-log="r2"] .lacks')).toEqual([['lacks x=1'], []]);
     for (const width of [360, 1280]) {
       await page.setViewportSize({ width, height: 800 });
-      const cells = await page.locator('.run').first().locator('[data-log] td').all();
-      const lefts = await Promise.all(cells.map(async (cell) => (await cell.boundingBox())?.x));
-      expect([cells.length, new Set(lefts).size, await pageWidth()]).toEqual([3, 1, width]);
+      // One evaluation finds and measures all cells, because the player replaces them whenever it draws.
+      const lefts = await page
+        .locator('.run')
+        .first()
+        .evaluate((run) => [...run.querySelectorAll('[data-log] td')].map((cell) => cell.getBoundingClientRect().x));
+      expect([lefts.length, new Set(lefts).size, await pageWidth()]).toEqual([3, 1, width]);
     }
   });
 

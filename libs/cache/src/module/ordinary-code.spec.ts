@@ -244,7 +244,7 @@ describe.each([
     expect(await app.get(Routes).versioned('tux')).toMatchObject({ value: { price: 12 }, groups: ['prices'] });
   });
 
-  it('invalidates a response with the groups of the nested cache entries that it was built from', async () => {
+  it('invalidates a response when a write invalidates a cached value that its handler read', async () => {
     await start();
     await cache.wrap('parts/price', () => app.get(Prices).read());
     await get('/nested');

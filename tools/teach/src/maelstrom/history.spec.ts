@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { checkHistory, type Call } from './history.js';
 import type { Body } from './packet.js';
 
-type Step = readonly [request: Body, answer: Body | undefined];
+type Step = readonly [request: Body, response: Body | undefined];
 
 const error = (code: number): Body => ({ type: 'error', code });
 const write = (value: number, response: Body = { type: 'write_ok' }): Step => [{ type: 'write', value }, response];
@@ -17,7 +17,7 @@ function inTurn(steps: readonly Step[]): Call[] {
     request: { ...request, key: 4 },
     msgId: at + 1,
     sentMs: at * 10,
-    answer: body && { body, atMs: at * 10 + 5, from: 'n1' },
+    response: body && { body, atMs: at * 10 + 5, from: 'n1' },
   }));
 }
 

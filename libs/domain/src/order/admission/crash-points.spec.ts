@@ -226,7 +226,7 @@ describe('an order leader', () => {
 });
 
 describe('the catalog’s deduplication records', () => {
-  it('are deleted once the order leader reports that it has logged those sales', async () => {
+  it('are deleted once the order leader reports that their orders are in its log', async () => {
     const { group, catalog } = await groupOfThree();
     for (let order = 0; order < 5; order++) await shop(group, { key: `k${order}`, name: 'fox', quantity: 1 });
 

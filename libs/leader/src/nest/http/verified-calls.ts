@@ -17,7 +17,7 @@ const heldBytesMax = 64 * 1024 * 1024;
 const nothing = Buffer.alloc(0);
 
 /**
- * Serves calls that a group has authenticated itself, before they reach the application's global middleware, hooks,
+ * Serves calls that carry a group's own credentials, before they reach the application's global middleware, hooks,
  * parsers, guards, interceptors and filters. Those are meant for the application's own clients. A member has no API key
  * or CSRF token, and it sends more requests than a rate limit allows.
  *

@@ -90,7 +90,7 @@ it('job metrics record the outcome and lateness once per run, and the duration o
   });
 });
 
-it('job metrics report the last success, failing and paused after a restart, without counting old runs again', async () => {
+it('job metrics restore the last success time and the failing and paused gauges after a restart, but count no old run', async () => {
   await run({ failures: 0 });
   await run({ failures: 2 });
   await app.get(LeaderJobs).pause('report');

@@ -150,7 +150,7 @@ describe("the simulator's invariant checkers detect a violation of", () => {
 
     expect(() => checker.observe(byCounting)).toThrow(/commits 1 of term 2 by counting/);
     expect(() => checker.observe(step({ before: { commitIndex: 5 }, after: { commitIndex: 4 } }))).toThrow(
-      /now says 4/,
+      /now reports 4/,
     );
   });
 
@@ -212,8 +212,8 @@ describe("the simulator's invariant checkers detect a violation of", () => {
     for (const id of [1, 2]) checker.asked(id);
     checker.observe(readResult(1, 7));
 
-    expect(() => checker.observe(readResult(2, 6))).toThrow(/answers 6, but 7 was committed/);
-    expect(() => checker.observe(readResult(1, 7))).toThrow(/answered twice/);
+    expect(() => checker.observe(readResult(2, 6))).toThrow(/returns 6, but 7 was committed/);
+    expect(() => checker.observe(readResult(1, 7))).toThrow(/completed twice/);
   });
 
   it('One Response: a request without a response, and a request with two responses', () => {
@@ -223,8 +223,10 @@ describe("the simulator's invariant checkers detect a violation of", () => {
     const checker = new OneResponse();
     checker.observe(step({ input, effects: { send: [response] } }));
 
-    expect(() => checker.observe(step({ input }))).toThrow(/gives 0 answers/);
-    expect(() => checker.observe(step({ input, effects: { send: [response, response] } }))).toThrow(/gives 2 answers/);
+    expect(() => checker.observe(step({ input }))).toThrow(/sends 0 responses/);
+    expect(() => checker.observe(step({ input, effects: { send: [response, response] } }))).toThrow(
+      /sends 2 responses/,
+    );
   });
 
   it.each([

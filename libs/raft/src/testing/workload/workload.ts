@@ -50,6 +50,6 @@ export interface Workload<C = unknown, R = unknown, Q = unknown, S = unknown> {
   ) => ClientOperation<C, Q>;
   /** The model for the linearizability check. Without a model, linearizability is not checked. */
   readonly model?: Model<S, OperationInput<C, Q>>;
-  /** Runs after all operations have finished. It throws an error to fail the schedule. */
+  /** Runs after all operations have finished. If it throws, the simulated run fails. */
   readonly check?: (run: FinishedRun<C, Q>) => void;
 }
