@@ -30,8 +30,9 @@ const seedMax = 0xffff_ffff;
 
 const notes = `
 A shopper orders 1 to 5 units of a toy that is in stock. It writes each order to client-N.journal
-before it sends it, and retries up to three times with the same idempotency key after a broken
-connection, a timeout, 429 or 5xx. Latencies include the retries.
+before it sends it. If the store supports idempotency keys (see --idempotency-keys), the shopper
+retries up to three times with the same key after a broken connection, a timeout, 429 or 5xx.
+Latencies include the retries.
 
 client-N.csv has the columns number,name,quantity,key,cost. A different cost is a mismatch, but a
 missing cost or a rejected order is not. Only one run at a time may use an --out folder.
@@ -40,8 +41,8 @@ The first Ctrl-C stops the shoppers and checks their orders for at most 5 s. A s
 program.
 
 Exit codes:
-  0         Every order matches its record, or no order was placed.
-  1         An order does not match its record or has no outcome after retries,
+  0         Every acknowledged order matches its record, and no requirement failed.
+  1         An order does not match its record or has no outcome after retries with its key,
             a requirement failed, or no store responds.
   2         The command line is invalid.
   130, 143  Ctrl-C or SIGTERM interrupted the run before any failure was found.`;

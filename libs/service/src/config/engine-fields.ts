@@ -11,8 +11,9 @@ export type EngineFields = {
    * log is in the data folder.
    *
    * The value has the form `postgres://user:password@host/database` or `etcd://host:2379,…`, and must be the same for
-   * all processes. The `ENGINE_*` variables override the corresponding parts of the URL. If `ENGINE` or `STORE_NAME`
-   * would replace the store in an existing data folder with an empty one, the process does not start.
+   * all processes. The scheme `etcds:` selects TLS. The `ENGINE_*` variables override the corresponding parts of the
+   * URL. If `ENGINE` or `STORE_NAME` would replace the store in an existing data folder with an empty one, the process
+   * does not start.
    */
   readonly engine: Field<string | undefined>;
   /**

@@ -75,7 +75,7 @@ export function labProgram(ports: ProgramPorts): Command {
     .command('up')
     .description(asTypedHere('start the store and run it until Ctrl-C (npm start)'))
     .addOption(
-      new Option('--port <port>', "the first frontend's port P; the store also uses P+1 to P+13")
+      new Option('--port <port>', "the first frontend's port P; by default, the store also uses P+1 to P+13")
         .argParser(wholeNumber)
         .default(defaultPort)
         .env('PORT'),

@@ -22,7 +22,7 @@ import { decodeExport, type ExportedState } from './exported-state.js';
  * @throws `StorageDamagedError` if `exported` is not an export that this release can read.
  * @example
  * ```ts
- * await foundGroup({ name: 'jobs', engine: postgres(process.env.DATABASE_URL) }, exported);
+ * await foundGroup({ ...oldOptions, engine: postgres(process.env.DATABASE_URL), members: [self] }, exported);
  * ```
  */
 export async function foundGroup(options: GroupOptions, exported: Uint8Array): Promise<void> {

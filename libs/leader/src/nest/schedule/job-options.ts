@@ -37,7 +37,7 @@ export interface JobOptions {
    * The time in ms after which an attempt's signal is aborted and the attempt counts as failed. Range: 1 ms to 366
    * days. Default: no timeout.
    *
-   * The job does not start again until the timed-out method has returned or thrown.
+   * The job does not start again until the timed-out method has returned or thrown, or leadership has moved.
    */
   readonly timeoutMs?: number;
   /**

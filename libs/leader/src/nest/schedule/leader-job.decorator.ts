@@ -33,9 +33,12 @@ export interface LeaderJobMetadata {
  *
  * The method's third argument is a `JobRun` with the schedule's `id` and `data`.
  *
- * Runs of the same schedule never overlap. If the leader lacks the handler or cannot evaluate a schedule, for example
- * because it does not know the time zone, the schedule stays stored and runs under a leader that can run it. After you
- * delete a handler from the code, delete its schedules with `LeaderJobs.remove`.
+ * Runs of the same schedule do not overlap, unless a process is silent for 30 s, or an attempt outlasts both its
+ * `timeoutMs` and its leadership.
+ *
+ * If the leader lacks the handler or cannot evaluate a schedule, for example because it does not know the time zone,
+ * the schedule stays stored and runs under a leader that can run it. After you delete a handler from the code, delete
+ * its schedules with `LeaderJobs.remove`.
  */
 export function LeaderJob(name: string, options?: LeaderJobOptions): HandlerDecorator;
 /** Declares a handler that runs on the leader of the named group. Use this form if several groups are configured. */
