@@ -67,7 +67,6 @@ export function parsePage(raw: unknown): number | undefined {
   return typeof raw === 'string' && pageNumber.test(raw) ? Number(raw) : undefined;
 }
 
-/** Whether a `Link` header refers to a next page. */
 export function namesNextPage(link: unknown): boolean {
   return /<[^>]*>; rel="next"/.test(String(link));
 }

@@ -1,4 +1,3 @@
-/** The digest of an empty set of sales. */
 export const emptySoldDigest = '0000000000000000';
 
 /** A sale as the catalog records it, or the corresponding placed order in the order log. */

@@ -1,6 +1,6 @@
 import { logVersionMax } from '../orders/log-version.js';
 import { headerNames } from '../routes.js';
-import type { HttpTransport, TransportAnswer } from '../transport/http-transport.js';
+import type { HttpTransport, TransportAnswer, TransportCall } from '../transport/http-transport.js';
 import type { CallTarget } from '../transport/transport-error.js';
 
 /** The default deadline for a call of a typed client, in ms. */
@@ -35,28 +35,29 @@ export class CallSender {
     private readonly headers: Readonly<Record<string, string>> = {},
   ) {}
 
-  async get(path: string, options: CallOptions): Promise<Exchanged> {
-    const response = await this.transport.request({
-      method: 'GET',
-      path,
-      headers: { ...this.headers, ...options.headers },
-      deadlineMs: options.deadlineMs ?? callDeadlineMsDefault,
-      signal: options.signal,
-    });
-    return { response, target: { method: 'GET', path, receiver: this.receiver } };
+  get(path: string, options: CallOptions): Promise<Exchanged> {
+    return this.send({ method: 'GET', path }, options);
   }
 
   /** @param message - A `Uint8Array` is sent unchanged. Any other value is sent as JSON. */
-  async post(path: string, message: object, options: CallOptions): Promise<Exchanged> {
-    const isBytes = message instanceof Uint8Array;
+  post(path: string, message: object, options: CallOptions): Promise<Exchanged> {
+    return message instanceof Uint8Array
+      ? this.send({ method: 'POST', path, headers: bytesHeaders, body: message }, options)
+      : this.send({ method: 'POST', path, headers: jsonHeaders, body: JSON.stringify(message) }, options);
+  }
+
+  async send(
+    { method, path, headers, body }: Omit<TransportCall, 'deadlineMs'>,
+    options: CallOptions,
+  ): Promise<Exchanged> {
     const response = await this.transport.request({
-      method: 'POST',
+      method,
       path,
-      headers: { ...(isBytes ? bytesHeaders : jsonHeaders), ...this.headers, ...options.headers },
-      body: isBytes ? message : JSON.stringify(message),
+      headers: { ...headers, ...this.headers, ...options.headers },
+      body,
       deadlineMs: options.deadlineMs ?? callDeadlineMsDefault,
       signal: options.signal,
     });
-    return { response, target: { method: 'POST', path, receiver: this.receiver } };
+    return { response, target: { method, path, receiver: this.receiver } };
   }
 }

@@ -1,6 +1,5 @@
 import { CatalogAudit } from '../audit/catalog-audit.js';
 import { type DebitBatch, type DebitResult, DebitResults } from '../debits/debit.js';
-import { productsPerPage } from '../products/product-view.js';
 import { StockList, StockView } from '../products/stock-view.js';
 import { type ToyCorrection, ToyCorrectionReport } from '../products/toy-correction.js';
 import { ToyImportReport } from '../products/toy-list.js';
@@ -16,8 +15,7 @@ import {
   readProblem,
   textMember,
   type Unavailable,
-  unavailable,
-  unexpected,
+  unavailableOrThrow,
 } from './read-response.js';
 import { type CallOptions, CallSender, withAllFields } from './call-sender.js';
 
@@ -146,8 +144,7 @@ export class CatalogClient {
         similar: textMember(problem, 'similar'),
       };
     }
-    if (problem.status === 503) return unavailable(problem);
-    throw unexpected(problem, target);
+    return unavailableOrThrow(problem, target);
   }
 
   /**
@@ -157,13 +154,8 @@ export class CatalogClient {
   async listProducts({ page, ...options }: ListCallOptions = {}): Promise<StockListResult> {
     const path = page === undefined ? catalogRoutes.products : productsPagePath(page);
     const { response, target } = await this.sender.get(path, options);
-    if (response.status === 200) {
-      const list = readMessage(StockList, response, target);
-      return { kind: 'stock_list', list: page === undefined ? list : pageOf(list, page) };
-    }
-    const problem = readProblem(response);
-    if (problem.status === 503) return unavailable(problem);
-    throw unexpected(problem, target);
+    if (response.status === 200) return { kind: 'stock_list', list: readMessage(StockList, response, target) };
+    return unavailableOrThrow(readProblem(response), target);
   }
 
   /**
@@ -187,8 +179,7 @@ export class CatalogClient {
     }
     const problem = readProblem(response);
     if (problem.status === 412) return { kind: 'stale_term', term: integerMember(problem, 'term', batch.term + 1) };
-    if (problem.status === 503) return unavailable(problem);
-    throw unexpected(problem, target);
+    return unavailableOrThrow(problem, target);
   }
 
   /** Opens the sales session of a new leader. It is always safe to retry, because only the latest session is valid. */
@@ -201,8 +192,7 @@ export class CatalogClient {
     const problem = readProblem(response);
     if (problem.status === 404 || problem.status === 501) return { kind: 'no_tills' };
     if (problem.status === 412) return { kind: 'stale_term', term: integerMember(problem, 'term', term + 1) };
-    if (problem.status === 503) return unavailable(problem);
-    throw unexpected(problem, target);
+    return unavailableOrThrow(problem, target);
   }
 
   /** @deprecated Use `openSession`. */
@@ -220,8 +210,7 @@ export class CatalogClient {
     const problem = readProblem(response);
     if (problem.status === 404) return { kind: 'refused', detail: 'the catalog is of an earlier release' };
     if (problem.status === 501) return { kind: 'refused', detail: problem.detail };
-    if (problem.status === 503) return unavailable(problem);
-    throw unexpected(problem, target);
+    return unavailableOrThrow(problem, target);
   }
 
   /**
@@ -240,8 +229,7 @@ export class CatalogClient {
     const problem = readProblem(response);
     if (problem.status === 409) return { kind: 'till_closed' };
     if (problem.status === 412) return { kind: 'stale_term', term: integerMember(problem, 'term', batch.term + 1) };
-    if (problem.status === 503) return unavailable(problem);
-    throw unexpected(problem, target);
+    return unavailableOrThrow(problem, target);
   }
 
   /**
@@ -264,17 +252,14 @@ export class CatalogClient {
     const problem = readProblem(response);
     if (problem.code === 'validation-failed') return { kind: 'refused', detail: problem.detail };
     if (hasOptions && problem.status === 404) return { kind: 'refused', detail: optionsUnsupported };
-    if (problem.status === 503) return unavailable(problem);
-    throw unexpected(problem, target);
+    return unavailableOrThrow(problem, target);
   }
 
   /** Exports all products as a toy list in CSV format. */
   async exportToys(options: CallOptions = {}): Promise<ToyListResult> {
     const { response, target } = await this.sender.get(catalogRoutes.toys, options);
     if (response.status === 200) return { kind: 'list', list: response.body.toString('utf8') };
-    const problem = readProblem(response);
-    if (problem.status === 503) return unavailable(problem);
-    throw unexpected(problem, target);
+    return unavailableOrThrow(readProblem(response), target);
   }
 
   /** Sets the stock or price of a toy, or removes it. A retry is safe only with the same `key`. */
@@ -289,11 +274,10 @@ export class CatalogClient {
     if (status === 404) return { kind: 'unsupported', detail: 'the leading catalog is of an earlier release' };
     if (status === 501) return { kind: 'unsupported', detail };
     if (status === 504) return { kind: 'outcome_unknown', detail };
-    if (status === 421 || status === 503) return unavailable(problem);
-    throw unexpected(problem, target);
+    if (status === 421) return { kind: 'unavailable', detail, retryAfterMs: problem.retryAfterMs };
+    return unavailableOrThrow(problem, target);
   }
 
-  /** Returns the catalog's stock accounting. */
   audit(options: CallOptions = {}): Promise<CatalogAuditResult> {
     return this.books(catalogRoutes.audit, options);
   }
@@ -309,15 +293,6 @@ export class CatalogClient {
   private async books(path: string, options: CallOptions): Promise<CatalogAuditResult> {
     const { response, target } = await this.sender.get(path, withAllFields(options));
     if (response.status === 200) return { kind: 'audit', audit: readMessage(CatalogAudit, response, target) };
-    const problem = readProblem(response);
-    if (problem.status === 503) return unavailable(problem);
-    throw unexpected(problem, target);
+    return unavailableOrThrow(readProblem(response), target);
   }
-}
-
-/** Paginates on the client if necessary. A catalog of an earlier release ignores `page` and returns all products. */
-function pageOf(list: StockList, page: number): StockList {
-  if (list.total !== undefined) return list;
-  const before = (page - 1) * productsPerPage;
-  return { ...list, products: list.products.slice(before, before + productsPerPage), total: list.products.length };
 }

@@ -107,16 +107,6 @@ describe('CatalogClient', () => {
     });
   });
 
-  it('paginates on the client when the catalog does not support pages', async () => {
-    const products = Array.from({ length: 1001 }, (_, n) => ({ name: `toy ${n}`, priceCents: 1, quantity: 1 }));
-    const client = new CatalogClient(playing(json({ products, epoch: 1, sequence: 2 })));
-
-    expect(await client.listProducts({ page: 2 })).toEqual({
-      kind: 'stock_list',
-      list: { products: [products[1000]], total: 1001, epoch: 1, sequence: 2 },
-    });
-  });
-
   it('throws ConnectionFailedError when the connection is refused', async () => {
     await expect(new CatalogClient(playing({ kind: 'refuse_connection' })).listProducts()).rejects.toThrow(
       ConnectionFailedError,

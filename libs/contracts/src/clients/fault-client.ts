@@ -1,11 +1,10 @@
 import type { Fault } from '../faults/fault.js';
 import { FaultReport } from '../faults/fault-report.js';
 import { faultRoutes } from '../routes.js';
-import type { HttpTransport, TransportAnswer } from '../transport/http-transport.js';
-import type { CallTarget } from '../transport/transport-error.js';
+import type { HttpTransport } from '../transport/http-transport.js';
 
 import { readMessage, readProblem, unexpected } from './read-response.js';
-import { type CallOptions, CallSender } from './call-sender.js';
+import { type CallOptions, CallSender, type Exchanged } from './call-sender.js';
 
 export type FaultResult =
   | { readonly kind: 'report'; readonly report: FaultReport }
@@ -18,32 +17,25 @@ export type FaultResult =
 export class FaultClient {
   private readonly sender: CallSender;
 
-  constructor(
-    private readonly transport: HttpTransport,
-    private readonly receiver = 'process',
-  ) {
+  constructor(transport: HttpTransport, receiver = 'process') {
     this.sender = new CallSender(transport, receiver);
   }
 
   async arm(fault: Fault, options: CallOptions = {}): Promise<FaultResult> {
-    const { response, target } = await this.sender.post(faultRoutes.faults, fault, options);
-    return resultOf(response, target);
+    return resultOf(await this.sender.post(faultRoutes.faults, fault, options));
   }
 
   async report(options: CallOptions = {}): Promise<FaultResult> {
-    const { response, target } = await this.sender.get(faultRoutes.faults, options);
-    return resultOf(response, target);
+    return resultOf(await this.sender.get(faultRoutes.faults, options));
   }
 
   /** Disarms all faults. It does not undo the effects that they have already had. */
-  async clear({ deadlineMs = 5_000 }: CallOptions = {}): Promise<FaultResult> {
-    const call = { method: 'DELETE', path: faultRoutes.faults } as const;
-    const response = await this.transport.request({ ...call, deadlineMs });
-    return resultOf(response, { ...call, receiver: this.receiver });
+  async clear({ deadlineMs }: CallOptions = {}): Promise<FaultResult> {
+    return resultOf(await this.sender.send({ method: 'DELETE', path: faultRoutes.faults }, { deadlineMs }));
   }
 }
 
-function resultOf(response: TransportAnswer, target: CallTarget): FaultResult {
+function resultOf({ response, target }: Exchanged): FaultResult {
   if (response.status === 200) return { kind: 'report', report: readMessage(FaultReport, response, target) };
   const problem = readProblem(response);
   if (problem.status === 404) return { kind: 'not_injectable' };

@@ -12,7 +12,7 @@ import {
 import { headerNames, orderPath, orderRoutes, ordersAfterPath } from '../routes.js';
 import type { HttpTransport } from '../transport/http-transport.js';
 
-import { readMessage, readProblem, type Unavailable, unavailable, unexpected } from './read-response.js';
+import { readMessage, readProblem, type Unavailable, unavailableOrThrow, unexpected } from './read-response.js';
 import { type CallOptions, CallSender, withAllFields } from './call-sender.js';
 
 /** An order, with the options of the call that places it. */
@@ -69,8 +69,7 @@ export class OrderClient {
     const problem = readProblem(response);
     if (problem.code === 'order-not-found') return { kind: 'absent' };
     if (problem.status === 421) return readNotLeader(problem);
-    if (problem.status === 503) return unavailable(problem);
-    throw unexpected(problem, target);
+    return unavailableOrThrow(problem, target);
   }
 
   /**
@@ -82,16 +81,13 @@ export class OrderClient {
     if (response.status === 200) return { kind: 'page', page: readMessage(OrdersPage, response, target) };
     const problem = readProblem(response);
     if (problem.status === 421) return readNotLeader(problem);
-    if (problem.status === 503) return unavailable(problem);
-    throw unexpected(problem, target);
+    return unavailableOrThrow(problem, target);
   }
 
   /** Returns a summary of the replica's applied state. The replica does not have to be the leader. */
   async audit(options: CallOptions = {}): Promise<OrderAuditResult> {
     const { response, target } = await this.sender.get(orderRoutes.audit, options);
     if (response.status === 200) return { kind: 'audit', audit: readMessage(OrderAudit, response, target) };
-    const problem = readProblem(response);
-    if (problem.status === 503) return unavailable(problem);
-    throw unexpected(problem, target);
+    return unavailableOrThrow(readProblem(response), target);
   }
 }

@@ -50,7 +50,6 @@ export interface NotLeader {
 /** The response of one replica to an order. */
 export type PlaceOrderResult = OrderOutcome | NotLeader;
 
-/** The contents of an error response that is about to be sent. */
 export interface ProblemToSend {
   readonly code: ProblemCode;
   readonly detail: string;

@@ -55,18 +55,17 @@ export function unexpected(problem: ProblemResponse, target: CallTarget): Unexpe
   return new UnexpectedAnswerError(target, { status, reason, ...(isSecond && { definite: false }) });
 }
 
-/** Converts a 503 response to an `Unavailable` result. */
-export function unavailable(problem: ProblemResponse): Unavailable {
+/** Handles an error response for which a call has no result of its own: 503 is `Unavailable`, and any other throws. */
+export function unavailableOrThrow(problem: ProblemResponse, target: CallTarget): Unavailable {
+  if (problem.status !== 503) throw unexpected(problem, target);
   return { kind: 'unavailable', detail: problem.detail, retryAfterMs: problem.retryAfterMs };
 }
 
-/** Returns a member of a problem document if it is a non-negative integer, and `fallback` otherwise. */
 export function integerMember(problem: ProblemResponse, name: string, fallback: number): number {
   const value = problem.members[name];
   return Number.isSafeInteger(value) && (value as number) >= 0 ? (value as number) : fallback;
 }
 
-/** Returns a member of a problem document if it is a non-empty string. */
 export function textMember(problem: ProblemResponse, name: string): string | undefined {
   const value = problem.members[name];
   return typeof value === 'string' && value !== '' ? value : undefined;

@@ -14,7 +14,7 @@ import { StoreAnswer } from '../products/store-view.js';
 import { headerNames, namesNextPage, orderPath, productPath, productsPagePath, publicRoutes } from '../routes.js';
 import type { HttpTransport } from '../transport/http-transport.js';
 
-import { readMessage, readProblem, type Unavailable, unavailable, unexpected } from './read-response.js';
+import { readMessage, readProblem, type Unavailable, unavailableOrThrow, unexpected } from './read-response.js';
 import { type CallOptions, CallSender } from './call-sender.js';
 import type { OrderToPlace } from './order-client.js';
 
@@ -69,11 +69,7 @@ export class StoreClient {
     // The loop is bounded, in case a faulty server links to a next page forever.
     for (let page = 1; page <= productsMax / productsPerPage; page++) {
       const { response, target } = await this.sender.get(productsPagePath(page), options);
-      if (response.status !== 200) {
-        const problem = readProblem(response);
-        if (problem.status === 503) return unavailable(problem);
-        throw unexpected(problem, target);
-      }
+      if (response.status !== 200) return unavailableOrThrow(readProblem(response), target);
       products.push(...readMessage(ProductList, response, target).data);
       if (!namesNextPage(response.headers['link'])) break;
     }
@@ -87,8 +83,7 @@ export class StoreClient {
     if (response.status === 200) return { kind: 'product', product: readMessage(ProductAnswer, response, target).data };
     const problem = readProblem(response);
     if (problem.status === 404) return { kind: 'absent', detail: problem.detail };
-    if (problem.status === 503) return unavailable(problem);
-    throw unexpected(problem, target);
+    return unavailableOrThrow(problem, target);
   }
 
   /** With `include: 'cost'`, a placed order has its cost, provided that the store recorded one. */
@@ -115,8 +110,7 @@ export class StoreClient {
     if (response.status === 200) return { kind: 'order', order: readMessage(OrderAnswer, response, target).data };
     const problem = readProblem(response);
     if (problem.status === 404) return { kind: 'absent', detail: problem.detail };
-    if (problem.status === 503) return unavailable(problem);
-    throw unexpected(problem, target);
+    return unavailableOrThrow(problem, target);
   }
 }
 

@@ -2,7 +2,6 @@ import { orderQuantityMax } from '../orders/order-content.js';
 import { productNameLengthMax } from '../validation/product-name.js';
 import { IntegerProperty, ListProperty, OneOfProperty, TextProperty } from '../validation/property.js';
 
-/** The maximum number of debits in one batch. */
 export const debitsPerBatchMax = 4096;
 
 /**

@@ -37,7 +37,6 @@ export class LabError extends Error {
     this.definite = options.definite ?? true;
   }
 
-  /** Returns a copy of this error with its message transformed by `rewrite`. */
   reworded(rewrite: (message: string) => string): LabError {
     return new LabError(this.code, rewrite(this.message), { definite: this.definite, cause: this });
   }

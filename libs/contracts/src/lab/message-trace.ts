@@ -13,7 +13,6 @@ export interface TracedMessage {
   readonly isSent: boolean;
   /** The time of the observation on the machine's clock, in ms. */
   readonly atMs: number;
-  /** A short description of the message. */
   readonly text: string;
 }
 

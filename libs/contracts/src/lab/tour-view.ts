@@ -8,7 +8,6 @@ export interface TourStep {
   readonly why: string;
 }
 
-/** The result of a tour step. */
 export interface TourResult {
   /** Whether the store behaved as the step describes. */
   readonly ok: boolean;

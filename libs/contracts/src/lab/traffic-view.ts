@@ -7,7 +7,6 @@ export interface TrafficWish {
   readonly seconds: number;
 }
 
-/** The upper limits for the fields of a {@link TrafficWish}. */
 export const trafficLimits = { perSecondMax: 200, secondsMax: 600 } as const;
 
 /**

@@ -7,7 +7,6 @@ import {
   TextProperty,
 } from '../validation/property.js';
 
-/** The maximum quantity of one order. */
 export const orderQuantityMax = 100_000;
 
 /** The maximum length of an idempotency key as it is sent: 255 escaped characters and two quotes. */

@@ -6,7 +6,6 @@ import {
   ProductNameProperty,
 } from '../validation/property.js';
 
-/** The maximum number of products in a list. */
 export const productsMax = 10_000;
 
 /**
@@ -15,7 +14,6 @@ export const productsMax = 10_000;
  */
 export const removedProductsMax = 50_000;
 
-/** The maximum number of products in one page of `GET /products`. */
 export const productsPerPage = 1000;
 
 /** A product as shoppers see it. */

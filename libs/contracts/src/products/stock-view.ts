@@ -33,7 +33,7 @@ export class StockList {
   @ListProperty(StockItem, { countMax: productsMax })
   products!: StockItem[];
 
-  /** The number of products on all pages. Present only if a page was requested and the catalog supports pagination. */
+  /** The number of products on all pages. Present only if a page was requested. */
   @IntegerProperty({ example: 10_000, optional: true })
   total?: number;
 

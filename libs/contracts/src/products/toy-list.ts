@@ -14,7 +14,6 @@ import { StockItem } from './stock-view.js';
 /** The maximum size of a toy list in bytes. It is enough for 10,000 toys with names of the maximum length. */
 export const toyListBytesMax = 4 * 1024 * 1024;
 
-/** The maximum number of columns in a toy list. */
 export const toyListColumnsMax = 500;
 
 /** The maximum number of skipped rows that an import report lists. The same limit applies to adjusted rows. */
@@ -38,13 +37,7 @@ export class ListColumn {
   name!: string;
 }
 
-export class UsedColumn {
-  @IntegerProperty({ min: 1, description: 'position in the header' })
-  number!: number;
-
-  @TextProperty({ lengthMax: 100 })
-  name!: string;
-
+export class UsedColumn extends ListColumn {
   @TextProperty({ lengthMax: 200, example: 'price' })
   as!: string;
 }

@@ -2,7 +2,6 @@ import { acceptsCosts } from '../orders/log-version.js';
 import { KeyedOrder } from '../orders/order-content.js';
 import { IntegerProperty, ListProperty, OneOfProperty } from '../validation/property.js';
 
-/** The maximum number of orders in one batch. */
 export const salesPerBatchMax = 1024;
 
 /**
@@ -10,7 +9,6 @@ export const salesPerBatchMax = 1024;
  */
 export const openSalesMax = 8192;
 
-/** The possible outcomes of an order at the catalog. */
 export const saleOutcomes = ['sold', 'insufficient_stock', 'unknown_product'] as const;
 export type SaleOutcome = (typeof saleOutcomes)[number];
 

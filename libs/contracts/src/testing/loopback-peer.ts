@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
+import { buffer } from 'node:stream/consumers';
 import type { TransportCall } from '../transport/http-transport.js';
 import { unreachable } from '../unreachable.js';
 
@@ -10,7 +11,6 @@ import { renderResponse, type ScriptedPeer } from './scripted-peer.js';
 export class LoopbackPeer {
   private server: Server | undefined;
   private port = 0;
-  /** Connections accepted so far. */
   connections = 0;
 
   constructor(private readonly peer: ScriptedPeer) {}
@@ -35,13 +35,11 @@ export class LoopbackPeer {
   }
 
   private async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const chunks: Buffer[] = [];
-    for await (const chunk of request) chunks.push(chunk as Buffer);
     const reply = await this.peer({
       method: request.method as TransportCall['method'],
       path: request.url ?? '',
       headers: request.headers,
-      body: Buffer.concat(chunks),
+      body: await buffer(request),
     });
     switch (reply.kind) {
       case 'answer': {

@@ -1,5 +1,11 @@
 import type { HttpTransport, TransportAnswer, TransportCall, TransportOptions } from '../transport/http-transport.js';
-import { responseBytesMaxDefault, type PreparedCall, prepareRetry, prepareCall } from '../transport/prepare-call.js';
+import {
+  errorBeforeSending,
+  prepareCall,
+  type PreparedCall,
+  prepareRetry,
+  responseBytesMaxDefault,
+} from '../transport/prepare-call.js';
 import {
   CallAbortedError,
   type CallTarget,
@@ -30,12 +36,8 @@ export class MemoryTransport implements HttpTransport {
 
   async request(call: TransportCall): Promise<TransportAnswer> {
     const target: CallTarget = { method: call.method, path: call.path, receiver: this.receiver };
-    if (call.signal?.aborted === true)
-      throw new CallAbortedError(target, { definite: true, cause: call.signal.reason });
-    if (!(call.deadlineMs > 0))
-      throw new DeadlineExceededError(target, { deadlineMs: call.deadlineMs, definite: true });
-    if (this.isClosed)
-      throw new ConnectionFailedError(target, { definite: true, cause: new Error('the transport is closed') });
+    const error = errorBeforeSending(call, target, { isClosed: this.isClosed });
+    if (error !== undefined) throw error;
     const response = await this.exchange(call, prepareCall(call, this.options), target);
     const retry = response.status === 401 ? prepareRetry(call, this.options, response.headers) : undefined;
     return retry === undefined ? response : this.exchange(call, retry, target);
@@ -49,7 +51,8 @@ export class MemoryTransport implements HttpTransport {
     const seen: SeenCall = { method: call.method, path: call.path, headers, body: Buffer.from(body ?? []) };
     this.calls.push(seen);
     const response = await this.peer(seen);
-    if (hasFired(call.signal)) throw new CallAbortedError(target, { definite: false, cause: call.signal?.reason });
+    if (call.signal?.aborted === true)
+      throw new CallAbortedError(target, { definite: false, cause: call.signal.reason });
     switch (response.kind) {
       case 'refuse_connection':
         throw new ConnectionFailedError(target, { definite: true, cause: new Error('connection refused') });
@@ -80,5 +83,3 @@ export class MemoryTransport implements HttpTransport {
     });
   }
 }
-
-const hasFired = (signal: AbortSignal | undefined): boolean => signal?.aborted ?? false;

@@ -21,7 +21,6 @@ export type PeerAnswer =
   /** The peer sends the response headers, but never completes the body. */
   | { readonly kind: 'stall_answer' };
 
-/** A call as the peer sees it. */
 export interface SeenCall {
   readonly method: TransportCall['method'];
   readonly path: string;
@@ -32,7 +31,6 @@ export interface SeenCall {
 /** A function that decides how the peer handles a call. It may be asynchronous. */
 export type ScriptedPeer = (call: SeenCall) => PeerAnswer | Promise<PeerAnswer>;
 
-/** Converts a scripted `response` to the status, headers and body of a response. */
 export function renderResponse(response: Extract<PeerAnswer, { kind: 'answer' }>): {
   status: number;
   headers: Record<string, string>;

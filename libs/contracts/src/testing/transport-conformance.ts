@@ -6,12 +6,12 @@ import {
   ConnectionFailedError,
   DeadlineExceededError,
   isDefiniteFailure,
+  type TransportError,
   UnexpectedAnswerError,
 } from '../transport/transport-error.js';
 
 import type { PeerAnswer, ScriptedPeer, SeenCall } from './scripted-peer.js';
 
-/** A transport and the peer behind it. */
 export interface TransportUnderTest {
   readonly transport: HttpTransport;
   /** Stops the peer, so that nothing listens on its address. */
@@ -86,11 +86,18 @@ const get = (path: string, more: Partial<TransportCall> = {}): TransportCall => 
   deadlineMs: generousMs,
   ...more,
 });
-const failureOf = (call: Promise<unknown>): Promise<unknown> =>
-  call.then(
-    () => assert.fail('the call received a response'),
-    (error: unknown) => error,
-  );
+
+function assertFailure(
+  call: Promise<unknown>,
+  type: new (...args: never[]) => TransportError,
+  { definite }: { readonly definite: boolean },
+): Promise<void> {
+  return assert.rejects(call, (error) => {
+    assert.ok(error instanceof type, String(error));
+    assert.deepEqual([error.definite, isDefiniteFailure(error)], [definite, definite]);
+    return true;
+  });
+}
 
 const behaviours: Record<string, Behaviour> = {
   'sends method, path, headers and body unchanged': {
@@ -202,11 +209,7 @@ const behaviours: Record<string, Behaviour> = {
     body: async ({ transport, stopPeer }) => {
       await stopPeer();
 
-      const error = await failureOf(transport.request(get('/')));
-
-      assert.ok(error instanceof ConnectionFailedError, String(error));
-      assert.equal(error.definite, true);
-      assert.equal(isDefiniteFailure(error), true);
+      await assertFailure(transport.request(get('/')), ConnectionFailedError, { definite: true });
     },
   },
   'reaches a peer that came back': {
@@ -214,7 +217,7 @@ const behaviours: Record<string, Behaviour> = {
     body: async ({ transport, stopPeer, startPeer }) => {
       await transport.request(get('/'));
       await stopPeer();
-      await failureOf(transport.request(get('/')));
+      await assert.rejects(transport.request(get('/')));
       await startPeer();
 
       const response = await transport.request(get('/'));
@@ -225,20 +228,14 @@ const behaviours: Record<string, Behaviour> = {
   'reports an unknown outcome when the connection breaks after the call was sent, and does not send it again': {
     peer: always({ kind: 'break_connection' }),
     body: async ({ transport, seen }) => {
-      const error = await failureOf(transport.request(get('/')));
-
-      assert.ok(error instanceof ConnectionFailedError, String(error));
-      assert.equal(error.definite, false);
+      await assertFailure(transport.request(get('/')), ConnectionFailedError, { definite: false });
       assert.equal(seen.length, 1);
     },
   },
   'rejects a truncated response': {
     peer: always({ kind: 'break_answer' }),
     body: async ({ transport }) => {
-      const error = await failureOf(transport.request(get('/')));
-
-      assert.ok(error instanceof ConnectionFailedError, String(error));
-      assert.equal(error.definite, false);
+      await assertFailure(transport.request(get('/')), ConnectionFailedError, { definite: false });
     },
   },
   ...Object.fromEntries(
@@ -250,10 +247,11 @@ const behaviours: Record<string, Behaviour> = {
           // The first call loads the client and connects. On a busy machine, that alone can outlast the deadline.
           await transport.request(get('/'));
 
-          const error = await failureOf(transport.request({ method: 'POST', path: '/', deadlineMs: shortMs }));
-
-          assert.ok(error instanceof DeadlineExceededError, String(error));
-          assert.equal(error.definite, false);
+          await assertFailure(
+            transport.request({ method: 'POST', path: '/', deadlineMs: shortMs }),
+            DeadlineExceededError,
+            { definite: false },
+          );
         },
       },
     ]),
@@ -261,20 +259,16 @@ const behaviours: Record<string, Behaviour> = {
   'sends nothing when the deadline has passed': {
     peer: echo,
     body: async ({ transport, seen }) => {
-      const error = await failureOf(transport.request(get('/', { deadlineMs: 0 })));
-
-      assert.ok(error instanceof DeadlineExceededError, String(error));
-      assert.equal(error.definite, true);
+      await assertFailure(transport.request(get('/', { deadlineMs: 0 })), DeadlineExceededError, { definite: true });
       assert.equal(seen.length, 0);
     },
   },
   'sends nothing when the caller has already aborted': {
     peer: echo,
     body: async ({ transport, seen }) => {
-      const error = await failureOf(transport.request(get('/', { signal: AbortSignal.abort() })));
-
-      assert.ok(error instanceof CallAbortedError, String(error));
-      assert.equal(error.definite, true);
+      await assertFailure(transport.request(get('/', { signal: AbortSignal.abort() })), CallAbortedError, {
+        definite: true,
+      });
       assert.equal(seen.length, 0);
     },
   },
@@ -287,20 +281,16 @@ const behaviours: Record<string, Behaviour> = {
       const abort = new AbortController();
       giveUp.set('/given-up', () => abort.abort());
 
-      const error = await failureOf(transport.request(get('/given-up', { signal: abort.signal })));
-
-      assert.ok(error instanceof CallAbortedError, String(error));
-      assert.equal(error.definite, false);
+      await assertFailure(transport.request(get('/given-up', { signal: abort.signal })), CallAbortedError, {
+        definite: false,
+      });
     },
   },
   'rejects a response that exceeds the size limit': {
     peer: always({ kind: 'answer', status: 200, body: new Uint8Array(2000) }),
     options: { answerBytesMax: 1000 },
     body: async ({ transport }) => {
-      const error = await failureOf(transport.request(get('/')));
-
-      assert.ok(error instanceof UnexpectedAnswerError, String(error));
-      assert.equal(error.definite, false);
+      await assertFailure(transport.request(get('/')), UnexpectedAnswerError, { definite: false });
     },
   },
   'fails calls after it was closed': {
@@ -309,10 +299,7 @@ const behaviours: Record<string, Behaviour> = {
       await transport.request(get('/'));
       await transport.close();
 
-      const error = await failureOf(transport.request(get('/')));
-
-      assert.ok(error instanceof ConnectionFailedError, String(error));
-      assert.equal(error.definite, true);
+      await assertFailure(transport.request(get('/')), ConnectionFailedError, { definite: true });
     },
   },
 };

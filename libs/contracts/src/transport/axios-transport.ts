@@ -6,12 +6,13 @@ import type { AxiosRequestConfig } from 'axios';
 
 import type { HttpTransport, TransportAnswer, TransportCall, TransportOptions } from './http-transport.js';
 import {
-  responseBytesMaxDefault,
+  errorBeforeSending,
   longestTimerMs,
   originOf,
+  prepareCall,
   type PreparedCall,
   prepareRetry,
-  prepareCall,
+  responseBytesMaxDefault,
 } from './prepare-call.js';
 import {
   CallAbortedError,
@@ -64,12 +65,8 @@ export class AxiosTransport implements HttpTransport {
 
   async request(call: TransportCall): Promise<TransportAnswer> {
     const target: CallTarget = { method: call.method, path: call.path, receiver: this.options.receiver };
-    if (call.signal?.aborted === true)
-      throw new CallAbortedError(target, { definite: true, cause: call.signal.reason });
-    if (!(call.deadlineMs > 0))
-      throw new DeadlineExceededError(target, { deadlineMs: call.deadlineMs, definite: true });
-    if (this.isClosed)
-      throw new ConnectionFailedError(target, { definite: true, cause: new Error('the transport is closed') });
+    const error = errorBeforeSending(call, target, { isClosed: this.isClosed });
+    if (error !== undefined) throw error;
 
     const abort = new AbortController();
     let reason: AbortReason | undefined;

@@ -1,4 +1,11 @@
 import type { TransportAnswer, TransportCall, TransportOptions } from './http-transport.js';
+import {
+  CallAbortedError,
+  type CallTarget,
+  ConnectionFailedError,
+  DeadlineExceededError,
+  type TransportError,
+} from './transport-error.js';
 
 /** The default of `TransportOptions.answerBytesMax`, the maximum size of a response body. */
 export const responseBytesMaxDefault = 16 * 1024 * 1024;
@@ -15,17 +22,23 @@ export interface PreparedCall {
   readonly headers: Record<string, string>;
 }
 
+/** Returns the definite failure of a call that must not be sent, or `undefined` if it may be sent. */
+export function errorBeforeSending(
+  { signal, deadlineMs }: TransportCall,
+  target: CallTarget,
+  { isClosed = false } = {},
+): TransportError | undefined {
+  if (signal?.aborted === true) return new CallAbortedError(target, { definite: true, cause: signal.reason });
+  if (!(deadlineMs > 0)) return new DeadlineExceededError(target, { deadlineMs, definite: true });
+  if (!isClosed) return undefined;
+  return new ConnectionFailedError(target, { definite: true, cause: new Error('the transport is closed') });
+}
+
 /** Returns the body and headers of a call, with a signature if the transport has a signer. */
-export function prepareCall(call: TransportCall, options: TransportOptions): PreparedCall {
+export function prepareCall(call: TransportCall, { sign, receiver }: TransportOptions): PreparedCall {
+  const { method, path } = call;
   const body = typeof call.body === 'string' ? Buffer.from(call.body) : call.body;
-  if (options.sign === undefined) return { body, headers: { ...call.headers } };
-  const signature = options.sign({
-    method: call.method,
-    path: call.path,
-    receiver: options.receiver,
-    body: body ?? noBody,
-    isRepeatable: true,
-  });
+  const signature = sign?.({ method, path, receiver, body: body ?? noBody, isRepeatable: true });
   return { body, headers: { ...call.headers, ...signature } };
 }
 

@@ -2,12 +2,13 @@ import { type Dispatcher, Pool } from 'undici/index.js';
 
 import type { HttpTransport, TransportAnswer, TransportCall, TransportOptions } from './http-transport.js';
 import {
-  responseBytesMaxDefault,
+  errorBeforeSending,
   longestTimerMs,
   originOf,
+  prepareCall,
   type PreparedCall,
   prepareRetry,
-  prepareCall,
+  responseBytesMaxDefault,
 } from './prepare-call.js';
 import {
   CallAbortedError,
@@ -57,12 +58,8 @@ export class UndiciTransport implements HttpTransport {
 
   request(call: TransportCall): Promise<TransportAnswer> {
     const target: CallTarget = { method: call.method, path: call.path, receiver: this.options.receiver };
-    if (call.signal?.aborted === true) {
-      return Promise.reject(new CallAbortedError(target, { definite: true, cause: call.signal.reason }));
-    }
-    if (!(call.deadlineMs > 0)) {
-      return Promise.reject(new DeadlineExceededError(target, { deadlineMs: call.deadlineMs, definite: true }));
-    }
+    const error = errorBeforeSending(call, target);
+    if (error !== undefined) return Promise.reject(error);
     const prepared = prepareCall(call, this.options);
     return new Promise((resolve, reject) => {
       const bytesMax = this.options.answerBytesMax ?? responseBytesMaxDefault;

@@ -12,7 +12,6 @@ import type { MessageClass } from './property-spec.js';
 export type ParsedDto<T> =
   { readonly ok: true; readonly value: T } | { readonly ok: false; readonly problems: readonly FieldProblem[] };
 
-/** The maximum number of problems that are reported for one message. */
 export const fieldProblemsMax = 50;
 
 /**

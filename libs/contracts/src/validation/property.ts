@@ -41,11 +41,9 @@ export const FreeTextProperty = (docs: PropertyDocs & { lengthMax: number }): Pr
 export const HexProperty = (docs: PropertyDocs & { digits: number }): PropertyDecorator =>
   property({ kind: 'hex', digits: docs.digits }, docs);
 
-/** Declares a string that must be one of `values`. */
 export const OneOfProperty = (values: readonly string[], docs: PropertyDocs = {}): PropertyDecorator =>
   property({ kind: 'one-of', values }, docs);
 
-/** Declares a boolean. */
 export const FlagProperty = (docs: PropertyDocs = {}): PropertyDecorator => property({ kind: 'flag' }, docs);
 
 /** Declares a nested message of the class `of`. */
