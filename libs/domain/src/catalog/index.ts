@@ -1,6 +1,6 @@
 export { type CorrectionOutcome, CorrectToys } from './corrections/correct-toys.js';
 export { TakeDebits, type TakenDebits } from './debits/take-debits.js';
-export { type ImportOutcome, ImportToys } from './import/import-toys.js';
+export { ImportToys } from './import/import-toys.js';
 export { CatalogEpoch } from './opening/catalog-epoch.js';
 export { CatalogLeadership, hasStandBysToken } from './opening/catalog-leadership.js';
 export { CatalogOpening } from './opening/catalog-opening.js';
@@ -10,5 +10,5 @@ export { ReadStock } from './products/read-stock.js';
 export { Restock } from './restock/restock.js';
 export { type OpenedSession, type TakenSales, TakeSales } from './sales/take-sales.js';
 export type { ProductFigures } from './stock/product-stock.js';
-export type { Correction, InitialProduct, StockCommand, StockResult } from './stock/stock-command.js';
+export type { Correction, ImportOutcome, InitialProduct, StockCommand, StockResult } from './stock/stock-command.js';
 export { StockStateMachine } from './stock/stock-state-machine.js';

@@ -12,10 +12,8 @@ import { PlaceOrder } from './admission/place-order.js';
 import { FindOrder } from './querying/find-order.js';
 import { SettlementWaiters } from './replies/settlement-waiters.js';
 
-/** The replicated log of the group `orders`. */
 export type OrderLog = ReplicatedLog<OrderCommand, OrderCommandResult>;
 
-/** The dependencies of one replica's order service. */
 export interface OrderServicePorts {
   /** Applies the log of the group `orders`. */
   readonly machine: OrderStateMachine;

@@ -1,7 +1,6 @@
 import type { CacheKey } from '@quorumkit/cache';
 import { parseProductName } from '@toystore/contracts';
 
-/** The name of the cache collection that contains all products. */
 export const productCollection = 'products';
 
 /** Returns the key under which the frontends cache a product, and which the catalog uses to invalidate it. */

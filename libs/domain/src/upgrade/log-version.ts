@@ -11,7 +11,6 @@ export interface VersionCommand {
   readonly version: number;
 }
 
-/** The parts of a group that `LogVersion` uses. */
 export interface VersionedGroup extends Pick<HostedGroup, 'commandsNeeded' | 'commandsOfOthers'> {
   readonly log: Pick<ReplicatedLog<VersionCommand>, 'propose'>;
 }
@@ -108,7 +107,6 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
   }
 }
 
-/** Provides the `LogVersion` of one group of the `LeaderModule`. */
 export function logVersionProvider(name: string): Provider {
   return {
     provide: LogVersion,

@@ -1,30 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import type { CacheKey, CachePublisher, Committed } from '@quorumkit/cache';
-import type { Outcome, ReplicatedLog } from '@quorumkit/leader';
-import type { StockCommand, StockResult } from '../stock/stock-command.js';
-import { StockStateMachine } from '../stock/stock-state-machine.js';
+import { ImmediateCatalog } from '../testing/immediate-catalog.js';
 import { TakeDebits } from './take-debits.js';
 
 function newCatalog() {
-  const machine = new StockStateMachine();
-  let index = 0;
-  const proposals: StockCommand[] = [];
-  const apply = (command: StockCommand): StockResult => machine.apply({ index: ++index, term: 1, time: 0, command });
-  const log = {
-    propose: async (command: StockCommand): Promise<Outcome<StockResult>> => {
-      proposals.push(command);
-      return { index: index + 1, term: 1, result: apply(command), replayed: false };
-    },
-  } as unknown as ReplicatedLog<StockCommand, StockResult>;
-  const invalidated: { readonly keys: readonly CacheKey[]; readonly sequence: number }[] = [];
-  const publisher = {
-    mutate: async <T>(keys: (result: T) => readonly CacheKey[], fn: () => Promise<Committed<T>>) => {
-      const committed = await fn();
-      invalidated.push({ keys: keys(committed.result), sequence: committed.sequence });
-      return committed;
-    },
-  } as unknown as CachePublisher;
-  apply({ kind: 'load', products: ['tux', 'fox'].map((name) => ({ name, quantity: 5, priceCents: 100 })) });
+  const { machine, log, publisher, proposals, invalidated } = new ImmediateCatalog({ tux: 5, fox: 5 });
   return { takeDebits: new TakeDebits(machine, log, publisher), proposals, invalidated };
 }
 

@@ -2,14 +2,10 @@ import { Injectable } from '@nestjs/common';
 import { type CacheKey, CachePublisher, type Version } from '@quorumkit/cache';
 import { InjectReplicatedLog, type ReplicatedLog } from '@quorumkit/leader';
 import { productKey } from '../../products/product-key.js';
-import type { DebitReply, StockCommand, StockDebit, StockResult } from '../stock/stock-command.js';
+import type { DebitCommand, DebitReply, StockCommand, StockResult } from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
 
-export interface DebitRequest {
-  readonly term: number;
-  readonly settledThrough: number;
-  readonly debits: readonly StockDebit[];
-}
+type DebitRequest = Omit<DebitCommand, 'kind'>;
 
 export type TakenDebits =
   /** `version` is the catalog's version after the batch. */

@@ -1,28 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import type { CacheKey, CachePublisher, Committed } from '@quorumkit/cache';
-import type { Outcome, ReplicatedLog } from '@quorumkit/leader';
-import type { StockCommand, StockResult } from '../stock/stock-command.js';
-import { StockStateMachine } from '../stock/stock-state-machine.js';
+import { ImmediateCatalog } from '../testing/immediate-catalog.js';
 import { ImportToys } from './import-toys.js';
 
 function catalog() {
-  const machine = new StockStateMachine();
-  let index = 0;
-  const apply = (command: StockCommand): StockResult => machine.apply({ index: ++index, term: 1, time: 0, command });
-  const log = {
-    propose: async (command: StockCommand): Promise<Outcome<StockResult>> => {
-      return { index: index + 1, term: 1, result: apply(command), replayed: false };
-    },
-  } as unknown as ReplicatedLog<StockCommand, StockResult>;
-  const invalidated: { readonly key: CacheKey; readonly sequence: number }[] = [];
-  const publisher = {
-    mutate: async <T>(key: CacheKey, fn: () => Promise<Committed<T>>) => {
-      const committed = await fn();
-      invalidated.push({ key, sequence: committed.sequence });
-      return committed;
-    },
-  } as unknown as CachePublisher;
-  apply({ kind: 'load', products: [{ name: 'tux', quantity: 5, priceCents: 100 }] });
+  const { machine, log, publisher, invalidated } = new ImmediateCatalog({ tux: 5 });
   return { importToys: new ImportToys(machine, log, publisher), machine, invalidated };
 }
 
@@ -41,8 +22,8 @@ describe('ImportToys', () => {
     expect(first).toMatchObject({ kind: 'imported', plan: { added: [list[1]], unchanged: 0 } });
     expect(second).toMatchObject({ kind: 'imported', plan: { added: [], unchanged: 2 } });
     expect(invalidated).toEqual([
-      { key: 'products/', sequence: 2 },
-      { key: 'products/', sequence: 3 },
+      { keys: 'products/', sequence: 2 },
+      { keys: 'products/', sequence: 3 },
     ]);
   });
 

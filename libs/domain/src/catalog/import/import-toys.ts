@@ -3,14 +3,8 @@ import { CachePublisher, wholeCollection } from '@quorumkit/cache';
 import { InjectReplicatedLog, type ReplicatedLog } from '@quorumkit/leader';
 import { productsMax } from '@toystore/contracts';
 import { productCollection } from '../../products/product-key.js';
-import type { InitialProduct, StockCommand, StockResult } from '../stock/stock-command.js';
+import type { ImportOutcome, InitialProduct, StockCommand, StockResult } from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
-import type { ImportPlan } from '../stock/plan-import.js';
-
-export type ImportOutcome =
-  | { readonly kind: 'imported'; readonly plan: ImportPlan }
-  /** The import would exceed the maximum number of products in a catalog. Nothing was changed. */
-  | { readonly kind: 'too_many'; readonly count: number };
 
 /** Adds new toys and updates prices in a running catalog. It is safe to import the same list again at any time. */
 @Injectable()

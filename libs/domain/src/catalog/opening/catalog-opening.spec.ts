@@ -1,8 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { CachePublisher } from '@quorumkit/cache';
-import type { Election, ReplicatedLog } from '@quorumkit/leader';
-import type { StockCommand, StockResult } from '../stock/stock-command.js';
-import { StockStateMachine } from '../stock/stock-state-machine.js';
+import type { Election } from '@quorumkit/leader';
+import { ImmediateCatalog } from '../testing/immediate-catalog.js';
 import { CatalogEpoch } from './catalog-epoch.js';
 import { CatalogLeadership } from './catalog-leadership.js';
 import { CatalogOpening } from './catalog-opening.js';
@@ -13,14 +12,7 @@ import { LoggedLeases } from './logged-leases.js';
  * opening of its cache publisher.
  */
 function catalog({ hasStandBys }: { hasStandBys: boolean }) {
-  const machine = new StockStateMachine();
-  let index = 0;
-  const log = {
-    propose: async (command: StockCommand) => {
-      index += 1;
-      return { index, term: 1, result: machine.apply({ index, term: 1, time: 0, command }), replayed: false };
-    },
-  } as unknown as ReplicatedLog<StockCommand, StockResult>;
+  const { machine, log } = new ImmediateCatalog();
   const openings: { epoch: number; unrecordedMs: number | undefined }[] = [];
   const publisher = {
     get epoch() {

@@ -1,21 +1,9 @@
 import { Injectable } from '@nestjs/common';
-import { productsPerPage } from '@toystore/contracts';
+import type { Version } from '@quorumkit/cache';
+import { productsPerPage, type StockItem } from '@toystore/contracts';
 import { CatalogEpoch } from '../opening/catalog-epoch.js';
 import type { ProductFigures } from '../stock/product-stock.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
-
-/** The position in the catalog's log at which a value was read. */
-interface ReadAt {
-  readonly epoch: number;
-  readonly sequence: number;
-}
-
-/** The fields of a product that are visible to shoppers. */
-export interface ProductRead {
-  readonly name: string;
-  readonly priceCents: number;
-  readonly quantity: number;
-}
 
 /** The log has not been applied yet, so the local state may be far out of date. */
 export interface CatalogStarting {
@@ -23,19 +11,19 @@ export interface CatalogStarting {
 }
 
 export type StockRead =
-  | ({ readonly kind: 'stock'; readonly product: ProductRead } & ReadAt)
+  | ({ readonly kind: 'stock'; readonly product: StockItem } & Version)
   | ({
       readonly kind: 'absent';
       /** A similar product name that the caller may have meant. */ readonly similar?: string | undefined;
-    } & ReadAt)
+    } & Version)
   | CatalogStarting;
 
 export type StockListRead =
   | ({
       readonly kind: 'stock';
-      readonly products: readonly ProductRead[];
+      readonly products: readonly StockItem[];
       /** The number of products on all pages. */ readonly total: number;
-    } & ReadAt)
+    } & Version)
   | CatalogStarting;
 
 /**
@@ -49,12 +37,7 @@ export class ReadStock {
     private readonly epoch: CatalogEpoch,
   ) {}
 
-  /**
-   * Lists the products.
-   *
-   * @param page - The page number, starting at 1, with `productsPerPage` products per page. Omit it to list all
-   * products.
-   */
+  /** @param page - Starts at 1, with `productsPerPage` products per page. Omit it to list all products. */
   list(page?: number): StockListRead {
     const epoch = this.epoch.current;
     if (epoch === undefined) return { kind: 'starting' };
@@ -64,11 +47,7 @@ export class ReadStock {
     return { kind: 'stock', products: listed.map(readOf), total: all.length, epoch, sequence: ledger.sequence };
   }
 
-  /**
-   * Reads one product.
-   *
-   * @param name - The product's name, or undefined if the requested name is not a valid product name.
-   */
+  /** @param name - Undefined if the requested name is not a valid product name. */
   product(name: string | undefined): StockRead {
     const epoch = this.epoch.current;
     if (epoch === undefined) return { kind: 'starting' };
@@ -82,6 +61,6 @@ export class ReadStock {
   }
 }
 
-function readOf({ name, priceCents, current }: ProductFigures): ProductRead {
+function readOf({ name, priceCents, current }: ProductFigures): StockItem {
   return { name, priceCents, quantity: current };
 }

@@ -1,32 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import type { CacheKey, CachePublisher, Committed } from '@quorumkit/cache';
-import type { Outcome, ReplicatedLog } from '@quorumkit/leader';
-import type { StockCommand, StockResult } from '../stock/stock-command.js';
-import { StockStateMachine } from '../stock/stock-state-machine.js';
+import { ImmediateCatalog } from '../testing/immediate-catalog.js';
 import { TakeSales } from './take-sales.js';
 
 function newCatalog() {
-  const machine = new StockStateMachine();
-  const proposals: StockCommand[] = [];
-  const apply = (command: StockCommand): StockResult =>
-    machine.apply({ index: machine.ledger.sequence + 1, term: 1, time: 0, command });
-  const log = {
-    propose: async (command: StockCommand): Promise<Outcome<StockResult>> => {
-      proposals.push(command);
-      const result = apply(command);
-      return { index: machine.ledger.sequence, term: 1, result, replayed: false };
-    },
-  } as unknown as ReplicatedLog<StockCommand, StockResult>;
-  const invalidated: (readonly CacheKey[])[] = [];
-  const publisher = {
-    mutate: async <T>(keys: (result: T) => readonly CacheKey[], fn: () => Promise<Committed<T>>) => {
-      const committed = await fn();
-      invalidated.push(keys(committed.result));
-      return committed;
-    },
-  } as unknown as CachePublisher;
-  apply({ kind: 'load', products: ['tux', 'fox'].map((name) => ({ name, quantity: 5, priceCents: 100 })) });
-  return { takeSales: new TakeSales(machine, log, publisher), machine, proposals, invalidated };
+  const { machine, log, publisher, invalidated } = new ImmediateCatalog({ tux: 5, fox: 5 });
+  return { takeSales: new TakeSales(machine, log, publisher), machine, invalidated };
 }
 
 const order = (key: string, name = 'tux', quantity = 2) => ({ key, fingerprint: '00000000000000aa', name, quantity });
@@ -74,7 +52,8 @@ describe('TakeSales (the catalog’s sales session with an order leader)', () =>
       ],
     });
     expect(late).toEqual({ kind: 'fenced', term: 2 });
-    expect(catalog.invalidated).toEqual([[], ['products/tux', 'products/fox'], [], ['products/fox']]);
+    const keys = catalog.invalidated.map(({ keys }) => keys);
+    expect(keys).toEqual([[], ['products/tux', 'products/fox'], [], ['products/fox']]);
   });
 
   it('rejects sales in an old session once the same leader has opened a new one', async () => {

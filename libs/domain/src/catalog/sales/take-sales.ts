@@ -1,31 +1,16 @@
 import { Injectable } from '@nestjs/common';
 import { type CacheKey, CachePublisher, type Version } from '@quorumkit/cache';
 import { InjectReplicatedLog, type ReplicatedLog } from '@quorumkit/leader';
-import { logVersionMin, type SaleResult } from '@toystore/contracts';
+import { logVersionMin } from '@toystore/contracts';
 import { productKey } from '../../products/product-key.js';
-import type { OpenSale, RecordedOutcome, SalesCommand, StockCommand, StockResult } from '../stock/stock-command.js';
+import type { SalesCommand, StockCommand, StockResult } from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
 
-export type OpenedSession =
-  | {
-      readonly kind: 'till';
-      readonly till: number;
-      readonly first: number;
-      readonly open: readonly OpenSale[];
-      readonly version: Version;
-    }
-  | { readonly kind: 'fenced'; readonly term: number };
+type ResultOf<Kind extends StockResult['kind']> = Extract<StockResult, { kind: Kind }>;
 
-export type TakenSales =
-  | {
-      readonly kind: 'sold';
-      readonly outcomes: readonly RecordedOutcome[];
-      /** The same outcomes as in `outcomes`, together with the cost of each order that was sold. */
-      readonly results: readonly SaleResult[];
-      readonly version: Version;
-    }
-  | { readonly kind: 'closed' }
-  | { readonly kind: 'fenced'; readonly term: number };
+export type OpenedSession = (ResultOf<'till'> & { readonly version: Version }) | ResultOf<'fenced'>;
+
+export type TakenSales = (ResultOf<'sold'> & { readonly version: Version }) | ResultOf<'closed' | 'fenced'>;
 
 /**
  * Sells stock to orders before they are recorded in the order log. Each batch is one durable write, and completes when

@@ -9,7 +9,3 @@ export class StockInvariantError extends Error {
 export function invariant(condition: boolean, why: string): asserts condition {
   if (!condition) throw new StockInvariantError(why);
 }
-
-export function unreachable(value: never): never {
-  throw new StockInvariantError(`unreachable: ${JSON.stringify(value)}`);
-}

@@ -1,17 +1,11 @@
+import type { RepricedToy } from '@toystore/contracts';
 import type { ProductFigures } from './product-stock.js';
 import type { InitialProduct } from './stock-command.js';
-
-/** A price change for an existing product. */
-export interface Repricing {
-  readonly name: string;
-  readonly fromCents: number;
-  readonly toCents: number;
-}
 
 /** The changes that importing a toy list would make to the existing products. */
 export interface ImportPlan {
   readonly added: readonly InitialProduct[];
-  readonly repriced: readonly Repricing[];
+  readonly repriced: readonly RepricedToy[];
   /** The number of existing products that are in the list with their current price. */
   readonly unchanged: number;
   /** The number of existing products that are not in the list. They remain in the catalog. */
@@ -30,7 +24,7 @@ export function planImport(
   list: readonly InitialProduct[],
 ): ImportPlan {
   const added: InitialProduct[] = [];
-  const repriced: Repricing[] = [];
+  const repriced: RepricedToy[] = [];
   for (const toy of list) {
     const there = products.find(toy.name);
     if (there === undefined) added.push(toy);

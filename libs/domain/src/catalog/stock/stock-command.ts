@@ -167,6 +167,8 @@ export type StockResult =
   | { readonly kind: 'lease-recorded' }
   | { readonly kind: 'version-recorded' };
 
+export type ImportOutcome = Extract<StockResult, { kind: 'imported' | 'too_many' }>;
+
 /** The part of a committed entry that the ledger depends on. */
 export interface StockEntry {
   readonly index: number;

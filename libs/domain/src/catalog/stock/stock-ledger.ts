@@ -1,27 +1,25 @@
-import { addToSoldDigest, emptySoldDigest, type SaleResult } from '@toystore/contracts';
-import { type ImportPlan, planImport } from './plan-import.js';
+import { addToSoldDigest, emptySoldDigest, type SaleResult, unreachable } from '@toystore/contracts';
+import { planImport } from './plan-import.js';
 import { SimilarNames } from './similar-names.js';
 import { DebitMemory, type DebitRecord } from './debit-memory.js';
-import { invariant, unreachable } from './invariant.js';
+import { invariant } from './invariant.js';
 import { adjust, checked, type ProductFigures, reinstate, reprice, restock, sell, stockOf } from './product-stock.js';
 import type {
   CorrectCommand,
   CorrectionVerdict,
-  DebitReply,
   DebitCommand,
+  DebitReply,
   ImportCommand,
+  ImportOutcome,
   InitialProduct,
   RestockCommand,
   SalesCommand,
+  SessionCommand,
   StockDebit,
   StockEntry,
   StockResult,
-  SessionCommand,
 } from './stock-command.js';
 import { type OpenCosts, SalesSessions, type SessionContents } from './sales-sessions.js';
-
-type ImportResult =
-  { readonly kind: 'imported'; readonly plan: ImportPlan } | { readonly kind: 'too_many'; readonly count: number };
 
 /** The ledger's contents as JSON. */
 export interface StockSnapshot {
@@ -98,13 +96,12 @@ export class StockLedger {
   }
 
   /** Returns what an import would do to the current state, without changing it. */
-  planImport({ products, productsMax }: Omit<ImportCommand, 'kind'>): ImportResult {
+  planImport({ products, productsMax }: Omit<ImportCommand, 'kind'>): ImportOutcome {
     const plan = planImport({ find: (name) => this.products.get(name), count: this.products.size }, products);
     const count = this.products.size + plan.added.length;
     return count > productsMax ? { kind: 'too_many', count } : { kind: 'imported', plan };
   }
 
-  /** Whether the initial stock has been loaded. */
   get isLoaded(): boolean {
     return this.loaded;
   }
@@ -170,7 +167,6 @@ export class StockLedger {
     return [...this.removed.values()];
   }
 
-  /** The names of the products that are out of stock. */
   outOfStock(): readonly string[] {
     return this.list()
       .filter((product) => product.current === 0)
@@ -223,7 +219,7 @@ export class StockLedger {
     return true;
   }
 
-  private import(command: ImportCommand): ImportResult {
+  private import(command: ImportCommand): ImportOutcome {
     const result = this.planImport(command);
     if (result.kind === 'too_many') return result;
     for (const product of result.plan.added) {

@@ -18,17 +18,13 @@ export interface OrderSearch {
 
 /** Looks up one order on the leader, which has every acknowledged order. A read is always safe to retry. */
 export class LookUpOrder {
-  private readonly deadlineMs: number;
-
   constructor(
     private readonly group: OrderGroup,
-    { deadlineMs }: { readonly deadlineMs: number },
-  ) {
-    this.deadlineMs = deadlineMs;
-  }
+    private readonly options: { readonly deadlineMs: number },
+  ) {}
 
   async execute(number: OrderNumber): Promise<OrderSearch> {
-    const deadline = performance.now() + this.deadlineMs;
+    const deadline = performance.now() + this.options.deadlineMs;
     let attempts = 0;
     let target: Leader | undefined;
     try {

@@ -37,22 +37,18 @@ const tooMany: OrderOutcome = {
  * have been placed.
  */
 export class SubmitOrder {
-  private readonly deadlineMs: number;
-  private readonly ordersMax: number;
   private inFlight = 0;
 
   constructor(
     private readonly group: OrderGroup,
-    { deadlineMs, ordersMax = Infinity }: SubmitOrderOptions,
-  ) {
-    this.deadlineMs = deadlineMs;
-    this.ordersMax = ordersMax;
-  }
+    private readonly options: SubmitOrderOptions,
+  ) {}
 
   async execute(request: OrderRequest): Promise<SettledRequest> {
     // Rejecting an order here costs almost nothing. Rejecting it later would take time from the orders that are being
     // placed.
-    if (this.inFlight >= this.ordersMax) return { outcome: tooMany, attempts: 0, leader: undefined };
+    if (this.inFlight >= (this.options.ordersMax ?? Infinity))
+      return { outcome: tooMany, attempts: 0, leader: undefined };
     this.inFlight += 1;
     try {
       return await this.submit(request);
@@ -62,7 +58,7 @@ export class SubmitOrder {
   }
 
   private async submit(request: OrderRequest): Promise<SettledRequest> {
-    const deadline = performance.now() + this.deadlineMs;
+    const deadline = performance.now() + this.options.deadlineMs;
     let attempts = 0;
     let target: Leader | undefined;
     try {
@@ -100,7 +96,7 @@ export class SubmitOrder {
    * attempt may have had an effect.
    */
   private outcomeOf(error: unknown): OrderOutcome {
-    const waitedSeconds = this.deadlineMs / 1000;
+    const waitedSeconds = this.options.deadlineMs / 1000;
     if (error instanceof BackpressureError) return tooMany;
     switch (failureKindOf(error)) {
       case 'notLeader':

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { OrderRequest } from '@toystore/contracts';
 import { type CatalogFate, type CatalogPoint, FakeCatalog } from '../testing/fake-catalog.js';
-import { type LogPoint, ScriptedGroup, type ScriptedReplica } from '../testing/scripted-group.js';
-import { shop, until } from '../testing/shopper.js';
+import { type LogPoint, ScriptedGroup } from '../testing/scripted-group.js';
+import { shop, until, untilSessionIsOpen } from '../testing/shopper.js';
 
 /**
  * Goal: an order is placed exactly once, and its shopper gets its number, whichever process fails at whichever step.
@@ -26,32 +26,23 @@ const points: readonly { readonly point: Point; readonly isIntent: boolean }[] =
 
 const orderOf: OrderRequest = { key: 'k', name: 'tux', quantity: 3 };
 
-let groups: ScriptedGroup[] = [];
-
-afterEach(() => {
-  for (const group of groups) group.end();
-  groups = [];
-});
+let group: ScriptedGroup;
+afterEach(() => group.end());
 
 async function groupOfThree({ isIntent } = { isIntent: false }) {
   const catalog = new FakeCatalog({ tux: 10, fox: 10 });
-  const group = new ScriptedGroup(catalog);
-  groups.push(group);
-  const [one, two, three] = ['order-1', 'order-2', 'order-3'].map((id) => group.addReplica(id)) as [
-    ScriptedReplica,
-    ScriptedReplica,
-    ScriptedReplica,
-  ];
+  group = new ScriptedGroup(catalog);
+  const [one, two, three] = [group.addReplica('order-1'), group.addReplica('order-2'), group.addReplica('order-3')];
   await group.elect(one);
   // Wait for the first sales session, so that the injected faults hit the order and not the opening of the session.
-  await until(() => one.service.leadership.sales?.isOpen === true, 'the session is open');
-  return { group, catalog, one, two, three, isIntent };
+  await untilSessionIsOpen(one);
+  return { catalog, one, two, three, isIntent };
 }
 
 type Setup = Awaited<ReturnType<typeof groupOfThree>>;
 
 /** Returns a hook that runs the action the first time that a point is reached. */
-function onceAt({ group, catalog }: Setup, point: Point, act: () => void | CatalogFate | Promise<void>): void {
+function onceAt({ catalog }: Setup, point: Point, act: () => void | CatalogFate | Promise<void>): void {
   let isDone = false;
   const reach = async (reached: Point): Promise<CatalogFate> => {
     if (reached !== point || isDone) return 'go on';
@@ -62,10 +53,7 @@ function onceAt({ group, catalog }: Setup, point: Point, act: () => void | Catal
   catalog.at = (reached, batch) => ('debits' in batch || 'orders' in batch ? reach(reached) : 'go on');
 }
 
-async function expectExactlyOnce(
-  { group, catalog, one, isIntent }: Setup,
-  request: OrderRequest = orderOf,
-): Promise<void> {
+async function expectExactlyOnce({ catalog, one, isIntent }: Setup, request: OrderRequest = orderOf): Promise<void> {
   if (isIntent) {
     group.leaveIntent(request);
     await group.elect(one);
@@ -93,8 +81,8 @@ describe.each(points)(
     it('is placed exactly once when the leader crashes', async () => {
       const setup = await groupOfThree({ isIntent });
       onceAt(setup, point, async () => {
-        setup.group.crash(setup.one);
-        await setup.group.elect(setup.two);
+        group.crash(setup.one);
+        await group.elect(setup.two);
       });
 
       await expectExactlyOnce(setup);
@@ -103,10 +91,10 @@ describe.each(points)(
     it('is placed exactly once when the leader and then its successor crash', async () => {
       const setup = await groupOfThree({ isIntent });
       onceAt(setup, point, async () => {
-        setup.group.crash(setup.one);
-        await setup.group.elect(setup.two);
-        setup.group.crash(setup.two);
-        await setup.group.elect(setup.three);
+        group.crash(setup.one);
+        await group.elect(setup.two);
+        group.crash(setup.two);
+        await group.elect(setup.three);
       });
 
       await expectExactlyOnce(setup);
@@ -114,7 +102,7 @@ describe.each(points)(
 
     it('is placed exactly once when the leader changes and the old leader keeps running', async () => {
       const setup = await groupOfThree({ isIntent });
-      onceAt(setup, point, () => setup.group.elect(setup.two));
+      onceAt(setup, point, () => group.elect(setup.two));
 
       await expectExactlyOnce(setup);
     });
@@ -122,8 +110,8 @@ describe.each(points)(
     it('is placed exactly once when leadership moves to another replica and back', async () => {
       const setup = await groupOfThree({ isIntent });
       onceAt(setup, point, async () => {
-        await setup.group.elect(setup.two);
-        await setup.group.elect(setup.one);
+        await group.elect(setup.two);
+        await group.elect(setup.one);
       });
 
       await expectExactlyOnce(setup);
@@ -132,10 +120,10 @@ describe.each(points)(
     it('is placed exactly once when all replicas crash and recover from their log', async () => {
       const setup = await groupOfThree({ isIntent });
       onceAt(setup, point, async () => {
-        for (const replica of [...setup.group.replicas]) setup.group.crash(replica);
-        const restarted = setup.group.addReplica('order-1');
-        setup.group.addReplica('order-2');
-        await setup.group.elect(restarted);
+        for (const replica of [...group.replicas]) group.crash(replica);
+        const restarted = group.addReplica('order-1');
+        group.addReplica('order-2');
+        await group.elect(restarted);
       });
 
       await expectExactlyOnce(setup);
@@ -145,7 +133,7 @@ describe.each(points)(
       const setup = await groupOfThree({ isIntent });
       let second: ReturnType<typeof shop> | undefined;
       onceAt(setup, point, () => {
-        second = shop(setup.group, orderOf);
+        second = shop(group, orderOf);
       });
 
       await expectExactlyOnce(setup);
@@ -177,7 +165,7 @@ describe.each(['debit.arrived', 'debit.recorded'] as const)(
 describe('a deposed order leader that has not noticed its successor', () => {
   it('does not cause a second sale when both leaders send the same unfinished order to the catalog', async () => {
     const setup = await groupOfThree();
-    const { group, catalog, one, two } = setup;
+    const { catalog, one, two } = setup;
     let release: () => void = () => undefined;
     const held = new Promise<void>((resolve) => {
       release = resolve;
@@ -188,7 +176,7 @@ describe('a deposed order leader that has not noticed its successor', () => {
     };
     group.leaveIntent(orderOf);
     await group.elect(one);
-    const result = one.service.placeOrder.place({ ...orderOf, deadline: performance.now() + 600_000 });
+    const result = one.place(orderOf);
     await until(() => one.machine.ledger.openCount === 1, 'the intent is open');
 
     // This leader was replaced without noticing. It keeps serving, and its call is still in flight.
@@ -209,7 +197,7 @@ describe('a deposed order leader that has not noticed its successor', () => {
 describe('an order leader', () => {
   it('steps down and sells nothing when the catalog has already seen a later term', async () => {
     const setup = await groupOfThree();
-    const { group, catalog, one } = setup;
+    const { catalog, one } = setup;
     await catalog.transport.request({
       method: 'POST',
       path: '/debits',
@@ -217,7 +205,7 @@ describe('an order leader', () => {
       deadlineMs: 1_000,
     });
 
-    void one.service.placeOrder.place({ ...orderOf, deadline: performance.now() + 600_000 });
+    void one.place(orderOf);
     await until(() => group.leader === undefined, 'it has left');
 
     expect(one.service.leadership.isServing).toBe(false);
@@ -227,7 +215,7 @@ describe('an order leader', () => {
 
 describe('the catalog’s deduplication records', () => {
   it('are deleted once the order leader reports that their orders are in its log', async () => {
-    const { group, catalog } = await groupOfThree();
+    const { catalog } = await groupOfThree();
     for (let order = 0; order < 5; order++) await shop(group, { key: `k${order}`, name: 'fox', quantity: 1 });
 
     expect(catalog.recordedCount).toBe(1);

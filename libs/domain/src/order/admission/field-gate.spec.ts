@@ -18,16 +18,14 @@ afterEach(() => group.end());
 
 const orderOf = (key: string) => ({ key, name: 'tux', quantity: 1 });
 const noted = (key: string, note = 'for Ada') => ({ ...orderOf(key), note });
-const place = (order: ReturnType<typeof orderOf>) =>
-  one.service.placeOrder.place({ ...order, deadline: performance.now() + 600_000 });
 
 describe('an order with a note', () => {
   it('raises the log format version of the order service and the catalog once, unlike orders without a note', async () => {
     await group.elect(one);
-    await Promise.all([place(orderOf('a')), place(noted('empty', ''))]);
+    await Promise.all([one.place(orderOf('a')), one.place(noted('empty', ''))]);
     expect([group.commandsNeeded, catalog.logVersion]).toEqual([2, 2]);
 
-    await Promise.all([place(noted('b')), place(noted('c'))]);
+    await Promise.all([one.place(noted('b')), one.place(noted('c'))]);
 
     expect([group.commandsNeeded, catalog.logVersion]).toEqual([3, 3]);
     expect(group.entries.filter(({ command }) => command.kind === 'version')).toHaveLength(1);
@@ -47,25 +45,25 @@ describe('an order with a note', () => {
     arrange();
     await group.elect(one);
 
-    expect(await place(noted('a'))).toMatchObject({ kind: 'unavailable', detail: expect.stringContaining(why) });
+    expect(await one.place(noted('a'))).toMatchObject({ kind: 'unavailable', detail: expect.stringContaining(why) });
 
     expect([group.commandsNeeded, catalog.logVersion]).toEqual([2, 2]);
-    expect(await place(orderOf('a'))).toMatchObject({ kind: 'placed', orderNumber: 0 });
+    expect(await one.place(orderOf('a'))).toMatchObject({ kind: 'placed', orderNumber: 0 });
   });
 
   it('is rejected when a replica has been rolled back to a release without notes', async () => {
     await group.elect(one);
-    await place(orderOf('a'));
+    await one.place(orderOf('a'));
 
     two.knownVersion = 2;
 
-    expect(await place(noted('b'))).toMatchObject({ kind: 'unavailable' });
+    expect(await one.place(noted('b'))).toMatchObject({ kind: 'unavailable' });
   });
 
   it('is accepted by the successor of a crashed leader that supported notes', async () => {
     await group.elect(one);
     two.logVersion.onApplicationBootstrap();
-    await place(orderOf('a'));
+    await one.place(orderOf('a'));
 
     group.crash(one);
     await group.elect(two);
@@ -79,7 +77,7 @@ describe('an order with a note', () => {
       if (point === 'debit.recorded' && 'orders' in batch) group.crash(one);
       return 'go on';
     };
-    void place(noted('a'));
+    void one.place(noted('a'));
     await until(() => !one.isAlive, 'it is sold');
 
     await group.elect(two);
@@ -90,9 +88,11 @@ describe('an order with a note', () => {
 
   it('is replayed for a repeated idempotency key only if the request has the same note', async () => {
     await group.elect(one);
-    await Promise.all([place(noted('a')), place(orderOf('b'))]);
+    await Promise.all([one.place(noted('a')), one.place(orderOf('b'))]);
 
-    const results = await Promise.all([noted('a'), noted('a', 'for Bo'), orderOf('a'), noted('b')].map(place));
+    const results = await Promise.all(
+      [noted('a'), noted('a', 'for Bo'), orderOf('a'), noted('b')].map((order) => one.place(order)),
+    );
 
     expect(results.map(({ kind }) => kind)).toEqual(['placed', 'key_reused', 'key_reused', 'key_reused']);
   });
@@ -107,7 +107,7 @@ describe('an order with a note', () => {
       quantity: orderQuantityMax,
     });
 
-    await Promise.all(Array.from({ length: 1_024 }, (_, count) => place(longest(count))));
+    await Promise.all(Array.from({ length: 1_024 }, (_, count) => one.place(longest(count))));
 
     const bytes = Math.max(...group.entries.map(({ command }) => Buffer.byteLength(JSON.stringify(command))));
     expect(bytes).toBeGreaterThan(500_000);

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup } from '../testing/scripted-group.js';
-import { shop, until } from '../testing/shopper.js';
+import { shop, untilSessionIsOpen } from '../testing/shopper.js';
 import { admissionOptionsDefault } from './admission-options.js';
 import { KeyBudget } from './key-budget.js';
 
@@ -32,10 +32,9 @@ describe('an order leader whose memory for idempotency keys is full', () => {
     group = new ScriptedGroup(catalog, { ...admissionOptionsDefault, keyBytesMax: 1 });
     const leader = group.addReplica('order-1');
     await group.elect(leader);
-    await until(() => leader.service.leadership.sales?.isOpen === true, 'the session is open');
+    await untilSessionIsOpen(leader);
     await shop(group, { key: 'first', name: 'tux', quantity: 1 });
-    const place = (key: string) =>
-      leader.service.placeOrder.place({ key, name: 'tux', quantity: 1, deadline: performance.now() + 600_000 });
+    const place = (key: string) => leader.place({ key, name: 'tux', quantity: 1 });
     return { catalog, place };
   }
 

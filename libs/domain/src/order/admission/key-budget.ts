@@ -20,11 +20,7 @@ export class KeyBudget {
     private readonly bytesMax: number,
   ) {}
 
-  /**
-   * Whether one more order may be accepted.
-   *
-   * @param now - The monotonic time in ms.
-   */
+  /** @param now - The monotonic time in ms. */
   takesOneMore(now: number): boolean {
     if (this.ledger.keyBytes < this.bytesMax) return true;
     if (now < this.nextExceptionAt) return false;

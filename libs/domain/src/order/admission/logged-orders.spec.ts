@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup } from '../testing/scripted-group.js';
-import { shop, until } from '../testing/shopper.js';
+import { shop, untilSessionIsOpen } from '../testing/shopper.js';
 
 const order = '"key":"k","fingerprint":"b19769de381accc8","name":"tux","quantity":3';
 
@@ -11,7 +11,7 @@ describe('an order in the log', () => {
     const group = new ScriptedGroup(new FakeCatalog({ tux: 9 }));
     const leader = group.addReplica('order-a');
     await group.elect(leader);
-    await until(() => leader.service.leadership.sales?.isOpen === true, 'the session is open');
+    await untilSessionIsOpen(leader);
 
     await shop(group, { quantity: 3, name: 'tux', key: 'k' });
     group.end();

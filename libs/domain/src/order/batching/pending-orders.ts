@@ -152,7 +152,6 @@ export class PendingOrders {
     this.sent = [];
   }
 
-  /** Returns the next sales to record in the log. */
   unrecorded(countMax: number): Numbered<RecordedSale> {
     return { first: this.next - this.sold.length, items: this.sold.slice(0, countMax) };
   }

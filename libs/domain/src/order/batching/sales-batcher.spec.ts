@@ -1,34 +1,26 @@
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup, type ScriptedReplica } from '../testing/scripted-group.js';
-import { shop, until } from '../testing/shopper.js';
+import { shop, until, untilSessionIsOpen } from '../testing/shopper.js';
 
-let groups: ScriptedGroup[] = [];
+let catalog: FakeCatalog;
+let group: ScriptedGroup;
+let one: ScriptedReplica;
+let two: ScriptedReplica;
 
-afterEach(() => {
-  for (const group of groups) group.end();
-  groups = [];
-});
-
-async function groupOfTwo() {
-  const catalog = new FakeCatalog({ tux: 10 });
-  const group = new ScriptedGroup(catalog);
-  groups.push(group);
-  const [one, two] = [group.addReplica('order-1'), group.addReplica('order-2')] as const;
+beforeEach(async () => {
+  catalog = new FakeCatalog({ tux: 10 });
+  group = new ScriptedGroup(catalog);
+  [one, two] = [group.addReplica('order-1'), group.addReplica('order-2')];
   await group.elect(one);
-  return { catalog, group, one, two };
-}
+  await untilSessionIsOpen(one);
+});
+afterEach(() => group.end());
 
-const untilOpen = ({ service }: ScriptedReplica) =>
-  until(() => service.leadership.sales?.isOpen === true, 'the session is open');
 const orderOf = (key: string) => ({ key, name: 'tux', quantity: 1 });
-const soon = () => performance.now() + 600_000;
 
 describe('the order leader’s batching of sales to the catalog', () => {
   it('writes one log entry when it opens a session with the catalog, and one more for a single order', async () => {
-    const { group, one } = await groupOfTwo();
-    await untilOpen(one);
-
     await shop(group, orderOf('a'));
 
     expect(group.entries.map(({ command }) => command)).toMatchObject([
@@ -38,11 +30,9 @@ describe('the order leader’s batching of sales to the catalog', () => {
   });
 
   it('looks a new idempotency key up only once unquoted and once quoted, because lookups are expensive', async () => {
-    const { one } = await groupOfTwo();
-    await untilOpen(one);
     const lookup = jest.spyOn(one.machine.ledger, 'lookup');
 
-    const placed = one.service.placeOrder.place({ ...orderOf('a'), deadline: soon() });
+    const placed = one.place(orderOf('a'));
     const keys = lookup.mock.calls.map(([key]) => key);
 
     expect(await placed).toMatchObject({ kind: 'placed', replayed: false });
@@ -50,12 +40,10 @@ describe('the order leader’s batching of sales to the catalog', () => {
   });
 
   it('lets the next leader log every sale that the crashed leader had not logged, also from earlier batches', async () => {
-    const { catalog, group, one, two } = await groupOfTwo();
-    await untilOpen(one);
     group.at = () => new Promise(() => undefined);
-    void one.service.placeOrder.place({ ...orderOf('a'), deadline: soon() });
+    void one.place(orderOf('a'));
     await until(() => catalog.executions.size === 1, 'the first is sold');
-    void one.service.placeOrder.place({ ...orderOf('b'), deadline: soon() });
+    void one.place(orderOf('b'));
     await until(() => catalog.executions.size === 2, 'the second is sold');
 
     group.at = () => undefined;
@@ -68,12 +56,10 @@ describe('the order leader’s batching of sales to the catalog', () => {
   });
 
   it('immediately rejects orders that were not yet sent to the catalog when the leader is deposed', async () => {
-    const { catalog, group, one, two } = await groupOfTwo();
-    await untilOpen(one);
     const release = catalog.holdCalls();
-    const placing = one.service.placeOrder.place({ ...orderOf('a'), deadline: soon() });
+    const placing = one.place(orderOf('a'));
     await until(() => one.service.leadership.unrecordedCount === 1, 'the first is pending');
-    const waiting = one.service.placeOrder.place({ ...orderOf('b'), deadline: soon() });
+    const waiting = one.place(orderOf('b'));
 
     const elected = group.elect(two);
 
@@ -87,11 +73,9 @@ describe('the order leader’s batching of sales to the catalog', () => {
   });
 
   it('delays a small batch while a large one is being logged, until more orders arrive or the log write ends', async () => {
-    const { catalog, group, one } = await groupOfTwo();
-    await untilOpen(one);
     let record = (): void => undefined;
     group.at = () => new Promise((resolve) => (record = resolve));
-    const order = (key: string) => one.service.placeOrder.place({ ...orderOf(key), deadline: soon() });
+    const order = (key: string) => one.place(orderOf(key));
     const many = ['a', 'b', 'c', 'd', 'e'].map(order);
     await until(() => catalog.executions.size === 5, 'five are sold');
 
@@ -114,13 +98,9 @@ describe('the order leader’s batching of sales to the catalog', () => {
     { what: 'several orders', keys: ['a', 'b'] },
     { what: 'two requests for the same order', keys: ['a', 'a'] },
   ])('rejects orders as unavailable and places none when the catalog is down, given $what', async ({ keys }) => {
-    const { catalog, group, one } = await groupOfTwo();
-    await untilOpen(one);
     catalog.isDown = true;
 
-    const results = await Promise.all(
-      keys.map((key) => one.service.placeOrder.place({ ...orderOf(key), deadline: soon() })),
-    );
+    const results = await Promise.all(keys.map((key) => one.place(orderOf(key))));
     catalog.isDown = false;
 
     expect(results.map(({ kind }) => kind)).toEqual(keys.map(() => 'unavailable'));
@@ -129,15 +109,13 @@ describe('the order leader’s batching of sales to the catalog', () => {
   });
 
   it('keeps an order pending if the catalog crashes while selling it, and places it when the catalog is back', async () => {
-    const { catalog, group, one } = await groupOfTwo();
-    await untilOpen(one);
     catalog.at = (point) => {
       if (point === 'debit.recorded') catalog.isDown = true;
       return catalog.isDown ? 'break' : 'go on';
     };
-    const placing = one.service.placeOrder.place({ ...orderOf('a'), deadline: soon() });
+    const placing = one.place(orderOf('a'));
     await until(() => !one.service.reachability.isReachable, 'the catalog is given up');
-    const late = await one.service.placeOrder.place({ ...orderOf('b'), deadline: soon() });
+    const late = await one.place(orderOf('b'));
 
     catalog.at = () => 'go on';
     catalog.isDown = false;
@@ -149,12 +127,10 @@ describe('the order leader’s batching of sales to the catalog', () => {
   });
 
   it('rejects a different order that reuses the idempotency key of a pending order', async () => {
-    const { catalog, one } = await groupOfTwo();
-    await untilOpen(one);
     const release = catalog.holdCalls();
-    const first = one.service.placeOrder.place({ ...orderOf('a'), deadline: soon() });
+    const first = one.place(orderOf('a'));
 
-    const other = await one.service.placeOrder.place({ ...orderOf('a'), quantity: 2, deadline: soon() });
+    const other = await one.place({ ...orderOf('a'), quantity: 2 });
     release();
 
     expect(other.kind).toBe('key_reused');
@@ -164,8 +140,6 @@ describe('the order leader’s batching of sales to the catalog', () => {
 
 describe('hold() on the sales batcher (pauses sales for a consistent read of the store)', () => {
   it('resolves once every completed sale is in the log, and makes new orders wait until release()', async () => {
-    const { catalog, group, one } = await groupOfTwo();
-    await untilOpen(one);
     const batcher = one.service.leadership.sales!;
     const releaseCalls = catalog.holdCalls();
     const placing = shop(group, orderOf('a'));
@@ -184,8 +158,6 @@ describe('hold() on the sales batcher (pauses sales for a consistent read of the
   });
 
   it('lets orders resume when its time limit expires, and release() then returns false', async () => {
-    const { group, one } = await groupOfTwo();
-    await untilOpen(one);
     const batcher = one.service.leadership.sales!;
 
     await batcher.hold(1);

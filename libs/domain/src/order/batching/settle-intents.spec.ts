@@ -3,7 +3,7 @@ import { Logger } from '@nestjs/common';
 import { logVersionMax } from '@toystore/contracts';
 import { FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup, type ScriptedReplica } from '../testing/scripted-group.js';
-import { shop, until } from '../testing/shopper.js';
+import { shop, until, untilSessionIsOpen } from '../testing/shopper.js';
 
 let catalog: FakeCatalog;
 let group: ScriptedGroup;
@@ -87,13 +87,13 @@ describe('a catalog that does not support sales sessions', () => {
     catalog.knownVersion = 0;
     await group.elect(one);
 
-    const result = await one.service.placeOrder.place({ ...orderOf('a'), deadline: performance.now() + 600_000 });
+    const result = await one.place(orderOf('a'));
 
     expect(result).toMatchObject({ kind: 'unavailable' });
     expect(warn).toHaveBeenCalledWith(expect.stringMatching('a catalog is too old.*or are stopped first'));
     expect(group.entries).toEqual([]);
     catalog.knownVersion = 5;
-    await until(() => one.service.leadership.sales?.isOpen === true, 'the session is open');
+    await untilSessionIsOpen(one);
     expect(await shop(group, orderOf('a'))).toMatchObject({ kind: 'placed' });
   });
 });

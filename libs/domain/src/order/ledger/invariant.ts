@@ -9,7 +9,3 @@ export class LedgerInvariantError extends Error {
 export function invariant(condition: boolean, why: string): asserts condition {
   if (!condition) throw new LedgerInvariantError(why);
 }
-
-export function unreachable(value: never): never {
-  throw new LedgerInvariantError(`unreachable: ${JSON.stringify(value)}`);
-}

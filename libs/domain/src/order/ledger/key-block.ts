@@ -47,11 +47,7 @@ export class KeyBlock {
 
   private constructor(private fields: PackedFields) {}
 
-  /**
-   * Creates an empty block.
-   *
-   * @param since - The log time of the block's first key, in ms.
-   */
+  /** @param since - The log time of the block's first key, in ms. */
   static empty(since: number): KeyBlock {
     const bytes = Buffer.alloc(small.bytes);
     bytes.writeDoubleLE(since);

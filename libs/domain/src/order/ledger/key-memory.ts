@@ -56,11 +56,7 @@ export class KeyMemory {
     return undefined;
   }
 
-  /**
-   * Stores a finished key.
-   *
-   * @param record - Its key must not be stored already.
-   */
+  /** @param record - Its key must not be stored already. */
   remember(record: FinishedKey): void {
     let last = this.blocks.at(-1);
     if (last?.hasRoomFor(record) !== true) {

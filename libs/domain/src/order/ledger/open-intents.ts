@@ -33,10 +33,6 @@ export class OpenIntents {
     return intent;
   }
 
-  find(id: number): OpenIntent | undefined {
-    return this.byId.get(id);
-  }
-
   findByKey(key: string): OpenIntent | undefined {
     return this.byKey.get(key);
   }

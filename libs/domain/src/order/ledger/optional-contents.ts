@@ -28,11 +28,7 @@ export class OptionalContents {
     return this.blocks.length === 0;
   }
 
-  /**
-   * Stores the optional fields of an order.
-   *
-   * @param number - The order number, which must be greater than all earlier ones.
-   */
+  /** @param number - The order number, which must be greater than all earlier ones. */
   append(number: number, content: OptionalContent): void {
     const line = Buffer.from(`${number} ${JSON.stringify(content)}\n`);
     const fits = (this.blocks.at(-1)?.lines.length ?? Infinity) + line.length <= blockBytes;

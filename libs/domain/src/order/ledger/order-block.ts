@@ -60,11 +60,7 @@ export class OrderBlock {
     this.write(this.rows++, { name, quantity });
   }
 
-  /**
-   * Returns one order of the block.
-   *
-   * @param position - The order's index in the block, which must be less than `count`.
-   */
+  /** @param position - The order's index in the block, which must be less than `count`. */
   at(position: number): OrderRow {
     const { bytes, width } = this;
     const offset = this.offsetOf(position);

@@ -1,8 +1,8 @@
 import type { SnapshotParts } from '@quorumkit/leader';
-import { addToSoldDigest, emptySoldDigest, keyedOrderOf } from '@toystore/contracts';
+import { addToSoldDigest, emptySoldDigest, keyedOrderOf, unreachable } from '@toystore/contracts';
 import { decodeFirstFormat, encodeFirstFormat, type FirstFormat } from './first-snapshot-format.js';
 import { factOfIntent, factOfKey, factOfOrder } from './hashed-facts.js';
-import { invariant, unreachable } from './invariant.js';
+import { invariant } from './invariant.js';
 import { KeyMemory } from './key-memory.js';
 import { type OpenIntent, OpenIntents } from './open-intents.js';
 import type {
@@ -35,7 +35,6 @@ const keysExpiredPerEntryMax = 16;
 /** The number of additional keys that an entry may expire for each sale that it contains. */
 const keysExpiredPerSaleMax = 2;
 
-/** The status of an idempotency key in the applied state. */
 export type KeyLookup =
   | { readonly kind: 'unknown' }
   | { readonly kind: 'open'; readonly intent: number }
@@ -84,8 +83,6 @@ export class OrderLedger {
   private lastSale: number | undefined;
 
   /**
-   * Creates an empty ledger.
-   *
    * @param retentionMs - How long keys are retained. Only tests change it, because replicas with different values would
    * diverge.
    */
@@ -158,12 +155,10 @@ export class OrderLedger {
     return this.orders.count;
   }
 
-  /** Whether any placed order has an optional field. */
   get hasOptionalContent(): boolean {
     return this.orders.hasOptionalContent;
   }
 
-  /** Whether any placed order has a cost. */
   get hasCosts(): boolean {
     return this.orders.hasCosts;
   }
@@ -204,8 +199,6 @@ export class OrderLedger {
   }
 
   /**
-   * Returns the state as a snapshot.
-   *
    * @param parts - Stores the blocks that will no longer change. Without it, the snapshot contains all blocks inline.
    */
   snapshot(parts?: SnapshotParts): unknown {

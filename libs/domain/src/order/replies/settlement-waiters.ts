@@ -1,7 +1,6 @@
 import type { Settlement } from '../ledger/order-command.js';
 import type { OrderStateMachine } from '../ledger/order-state-machine.js';
 
-/** One request that waits for the outcome of its key. */
 interface Waiter {
   readonly key: string;
   readonly fingerprint: string;

@@ -19,7 +19,13 @@ import type { OrderCommand, OrderCommandResult } from '../ledger/order-command.j
 import { OrderStateMachine } from '../ledger/order-state-machine.js';
 import { createOrderService, type OrderService } from '../order-service.js';
 import { type AdmissionOptions, admissionOptionsDefault } from '../admission/admission-options.js';
-import { CatalogClient, keyedOrderOf, logVersionMax, type OrderRequest } from '@toystore/contracts';
+import {
+  CatalogClient,
+  keyedOrderOf,
+  logVersionMax,
+  type OrderRequest,
+  type PlaceOrderResult,
+} from '@toystore/contracts';
 import type { FakeCatalog } from './fake-catalog.js';
 
 // These tests inject faults all the time, so logging them would only add noise.
@@ -183,6 +189,11 @@ export class ScriptedReplica {
 
   get appliedIndex(): number {
     return this.applied;
+  }
+
+  /** Sends an order to this replica once, with a deadline that no test reaches. */
+  place(order: OrderRequest): Promise<PlaceOrderResult> {
+    return this.service.placeOrder.place({ ...order, deadline: performance.now() + 600_000 });
   }
 
   /**

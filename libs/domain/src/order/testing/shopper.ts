@@ -1,5 +1,5 @@
 import type { OrderRequest, PlaceOrderResult } from '@toystore/contracts';
-import type { ScriptedGroup } from './scripted-group.js';
+import type { ScriptedGroup, ScriptedReplica } from './scripted-group.js';
 
 /** The time limit of a wait in a test. It only detects broken code, so it is long enough for a stalled machine. */
 const patienceMs = 30_000;
@@ -22,11 +22,7 @@ export async function shop(group: ScriptedGroup, order: OrderRequest): Promise<F
       await soon();
       continue;
     }
-    const deadline = performance.now() + 600_000;
-    const result = await Promise.race([
-      target.service.placeOrder.place({ ...order, deadline }),
-      untilGone(group, target),
-    ]);
+    const result = await Promise.race([target.place(order), untilGone(group, target)]);
     switch (result.kind) {
       case 'placed':
       case 'unknown_product':
@@ -49,10 +45,11 @@ export async function until(condition: () => boolean, what: string): Promise<voi
   }
 }
 
-async function untilGone(
-  group: ScriptedGroup,
-  target: NonNullable<ScriptedGroup['leader']>,
-): Promise<{ kind: 'gone' }> {
+export function untilSessionIsOpen({ service }: ScriptedReplica): Promise<void> {
+  return until(() => service.leadership.sales?.isOpen === true, 'the session is open');
+}
+
+async function untilGone(group: ScriptedGroup, target: ScriptedReplica): Promise<{ kind: 'gone' }> {
   const giveUpAt = performance.now() + patienceMs;
   while (group.leader === target && target.isAlive) {
     // Throw, because a test that kept waiting would hide the defect and keep running after it has ended.

@@ -1,0 +1,44 @@
+import type { CacheKey, CachePublisher, Committed } from '@quorumkit/cache';
+import type { Outcome, ReplicatedLog } from '@quorumkit/leader';
+import type { StockCommand, StockResult } from '../stock/stock-command.js';
+import { StockStateMachine } from '../stock/stock-state-machine.js';
+
+type Keys = CacheKey | readonly CacheKey[];
+
+/** The stock on a log that applies proposals immediately, with a publisher that records what it invalidates. */
+export class ImmediateCatalog {
+  readonly machine = new StockStateMachine();
+  readonly proposals: StockCommand[] = [];
+  readonly invalidated: { readonly keys: Keys; readonly sequence: number }[] = [];
+  /** Hooks that fail or delay a write by rejecting or by not resolving. */
+  beforeCommit?: () => Promise<void>;
+  beforeInvalidation?: () => Promise<void>;
+
+  readonly log = {
+    propose: async (command: StockCommand): Promise<Outcome<StockResult>> => {
+      await this.beforeCommit?.();
+      this.proposals.push(command);
+      const result = this.apply(command);
+      return { index: this.machine.ledger.sequence, term: 1, result, replayed: false };
+    },
+  } as unknown as ReplicatedLog<StockCommand, StockResult>;
+
+  readonly publisher = {
+    mutate: async <T>(keys: Keys | ((result: T) => Keys), commit: () => Promise<Committed<T>>) => {
+      const { result, sequence } = await commit();
+      await this.beforeInvalidation?.();
+      this.invalidated.push({ keys: typeof keys === 'function' ? keys(result) : keys, sequence });
+      return { result, sequence };
+    },
+  } as unknown as CachePublisher;
+
+  /** @param stock - The initial quantity of each product, which costs 100 cents. Without it, nothing is loaded. */
+  constructor(stock?: Readonly<Record<string, number>>) {
+    const products = Object.entries(stock ?? {}).map(([name, quantity]) => ({ name, quantity, priceCents: 100 }));
+    if (stock !== undefined) this.apply({ kind: 'load', products });
+  }
+
+  apply(command: StockCommand): StockResult {
+    return this.machine.apply({ index: this.machine.ledger.sequence + 1, term: 1, time: 0, command });
+  }
+}
