@@ -9,7 +9,8 @@ export {
 export { authenticatorOf, type SigningSettings } from './auth/process-authenticator.js';
 export { InternalCallGuard, OpenRoute, senderOf } from './auth/internal-call.guard.js';
 export { streamCallerOf } from './auth/stream-caller.js';
-export { type RefusalReason, UnauthenticatedCallError } from './auth/unauthenticated-call-error.js';
+export type { RefusalReason } from './auth/rejection.js';
+export { UnauthenticatedCallError } from './auth/unauthenticated-call-error.js';
 export { readChallenge } from './auth/www-authenticate.js';
 export { listenerUrl, readTextFile, settingsFilesIn as envFilesIn } from '@toystore/contracts/settings';
 export { type CatalogFields, catalogFields, catalogsOf, soleCatalogId } from './config/catalog-settings.js';
@@ -68,7 +69,7 @@ export { type LogLevel, logLevels } from './log/log-level.js';
 export { annotateRequest, type AnyRequest, RequestLog } from './log/request-log.js';
 export { METRICS_REGISTRY, MetricsController } from './metrics/metrics.controller.js';
 export { MetricsModule } from './metrics/metrics.module.js';
-export { BeforeShutdown } from './module/before-shutdown.js';
+export { BeforeShutdown, type ShutdownHook } from './module/before-shutdown.js';
 export { HttpPipelineModule, type HttpPipelineOptions } from './module/http-pipeline.module.js';
 export { SERVICE_SETTINGS, type ServiceSettings } from './module/service-settings.js';
 export { type ServiceModuleOptions, ServiceModule } from './module/service.module.js';
@@ -79,7 +80,6 @@ export { DataFolderError, type FolderOps, openDataFolder } from './run/data-fold
 export { type HangUp, onHangUp } from './run/hang-up.js';
 export { runService, type RunServiceOptions, serviceAppOptions, type ServiceRun } from './run/run-service.js';
 export { balancedDelayMs, shutdownDelay } from './run/shutdown-delay.js';
-export type { ShutdownHook } from './run/shutdown-sequence.js';
 export { dispatchStreamedCall } from './streams/dispatch-streamed-call.js';
 export {
   type ReplyHeaders,

@@ -27,12 +27,10 @@ export function clipped(raw: string): string {
   return raw.length > 80 ? `${raw.slice(0, 80)}…` : raw;
 }
 
-/** Formats a cell or a line for a message. */
 export function quoted(raw: string): string {
   return JSON.stringify(clipped(raw));
 }
 
-/** Formats the first few values of a column for a message. */
 export function samples(cells: readonly string[]): string {
   const shown = cells.slice(0, 4).map((cell) => (cell === '' ? 'empty' : quoted(cell)));
   return [...shown, ...(cells.length > shown.length ? ['…'] : [])].join(', ');

@@ -19,7 +19,6 @@ import {
   refuseSettings,
   type SettingProblem,
   shutdownDelay,
-  storeHome,
   text,
 } from '@toystore/service';
 
@@ -118,13 +117,9 @@ export type CatalogConfig = ConfigOf<typeof schema> & {
 };
 
 const checkout = new URL('../../../../', import.meta.url);
-const requireValidSettingsFiles = loadSettings(checkout);
 
 /** Inject the `CatalogConfig` with `@Inject(catalogConfig.KEY)`. */
-export const catalogConfig = registerAs('catalog', (): CatalogConfig => {
-  requireValidSettingsFiles();
-  return readCatalogConfig(process.env, storeHome(checkout));
-});
+export const catalogConfig = registerAs('catalog', loadSettings(checkout, readCatalogConfig));
 
 /**
  * Reads the catalog's settings. Default paths are resolved against `home`. With `MEMBERS`, the default port and data

@@ -1,9 +1,8 @@
 import { Inject, Injectable, Logger, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import { writeFileAtomically } from '@toystore/cluster';
 import { StockStateMachine } from '@toystore/domain/catalog';
+import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
 import { catalogCsv } from './catalog-csv.js';
-
-export const catalogCsvPathToken = Symbol('path of catalog.csv');
 
 /** The minimum time between two writes. The file is only for people to read, so sales do not wait for it. */
 const writeIntervalMs = 1_000;
@@ -15,6 +14,7 @@ const writeIntervalMs = 1_000;
 @Injectable()
 export class CatalogProjection implements OnApplicationBootstrap, OnApplicationShutdown {
   private readonly logger = new Logger(CatalogProjection.name);
+  private readonly path: string;
   private isStale = true;
   private isRunning = false;
   private isFailing = false;
@@ -23,8 +23,9 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
 
   constructor(
     private readonly machine: StockStateMachine,
-    @Inject(catalogCsvPathToken) private readonly path: string,
+    @Inject(catalogConfig.KEY) config: Pick<CatalogConfig, 'catalogCsvPath'>,
   ) {
+    this.path = config.catalogCsvPath;
     machine.changes$.subscribe(() => {
       this.isStale = true;
       this.schedule();

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { UseGuards, UseInterceptors, UsePipes } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
 import { MemoryLogStore } from '@quorumkit/leader/internal/testing';
-import { callOnStream, PipelineProbe } from '@toystore/cluster/testing';
+import { callOnStream, jsonPost, PipelineProbe } from '@toystore/cluster/testing';
 import { AppModule } from '../app.module.js';
 import { CatalogApp } from '../testing/catalog-app.js';
 import { DebitsController } from './debits.controller.js';
@@ -44,16 +44,13 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-const request = (url: string, body: object) =>
-  ({ method: 'POST', url, headers: { 'content-type': 'application/json' }, payload: JSON.stringify(body) }) as const;
-
 async function byHttp(url: string, body: object) {
-  const response = await catalog.call(request(url, body));
+  const response = await catalog.call(jsonPost(url, body));
   return { status: response.statusCode, hasVersion: 'min-catalog-seq' in response.headers, body: response.json() };
 }
 
 async function byStream(url: string, body: object) {
-  const response = await callOnStream(catalog.app, request(url, body));
+  const response = await callOnStream(catalog.app, jsonPost(url, body));
   return {
     status: response.status,
     hasVersion: 'min-catalog-seq' in response.headers,

@@ -5,7 +5,13 @@ import { Test, type TestingModuleBuilder } from '@nestjs/testing';
 import { LeaderModule } from '@quorumkit/leader';
 import { SystemClock } from '@quorumkit/leader/internal';
 import { InMemoryNetwork, type MemoryLogStore } from '@quorumkit/leader/internal/testing';
-import { type InjectedCall, type InjectedResponse, injectSigned } from '@toystore/cluster/testing';
+import {
+  type InjectedCall,
+  type InjectedResponse,
+  injectSigned,
+  jsonPost,
+  parsedResponse,
+} from '@toystore/cluster/testing';
 import { toyListBytesMax } from '@toystore/contracts';
 import { CatalogOpening } from '@toystore/domain/catalog';
 import { METRICS_REGISTRY, ServiceAdapter } from '@toystore/service';
@@ -72,15 +78,12 @@ export class CatalogApp {
   }
 
   async get(url: string) {
-    const { statusCode, json } = await this.call({ method: 'GET', url });
-    return { status: statusCode, body: json<Record<string, unknown>>() };
+    return parsedResponse(await this.call({ method: 'GET', url }));
   }
 
   /** Registers a cache (POST) or renews its lease (PUT). */
   async subscriber(method: 'POST' | 'PUT', url: string, body: object) {
-    const headers = { 'content-type': 'application/json' };
-    const { statusCode, json } = await this.call({ method, url, headers, payload: JSON.stringify(body) });
-    return { status: statusCode, body: json<Record<string, unknown>>() };
+    return parsedResponse(await this.call({ ...jsonPost(url, body), method }));
   }
 
   async debit(debits: readonly object[], { term = 1, settledThrough = 0 } = {}) {
@@ -88,29 +91,14 @@ export class CatalogApp {
   }
 
   async post(body: object) {
-    const headers = { 'content-type': 'application/json' };
-    const {
-      statusCode,
-      json,
-      headers: responseHeaders,
-    } = await this.call({
-      method: 'POST',
-      url: '/debits',
-      headers,
-      payload: JSON.stringify(body),
-    });
-    return { status: statusCode, body: json<Record<string, unknown>>(), version: responseHeaders['min-catalog-seq'] };
+    const response = await this.call(jsonPost('/debits', body));
+    return { ...parsedResponse(response), version: response.headers['min-catalog-seq'] };
   }
 
   /** Posts a toy list to `/toys`, with the import's parameters in `query`. */
   async sendToys(list: string, query: string) {
-    const { statusCode, json } = await this.call({
-      method: 'POST',
-      url: `/toys?${query}`,
-      headers: { 'content-type': 'application/octet-stream' },
-      payload: Buffer.from(list),
-    });
-    return { status: statusCode, body: json<Record<string, unknown>>() };
+    const headers = { 'content-type': 'application/octet-stream' };
+    return parsedResponse(await this.call({ method: 'POST', url: `/toys?${query}`, headers, payload: list }));
   }
 
   async quantityOf(name: string): Promise<unknown> {

@@ -21,8 +21,9 @@ export class CatalogConnection implements OnApplicationBootstrap, OnApplicationS
   readonly transport: HttpTransport;
   /** The URL of this process's internal listener, at which the catalog calls back. Empty until it listens. */
   callbackUrl = '';
+  /** The leading catalog. While no leader is known, this is the previous leader, because it may only have been slow. */
+  leader: Peer;
   private readonly hasStandBys: boolean;
-  private lastLeader: Peer;
 
   constructor(
     @Inject(frontendConfig.KEY) { catalogMembers }: FrontendConfig,
@@ -31,7 +32,7 @@ export class CatalogConnection implements OnApplicationBootstrap, OnApplicationS
     logger: JsonLogger,
   ) {
     this.hasStandBys = catalogMembers.length > 1;
-    this.lastLeader = catalogMembers[0] as Peer;
+    this.leader = catalogMembers[0] as Peer;
     this.directory = new LeaderDirectory({
       group: 'catalog',
       members: catalogMembers,
@@ -40,16 +41,11 @@ export class CatalogConnection implements OnApplicationBootstrap, OnApplicationS
       attemptTimeoutMs,
       trace: traceTo(logger, 'catalog'),
     });
-    this.directory.leader$().subscribe((leader) => (this.lastLeader = leader ?? this.lastLeader));
+    this.directory.leader$().subscribe((leader) => (this.leader = leader ?? this.leader));
     const connect = (catalog: Peer): HttpTransport => peers.open(catalog, { connections });
     this.transport = this.hasStandBys
       ? new CatalogGroupTransport({ directory: this.directory, connect })
-      : connect(this.lastLeader);
-  }
-
-  /** The leading catalog. While no leader is known, this is the previous leader, because it may only have been slow. */
-  get leader(): Peer {
-    return this.lastLeader;
+      : connect(this.leader);
   }
 
   onApplicationBootstrap(): void {

@@ -2,7 +2,6 @@ import { describe, expect, it } from '@jest/globals';
 import {
   ConnectionFailedError,
   DeadlineExceededError,
-  type ProductName,
   type StockListResult,
   type StockResult,
   UnexpectedAnswerError,
@@ -36,7 +35,7 @@ function readerOver(...reactions: (StockResult | Error)[]) {
     }),
   };
   return {
-    answer: new CatalogReader(catalog, { deadlineMs: 900 }).product('fox' as ProductName),
+    answer: new CatalogReader(catalog).product('fox'),
     requestCount: () => requestCount,
   };
 }

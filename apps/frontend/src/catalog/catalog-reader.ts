@@ -1,9 +1,9 @@
+import { Inject, Injectable } from '@nestjs/common';
 import {
   CallAbortedError,
-  type CatalogClient,
+  CatalogClient,
   ConnectionFailedError,
   DeadlineExceededError,
-  type ProductName,
   productsMax,
   productsPerPage,
   type StockListResult,
@@ -13,13 +13,10 @@ import {
 } from '@toystore/contracts';
 import { NextFlight } from './next-flight.js';
 
-/** The maximum number of pages in the product list. */
 export const pagesMax = productsMax / productsPerPage;
 
-export interface CatalogReaderOptions {
-  /** The deadline of one request to the catalog, in ms. A caller of `list` may wait for two requests. */
-  readonly deadlineMs: number;
-}
+/** The deadline of one request to the catalog. A product list waits for at most two, and must be served within 2 s. */
+const deadlineMs = 900;
 
 /**
  * Reads the stock from the catalog on every call. This class does no caching.
@@ -27,27 +24,21 @@ export interface CatalogReaderOptions {
  * Each read returns a result or `unavailable` within the deadline (twice the deadline for `list`). A result is never
  * older than the call that requested it.
  */
+@Injectable()
 export class CatalogReader {
-  private readonly deadlineMs: number;
   /** The list requests, by page number. Concurrent callers that want the same page share a request. */
   private readonly lists = new Map<number | undefined, NextFlight<StockListResult>>();
 
-  constructor(
-    private readonly catalog: Pick<CatalogClient, 'getProduct' | 'listProducts'>,
-    { deadlineMs }: CatalogReaderOptions,
-  ) {
-    this.deadlineMs = deadlineMs;
-  }
+  constructor(@Inject(CatalogClient) private readonly catalog: Pick<CatalogClient, 'getProduct' | 'listProducts'>) {}
 
-  /** @param signal aborts the request before its deadline */
-  product(name: ProductName, signal?: AbortSignal): Promise<StockResult> {
-    return this.query((remainingMs) => this.catalog.getProduct(name, { deadlineMs: remainingMs, signal }));
+  product(name: string): Promise<StockResult> {
+    return this.query((remainingMs) => this.catalog.getProduct(name, { deadlineMs: remainingMs }));
   }
 
   /** The catalog's response for a product that does not exist; undefined if it exists or the catalog is unavailable. */
   async absenceOf(name: string): Promise<Extract<StockResult, { kind: 'absent' }> | undefined> {
     try {
-      const response = await this.query((remainingMs) => this.catalog.getProduct(name, { deadlineMs: remainingMs }));
+      const response = await this.product(name);
       return response.kind === 'absent' ? response : undefined;
     } catch (error) {
       // The caller only wants a "did you mean" suggestion for a rejected order, so this error must not fail its
@@ -69,9 +60,9 @@ export class CatalogReader {
   }
 
   private async query<T>(request: (remainingMs: number) => Promise<T>): Promise<T | Unavailable> {
-    const deadline = performance.now() + this.deadlineMs;
+    const deadline = performance.now() + deadlineMs;
     try {
-      return await request(this.deadlineMs).catch((error: unknown) => {
+      return await request(deadlineMs).catch((error: unknown) => {
         // A keep-alive connection that was closed by a restart of the catalog only fails when it is next used, so the
         // request is retried once. A refused connection is a definite failure and is not retried.
         if (error instanceof ConnectionFailedError && !error.definite) return request(deadline - performance.now());

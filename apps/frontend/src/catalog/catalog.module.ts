@@ -4,9 +4,6 @@ import { CatalogClient } from '@toystore/contracts';
 import { CatalogConnection } from './catalog-connection.js';
 import { CatalogReader } from './catalog-reader.js';
 
-/** A product list waits for at most two requests to the catalog, and must be served within 2 s. */
-const deadlineMs = 900;
-
 /** Provides the `CatalogClient`, and the `CatalogReader`, which adds a deadline and a retry to its reads. */
 @Module({
   imports: [PeersModule],
@@ -17,11 +14,7 @@ const deadlineMs = 900;
       inject: [CatalogConnection],
       useFactory: ({ transport }: CatalogConnection) => new CatalogClient(transport),
     },
-    {
-      provide: CatalogReader,
-      inject: [CatalogClient],
-      useFactory: (client: CatalogClient) => new CatalogReader(client, { deadlineMs }),
-    },
+    CatalogReader,
   ],
   exports: [CatalogClient, CatalogReader, CatalogConnection],
 })

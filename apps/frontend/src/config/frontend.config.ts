@@ -19,7 +19,6 @@ import {
   readConfig,
   refuseSettings,
   shutdownDelay,
-  storeHome,
   text,
 } from '@toystore/service';
 
@@ -100,13 +99,9 @@ export const schema = {
 export type FrontendConfig = ConfigOf<typeof schema> & { readonly clusterSecretPath: string };
 
 const checkout = new URL('../../../../', import.meta.url);
-const requireValidSettingsFiles = loadSettings(checkout);
 
 /** Inject the `FrontendConfig` with `@Inject(frontendConfig.KEY)`. */
-export const frontendConfig = registerAs('frontend', (): FrontendConfig => {
-  requireValidSettingsFiles();
-  return readFrontendConfig(process.env, storeHome(checkout));
-});
+export const frontendConfig = registerAs('frontend', loadSettings(checkout, readFrontendConfig));
 
 /**
  * Reads the frontend's settings. If `DATA_DIR` is not set, the default data folder is resolved against `home`.

@@ -1,7 +1,6 @@
 import type { Leader } from '@quorumkit/leader';
 import type { ReadinessResult } from '@toystore/service';
 
-/** The state of `LeaderWatch` on which readiness depends. */
 interface LeaderKnowledge {
   readonly leader: Leader | undefined;
   readonly hasFoundLeader: boolean;

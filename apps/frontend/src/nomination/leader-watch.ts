@@ -6,7 +6,6 @@ import type { Subscription } from 'rxjs';
 import { type FrontendConfig, frontendConfig, heartbeatIntervalMsDefault } from '../config/frontend.config.js';
 import { leaderReadiness } from './leader-readiness.js';
 
-/** The name of the heartbeat job in Nest's `SchedulerRegistry`. */
 export const heartbeatName = 'leader-heartbeat';
 
 /**
@@ -15,10 +14,13 @@ export const heartbeatName = 'leader-heartbeat';
  */
 @Injectable()
 export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdown {
+  /** The leader that a majority follows, as of the last heartbeat or failed call; undefined while there is none. */
+  leader: Leader | undefined;
+  /** Stays true if the leader is lost, because requests then wait for the next one. */
+  hasFoundLeader = false;
+  /** Before the first heartbeat, a missing leader may only mean that discovery has not finished. */
+  hasHeartbeatStarted = false;
   private changes: Subscription | undefined;
-  private known: Leader | undefined;
-  private everFound = false;
-  private hasBegun = false;
   private beating = false;
 
   constructor(
@@ -29,32 +31,11 @@ export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdow
     @Inject(frontendConfig.KEY) private readonly config: Pick<FrontendConfig, 'heartbeatIntervalMs'>,
   ) {}
 
-  /** The leader that a majority follows, as of the last heartbeat or failed call; undefined while there is none. */
-  get leader(): Leader | undefined {
-    return this.known;
-  }
-
-  /**
-   * Whether a leader has been found since startup. It stays true if that leader is lost, because requests then wait for
-   * the next one.
-   */
-  get hasFoundLeader(): boolean {
-    return this.everFound;
-  }
-
-  /**
-   * Whether the first heartbeat has started. Before that, a missing leader may only mean that discovery has not
-   * finished.
-   */
-  get hasHeartbeatStarted(): boolean {
-    return this.hasBegun;
-  }
-
   onApplicationBootstrap(): void {
     this.readiness.register('leader', () => leaderReadiness(this));
     this.changes = this.directory.leader$().subscribe((leader) => {
-      this.known = leader;
-      if (leader) this.everFound = true;
+      this.leader = leader;
+      if (leader) this.hasFoundLeader = true;
       this.logger.write('info', leader ? 'leader known' : 'leader unknown', { leader: leader?.id, term: leader?.term });
     });
     this.directory.start();
@@ -78,7 +59,7 @@ export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdow
   /** Checks the leader, and starts an election if it does not respond. Heartbeats do not overlap. */
   @Interval(heartbeatName, heartbeatIntervalMsDefault)
   async heartbeat(): Promise<void> {
-    this.hasBegun = true;
+    this.hasHeartbeatStarted = true;
     if (this.beating) return;
     this.beating = true;
     await this.directory.checkLeader();

@@ -15,7 +15,6 @@ const stream = {
   takes: ({ method, path }: Pick<TransportCall, 'method' | 'path'>) => method === 'POST' && path === orderRoutes.orders,
 };
 
-/** The maximum number of HTTP connections to one replica. */
 const connections = 64;
 
 /**

@@ -1,6 +1,5 @@
 import { ProblemError, type ProblemExtra } from '@toystore/service';
 
-/** The maximum number of characters of an unknown name that the error response repeats. */
 const shownNameLengthMax = 64;
 
 /** @param similar the name of an existing product that the client may have meant */

@@ -1,11 +1,11 @@
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { CoherentCache } from '@quorumkit/cache';
 import { holdLease } from '@quorumkit/cache/testing';
 import { watchFastPath } from '../testing/fast-path-watch.js';
 import { MemoryCatalog, publicApp } from '../testing/public-app.js';
-import { exchangeRaw } from '../testing/raw-exchange.js';
 
 const catalog = new MemoryCatalog()
   .set('tux', { priceCents: 2599, quantity: 100 })
@@ -32,7 +32,9 @@ const cacheHeaders = new Set(['date', 'age', 'cache-status']);
 
 async function get(application: NestFastifyApplication, line: string, headers: readonly string[]) {
   const { port } = application.getHttpServer().address() as AddressInfo;
-  const response = await exchangeRaw(port, [line, ...headers, 'Connection: close', '', ''].join('\r\n'));
+  const socket = connect(port, '127.0.0.1');
+  socket.write([line, ...headers, 'Connection: close', '', ''].join('\r\n'));
+  const response = await text(socket);
   const [head = '', body] = response.split('\r\n\r\n');
   const [status, ...fields] = head.split('\r\n');
   const comparable = fields

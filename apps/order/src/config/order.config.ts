@@ -16,7 +16,6 @@ import {
   readConfig,
   refuseSettings,
   shutdownDelay,
-  storeHome,
 } from '@toystore/service';
 
 const common = commonFields({ nodeId: 'order-1', port: 0, dataDir: 'data/var/order-1' });
@@ -82,13 +81,9 @@ export type OrderConfig = ConfigOf<typeof schema> & {
 };
 
 const checkout = new URL('../../../../', import.meta.url);
-const requireValidSettingsFiles = loadSettings(checkout);
 
 /** Inject the `OrderConfig` with `@Inject(orderConfig.KEY)`. */
-export const orderConfig = registerAs('order', (): OrderConfig => {
-  requireValidSettingsFiles();
-  return readOrderConfig(process.env, storeHome(checkout));
-});
+export const orderConfig = registerAs('order', loadSettings(checkout, readOrderConfig));
 
 /**
  * Reads the settings of one replica. `PORT` defaults to the port of the replica's URL in `MEMBERS`. `DATA_DIR` defaults
@@ -103,18 +98,14 @@ export function readOrderConfig(env: Environment, home = ''): OrderConfig {
     const ids = config.members.map(({ id }) => id).join(', ');
     refuseSettings([{ variable: 'NODE_ID', given: config.nodeId, wanted: `one of the members ${ids}` }]);
   }
-  const dataDir = isSet(env['DATA_DIR']) ? config.dataDir : join(home, 'data', 'var', config.nodeId);
+  const dataDir = env['DATA_DIR'] ? config.dataDir : join(home, 'data', 'var', config.nodeId);
   return Object.freeze({
     ...config,
     catalogMembers: catalogsOf(config),
     dataDir,
-    port: isSet(env['PORT']) ? config.port : Number(new URL(self?.url ?? '').port),
+    port: env['PORT'] ? config.port : Number(new URL(self?.url ?? '').port),
     clusterSecretPath: config.clusterSecretFile ?? join(dataDir, '..', 'cluster-secret'),
     ordersCsvPath: join(dataDir, 'orders.csv'),
-    isStoreNameSet: isSet(env['STORE_NAME']),
+    isStoreNameSet: Boolean(env['STORE_NAME']),
   });
-}
-
-function isSet(value: string | undefined): boolean {
-  return value !== undefined && value !== '';
 }

@@ -24,7 +24,6 @@ export interface OrderLimits {
   readonly admission: AdmissionOptions;
 }
 
-/** Injection token of the `OrderLimits`. */
 export const ORDER_LIMITS = Symbol('ORDER_LIMITS');
 
 const DOMAIN = Symbol('the parts that createOrderService returns');

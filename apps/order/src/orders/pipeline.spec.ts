@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { UseGuards, UseInterceptors, UsePipes } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
-import { callOnStream, injectSigned, PipelineProbe } from '@toystore/cluster/testing';
+import { callOnStream, injectSigned, jsonPost, PipelineProbe } from '@toystore/cluster/testing';
 import { FakeCatalog } from '@toystore/domain/testing';
 import { AppModule } from '../app.module.js';
 import { OrderApp } from '../testing/order-app.js';
@@ -11,13 +11,7 @@ let replica: OrderApp;
 
 afterEach(() => replica.stop());
 
-const order = (key: string) =>
-  ({
-    method: 'POST',
-    url: '/orders',
-    headers: { 'content-type': 'application/json', 'idempotency-key': key },
-    payload: '{"name":"tux","quantity":1}',
-  }) as const;
+const order = (key: string) => jsonPost('/orders', { name: 'tux', quantity: 1 }, { 'idempotency-key': key });
 
 const onController = new PipelineProbe();
 UseGuards(onController.guard)(OrdersController);

@@ -20,7 +20,7 @@ afterEach(() => rm(folder, { recursive: true }));
 
 function replica() {
   const machine = new OrderStateMachine();
-  const projection = new OrdersProjection(machine, path);
+  const projection = new OrdersProjection(machine, { ordersCsvPath: path });
   const order = (name: string): void => {
     const entry = { term: 1, time: 1_000 };
     const intent = machine.ledger.settledThrough + 1;

@@ -1,12 +1,10 @@
 import { Inject, Injectable, Logger, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import { OrderStateMachine } from '@toystore/domain/order';
+import { orderConfig, type OrderConfig } from '../config/order.config.js';
 import { type FollowedMark, readMarks, writeMarks } from './followed-marks.js';
 import { type Columns, columnsOf, csvHeader, csvRows } from './orders-csv.js';
 import { OrdersFile } from './orders-file.js';
 
-export const ordersCsvPathToken = Symbol('path of orders.csv');
-
-/** The maximum number of rows in one write. */
 const rowsPerWriteMax = 2_000;
 const retryDelayMs = 1_000;
 /** The number of orders between two checkpoints (marks). A restart verifies the file from the latest one on. */
@@ -24,6 +22,7 @@ const pauseMs = 100;
 @Injectable()
 export class OrdersProjection implements OnApplicationBootstrap, OnApplicationShutdown {
   private readonly logger = new Logger(OrdersProjection.name);
+  private readonly path: string;
   private file: OrdersFile | undefined;
   private columns: Columns = [];
   /** The number of orders whose rows have been passed to the file. */
@@ -36,8 +35,9 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
 
   constructor(
     private readonly machine: OrderStateMachine,
-    @Inject(ordersCsvPathToken) private readonly path: string,
+    @Inject(orderConfig.KEY) config: Pick<OrderConfig, 'ordersCsvPath'>,
   ) {
+    this.path = config.ordersCsvPath;
     machine.changes$.subscribe(() => this.wake());
   }
 

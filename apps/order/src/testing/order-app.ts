@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test, type TestingModuleBuilder } from '@nestjs/testing';
 import { LeaderTestingModule } from '@quorumkit/leader/testing';
-import { type InjectedCall, type InjectedResponse, injectSigned } from '@toystore/cluster/testing';
+import { injectSigned, jsonPost, parsedResponse } from '@toystore/cluster/testing';
 import { CatalogClient } from '@toystore/contracts';
 import {
   type AdmissionOptions,
@@ -55,26 +55,12 @@ export class OrderApp {
   }
 
   async place(body: unknown, headers: Record<string, string> = {}) {
-    const {
-      statusCode,
-      json,
-      headers: responseHeaders,
-    } = await this.call({
-      method: 'POST',
-      url: '/orders',
-      headers: { 'content-type': 'application/json', 'idempotency-key': 'k', ...headers },
-      payload: JSON.stringify(body),
-    });
-    return { status: statusCode, body: json<Record<string, unknown>>(), headers: responseHeaders };
+    const response = await injectSigned(this.app, jsonPost('/orders', body, { 'idempotency-key': 'k', ...headers }));
+    return { ...parsedResponse(response), headers: response.headers };
   }
 
   async get(url: string, headers: Record<string, string> = {}) {
-    const { statusCode, json } = await this.call({ method: 'GET', url, headers });
-    return { status: statusCode, body: json<Record<string, unknown>>() };
-  }
-
-  call(request: InjectedCall): Promise<InjectedResponse> {
-    return injectSigned(this.app, request);
+    return parsedResponse(await injectSigned(this.app, { method: 'GET', url, headers }));
   }
 
   async stop(): Promise<void> {

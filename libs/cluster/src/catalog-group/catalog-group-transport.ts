@@ -21,7 +21,6 @@ const misdirected = 421;
 
 export interface CatalogGroupTransportOptions {
   readonly directory: Pick<LeaderDirectory, 'call'>;
-  /** Opens connections to one of the catalogs. */
   readonly connect: (catalog: { readonly id: string; readonly url: string }) => HttpTransport;
 }
 

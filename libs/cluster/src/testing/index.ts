@@ -1,2 +1,9 @@
-export { callOnStream, type InjectedCall, type InjectedResponse, injectSigned } from './internal-calls.js';
+export {
+  callOnStream,
+  type InjectedCall,
+  type InjectedResponse,
+  injectSigned,
+  jsonPost,
+  parsedResponse,
+} from './internal-calls.js';
 export { PipelineProbe } from './pipeline-probe.js';

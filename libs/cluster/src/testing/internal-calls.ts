@@ -13,6 +13,15 @@ export interface InjectedCall {
 
 export type InjectedResponse = Awaited<ReturnType<NestFastifyApplication['inject']>>;
 
+export function jsonPost(url: string, body: unknown, headers: InjectedCall['headers'] = {}): InjectedCall {
+  const payload = JSON.stringify(body);
+  return { method: 'POST', url, headers: { 'content-type': 'application/json', ...headers }, payload };
+}
+
+export function parsedResponse(response: InjectedResponse): { status: number; body: Record<string, unknown> } {
+  return { status: response.statusCode, body: response.json() };
+}
+
 /** Injects an HTTP request into an internal application, signed with the application's own secret. */
 export async function injectSigned(app: NestFastifyApplication, call: InjectedCall): Promise<InjectedResponse> {
   const { method, url, headers, payload = '' } = call;

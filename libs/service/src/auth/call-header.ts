@@ -40,5 +40,4 @@ export function readCallHeader(raw: string): SignedCredentials | undefined {
   return { version, sender, receiver, freshness, session, serial: Number(serial), mac };
 }
 
-/** Whether a string is a valid sender or receiver id. */
 export const isPartyId = (id: string): boolean => /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(id);

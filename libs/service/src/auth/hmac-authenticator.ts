@@ -10,7 +10,6 @@ import { ReplayWindow } from './replay-window.js';
 import { UnauthenticatedCallError } from './unauthenticated-call-error.js';
 import { writeChallenge } from './www-authenticate.js';
 
-/** A call about to be sent. */
 export interface OutgoingCall {
   readonly method: string;
   readonly path: string;

@@ -7,10 +7,10 @@ import { Readiness } from '../health/readiness.js';
 import { createServiceApp } from '../http/service-app.js';
 import { createJsonLogger } from '../log/json-logger.js';
 import { CollectingSink } from '../testing/collecting-sink.js';
-import { exchangeRaw, type RawResponse } from '../testing/raw-http.js';
+import { sendRaw } from '../testing/raw-http.js';
 import { portOf, TinyInternalModule, tinyState } from '../testing/tiny-store.js';
 
-import { HmacAuthenticator } from './hmac-authenticator.js';
+import { HmacAuthenticator, type HmacAuthenticatorOptions } from './hmac-authenticator.js';
 
 const secret = 'a cluster secret of at least thirty-two characters';
 const deletion = '/cache/products/tux';
@@ -40,29 +40,16 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
     tinyState.bytes = 0;
   });
 
-  const send = async (
-    method: string,
-    path: string,
-    { headers = {}, body = '' }: { headers?: Record<string, string>; body?: string | Buffer } = {},
-  ): Promise<RawResponse | undefined> => {
-    const fields = Object.entries({
-      host: 'x',
-      ...(body === '' ? {} : { 'content-length': String(Buffer.byteLength(body)) }),
-      ...headers,
-    });
-    const head = `${method} ${path} HTTP/1.1\r\n${fields.map(([name, value]) => `${name}: ${value}\r\n`).join('')}\r\n`;
-    const { responses } = await exchangeRaw(port, Buffer.concat([Buffer.from(head), Buffer.from(body)]));
-    return responses[0];
-  };
   const signed = (
     method: string,
     path: string,
-    more: { receiver?: string; body?: Buffer } = {},
-  ): Record<string, string> =>
-    catalog.sign({ method, path, receiver: more.receiver ?? 'frontend-1', body: more.body ?? Buffer.alloc(0) });
+    { signer = catalog, receiver = 'frontend-1', body = Buffer.alloc(0) } = {},
+  ): Record<string, string> => signer.sign({ method, path, receiver, body });
+  const signedWith = (options: Partial<HmacAuthenticatorOptions>): Record<string, string> =>
+    signed('DELETE', deletion, { signer: new HmacAuthenticator({ self: 'catalog', secret, ...options }) });
 
   it('executes a signed call', async () => {
-    const response = await send('DELETE', deletion, { headers: signed('DELETE', deletion) });
+    const response = await sendRaw(port, 'DELETE', deletion, { headers: signed('DELETE', deletion) });
 
     expect(response?.status).toBe(204);
     expect(tinyState.deletions).toBe(1);
@@ -71,7 +58,7 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
   it('executes a call with an unusually encoded path, if that encoding was signed', async () => {
     const path = '/%63ache/products/%74ux';
 
-    const response = await send('DELETE', path, { headers: signed('DELETE', path) });
+    const response = await sendRaw(port, 'DELETE', path, { headers: signed('DELETE', path) });
 
     expect(response?.status).toBe(204);
   });
@@ -80,7 +67,7 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
     const body = Buffer.from([0, 1, 2, 0xff, 0x7b]);
     const path = '/raft/orders/messages';
 
-    const response = await send('POST', path, {
+    const response = await sendRaw(port, 'POST', path, {
       body,
       headers: { 'content-type': 'application/octet-stream', ...signed('POST', path, { body }) },
     });
@@ -102,7 +89,7 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
     ['/cache/products/%2e%2e'],
     ['/cache/products/a%2Fb'],
   ])('rejects an unsigned DELETE %s', async (path) => {
-    const response = await send('DELETE', path);
+    const response = await sendRaw(port, 'DELETE', path);
 
     expect([response?.status, tinyState.deletions]).toEqual([401, 0]);
     expect(JSON.parse(response?.body ?? '')).toMatchObject({ type: 'urn:toystore:problem:unauthenticated' });
@@ -117,17 +104,17 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
     ['/./cache/products/tux'],
     ['/x/../cache/products/tux'],
   ])('responds with 404 to the non-canonical path %s, signed or not', async (path) => {
-    const unsigned = await send('DELETE', path);
-    const response = await send('DELETE', path, { headers: signed('DELETE', path) });
+    const unsigned = await sendRaw(port, 'DELETE', path);
+    const response = await sendRaw(port, 'DELETE', path, { headers: signed('DELETE', path) });
 
     expect([unsigned?.status, response?.status, tinyState.deletions]).toEqual([404, 404, 0]);
   });
 
   it('rejects a call that is replayed', async () => {
     const headers = signed('DELETE', deletion);
-    await send('DELETE', deletion, { headers });
+    await sendRaw(port, 'DELETE', deletion, { headers });
 
-    const response = await send('DELETE', deletion, { headers });
+    const response = await sendRaw(port, 'DELETE', deletion, { headers });
 
     expect([response?.status, tinyState.deletions]).toEqual([401, 1]);
   });
@@ -139,44 +126,17 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
     ['for another body', () => signed('DELETE', deletion, { body: Buffer.from('x') })],
     ['with a short MAC', () => ({ authorization: `${signed('DELETE', deletion)['authorization']}`.slice(0, -20) })],
     ['with an empty Authorization header', () => ({ authorization: '' })],
-    [
-      'with a different secret',
-      () =>
-        new HmacAuthenticator({ self: 'catalog', secret: 'x'.repeat(40) }).sign({
-          method: 'DELETE',
-          path: deletion,
-          receiver: 'frontend-1',
-          body: Buffer.alloc(0),
-        }),
-    ],
-    [
-      'with a timestamp a minute in the past',
-      () =>
-        new HmacAuthenticator({ self: 'catalog', secret, clockMs: () => Date.now() - 60_000 }).sign({
-          method: 'DELETE',
-          path: deletion,
-          receiver: 'frontend-1',
-          body: Buffer.alloc(0),
-        }),
-    ],
-    [
-      'with a timestamp a minute in the future',
-      () =>
-        new HmacAuthenticator({ self: 'catalog', secret, clockMs: () => Date.now() + 60_000 }).sign({
-          method: 'DELETE',
-          path: deletion,
-          receiver: 'frontend-1',
-          body: Buffer.alloc(0),
-        }),
-    ],
+    ['with a different secret', () => signedWith({ secret: 'x'.repeat(40) })],
+    ['with a timestamp a minute in the past', () => signedWith({ clockMs: () => Date.now() - 60_000 })],
+    ['with a timestamp a minute in the future', () => signedWith({ clockMs: () => Date.now() + 60_000 })],
   ])('rejects a call that is signed %s', async (_label, headers) => {
-    const response = await send('DELETE', deletion, { headers: headers() });
+    const response = await sendRaw(port, 'DELETE', deletion, { headers: headers() });
 
     expect([response?.status, tinyState.deletions]).toEqual([401, 0]);
   });
 
   it('responds with 401 to an unsigned request without parsing its body', async () => {
-    const response = await send('POST', '/raft/orders/messages', {
+    const response = await sendRaw(port, 'POST', '/raft/orders/messages', {
       body: '{',
       headers: { 'content-type': 'application/json' },
     });
@@ -205,7 +165,7 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
     const stranger = new HmacAuthenticator({ self: 'catalog', secret: 'x'.repeat(40) });
     const headers = stranger.sign({ method: 'DELETE', path: deletion, receiver: 'frontend-1', body: Buffer.alloc(0) });
 
-    const response = await send('DELETE', deletion, { headers });
+    const response = await sendRaw(port, 'DELETE', deletion, { headers });
 
     expect(JSON.parse(response?.body ?? '')).toMatchObject({
       status: 401,
@@ -221,7 +181,7 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
       ...signed('POST', path, { body: Buffer.from('yes') }),
     };
 
-    const response = await send('POST', path, { body: 'no!', headers });
+    const response = await sendRaw(port, 'POST', path, { body: 'no!', headers });
 
     expect([response?.status, tinyState.bytes]).toEqual([401, 0]);
   });
@@ -230,7 +190,7 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
     const statuses = await Promise.all(
       ['/cache/products/tux', '/raft/orders/messages'].flatMap((path) =>
         ['GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'TRACE'].map(
-          async (method) => (await send(method, path))?.status,
+          async (method) => (await sendRaw(port, method, path))?.status,
         ),
       ),
     );
@@ -239,12 +199,12 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
   });
 
   it('serves the health routes without a signature', async () => {
-    expect((await send('GET', '/health/live'))?.status).toBe(200);
-    expect((await send('GET', '/health/ready'))?.status).toBe(200);
+    expect((await sendRaw(port, 'GET', '/health/live'))?.status).toBe(200);
+    expect((await sendRaw(port, 'GET', '/health/ready'))?.status).toBe(200);
   });
 
   it('responds with 404 to a route of the public API (case 94)', async () => {
-    expect((await send('GET', '/products/tux'))?.status).toBe(404);
+    expect((await sendRaw(port, 'GET', '/products/tux'))?.status).toBe(404);
   });
 
   it('writes neither the secret nor a signature to its log', () => {

@@ -2,7 +2,6 @@ import type { JsonLogger } from '../log/json-logger.js';
 import { loadClusterSecret } from './cluster-secret.js';
 import { HmacAuthenticator } from './hmac-authenticator.js';
 
-/** The settings that determine how a process signs its calls. */
 export interface SigningSettings {
   readonly nodeId: string;
   readonly clusterSecret: string | undefined;

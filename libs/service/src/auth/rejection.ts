@@ -1,4 +1,3 @@
-/** The reason why a call failed authentication. */
 export type RefusalReason =
   | 'unsigned'
   | 'malformed'
@@ -9,7 +8,6 @@ export type RefusalReason =
   | 'bad_signature'
   | 'replayed';
 
-/** The processes involved in a rejected call. */
 export interface RejectedCall {
   readonly sender: string;
   /** The process to which the call was addressed. */

@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
 
-import { ReplayWindow, serialsTrackedMax, sessionsPerSenderMax } from './replay-window.js';
+import { ReplayWindow, sessionsPerSenderMax } from './replay-window.js';
+import { serialsTrackedMax } from './serial-window.js';
 
 const windowMs = 5000;
 const accept = (window: ReplayWindow, serial: number, session = 's', nowMs = 0): boolean =>

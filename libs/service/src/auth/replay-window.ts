@@ -1,7 +1,5 @@
 import { SerialWindow } from './serial-window.js';
 
-export { serialsTrackedMax } from './serial-window.js';
-
 /** The maximum number of tracked sessions per sender. A session is one run of the sender's process. */
 export const sessionsPerSenderMax = 32;
 

@@ -1,7 +1,5 @@
 import { explainRejection, type RefusalReason, type RejectedCall } from './rejection.js';
 
-export type { RefusalReason } from './rejection.js';
-
 /** An internal call failed authentication and was not executed. The caller can safely sign it again and retry. */
 export class UnauthenticatedCallError extends Error {
   readonly code = 'UNAUTHENTICATED';

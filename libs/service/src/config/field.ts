@@ -1,4 +1,3 @@
-/** The result of parsing one setting. */
 export type FieldReading<T> =
   { readonly ok: true; readonly value: T } | { readonly ok: false; readonly wanted: string };
 
@@ -20,23 +19,18 @@ interface FieldShape<T> {
   readonly parse: (raw: string) => T | undefined;
 }
 
-const noDefault = Symbol('no default');
-
-function field<T>(variable: string, shape: FieldShape<T>, fallback: T | typeof noDefault): Field<T> {
+function field<T>(variable: string, shape: FieldShape<T>, options: { default?: T }): Field<T> {
   return {
     variable,
     wanted: shape.wanted,
     secret: shape.secret ?? false,
-    missing: fallback === noDefault ? { kind: 'required' } : { kind: 'default', value: fallback },
+    missing: 'default' in options ? { kind: 'default', value: options.default as T } : { kind: 'required' },
     read: (raw) => {
       const value = shape.parse(raw);
       return value === undefined ? { ok: false, wanted: shape.wanted } : { ok: true, value };
     },
   };
 }
-
-const defaultOf = <T>(options: { default?: T }): T | typeof noDefault =>
-  'default' in options ? (options.default as T) : noDefault;
 
 /**
  * Declares a string of 1 to `lengthMax` (default 1024) characters. If you pass a `pattern`, describe it in `wanted`.
@@ -49,10 +43,9 @@ export function text(
   const wanted = options.wanted ?? `a string of 1 to ${lengthMax} characters`;
   const parse = (raw: string): string | undefined =>
     raw.length >= 1 && raw.length <= lengthMax && (options.pattern?.test(raw) ?? true) ? raw : undefined;
-  return field(variable, { wanted, parse }, defaultOf(options));
+  return field(variable, { wanted, parse }, options);
 }
 
-/** Declares an optional string. */
 export function optionalText(variable: string, options: { lengthMax?: number } = {}): Field<string | undefined> {
   const { wanted, read } = text(variable, options);
   return { variable, wanted, secret: false, read, missing: { kind: 'default', value: undefined } };
@@ -66,7 +59,7 @@ export function optionalSecret(variable: string, options: { lengthMin?: number }
     secret: true,
     parse: (raw: string): string | undefined => (raw.length >= lengthMin ? raw : undefined),
   };
-  return field<string | undefined>(variable, shape, undefined);
+  return field<string | undefined>(variable, shape, { default: undefined });
 }
 
 /**
@@ -91,7 +84,7 @@ export function integer(
     const value = decimalInteger.test(raw) ? Number(raw) : Number.NaN;
     return value >= min && value <= max ? value : undefined;
   };
-  return field(variable, { wanted, parse }, defaultOf(options));
+  return field(variable, { wanted, parse }, options);
 }
 
 /** A TCP port; 0 lets the system choose. */
@@ -114,33 +107,28 @@ export function durationMs(
     const value = Number(match[1]) * msPerUnit[(match[2] ?? 'ms') as keyof typeof msPerUnit];
     return value >= minMs && value <= maxMs ? value : undefined;
   };
-  return field(variable, { wanted, parse }, defaultOf(options));
+  return field(variable, { wanted, parse }, options);
 }
 
-/** Declares a setting that must be one of `values`. */
 export function oneOf<const T extends string>(
   variable: string,
   values: readonly T[],
   options: { default?: T } = {},
 ): Field<T> {
   const parse = (raw: string): T | undefined => values.find((value) => value === raw);
-  return field(variable, { wanted: `one of ${values.join(', ')}`, parse }, defaultOf(options));
+  return field(variable, { wanted: `one of ${values.join(', ')}`, parse }, options);
 }
 
 /** Declares a boolean, written as `true`, `1` or `on`, or as `false`, `0` or `off`. */
 export function flag(variable: string, options: { default?: boolean } = {}): Field<boolean> {
   const parse = (raw: string): boolean | undefined =>
     ['true', '1', 'on'].includes(raw) ? true : ['false', '0', 'off'].includes(raw) ? false : undefined;
-  return field(variable, { wanted: 'true or false', parse }, defaultOf(options));
+  return field(variable, { wanted: 'true or false', parse }, options);
 }
 
 /** Declares the base URL of a peer: `http(s)://host:port` without a path. The parsed value has no trailing slash. */
 export function baseUrl(variable: string, options: { default?: string } = {}): Field<string> {
-  return field(
-    variable,
-    { wanted: 'a URL like http://127.0.0.1:8082, without a path', parse: parseBaseUrl },
-    defaultOf(options),
-  );
+  return field(variable, { wanted: 'a URL like http://127.0.0.1:8082, without a path', parse: parseBaseUrl }, options);
 }
 
 /** Parses `http(s)://host:port`. Returns `undefined` for anything else, including a URL with a path or credentials. */
@@ -169,7 +157,7 @@ export function members(
 ): Field<readonly MemberSetting[]> {
   const wanted =
     '1 to 9 members like order-1=http://127.0.0.1:8091;1 (id=url;priority), separated by commas, with unique ids and URLs';
-  return field(variable, { wanted, parse: parseMembers }, defaultOf(options));
+  return field(variable, { wanted, parse: parseMembers }, options);
 }
 
 function parseMembers(raw: string): readonly MemberSetting[] | undefined {

@@ -8,7 +8,6 @@ export interface DiskFaults {
   slowSyncs(ms: number): void;
   /** Buffers written data in the process's memory until it is synced, so that a kill loses it. */
   loseUnsynced(): void;
-  /** Disarms all disk faults. */
   clear(): void;
   readonly counts: {
     readonly refusedWrites: number;

@@ -1,4 +1,3 @@
-/** The result of one readiness check. */
 export type ReadinessResult =
   | {
       readonly ready: true;

@@ -1,4 +1,3 @@
-/** The kind of a request body, according to its `Content-Type`. */
 export type BodyKind = 'json' | 'octets';
 
 const jsonType = /^application\/json(?:[ \t]*;[ \t]*charset=(?:utf-8|"utf-8"))?[ \t]*$/i;

@@ -8,11 +8,9 @@ import { isHost, plainTarget } from './request-target.js';
 export interface GateLimits {
   /** The maximum length of the request target, in bytes. */
   readonly targetBytesMax: number;
-  /** The maximum number of header fields. */
   readonly headersMax: number;
 }
 
-/** The problem with which the gate rejects a request. */
 export interface Rejection {
   readonly code: ProblemCode;
   readonly detail: string;
@@ -69,15 +67,10 @@ const notOriginForm: Rejection = { code: 'bad-request', detail: 'The request pat
  * Sends a problem response without the framework, and closes the connection because further data on it cannot be
  * trusted.
  */
-export function respondWithProblem(
-  response: ServerResponse,
-  { code, detail }: Rejection,
-  headers: Record<string, string> = {},
-): void {
+export function respondWithProblem(response: ServerResponse, { code, detail }: Rejection): void {
   const details = problemDetails(code, detail);
   const body = Buffer.from(JSON.stringify(details));
   response.writeHead(details.status, {
-    ...headers,
     'content-type': 'application/problem+json',
     'content-length': body.length,
     connection: 'close',

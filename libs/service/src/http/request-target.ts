@@ -1,6 +1,5 @@
 const slash = 0x2f;
 
-/** A normalized request target. */
 export interface PlainTarget {
   /** The path and the query string of the URL. */
   readonly path: string;

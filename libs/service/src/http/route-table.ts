@@ -1,33 +1,20 @@
-interface RouteEntry {
-  readonly segments: readonly string[];
-  readonly methods: Set<string>;
-}
-
 /**
  * The routes of an application, used to distinguish an unknown path (404) from an unsupported method (405). It is
  * consulted only when the router finds no match, so it is simple rather than fast.
  */
 export class RouteTable {
-  private readonly entries = new Map<string, RouteEntry>();
+  private readonly routes: { readonly segments: readonly string[]; readonly methods: readonly string[] }[] = [];
 
   add(method: string | readonly string[], pattern: string): void {
-    let entry = this.entries.get(pattern);
-    if (entry === undefined) {
-      entry = { segments: pattern.split('/'), methods: new Set() };
-      this.entries.set(pattern, entry);
-    }
-    for (const name of typeof method === 'string' ? [method] : method) entry.methods.add(name);
+    this.routes.push({ segments: pattern.split('/'), methods: [method].flat() });
   }
 
   /** Returns the sorted methods that a request target supports, or an empty array if no route matches it. */
   methodsAt(target: string): string[] {
     const path = target.split(/[?#]/, 1)[0] ?? '';
     const segments = path.split('/');
-    const found = new Set<string>();
-    for (const entry of this.entries.values()) {
-      if (matches(entry.segments, segments)) for (const method of entry.methods) found.add(method);
-    }
-    return [...found].sort();
+    const matching = this.routes.filter((route) => matches(route.segments, segments));
+    return [...new Set(matching.flatMap(({ methods }) => methods))].sort();
   }
 }
 

@@ -3,7 +3,6 @@ import type { Socket } from 'node:net';
 
 import { respondWithProblem, type GateLimits, rawProblem, rejectAtGate, type Rejection } from './request-gate.js';
 
-/** Timeouts and limits of a listener. */
 export interface ServerLimits extends GateLimits {
   /** Time from the first byte (or the connection) to the end of the headers, in ms. */
   readonly headersTimeoutMs: number;

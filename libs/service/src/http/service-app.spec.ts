@@ -10,7 +10,7 @@ import { annotateRequest } from '../log/request-log.js';
 import { MetricsModule } from '../metrics/metrics.module.js';
 import { ProblemError } from '../problem/problem-error.js';
 import { CollectingSink } from '../testing/collecting-sink.js';
-import { exchangeRaw } from '../testing/raw-http.js';
+import { exchangeRaw, sendRaw } from '../testing/raw-http.js';
 import { portOf, TinyPublicModule } from '../testing/tiny-store.js';
 
 import { rawBodyOf } from '../auth/raw-body.js';
@@ -76,23 +76,8 @@ describe('createServiceApp', () => {
   });
   afterAll(() => app.close());
 
-  const send = async (
-    method: string,
-    path: string,
-    headers: Record<string, string> = {},
-    body: string | Buffer = '',
-  ) => {
-    const fields = {
-      host: 'x',
-      ...(body === '' ? {} : { 'content-length': String(Buffer.byteLength(body)) }),
-      ...headers,
-    };
-    const head = `${method} ${path} HTTP/1.1\r\n${Object.entries(fields)
-      .map(([name, value]) => `${name}: ${value}\r\n`)
-      .join('')}\r\n`;
-    const { responses } = await exchangeRaw(port, Buffer.concat([Buffer.from(head), Buffer.from(body)]));
-    return responses[0];
-  };
+  const send = (method: string, path: string, headers?: Record<string, string>, body?: string | Buffer) =>
+    sendRaw(port, method, path, { headers, body });
 
   it('passes an application/octet-stream body to an internal handler as a Buffer', async () => {
     const reply = await send('POST', '/bytes', { 'content-type': 'application/octet-stream' }, Buffer.from([0, 255]));

@@ -14,10 +14,10 @@ import { ProblemFilter } from '../problem/problem.filter.js';
 
 import { DtoPipe } from './dto.pipe.js';
 import type { ResponseFacts } from './harden.js';
-import type { FastPath, ServerLimits } from './server-factory.js';
-import { ServiceAdapter } from './service-adapter.js';
+import type { FastPath } from './server-factory.js';
+import { ServiceAdapter, type ServiceAdapterOptions } from './service-adapter.js';
 
-interface CommonAppOptions {
+interface CommonAppOptions extends ServiceAdapterOptions {
   readonly logger: JsonLogger;
   /** Translates the application's own errors to problems. Errors that it does not handle go to `problemOf`. */
   readonly toProblem?: ProblemTranslation;
@@ -30,13 +30,6 @@ interface CommonAppOptions {
    * sent.
    */
   readonly answerFacts?: ResponseFacts;
-  /**
-   * The maximum size of a request body in bytes. The default is 16 KiB in a public application, and 8 MiB in an
-   * internal one.
-   */
-  readonly bodyBytesMax?: number;
-  /** Overrides of the listener's limits; for tests of slow clients. */
-  readonly limits?: Partial<ServerLimits>;
 }
 
 /**

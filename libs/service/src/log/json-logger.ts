@@ -140,7 +140,6 @@ export class JsonLogger implements LoggerService {
   }
 }
 
-/** Creates the logger of a process. */
 export const createJsonLogger = (options: JsonLoggerOptions): JsonLogger => new JsonLogger(options);
 
 /** Serializes fields as JSON members, each with a leading comma. An `Error` is written as its stack trace. */

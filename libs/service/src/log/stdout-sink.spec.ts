@@ -58,14 +58,13 @@ describe('StdoutSink', () => {
     expect(writes).toEqual([]);
   });
 
-  it('counts the writes that fail on a full disk, and keeps writing', () => {
+  it('keeps writing after a write has failed on a full disk', () => {
     const { writes, stream, sink } = collecting();
 
     stream.emit('error', Object.assign(new Error('disk full'), { code: 'ENOSPC' }));
     sink.write('a\n');
     sink.flush();
 
-    expect(sink.failedWrites).toBe(1);
     expect(writes).toEqual(['a\n']);
   });
 });

@@ -11,8 +11,6 @@ export class StdoutSink implements LogSink {
   private buffered = '';
   private timer: NodeJS.Timeout | undefined;
   private isReaderGone = false;
-  /** The number of batches that were lost because the write failed. */
-  failedWrites = 0;
 
   constructor(private readonly stream: NodeJS.WritableStream) {
     // A failed log write must not end the service: a replica on a full disk steps down and keeps serving. The affected
@@ -20,7 +18,6 @@ export class StdoutSink implements LogSink {
     // stops.
     stream.on('error', (error: NodeJS.ErrnoException) => {
       if (error.code === 'EPIPE') this.isReaderGone = true;
-      else this.failedWrites += 1;
     });
     // The last lines of a process explain why it ended. The `exit` event is emitted unless a signal such as SIGKILL
     // kills the process.

@@ -1,8 +1,10 @@
 import { Injectable } from '@nestjs/common';
 
-interface Step {
+export type ShutdownHook = () => void | Promise<void>;
+
+export interface ShutdownStep {
   readonly name: string;
-  readonly run: () => void | Promise<void>;
+  readonly run: ShutdownHook;
 }
 
 /**
@@ -11,15 +13,15 @@ interface Step {
  */
 @Injectable()
 export class BeforeShutdown {
-  private readonly added: Step[] = [];
+  private readonly added: ShutdownStep[] = [];
 
   /** The steps, in the order in which they run. */
-  get steps(): readonly Step[] {
+  get steps(): readonly ShutdownStep[] {
     return this.added;
   }
 
   /** The step that is added last runs first. `name` appears in the log if the step fails or times out. */
-  add(name: string, run: Step['run']): void {
+  add(name: string, run: ShutdownHook): void {
     this.added.unshift({ name, run });
   }
 }

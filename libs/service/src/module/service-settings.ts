@@ -8,5 +8,4 @@ export interface ServiceSettings extends SigningSettings {
   readonly shutdownDelayMs: number;
 }
 
-/** Injection token of the `ServiceSettings`. */
 export const SERVICE_SETTINGS = Symbol('SERVICE_SETTINGS');

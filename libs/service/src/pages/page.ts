@@ -25,7 +25,6 @@ export class Page {
       "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
   }
 
-  /** Responds with the page's `index.html`. */
   open(request: FastifyRequest, reply: FastifyReply): void {
     this.sendFile('index.html', request, reply);
   }

@@ -9,14 +9,14 @@ import { drainServer } from '../http/drain.js';
 import { listenerUrl } from '@toystore/contracts/settings';
 import { markDraining } from '../http/server-factory.js';
 import { createJsonLogger, JsonLogger } from '../log/json-logger.js';
-import { BeforeShutdown } from '../module/before-shutdown.js';
+import { BeforeShutdown, type ShutdownHook, type ShutdownStep } from '../module/before-shutdown.js';
 import { SERVICE_SETTINGS, type ServiceSettings } from '../module/service-settings.js';
 
 import type { HangUp } from './hang-up.js';
 import { ownProcess, type ProcessPort } from './process-port.js';
 import { runFor } from './shutdown-delay.js';
 import { isSelfExplaining } from './self-explaining.js';
-import { runStep, type ShutdownHook, type ShutdownStep } from './shutdown-sequence.js';
+import { runStep } from './shutdown-sequence.js';
 
 export interface RunServiceOptions {
   /**

@@ -1,12 +1,5 @@
 import type { JsonLogger } from '../log/json-logger.js';
-
-export type ShutdownHook = () => void | Promise<void>;
-
-/** A named step of a shutdown. */
-export interface ShutdownStep {
-  readonly name: string;
-  readonly run: ShutdownHook;
-}
+import type { ShutdownStep } from '../module/before-shutdown.js';
 
 /**
  * Runs a step and waits for at most `timeoutMs`. A step that fails or times out is logged and abandoned, so that the

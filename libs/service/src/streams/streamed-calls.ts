@@ -6,13 +6,7 @@ import type { JsonLogger } from '../log/json-logger.js';
 import { RequestLog } from '../log/request-log.js';
 import { ProblemFilter } from '../problem/problem.filter.js';
 import type { ProblemTranslation } from '../problem/problem-of.js';
-
-/** A call as it arrives on a stream between two of the store's processes. */
-interface ArrivedCall {
-  readonly head: string;
-  readonly body: Buffer;
-  answer(head: string, body?: Uint8Array): void;
-}
+import type { ArrivedCall } from './stream-request.js';
 
 /** The parts of a call and of its response that a controller uses. */
 export interface StreamedCall {
@@ -63,7 +57,7 @@ const notServed = '[0,{}]';
 export function serveStreamedCalls(
   routes: StreamedRoutes,
   { logger, toProblem }: { readonly logger: JsonLogger; readonly toProblem?: ProblemTranslation },
-): (call: ArrivedCall) => void {
+): (call: Pick<ArrivedCall, 'head' | 'body' | 'answer'>) => void {
   const log = new RequestLog(logger, 'debug');
   const filter = new ProblemFilter(logger, toProblem);
   return ({ head, body, answer: respond }) => {

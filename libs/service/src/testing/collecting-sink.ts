@@ -1,6 +1,5 @@
 import type { LogSink } from '../log/json-logger.js';
 
-/** Keeps log lines in memory. */
 export class CollectingSink implements LogSink {
   readonly lines: string[] = [];
 

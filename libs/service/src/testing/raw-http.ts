@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 
 /** An HTTP response as it was received on the socket. */
@@ -52,12 +53,23 @@ export async function exchangeRaw(
   }
 }
 
+/** Sends one request whose target and headers no HTTP client has normalized. */
+export async function sendRaw(
+  port: number,
+  method: string,
+  path: string,
+  { headers = {}, body = '' }: { headers?: Record<string, string>; body?: string | Buffer } = {},
+): Promise<RawResponse | undefined> {
+  const length = body === '' ? {} : { 'content-length': Buffer.byteLength(body) };
+  const fields = Object.entries({ host: 'x', ...length, ...headers }).map(([name, value]) => `${name}: ${value}\r\n`);
+  const head = `${method} ${path} HTTP/1.1\r\n${fields.join('')}\r\n`;
+  const { responses } = await exchangeRaw(port, Buffer.concat([Buffer.from(head), Buffer.from(body)]));
+  return responses[0];
+}
+
 export async function openSocket(port: number): Promise<Socket> {
   const socket = connect(port, '127.0.0.1');
-  await new Promise<void>((resolve, reject) => {
-    socket.once('connect', resolve);
-    socket.once('error', reject);
-  });
+  await once(socket, 'connect');
   return socket;
 }
 

@@ -56,7 +56,6 @@ export function currencyInHeader(word: string): string | undefined {
   return /^(?:all|top|cup|try|pen|mad|bob|gel|sos)$/.test(unit) ? undefined : unit;
 }
 
-/** Removes the currency from a folded header. */
 export function withoutCurrency(word: string): string {
   return currencyInHeader(word) === undefined ? word : word.replace(headerUnit, '');
 }

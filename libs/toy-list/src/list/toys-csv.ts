@@ -29,7 +29,6 @@ interface ParseOptions {
   readonly options?: ToyListOptions;
 }
 
-/** The maximum number of problems that are listed. */
 const problemsMax = 25;
 /** The row limit exceeds the product limit, because an export also has rows for images, drafts and parent products. */
 const rowsMax = 5 * productsMax;

@@ -6,7 +6,6 @@ import { inheritedCell, type ProductRow, type Row } from '../table/product-rows.
 import { cellOf, cellsOf, type ToyColumns } from '../table/toy-columns.js';
 import { ToyListError } from '../toys-problem.js';
 
-/** The maximum number of parents above a row. */
 const depthMax = 8;
 
 /**
@@ -106,7 +105,6 @@ export function stockOf(row: Row, columns: ToyColumns): number | undefined {
   return counts.length === 0 ? undefined : counts.reduce((sum, cell) => sum + count(cell), 0);
 }
 
-/** Formats the first few line numbers of rows for a message. */
 export function linesOf(rows: readonly Row[]): string {
   const shown = rows.slice(0, 8).map(({ line }) => line);
   return `${rows.length === 1 ? 'line' : 'lines'} ${shown.join(', ')}${rows.length > shown.length ? ', …' : ''}`;

@@ -9,7 +9,6 @@ import type { ToyFigures } from './toy-figures.js';
 import { isTooLong, shortenedNames, toyNameOf } from './toy-name.js';
 import { type Choice, clipped, quoted, type ToyProblem } from '../toys-problem.js';
 
-/** One toy of a list. */
 export interface Toy {
   readonly name: string;
   readonly quantity: number;

@@ -3,7 +3,6 @@ import { type ToyListOptionName, toyListOptions, type ToyListOptions } from '@to
 import type { DecimalMark } from '../cells/decimal-number.js';
 import { quoted, ToyListError } from '../toys-problem.js';
 
-/** The roles that `--column` can assign. */
 export const assignableRoles = [
   'name',
   'quantity',

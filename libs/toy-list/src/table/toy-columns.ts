@@ -172,7 +172,6 @@ export function cellOf(row: Row | undefined, { roles }: ToyColumns, role: Role):
   return row?.cells[roles.get(role)?.[0] ?? -1] ?? '';
 }
 
-/** Returns a row's cells in all columns of a role. */
 export function cellsOf(row: Row | undefined, { roles }: ToyColumns, role: Role): readonly string[] {
   return (roles.get(role) ?? []).map((offset) => row?.cells[offset] ?? '');
 }

@@ -21,7 +21,6 @@ export function randomKey(): string {
   return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-/** Fetches the first `pages` pages of the product list. */
 export async function fetchShelf(pages: number): Promise<ShelfResult> {
   const products: ProductView[] = [];
   for (let page = 1; ; page++) {
