@@ -1,8 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import { toLogIndex, toReplicaId, toTerm } from './ids.js';
+import { toLogIndex, toTerm } from './ids.js';
 import { entryTerm } from './raft.js';
-import { DrivenReplica } from './testing/driven-replica.js';
+import { DrivenReplica, logOf } from './testing/driven-replica.js';
 import { textOf } from './testing/text-bytes.js';
+import { appendConflict, appendRequest, appendSuccess, messageFrom } from './testing/messages.js';
+import { leaderWithHeldDisk, drivenCandidate, electedLeader } from './testing/driven-roles.js';
 
 /**
  * This file has one test for each rule of "In Search of an Understandable Consensus Algorithm (Extended Version)"
@@ -25,8 +27,7 @@ describe('Raft §5.1, terms', () => {
   it.each(['append', 'heartbeat'] as const)(
     'a leader that sees a newer term in the response to its %s becomes a follower',
     (kind) => {
-      const a = new DrivenReplica();
-      a.becomeLeader();
+      const a = electedLeader();
       a.tick();
 
       const { requestId } = a.latest(`${kind}Request`, 'b');
@@ -40,9 +41,7 @@ describe('Raft §5.1, terms', () => {
   );
 
   it('a candidate that sees a newer term becomes a follower', () => {
-    const a = new DrivenReplica();
-    a.tick();
-    a.answer('b', 'preVote', true);
+    const a = drivenCandidate();
 
     const { requestId } = a.latest('voteRequest', 'b');
     a.receive('b', { kind: 'voteResponse', requestId, term: toTerm(7), granted: false });
@@ -66,19 +65,7 @@ describe('Raft §5.1, terms', () => {
   it('the term is durable before an AppendEntries request of that term is acknowledged', () => {
     const a = new DrivenReplica({ term: 1, instantDisk: false });
 
-    a.give({
-      kind: 'message',
-      from: toReplicaId('b'),
-      message: {
-        kind: 'appendRequest',
-        requestId: 1,
-        term: toTerm(4),
-        prevLogIndex: toLogIndex(0),
-        prevLogTerm: toTerm(0),
-        entries: [],
-        commitIndex: toLogIndex(0),
-      },
-    });
+    a.receive('b', appendRequest({ requestId: 1, term: 4 }, []));
 
     expect(a.last?.persist?.hardState).toEqual({ term: 4, votedFor: undefined });
     expect(a.messages('appendResponse')).toHaveLength(0);
@@ -106,8 +93,7 @@ describe('Raft §5.2, leader election', () => {
   });
 
   it('a leader sends a heartbeat to every follower in each interval', () => {
-    const a = new DrivenReplica({ raft: { heartbeatIntervalMs: 100 } });
-    a.becomeLeader();
+    const a = electedLeader({ raft: { heartbeatIntervalMs: 100 } });
 
     a.wait(100);
     a.give({ kind: 'tick' });
@@ -186,9 +172,7 @@ describe('Raft §5.2, leader election', () => {
   });
 
   it('a vote of an earlier election does not count in a later one', () => {
-    const a = new DrivenReplica();
-    a.tick();
-    a.answer('b', 'preVote', true);
+    const a = drivenCandidate();
     const old = a.latest('voteRequest', 'c');
     a.tick();
     while (a.status.role !== 'preCandidate' && a.now < 10_000) a.tick();
@@ -201,13 +185,9 @@ describe('Raft §5.2, leader election', () => {
   });
 
   it('a vote that a replica received in an earlier term, before it restarted, does not count', () => {
-    const before = new DrivenReplica({ term: 3 });
-    before.tick();
-    before.answer('b', 'preVote', true);
+    const before = drivenCandidate({ term: 3 });
     const old = before.latest('voteRequest', 'c');
-    const a = new DrivenReplica({ term: 4, votedFor: 'a' });
-    a.tick();
-    a.answer('b', 'preVote', true);
+    const a = drivenCandidate({ term: 4, votedFor: 'a' });
     // Request ids restart with each process, so the old request has the same id as the current one.
     expect(a.latest('voteRequest', 'c').requestId).toBe(old.requestId);
 
@@ -241,9 +221,7 @@ describe('Raft §5.2, leader election', () => {
   });
 
   it.each([3, 4])('a candidate of term 3 becomes a follower on AppendEntries from a leader of term %i', (term) => {
-    const a = new DrivenReplica({ term: 2 });
-    a.tick();
-    a.answer('b', 'preVote', true);
+    const a = drivenCandidate({ term: 2 });
     expect(a.status).toMatchObject({ role: 'candidate', term: 3 });
 
     a.append('c', { term, prev: [0, 0] });
@@ -252,16 +230,13 @@ describe('Raft §5.2, leader election', () => {
   });
 
   it('two leaders in one term violate an invariant', () => {
-    const a = new DrivenReplica();
-    a.becomeLeader();
+    const a = electedLeader();
 
     expect(() => a.append('b', { term: 1, prev: [0, 0] })).toThrow(/a term must have only one leader/);
   });
 
   it('a split vote ends in a new election of a higher term', () => {
-    const a = new DrivenReplica();
-    a.tick();
-    a.answer('b', 'preVote', true);
+    const a = drivenCandidate();
     a.answer('b', 'vote', false);
     a.answer('c', 'vote', false);
 
@@ -272,9 +247,7 @@ describe('Raft §5.2, leader election', () => {
   });
 
   it('a split vote between two replicas, with the third silent, is retried before an election timeout', () => {
-    const a = new DrivenReplica({ raft: { electionTimeoutMinMs: 60_000, electionTimeoutMaxMs: 90_000 } });
-    a.tick();
-    a.answer('b', 'preVote', true);
+    const a = drivenCandidate({ raft: { electionTimeoutMinMs: 60_000, electionTimeoutMaxMs: 90_000 } });
     a.answer('b', 'vote', false);
     const rejectedAt = a.now;
 
@@ -297,9 +270,7 @@ describe('Raft §5.2, leader election', () => {
   });
 
   it('a RequestVote request without a response is sent again', () => {
-    const a = new DrivenReplica();
-    a.tick();
-    a.answer('b', 'preVote', true);
+    const a = drivenCandidate();
     a.answer('b', 'vote', false);
 
     while (a.messages('voteRequest', 'c').length < 2 && a.now < 5000) a.tick();
@@ -311,8 +282,7 @@ describe('Raft §5.2, leader election', () => {
 
 describe('Raft §5.3, log replication', () => {
   it('a leader appends a command and sends it in parallel with its own disk write', () => {
-    const a = new DrivenReplica();
-    a.becomeLeader();
+    const a = electedLeader();
     a.confirmAppend('b');
     a.confirmAppend('c');
 
@@ -324,8 +294,7 @@ describe('Raft §5.3, log replication', () => {
   });
 
   it('an entry is committed once a majority has it', () => {
-    const a = new DrivenReplica({ voters: ['a', 'b', 'c', 'd', 'e'] });
-    a.becomeLeader();
+    const a = electedLeader({ voters: ['a', 'b', 'c', 'd', 'e'] });
 
     a.confirmAppend('b');
 
@@ -338,11 +307,7 @@ describe('Raft §5.3, log replication', () => {
   });
 
   it("the leader's own copy counts when it is durable, and not before", () => {
-    const a = new DrivenReplica({ instantDisk: false });
-    a.tick();
-    a.answer('b', 'preVote', true);
-    a.persistAll();
-    a.answer('b', 'vote', true);
+    const a = leaderWithHeldDisk();
 
     a.confirmAppend('b');
 
@@ -354,11 +319,7 @@ describe('Raft §5.3, log replication', () => {
   });
 
   it("two followers commit without the leader's disk (dissertation §10.2.1)", () => {
-    const a = new DrivenReplica({ instantDisk: false });
-    a.tick();
-    a.answer('b', 'preVote', true);
-    a.persistAll();
-    a.answer('b', 'vote', true);
+    const a = leaderWithHeldDisk();
 
     a.confirmAppend('b');
     a.confirmAppend('c');
@@ -367,8 +328,7 @@ describe('Raft §5.3, log replication', () => {
   });
 
   it('committing an entry commits all earlier entries, including those of earlier leaders', () => {
-    const a = new DrivenReplica({ log: [1, 2, 2] });
-    a.becomeLeader();
+    const a = electedLeader({ log: [1, 2, 2] });
 
     a.confirmAppend('b');
 
@@ -439,21 +399,8 @@ describe('Raft §5.3, log replication', () => {
 
   it('an append is acknowledged when its entries are durable', () => {
     const a = new DrivenReplica({ term: 1, instantDisk: false });
-    const entry = { index: toLogIndex(1), term: toTerm(1), kind: 'command', data: new Uint8Array(1) } as const;
 
-    a.give({
-      kind: 'message',
-      from: toReplicaId('b'),
-      message: {
-        kind: 'appendRequest',
-        requestId: 1,
-        term: toTerm(1),
-        prevLogIndex: toLogIndex(0),
-        prevLogTerm: toTerm(0),
-        entries: [entry],
-        commitIndex: toLogIndex(0),
-      },
-    });
+    a.receive('b', appendRequest({ requestId: 1, term: 1 }, logOf([1])));
 
     expect(a.messages('appendResponse')).toHaveLength(0);
 
@@ -464,48 +411,20 @@ describe('Raft §5.3, log replication', () => {
 
   it('a follower acknowledges entries that are already durable without waiting for later entries', () => {
     const a = new DrivenReplica({ log: [1, 1], instantDisk: false });
-    const later = { index: toLogIndex(3), term: toTerm(1), kind: 'command', data: new Uint8Array(1) } as const;
-    const request = {
-      kind: 'appendRequest',
-      term: toTerm(1),
-      prevLogIndex: toLogIndex(2),
-      prevLogTerm: toTerm(1),
-      commitIndex: toLogIndex(0),
-    } as const;
-    a.give({ kind: 'message', from: toReplicaId('b'), message: { ...request, requestId: 1, entries: [later] } });
+    a.receive('b', appendRequest({ requestId: 1, term: 1 }, logOf([1], 3), [2, 1]));
 
-    a.give({ kind: 'message', from: toReplicaId('b'), message: { ...request, requestId: 2, entries: [] } });
+    a.receive('b', appendRequest({ requestId: 2, term: 1 }, [], [2, 1]));
 
     expect(a.messages('appendResponse')).toMatchObject([{ requestId: 2, matchIndex: 2 }]);
   });
 
   it('a completed disk write of entries that were since overwritten does not mark their replacements as durable', () => {
     const a = new DrivenReplica({ term: 1, instantDisk: false });
-    const entry = (index: number, term: number) =>
-      ({ index: toLogIndex(index), term: toTerm(term), kind: 'command', data: new Uint8Array(1) }) as const;
-    const request = {
-      kind: 'appendRequest',
-      prevLogIndex: toLogIndex(0),
-      prevLogTerm: toTerm(0),
-      commitIndex: toLogIndex(0),
-    } as const;
-    const first = a.give({
-      kind: 'message',
-      from: toReplicaId('b'),
-      message: { ...request, requestId: 1, term: toTerm(1), entries: [entry(1, 1), entry(2, 1)] },
-    });
-    a.give({
-      kind: 'message',
-      from: toReplicaId('c'),
-      message: { ...request, requestId: 2, term: toTerm(2), entries: [entry(1, 2), entry(2, 2)] },
-    });
+    const first = a.give(messageFrom('b', appendRequest({ requestId: 1, term: 1 }, logOf([1, 1]))));
+    a.receive('c', appendRequest({ requestId: 2, term: 2 }, logOf([2, 2])));
 
     a.give({ kind: 'persisted', sequence: first.persist?.sequence ?? 0 });
-    const repeated = a.give({
-      kind: 'message',
-      from: toReplicaId('c'),
-      message: { ...request, requestId: 3, term: toTerm(2), entries: [entry(1, 2), entry(2, 2)] },
-    });
+    const repeated = a.give(messageFrom('c', appendRequest({ requestId: 3, term: 2 }, logOf([2, 2]))));
 
     expect(repeated.send).toEqual([]);
     expect(repeated.sendAfterPersist).toMatchObject([{ after: 2, message: { requestId: 3, matchIndex: 2 } }]);
@@ -513,17 +432,8 @@ describe('Raft §5.3, log replication', () => {
 
   it('a request whose entries are not contiguous is dropped', () => {
     const a = new DrivenReplica({ term: 1 });
-    const entry = { index: toLogIndex(7), term: toTerm(1), kind: 'command', data: new Uint8Array(1) } as const;
 
-    a.receive('b', {
-      kind: 'appendRequest',
-      requestId: 1,
-      term: toTerm(1),
-      prevLogIndex: toLogIndex(0),
-      prevLogTerm: toTerm(0),
-      entries: [entry],
-      commitIndex: toLogIndex(0),
-    });
+    a.receive('b', appendRequest({ requestId: 1, term: 1 }, logOf([1], 7)));
 
     expect(a.trace.at(-1)).toMatchObject({ kind: 'messageDropped', messageKind: 'appendRequest' });
     expect(a.status.lastLogIndex).toBe(0);
@@ -584,24 +494,11 @@ describe('Raft §5.4, safety', () => {
   it('§5.4.2, figure 8: an entry of an earlier term is not committed by counting replicas', () => {
     // Figure 8(c): replica a leads again, in term 4, and has replicated its entry 2 of term 2 to a majority. As in
     // 8(d), that entry could still be overwritten.
-    const a = new DrivenReplica({ voters: ['a', 'b', 'c', 'd', 'e'], term: 3, log: [1, 2] });
-    a.becomeLeader();
+    const a = electedLeader({ voters: ['a', 'b', 'c', 'd', 'e'], term: 3, log: [1, 2] });
     const { requestId } = a.latest('appendRequest', 'b');
-    a.receive('b', {
-      kind: 'appendResponse',
-      requestId,
-      term: toTerm(4),
-      matchIndex: toLogIndex(2),
-      conflict: undefined,
-    });
+    a.receive('b', appendSuccess({ requestId, term: 4 }, 2));
     const toC = a.latest('appendRequest', 'c');
-    a.receive('c', {
-      kind: 'appendResponse',
-      requestId: toC.requestId,
-      term: toTerm(4),
-      matchIndex: toLogIndex(2),
-      conflict: undefined,
-    });
+    a.receive('c', appendSuccess({ requestId: toC.requestId, term: 4 }, 2));
 
     expect(a.status.commitIndex).toBe(0);
 
@@ -613,8 +510,7 @@ describe('Raft §5.4, safety', () => {
   });
 
   it('§5.4.2: a leader never truncates its log', () => {
-    const a = new DrivenReplica({ log: [1, 1] });
-    a.becomeLeader();
+    const a = electedLeader({ log: [1, 1] });
 
     a.propose('x', 'y');
     a.tick();
@@ -626,40 +522,26 @@ describe('Raft §5.4, safety', () => {
 
 describe('Raft §5.5, lost and duplicated messages', () => {
   it('an AppendEntries request without a response is followed by a probe, and is resent if it was lost', () => {
-    const a = new DrivenReplica({ raft: { retransmitAfterMs: 250 } });
-    a.becomeLeader();
+    const a = electedLeader({ raft: { retransmitAfterMs: 250 } });
     const lost = a.latest('appendRequest', 'b');
 
     while (a.latest('appendRequest', 'b') === lost && a.now < 10_000) a.tick();
     const probe = a.latest('appendRequest', 'b');
-    a.receive('b', {
-      kind: 'appendResponse',
-      requestId: probe.requestId,
-      term: probe.term,
-      matchIndex: undefined,
-      conflict: { index: toLogIndex(1), term: undefined },
-    });
+    a.receive('b', appendConflict(probe, { index: 1 }));
 
     expect(probe).toMatchObject({ prevLogIndex: 1, entries: [] });
     expect(a.latest('appendRequest', 'b')).toMatchObject({ prevLogIndex: 0, entries: [{ index: 1, kind: 'noop' }] });
   });
 
   it("an AppendEntries request that is only waiting for the follower's slow disk is not sent twice", () => {
-    const a = new DrivenReplica({ raft: { retransmitAfterMs: 250 } });
-    a.becomeLeader();
+    const a = electedLeader({ raft: { retransmitAfterMs: 250 } });
     const slow = a.latest('appendRequest', 'b');
     for (let tick = 0; tick < 30; tick += 1) {
       a.tick();
       a.confirmHeartbeat('c');
     }
 
-    a.receive('b', {
-      kind: 'appendResponse',
-      requestId: slow.requestId,
-      term: slow.term,
-      matchIndex: toLogIndex(1),
-      conflict: undefined,
-    });
+    a.receive('b', appendSuccess(slow, 1));
 
     expect(a.messages('appendRequest', 'b').filter((request) => request.entries.length > 0)).toHaveLength(1);
     expect(a.status.commitIndex).toBe(1);
@@ -686,8 +568,7 @@ describe('Raft §8, client interaction', () => {
   });
 
   it('a read waits for the no-op entry of the term, and then for a quorum that confirms leadership', () => {
-    const a = new DrivenReplica({ log: [1] });
-    a.becomeLeader();
+    const a = electedLeader({ log: [1] });
     a.give({ kind: 'readIndex', id: 70 });
     a.tick();
     a.confirmHeartbeat('b');

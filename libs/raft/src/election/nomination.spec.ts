@@ -1,8 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { toLogIndex, toReplicaId, toTerm } from '../ids.js';
+import { toReplicaId, toTerm } from '../ids.js';
 import { nextDeadline } from '../raft.js';
 import { DrivenReplica } from '../testing/driven-replica.js';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
+import { electedLeader } from '../testing/driven-roles.js';
 
 const believed = 200;
 
@@ -48,8 +49,7 @@ describe("the forgetLeader input (a client's report that the leader has failed)"
   });
 
   it('is ignored by the leader itself', () => {
-    const a = new DrivenReplica();
-    a.becomeLeader();
+    const a = electedLeader();
     a.wait(400);
 
     a.give({ kind: 'forgetLeader', observedTerm: toTerm(1) });
@@ -202,14 +202,7 @@ describe('the peerGone input (a hint that the process of a peer has exited)', ()
 
   it('about the candidate that the replica voted for moves its own election earlier only once, even if repeated', () => {
     const a = new DrivenReplica({ term: 3 });
-    a.receive('c', {
-      kind: 'voteRequest',
-      requestId: 1,
-      term: toTerm(4),
-      lastLogIndex: toLogIndex(0),
-      lastLogTerm: toTerm(0),
-      leadershipTransfer: false,
-    });
+    a.vote('c', { term: 4, last: [0, 0] });
     a.give({ kind: 'peerGone', peer: toReplicaId('c') });
     a.wait(1000);
     a.tick();

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { toReplicaId } from '../ids.js';
 import { DrivenReplica } from '../testing/driven-replica.js';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
+import { electedLeader } from '../testing/driven-roles.js';
 
 /** Tests the PreVote phase (Raft dissertation §9.6) and leader stickiness (§4.2.3). */
 describe('a replica that requests pre-votes', () => {
@@ -125,8 +126,7 @@ describe('a replica that receives a PreVote request', () => {
   });
 
   it('rejects the request if it is a leader in contact with a quorum', () => {
-    const a = new DrivenReplica();
-    a.becomeLeader();
+    const a = electedLeader();
 
     expect(a.preVote('c', { term: 2, last: [9, 9] })).toBe(false);
   });

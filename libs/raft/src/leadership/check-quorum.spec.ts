@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import { DrivenReplica } from '../testing/driven-replica.js';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
+import { electedLeader } from '../testing/driven-roles.js';
+import { messageFrom } from '../testing/messages.js';
 
 /** Dissertation §6.2: a leader that reaches no quorum steps down, so that its clients look for another. */
 describe('CheckQuorum', () => {
   it('a leader without contact with a quorum for an election timeout steps down in the same term', () => {
-    const a = new DrivenReplica({ raft: { electionTimeoutMaxMs: 1000 } });
-    a.becomeLeader();
+    const a = electedLeader({ raft: { electionTimeoutMaxMs: 1000 } });
     const start = a.now;
 
     while (a.status.role === 'leader' && a.now < 10_000) a.tick();
@@ -17,8 +17,7 @@ describe('CheckQuorum', () => {
   });
 
   it('responses from a quorum keep a leader in place, but responses from a minority do not', () => {
-    const a = new DrivenReplica({ voters: ['a', 'b', 'c', 'd', 'e'] });
-    a.becomeLeader();
+    const a = electedLeader({ voters: ['a', 'b', 'c', 'd', 'e'] });
 
     while (a.now < 5000) {
       a.tick();
@@ -35,8 +34,7 @@ describe('CheckQuorum', () => {
   });
 
   it('a leader that resumes after a long pause steps down before it does anything else', () => {
-    const a = new DrivenReplica();
-    a.becomeLeader();
+    const a = electedLeader();
     a.confirmAppend('b');
 
     a.wait(5000);
@@ -165,11 +163,8 @@ describe('CheckQuorum', () => {
     cluster.network.cut('r3', 'r1');
     cluster.network.cut('r3', 'r2');
     // r3 is the target of a leadership transfer, but its RequestVote messages are lost.
-    cluster.give('r3', {
-      kind: 'message',
-      from: cluster.replica('r1').id,
-      message: { kind: 'timeoutNowRequest', requestId: 9_999, term: cluster.replica('r3').status.term },
-    });
+    const { term } = cluster.replica('r3').status;
+    cluster.give('r3', messageFrom('r1', { kind: 'timeoutNowRequest', requestId: 9_999, term }));
     cluster.runFor(1000);
     expect(cluster.replica('r3').status.term).toBe(2);
 

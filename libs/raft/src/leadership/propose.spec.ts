@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { DrivenReplica } from '../testing/driven-replica.js';
 import { bytesOf } from '../testing/text-bytes.js';
+import { drivenLeader, electedLeader } from '../testing/driven-roles.js';
 
 describe('a proposal', () => {
   it('on a follower is rejected, and reports the known leader', () => {
@@ -11,9 +12,7 @@ describe('a proposal', () => {
   });
 
   it('with many commands produces consecutive indexes, one persist batch and one request per follower', () => {
-    const a = new DrivenReplica();
-    a.becomeLeader();
-    for (const peer of ['b', 'c']) a.confirmAppend(peer);
+    const a = drivenLeader();
 
     const effects = a.propose('x', 'y', 'z');
 
@@ -23,9 +22,7 @@ describe('a proposal', () => {
   });
 
   it('beyond maxUncommittedBytes is rejected until an entry is committed', () => {
-    const a = new DrivenReplica({ raft: { maxUncommittedBytes: 1024 } });
-    a.becomeLeader();
-    for (const peer of ['b', 'c']) a.confirmAppend(peer);
+    const a = drivenLeader({ raft: { maxUncommittedBytes: 1024 } });
     const proposal = (id: number) => ({ id, data: new Uint8Array(500) });
 
     const effects = a.give({ kind: 'propose', proposals: [proposal(1), proposal(2), proposal(3)] });
@@ -39,8 +36,7 @@ describe('a proposal', () => {
   });
 
   it('with one command larger than the limit is accepted when nothing else is uncommitted', () => {
-    const a = new DrivenReplica({ raft: { maxUncommittedBytes: 1024 } });
-    a.becomeLeader();
+    const a = electedLeader({ raft: { maxUncommittedBytes: 1024 } });
     const proposals = [
       { id: 1, data: new Uint8Array(5000) },
       { id: 2, data: bytesOf('x') },
@@ -53,8 +49,7 @@ describe('a proposal', () => {
   });
 
   it('is rejected while uncommitted entries of earlier leaders exceed maxUncommittedBytes', () => {
-    const a = new DrivenReplica({ log: Array.from({ length: 400 }, () => 1), raft: { maxUncommittedBytes: 1024 } });
-    a.becomeLeader();
+    const a = electedLeader({ log: Array.from({ length: 400 }, () => 1), raft: { maxUncommittedBytes: 1024 } });
 
     expect(a.propose('x').rejected).toMatchObject([{ reason: 'backpressure' }]);
 

@@ -1,12 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import { toReplicaId, toTerm } from '../ids.js';
-import { DrivenReplica } from '../testing/driven-replica.js';
+import { DrivenReplica, type DrivenOptions } from '../testing/driven-replica.js';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
+import { drivenLeader, electedLeader } from '../testing/driven-roles.js';
 
-function leader(options: ConstructorParameters<typeof DrivenReplica>[0] = {}): DrivenReplica {
-  const a = new DrivenReplica(options);
-  a.becomeLeader();
-  for (const peer of a.peers) a.confirmAppend(peer);
+function leader(options: DrivenOptions = {}): DrivenReplica {
+  const a = drivenLeader(options);
   for (const peer of a.peers) if (a.messages('heartbeatRequest', peer).length > 0) a.confirmHeartbeat(peer);
   return a;
 }
@@ -166,8 +165,7 @@ describe('the leader lease', () => {
   });
 
   it('does not exist before a quorum has confirmed anything', () => {
-    const a = new DrivenReplica({ voters: ['a', 'b', 'c', 'd', 'e'] });
-    a.becomeLeader();
+    const a = electedLeader({ voters: ['a', 'b', 'c', 'd', 'e'] });
     a.confirmAppend('b');
 
     expect(a.status.leaseUntil).toBe(0);

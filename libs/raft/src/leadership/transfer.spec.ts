@@ -2,18 +2,12 @@ import { describe, expect, it } from '@jest/globals';
 import { toLogIndex, toReplicaId, toTerm } from '../ids.js';
 import { DrivenReplica } from '../testing/driven-replica.js';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
-
-function leader(options: ConstructorParameters<typeof DrivenReplica>[0] = {}): DrivenReplica {
-  const a = new DrivenReplica(options);
-  a.becomeLeader();
-  for (const peer of a.peers) a.confirmAppend(peer);
-  return a;
-}
+import { drivenLeader } from '../testing/driven-roles.js';
 
 /** Leadership transfer is specified in §3.10 of the Raft dissertation. */
 describe('leadership transfer', () => {
   it('immediately sends TimeoutNow to a target that has the whole log', () => {
-    const a = leader();
+    const a = drivenLeader();
 
     const effects = a.give({ kind: 'transferLeadership', target: toReplicaId('c') });
 
@@ -22,7 +16,7 @@ describe('leadership transfer', () => {
   });
 
   it('waits until the target has the whole log', () => {
-    const a = leader();
+    const a = drivenLeader();
     a.propose('x');
 
     a.give({ kind: 'transferLeadership', target: toReplicaId('c') });
@@ -33,7 +27,7 @@ describe('leadership transfer', () => {
   });
 
   it('without a target chooses the highest-priority voter that has all committed entries', () => {
-    const a = leader({ voters: ['a', 'b', 'c', 'd', 'e'] });
+    const a = drivenLeader({ voters: ['a', 'b', 'c', 'd', 'e'] });
     a.propose('x');
     for (const peer of ['c', 'd', 'e']) a.confirmAppend(peer);
 
@@ -46,7 +40,7 @@ describe('leadership transfer', () => {
     ['the current leader', 'a', 'this replica is already the leader'],
     ['a non-member', 'z', 'it is not a voter of this group'],
   ])('to %s is rejected', (_name, target, why) => {
-    const a = leader();
+    const a = drivenLeader();
 
     a.give({ kind: 'transferLeadership', target: toReplicaId(target) });
 
@@ -55,7 +49,7 @@ describe('leadership transfer', () => {
   });
 
   it('rejects proposals, and accepts them again when it is aborted after an election timeout', () => {
-    const a = leader({ raft: { electionTimeoutMaxMs: 1000 } });
+    const a = drivenLeader({ raft: { electionTimeoutMaxMs: 1000 } });
     a.give({ kind: 'transferLeadership', target: toReplicaId('c') });
     expect(a.propose('x').rejected).toEqual([{ id: 1, reason: 'transferring', leader: 'a', term: 1 }]);
 
@@ -71,7 +65,7 @@ describe('leadership transfer', () => {
   });
 
   it('is aborted immediately when the process of the target exits', () => {
-    const a = leader();
+    const a = drivenLeader();
     a.give({ kind: 'transferLeadership', target: toReplicaId('c') });
 
     a.give({ kind: 'peerGone', peer: toReplicaId('c') });
@@ -132,7 +126,7 @@ describe('leadership transfer', () => {
 
 describe('stepDown', () => {
   it('makes the leader a follower in the same step, and sends TimeoutNow to the follower with the longest log', () => {
-    const a = leader();
+    const a = drivenLeader();
     a.propose('x');
     a.confirmAppend('b');
     a.propose('y');
@@ -153,7 +147,7 @@ describe('stepDown', () => {
   ])(
     'picks the follower with the longest log as successor, not the highest priority, when the last entry %s',
     (_, voters) => {
-      const a = leader({ voters });
+      const a = drivenLeader({ voters });
       a.propose('x');
       a.confirmAppend('c');
 
@@ -165,7 +159,7 @@ describe('stepDown', () => {
   );
 
   it("delays the former leader's next campaign, so that the other replicas campaign first", () => {
-    const a = leader({ raft: { electionTimeoutMaxMs: 1000 } });
+    const a = drivenLeader({ raft: { electionTimeoutMaxMs: 1000 } });
     const start = a.now;
 
     a.give({ kind: 'stepDown', reason: 'disk full' });
@@ -175,7 +169,7 @@ describe('stepDown', () => {
   });
 
   it('fails the pending reads, and rejects proposals', () => {
-    const a = leader();
+    const a = drivenLeader();
     a.give({ kind: 'readIndex', id: 5 });
 
     const effects = a.give({ kind: 'stepDown', reason: 'disk full' });

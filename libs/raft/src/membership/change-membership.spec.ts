@@ -1,9 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import type { MembershipChange } from '../configuration.js';
 import { toReplicaId, type ReplicaId } from '../ids.js';
-import { configurationEntry, DrivenReplica, type DrivenOptions } from '../testing/driven-replica.js';
+import { configurationEntry, DrivenReplica } from '../testing/driven-replica.js';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
 import { fastDisk } from '../testing/simulated-disk.js';
+import { drivenLeader, electedLeader } from '../testing/driven-roles.js';
 
 const addLearner = (member: string, priority = 1): MembershipChange => ({
   kind: 'addLearner',
@@ -15,16 +16,6 @@ const change = (kind: 'promote' | 'demote' | 'remove', member: string): Membersh
   kind,
   member: toReplicaId(member),
 });
-
-/**
- * Returns replica a as the leader of term 1. Followers b and c have acknowledged its first entry, which is committed.
- */
-function leader(options: DrivenOptions = {}): DrivenReplica {
-  const a = new DrivenReplica(options);
-  a.becomeLeader();
-  for (const peer of a.peers) a.confirmAppend(peer);
-  return a;
-}
 
 /** Retries the change until the leader accepts it. */
 function changeUntilDone(cluster: SimulatedCluster, wanted: MembershipChange): void {
@@ -50,7 +41,7 @@ function addVoter(cluster: SimulatedCluster, member: string, priority = 1): void
 
 describe('a membership change', () => {
   it('takes effect as soon as it is in the log, and is pending until it is committed', () => {
-    const a = leader();
+    const a = drivenLeader();
 
     const effects = a.changeMembership(change('remove', 'c'));
     expect(effects.accepted).toEqual([{ id: 1, index: 2, term: 1 }]);
@@ -62,7 +53,7 @@ describe('a membership change', () => {
   });
 
   it('is committed by a majority of the new configuration, not of the old configuration', () => {
-    const a = leader({ voters: ['a', 'b', 'c', 'd'] });
+    const a = drivenLeader({ voters: ['a', 'b', 'c', 'd'] });
 
     a.changeMembership(change('remove', 'd'));
     a.confirmAppend('b');
@@ -113,7 +104,7 @@ describe('a membership change', () => {
     ['removes a non-member', change('remove', 'x'), 'x is not a member of this group'],
     ['adds an invalid priority', addLearner('x', 1001), 'a priority must be an integer from 0 to 1000, got 1001'],
   ])('that %s is rejected with the reason', (_name, wanted, why) => {
-    const a = leader();
+    const a = drivenLeader();
 
     const { rejected } = a.changeMembership(wanted);
 
@@ -122,7 +113,7 @@ describe('a membership change', () => {
   });
 
   it.each(['remove', 'demote'] as const)('that would %s the last voter is rejected', (kind) => {
-    const a = leader({ voters: ['a'] });
+    const a = drivenLeader({ voters: ['a'] });
 
     const { rejected } = a.changeMembership(change(kind, 'a'));
 
@@ -133,13 +124,13 @@ describe('a membership change', () => {
     const b = new DrivenReplica();
     expect(b.changeMembership(change('remove', 'c')).rejected).toMatchObject([{ reason: 'notLeader' }]);
 
-    const a = leader();
+    const a = drivenLeader();
     a.give({ kind: 'transferLeadership', target: toReplicaId('b') });
     expect(a.changeMembership(change('remove', 'c')).rejected).toMatchObject([{ reason: 'transferring' }]);
   });
 
   it('counts towards maxUncommittedBytes until it is committed', () => {
-    const a = leader({ raft: { maxUncommittedBytes: 1024 } });
+    const a = drivenLeader({ raft: { maxUncommittedBytes: 1024 } });
     const large = { id: 9, data: new Uint8Array(1000) };
 
     a.changeMembership(change('remove', 'c'));
@@ -152,7 +143,7 @@ describe('a membership change', () => {
 
 describe('a membership change that the resulting group could not commit', () => {
   it('is rejected unless a majority of the remaining voters is in contact', () => {
-    const a = leader({ voters: ['a', 'b', 'c', 'd'] });
+    const a = drivenLeader({ voters: ['a', 'b', 'c', 'd'] });
     for (const peer of ['c', 'd']) a.give({ kind: 'peerGone', peer: toReplicaId(peer) });
 
     expect(a.changeMembership(change('remove', 'b')).rejected).toMatchObject([
@@ -189,7 +180,7 @@ describe('a membership change that the resulting group could not commit', () => 
 
 describe('only one membership change at a time', () => {
   it('a second change is rejected until the first is committed', () => {
-    const a = leader({ voters: ['a', 'b', 'c', 'd', 'e'] });
+    const a = drivenLeader({ voters: ['a', 'b', 'c', 'd', 'e'] });
     a.changeMembership(change('remove', 'e'));
 
     expect(a.changeMembership(change('remove', 'd')).rejected).toMatchObject([
@@ -201,8 +192,7 @@ describe('only one membership change at a time', () => {
   });
 
   it('a leader makes no membership change before it has committed an entry of its own term', () => {
-    const a = new DrivenReplica();
-    a.becomeLeader();
+    const a = electedLeader();
 
     expect(a.changeMembership(change('remove', 'c')).rejected).toMatchObject([
       { reason: 'notCommittedInTerm', why: 'no entry of term 1 is committed yet' },
@@ -260,7 +250,7 @@ describe('only one membership change at a time', () => {
 
 describe('removing a member', () => {
   it('a leader that removes itself leads until the removal commits, without counting itself, and then steps down', () => {
-    const a = leader();
+    const a = drivenLeader();
 
     a.changeMembership(change('remove', 'a'));
     a.confirmAppend('b');
@@ -414,7 +404,7 @@ describe('adding members', () => {
 
 describe('the membership configuration in a snapshot', () => {
   it("is the configuration at the snapshot's index, not the latest configuration", () => {
-    const a = leader();
+    const a = drivenLeader();
     a.changeMembership(change('demote', 'c'));
     a.confirmAppend('b');
     a.propose('x');
@@ -431,7 +421,7 @@ describe('the membership configuration in a snapshot', () => {
   });
 
   it('is absent until the first membership change, so that the configured voters still apply', () => {
-    const a = leader();
+    const a = drivenLeader();
 
     const effects = a.give({ kind: 'snapshotTaken', index: a.status.commitIndex, data: new Uint8Array(1) });
 

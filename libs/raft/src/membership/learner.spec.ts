@@ -3,6 +3,7 @@ import type { Member } from '../configuration.js';
 import { toReplicaId, toTerm } from '../ids.js';
 import { configurationEntry, DrivenReplica, type DrivenOptions } from '../testing/driven-replica.js';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
+import { drivenCandidate, electedLeader } from '../testing/driven-roles.js';
 
 const learner = (id: string): Pick<Member, 'id' | 'kind'> => ({ id: toReplicaId(id), kind: 'learner' });
 const voter = (id: string): Pick<Member, 'id'> => ({ id: toReplicaId(id) });
@@ -13,8 +14,7 @@ const group = (...learners: readonly string[]) =>
  * Returns replica a as the leader of term 2. The voters b and c and the learner d have acknowledged all its entries.
  */
 function leader(options: DrivenOptions = {}): DrivenReplica {
-  const a = new DrivenReplica({ log: [group('d')], ...options });
-  a.becomeLeader();
+  const a = electedLeader({ log: [group('d')], ...options });
   for (const peer of ['b', 'c', 'd']) a.confirmAppend(peer);
   return a;
 }
@@ -129,9 +129,7 @@ describe('a learner', () => {
   });
 
   it('receives no RequestVote request, and its vote does not count', () => {
-    const a = new DrivenReplica({ log: [group('d')] });
-    a.tick();
-    a.answer('b', 'preVote', true);
+    const a = drivenCandidate({ log: [group('d')] });
     expect(a.status.role).toBe('candidate');
     expect([...a.messages('preVoteRequest', 'd'), ...a.messages('voteRequest', 'd')]).toEqual([]);
 
@@ -169,8 +167,7 @@ describe('promoting a learner to voter', () => {
   });
 
   it('is rejected for a learner that has never responded', () => {
-    const a = new DrivenReplica({ log: [group('d')] });
-    a.becomeLeader();
+    const a = electedLeader({ log: [group('d')] });
     a.confirmAppend('b');
 
     expect(a.changeMembership(promoteD).rejected).toMatchObject([

@@ -3,6 +3,8 @@ import type { Member } from '../configuration.js';
 import { toLogIndex, toReplicaId, toTerm } from '../ids.js';
 import { configurationEntry, DrivenReplica } from '../testing/driven-replica.js';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
+import { appendSuccess } from '../testing/messages.js';
+import { drivenLeader, electedLeader } from '../testing/driven-roles.js';
 
 const member = (id: string, about: Partial<Member> = {}): Pick<Member, 'id'> & Partial<Member> => ({
   id: toReplicaId(id),
@@ -61,9 +63,7 @@ describe('a replica that has lost its log store', () => {
   });
 
   it('is traced by the leader once as a lost store, and not as a disk that was rolled back', () => {
-    const a = new DrivenReplica();
-    a.becomeLeader();
-    for (const peer of a.peers) a.confirmAppend(peer);
+    const a = drivenLeader();
     a.propose('p');
     const { requestId, term } = a.latest('appendRequest', 'b');
 
@@ -122,8 +122,7 @@ describe('a replica that has lost its log store', () => {
 describe('when a replica has lost its log store', () => {
   /** Replica a leads term 1. b responds from store 1, which is not the store in the configuration. */
   function leader(): DrivenReplica {
-    const a = new DrivenReplica();
-    a.becomeLeader();
+    const a = electedLeader();
     a.confirmAppend('c');
     a.wait(100);
     a.give({ kind: 'tick' });
@@ -156,8 +155,7 @@ describe('when a replica has lost its log store', () => {
   });
 
   it("that replica's acknowledgements neither commit the first entry of a term nor count for CheckQuorum", () => {
-    const a = new DrivenReplica();
-    a.becomeLeader();
+    const a = electedLeader();
 
     a.confirmAppend('b', 1);
     expect(a.status).toMatchObject({ commitIndex: 0, voters: ['a', 'b', 'c'] });
@@ -229,13 +227,7 @@ describe('when a replica has lost its log store', () => {
     const late = a.latest('appendRequest', 'b');
     a.confirmHeartbeat('b', 1);
 
-    a.receive('b', {
-      kind: 'appendResponse',
-      requestId: late.requestId,
-      term: late.term,
-      matchIndex: toLogIndex(1),
-      conflict: undefined,
-    });
+    a.receive('b', appendSuccess(late, 1));
 
     expect(JSON.stringify(a.trace.at(-1))).toMatch(/messageDropped.*responding store may have been replaced/);
     expect(a.status.learners).toEqual(['b']);

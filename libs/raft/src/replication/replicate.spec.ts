@@ -1,16 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { toLogIndex, toReplicaId, toTerm } from '../ids.js';
+import { toReplicaId } from '../ids.js';
 import { progressOf } from '../raft.js';
 import { DrivenReplica } from '../testing/driven-replica.js';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
-
-function leader(options: ConstructorParameters<typeof DrivenReplica>[0] = {}): DrivenReplica {
-  const a = new DrivenReplica(options);
-  a.becomeLeader();
-  for (const peer of a.peers) a.confirmAppend(peer);
-  return a;
-}
+import { appendConflict, appendSuccess } from '../testing/messages.js';
+import { drivenLeader, electedLeader } from '../testing/driven-roles.js';
 
 function conflictFrom(
   a: DrivenReplica,
@@ -18,19 +13,12 @@ function conflictFrom(
   requestId: number,
   conflict: { index: number; term?: number },
 ): void {
-  const { index, term } = conflict;
-  a.receive(peer, {
-    kind: 'appendResponse',
-    requestId,
-    term: a.status.term,
-    matchIndex: undefined,
-    conflict: { index: toLogIndex(index), term: term === undefined ? undefined : toTerm(term) },
-  });
+  a.receive(peer, appendConflict({ requestId, term: a.status.term }, conflict));
 }
 
 describe("the leader's replication pipeline to a follower", () => {
   it('has at most two requests in flight, and batches the entries that are proposed meanwhile', () => {
-    const a = leader({ raft: { maxInflightBatches: 2 } });
+    const a = drivenLeader({ raft: { maxInflightBatches: 2 } });
     const before = a.messages('appendRequest', 'b').length;
 
     for (const text of ['p', 'q', 'r', 's']) a.propose(text);
@@ -42,7 +30,7 @@ describe("the leader's replication pipeline to a follower", () => {
   });
 
   it('limits batches by entries and by bytes, and sends an oversized entry alone', () => {
-    const a = leader({ raft: { maxBatchBytes: 1024, maxBatchEntries: 3, maxInflightBatches: 64 } });
+    const a = drivenLeader({ raft: { maxBatchBytes: 1024, maxBatchEntries: 3, maxInflightBatches: 64 } });
     const sizes = [1, 1, 1, 1, 600, 600, 9000, 1];
     const proposals = sizes.map((size, offset) => ({ id: offset, data: new Uint8Array(size) }));
     const before = a.messages('appendRequest', 'b').length;
@@ -57,8 +45,7 @@ describe("the leader's replication pipeline to a follower", () => {
   });
 
   it('probes with one request at a time until the logs are known to agree', () => {
-    const a = new DrivenReplica({ log: [1, 1, 1] });
-    a.becomeLeader();
+    const a = electedLeader({ log: [1, 1, 1] });
 
     for (const text of ['p', 'q', 'r']) a.propose(text);
 
@@ -68,18 +55,11 @@ describe("the leader's replication pipeline to a follower", () => {
   });
 
   it('keeps probing while a response is missing, even if there are no entries to send', () => {
-    const a = new DrivenReplica({ raft: { electionTimeoutMinMs: 60_000, electionTimeoutMaxMs: 90_000 } });
-    a.becomeLeader();
+    const a = electedLeader({ raft: { electionTimeoutMinMs: 60_000, electionTimeoutMaxMs: 90_000 } });
     const first = a.latest('appendRequest', 'b');
     const requestCount = (): number => a.messages('appendRequest', 'b').length;
     while (requestCount() < 2) a.tick();
-    a.receive('b', {
-      kind: 'appendResponse',
-      requestId: first.requestId,
-      term: first.term,
-      matchIndex: toLogIndex(1),
-      conflict: undefined,
-    });
+    a.receive('b', appendSuccess(first, 1));
 
     for (let ticks = 0; requestCount() < 3 && ticks < 100; ticks += 1) a.tick();
     expect(requestCount()).toBe(3);
@@ -89,7 +69,7 @@ describe("the leader's replication pipeline to a follower", () => {
   });
 
   it('resends only the request that arrived out of order, after the response to the earlier request', () => {
-    const a = leader({ raft: { maxInflightBatches: 2 } });
+    const a = drivenLeader({ raft: { maxInflightBatches: 2 } });
     a.propose('p');
     const first = a.latest('appendRequest', 'b');
     a.propose('q');
@@ -99,49 +79,31 @@ describe("the leader's replication pipeline to a follower", () => {
     conflictFrom(a, 'b', second.requestId, { index: 2 });
     expect(a.messages('appendRequest', 'b')).toHaveLength(sent);
 
-    a.receive('b', {
-      kind: 'appendResponse',
-      requestId: first.requestId,
-      term: toTerm(1),
-      matchIndex: toLogIndex(2),
-      conflict: undefined,
-    });
+    a.receive('b', appendSuccess({ requestId: first.requestId, term: 1 }, 2));
 
     expect(a.messages('appendRequest', 'b')).toHaveLength(sent + 1);
     expect(a.latest('appendRequest', 'b').entries.map((entry) => entry.index)).toEqual([3]);
   });
 
   it('ignores a response from an earlier term in which the same replica was the leader', () => {
-    const a = leader();
+    const a = drivenLeader();
     a.propose('p');
     const old = a.latest('appendRequest', 'b');
     a.heartbeat('c', { term: 5 });
     a.wait(2000);
     a.becomeLeader();
 
-    a.receive('b', {
-      kind: 'appendResponse',
-      requestId: old.requestId,
-      term: toTerm(1),
-      matchIndex: toLogIndex(2),
-      conflict: undefined,
-    });
+    a.receive('b', appendSuccess({ requestId: old.requestId, term: 1 }, 2));
 
     expect(progressOf(a.raft).map(({ matchIndex }) => matchIndex)).toEqual([0, 0]);
     expect(a.trace.at(-1)).toMatchObject({ kind: 'messageDropped', messageKind: 'appendResponse' });
   });
 
   it('ignores a duplicated response', () => {
-    const a = leader();
+    const a = drivenLeader();
     a.propose('p');
     const { requestId } = a.latest('appendRequest', 'b');
-    const reply = {
-      kind: 'appendResponse',
-      requestId,
-      term: toTerm(1),
-      matchIndex: toLogIndex(2),
-      conflict: undefined,
-    } as const;
+    const reply = appendSuccess({ requestId, term: 1 }, 2);
     a.receive('b', reply);
     const sent = a.sent.length;
 
@@ -152,23 +114,15 @@ describe("the leader's replication pipeline to a follower", () => {
   });
 
   it('throws an invariant violation for a matchIndex beyond the end of the log', () => {
-    const a = leader();
+    const a = drivenLeader();
     a.propose('p');
     const { requestId } = a.latest('appendRequest', 'b');
 
-    expect(() =>
-      a.receive('b', {
-        kind: 'appendResponse',
-        requestId,
-        term: toTerm(1),
-        matchIndex: toLogIndex(9),
-        conflict: undefined,
-      }),
-    ).toThrow(/cannot match entry 9/);
+    expect(() => a.receive('b', appendSuccess({ requestId, term: 1 }, 9))).toThrow(/cannot match entry 9/);
   });
 
   it('detects a follower whose disk was replaced, and sends it the whole log again', () => {
-    const a = leader();
+    const a = drivenLeader();
     a.propose('p');
     const { requestId } = a.latest('appendRequest', 'b');
 
@@ -179,7 +133,7 @@ describe("the leader's replication pipeline to a follower", () => {
   });
 
   it('immediately probes which in-flight requests arrived when the process of a follower exits', () => {
-    const a = leader();
+    const a = drivenLeader();
     a.propose('p');
 
     a.give({ kind: 'peerGone', peer: toReplicaId('b') });
@@ -188,7 +142,7 @@ describe("the leader's replication pipeline to a follower", () => {
   });
 
   it('waits for the retransmission timeout while the follower keeps refusing connections', () => {
-    const a = leader();
+    const a = drivenLeader();
     a.propose('p');
     a.give({ kind: 'peerGone', peer: toReplicaId('b') });
     const sent = a.sent.length;
@@ -204,7 +158,7 @@ describe("the leader's replication pipeline to a follower", () => {
   });
 
   it('still treats a follower as caught up if it exits with no request in flight', () => {
-    const a = leader();
+    const a = drivenLeader();
     const sent = a.sent.length;
 
     a.give({ kind: 'peerGone', peer: toReplicaId('b') });
@@ -217,7 +171,7 @@ describe("the leader's replication pipeline to a follower", () => {
     ['sends one probe and nothing more if the follower still has the entries that it acknowledged', undefined],
     ['detects a rolled-back disk even without new writes, and resends the log', 1],
   ])('when the follower reconnects, %s', (_name, conflictIndex) => {
-    const a = leader();
+    const a = drivenLeader();
     a.give({ kind: 'peerGone', peer: toReplicaId('b') });
     a.wait(50);
     a.confirmHeartbeat('b');
@@ -244,8 +198,7 @@ describe('the conflict hint in a rejected AppendEntries response', () => {
     ['points to the first entry of an older term that the leader lacks', { index: 4, term: 2 }, 4],
     ['points to the first entry of a newer term that the leader lacks', { index: 8, term: 7 }, 8],
   ])('%s', (_name, conflict, nextIndex) => {
-    const a = new DrivenReplica({ term: 7, log: leaderLog });
-    a.becomeLeader();
+    const a = electedLeader({ term: 7, log: leaderLog });
 
     conflictFrom(a, 'b', a.latest('appendRequest', 'b').requestId, conflict);
 
@@ -289,7 +242,7 @@ describe('the conflict hint in a rejected AppendEntries response', () => {
 
 describe("the leader's commit index", () => {
   it('is sent with the next AppendEntries request', () => {
-    const a = leader({ raft: { commitNoticeDelayMs: 4 } });
+    const a = drivenLeader({ raft: { commitNoticeDelayMs: 4 } });
     a.propose('p');
     a.confirmAppend('b');
 
@@ -300,7 +253,7 @@ describe("the leader's commit index", () => {
   });
 
   it('is sent once in an early heartbeat after a short delay if no AppendEntries request carries it', () => {
-    const a = leader({ raft: { commitNoticeDelayMs: 4 } });
+    const a = drivenLeader({ raft: { commitNoticeDelayMs: 4 } });
     const start = a.now;
     for (const peer of a.peers) a.confirmAppend(peer);
 
@@ -313,7 +266,7 @@ describe("the leader's commit index", () => {
   });
 
   it('is not sent repeatedly to an unresponsive follower, which gets it with the next heartbeat', () => {
-    const a = leader();
+    const a = drivenLeader();
     for (const peer of a.peers) a.confirmHeartbeat(peer);
     const before = a.messages('heartbeatRequest', 'b').length;
 
@@ -330,7 +283,7 @@ describe("the leader's commit index", () => {
   });
 
   it('that is sent to a follower never exceeds the matchIndex of that follower', () => {
-    const a = leader();
+    const a = drivenLeader();
     a.propose('p');
     a.confirmAppend('b');
     a.tick();

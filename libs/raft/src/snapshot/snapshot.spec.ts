@@ -6,6 +6,8 @@ import { crc32 } from '../state/crc32.js';
 import { DrivenReplica } from '../testing/driven-replica.js';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
 import { bytesOf, textOf } from '../testing/text-bytes.js';
+import { appendConflict } from '../testing/messages.js';
+import { electedLeader } from '../testing/driven-roles.js';
 
 const state = 'the state after four entries';
 
@@ -34,13 +36,12 @@ function nextOffset(response: unknown): number | undefined {
  * entries, and b has not.
  */
 function compactedLeader(options: ConstructorParameters<typeof DrivenReplica>[0] = {}): DrivenReplica {
-  const a = new DrivenReplica({
+  const a = electedLeader({
     voters: ['a', 'b', 'c'],
     log: [1, 1, 1],
     ...options,
     raft: { trailingEntries: 0, snapshotChunkBytes: 10, ...options.raft },
   });
-  a.becomeLeader();
   a.confirmAppend('c');
   a.give({ kind: 'snapshotTaken', index: toLogIndex(4), data: bytesOf(state) });
   return a;
@@ -149,13 +150,7 @@ describe('a leader that sends a snapshot', () => {
 
   function conflictAtStart(a: DrivenReplica): void {
     const { requestId } = a.latest('appendRequest', 'b');
-    a.receive('b', {
-      kind: 'appendResponse',
-      requestId,
-      term: toTerm(2),
-      matchIndex: undefined,
-      conflict: { index: toLogIndex(1), term: undefined },
-    });
+    a.receive('b', appendConflict({ requestId, term: 2 }, { index: 1 }));
   }
 });
 

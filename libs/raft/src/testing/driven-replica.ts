@@ -9,6 +9,7 @@ import { parseRaftOptions, type RaftOptions } from '../options.js';
 import { createRaft, entriesOf, nextDeadline, statusOf, step, type Raft } from '../raft.js';
 import type { TraceEvent } from '../trace.js';
 import { bytesOf } from './text-bytes.js';
+import { appendRequest, appendSuccess, messageFrom } from './messages.js';
 
 /** The options of a `DrivenReplica`. */
 export interface DrivenOptions {
@@ -129,7 +130,7 @@ export class DrivenReplica {
    */
   receive(from: string, message: Message): ResponseMessage | undefined {
     const before = this.sent.length;
-    this.give({ kind: 'message', from: toReplicaId(from), message });
+    this.give(messageFrom(from, message));
     const responses = this.sent
       .slice(before)
       .filter((envelope) => envelope.to === from && envelope.message.requestId === message.requestId);
@@ -147,16 +148,9 @@ export class DrivenReplica {
       commit?: number;
     },
   ): AppendResponse {
-    const [prevIndex, prevTerm] = about.prev;
-    const response = this.receive(from, {
-      kind: 'appendRequest',
-      requestId: this.foreignRequestId(),
-      term: toTerm(about.term),
-      prevLogIndex: toLogIndex(prevIndex),
-      prevLogTerm: toTerm(prevTerm),
-      entries: entriesFrom(about.entries ?? [], prevIndex + 1),
-      commitIndex: toLogIndex(about.commit ?? 0),
-    });
+    const request = { requestId: this.foreignRequestId(), term: about.term };
+    const entries = entriesFrom(about.entries ?? [], about.prev[0] + 1);
+    const response = this.receive(from, appendRequest(request, entries, about.prev, about.commit));
     invariant(response?.kind === 'appendResponse', 'a durable append gets a response');
     return response;
   }
@@ -251,15 +245,8 @@ export class DrivenReplica {
 
   /** Delivers a peer's successful response to the latest AppendEntries request that was sent to it. */
   confirmAppend(peer: string, storeId?: number): Effects | undefined {
-    const { requestId, term, prevLogIndex, entries } = this.latest('appendRequest', peer);
-    this.receive(peer, {
-      kind: 'appendResponse',
-      requestId,
-      term,
-      matchIndex: toLogIndex(prevLogIndex + entries.length),
-      conflict: undefined,
-      storeId,
-    });
+    const request = this.latest('appendRequest', peer);
+    this.receive(peer, { ...appendSuccess(request, request.prevLogIndex + request.entries.length), storeId });
     return this.last;
   }
 

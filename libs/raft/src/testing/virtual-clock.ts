@@ -26,8 +26,7 @@ export class VirtualClock {
 
   schedule(at: number, run: () => void): void {
     this.scheduled += 1;
-    this.heap.push({ at: Math.max(at, this.time), order: this.scheduled, run });
-    this.siftUp(this.heap.length - 1);
+    this.insert({ at: Math.max(at, this.time), order: this.scheduled, run });
   }
 
   after(delayMs: number, run: () => void): void {
@@ -56,18 +55,9 @@ export class VirtualClock {
     return true;
   }
 
-  private removeFirst(): void {
-    const last = this.heap.pop();
-    if (last === undefined || this.heap.length === 0) return;
-    this.heap[0] = last;
-    this.siftDown(0);
-  }
-
-  private siftUp(start: number): void {
+  private insert(moving: ScheduledEvent): void {
     const { heap } = this;
-    const moving = heap[start];
-    if (moving === undefined) return;
-    let place = start;
+    let place = heap.length;
     while (place > 0) {
       const above = (place - 1) >> 1;
       const parent = heap[above];
@@ -78,11 +68,11 @@ export class VirtualClock {
     heap[place] = moving;
   }
 
-  private siftDown(start: number): void {
+  private removeFirst(): void {
     const { heap } = this;
-    const moving = heap[start];
-    if (moving === undefined) return;
-    let place = start;
+    const moving = heap.pop();
+    if (moving === undefined || heap.length === 0) return;
+    let place = 0;
     for (;;) {
       let below = 2 * place + 1;
       let child = heap[below];

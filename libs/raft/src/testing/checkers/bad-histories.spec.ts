@@ -7,7 +7,7 @@ import type { Envelope, Message } from '../../message.js';
 import { entryTerm } from '../../raft.js';
 import type { TraceEvent } from '../../trace.js';
 import { DrivenReplica, logOf } from '../driven-replica.js';
-import { drivenLeader } from '../scenarios/driven-leader.js';
+import { drivenLeader } from '../driven-roles.js';
 import type { SimulatedDisk } from '../simulated-disk.js';
 import type { Observation, SimulatedReplica } from '../simulated-replica.js';
 import { History, type RecordedOperation } from '../workload/history.js';

@@ -1,7 +1,7 @@
 import { toReplicaId, toTerm } from '../../ids.js';
 import { DrivenReplica } from '../driven-replica.js';
 import { SimulatedCluster } from '../simulated-cluster.js';
-import { drivenLeader } from './driven-leader.js';
+import { drivenLeader } from '../driven-roles.js';
 import { expectThat, type Scenario } from './scenario.js';
 
 /** Scenarios in which a vote, a pre-vote or a nomination must be rejected. */
@@ -73,7 +73,10 @@ export const elections: readonly Scenario[] = [
       const a = new DrivenReplica();
       a.heartbeat('b', { term: 1 });
       a.wait(100);
-      expectThat(a.preVote('c', { term: 2, last: [9, 1] }) === false, 'a grants no pre-vote while it receives heartbeats from b');
+      expectThat(
+        a.preVote('c', { term: 2, last: [9, 1] }) === false,
+        'a grants no pre-vote while it receives heartbeats from b',
+      );
     },
   },
   {
@@ -118,7 +121,10 @@ export const elections: readonly Scenario[] = [
       a.heartbeat('b', { term: 5 });
       a.wait(450);
       a.give({ kind: 'nominate', observedTerm: toTerm(4) });
-      expectThat(a.status.role === 'follower' && a.status.leader === 'b', 'an observation from term 4 does not apply to term 5');
+      expectThat(
+        a.status.role === 'follower' && a.status.leader === 'b',
+        'an observation from term 4 does not apply to term 5',
+      );
     },
   },
   {
@@ -248,7 +254,10 @@ export const elections: readonly Scenario[] = [
         a.wait(30);
         a.give({ kind: 'tick' });
       }
-      expectThat(a.status.role === 'preCandidate', 'a starts its own election when c repeats its request and never wins');
+      expectThat(
+        a.status.role === 'preCandidate',
+        'a starts its own election when c repeats its request and never wins',
+      );
     },
   },
   {

@@ -1,7 +1,7 @@
 import { toReplicaId } from '../../ids.js';
 import { handOverDue, progressOf } from '../../raft.js';
 import { DrivenReplica, type DrivenOptions } from '../driven-replica.js';
-import { drivenLeader } from './driven-leader.js';
+import { drivenLeader, leaderWithHeldDisk, electedLeader } from '../driven-roles.js';
 import { expectThat, type Scenario } from './scenario.js';
 
 const stableMs = 1000;
@@ -14,12 +14,8 @@ function leader(options: DrivenOptions = {}): DrivenReplica {
 }
 
 /** Returns replica a as the leader, with the highest priority. Its batches become durable only through `persistAll`. */
-function leaderWithHeldDisk(): DrivenReplica {
-  const a = new DrivenReplica({ raft: settings, instantDisk: false });
-  a.tick();
-  a.answer('b', 'preVote', true);
-  a.persistAll();
-  a.answer('b', 'vote', true);
+function leaderWithSlowDisk(): DrivenReplica {
+  const a = leaderWithHeldDisk({ raft: settings });
   for (const peer of a.peers) a.confirmAppend(peer);
   return a;
 }
@@ -102,8 +98,7 @@ export const leadershipTransfers: readonly Scenario[] = [
   {
     name: 'the core does not recommend a follower that has never responded',
     run: () => {
-      const a = new DrivenReplica({ priorities: [2, 3, 1], raft: settings });
-      a.becomeLeader();
+      const a = electedLeader({ priorities: [2, 3, 1], raft: settings });
       a.confirmAppend('c');
       pass(a, 3 * stableMs, ['c']);
       expectDue(a, 'nothing');
@@ -206,7 +201,7 @@ export const leadershipTransfers: readonly Scenario[] = [
   {
     name: 'the core recommends a transfer when one disk write of the leader stalls',
     run: () => {
-      const a = leaderWithHeldDisk();
+      const a = leaderWithSlowDisk();
       write(a, 0);
       pass(a, 1900);
       expectDue(a, 'nothing');
@@ -217,7 +212,7 @@ export const leadershipTransfers: readonly Scenario[] = [
   {
     name: 'the core recommends a transfer after eight slow disk writes of the leader, and not before',
     run: () => {
-      const a = leaderWithHeldDisk();
+      const a = leaderWithSlowDisk();
       for (let batch = 0; batch < 8; batch += 1) {
         expectDue(a, 'nothing');
         write(a, 0);

@@ -1,7 +1,7 @@
 import { toLogIndex, toReplicaId } from '../../ids.js';
 import { configurationEntry, DrivenReplica } from '../driven-replica.js';
 import { bytesOf } from '../text-bytes.js';
-import { drivenLeader } from './driven-leader.js';
+import { drivenLeader, electedLeader } from '../driven-roles.js';
 import { expectThat, type Scenario } from './scenario.js';
 
 const addD = { kind: 'addLearner', member: toReplicaId('d'), priority: 1, context: '' } as const;
@@ -32,8 +32,7 @@ export const membership: readonly Scenario[] = [
   {
     name: 'a leader rejects a membership change until an entry of its term is committed',
     run: () => {
-      const a = new DrivenReplica({ log: [1] });
-      a.becomeLeader();
+      const a = electedLeader({ log: [1] });
       const { rejected } = a.changeMembership(addD);
       expectThat(rejected[0]?.reason === 'notCommittedInTerm', 'a rival may have changed the group meanwhile');
     },
@@ -100,14 +99,16 @@ export const membership: readonly Scenario[] = [
       a.give({ kind: 'tick' });
       a.confirmHeartbeat('b', 3);
       a.confirmAppend('c');
-      expectThat(a.status.members.find(({ id }) => id === 'b')?.storeId === 3, 'store 3 responds to a request that was sent after store 7 was seen');
+      expectThat(
+        a.status.members.find(({ id }) => id === 'b')?.storeId === 3,
+        'store 3 responds to a request that was sent after store 7 was seen',
+      );
     },
   },
   {
     name: 'a response to a request that predates the known log store does not count as a replacement of that store',
     run: () => {
-      const a = new DrivenReplica();
-      a.becomeLeader();
+      const a = electedLeader();
       a.wait(100);
       a.give({ kind: 'tick' });
       const { requestId, term } = a.latest('heartbeatRequest', 'b');

@@ -1,6 +1,5 @@
 import { toReplicaId, toTerm } from '../../ids.js';
-import { DrivenReplica } from '../driven-replica.js';
-import { drivenLeader } from './driven-leader.js';
+import { drivenLeader, electedLeader } from '../driven-roles.js';
 import { expectThat, type Scenario } from './scenario.js';
 
 /** Scenarios for when a read may be served and how long a lease lasts (dissertation §6.4). */
@@ -31,8 +30,7 @@ export const reads: readonly Scenario[] = [
   {
     name: 'a new leader serves no read before its first entry is committed',
     run: () => {
-      const a = new DrivenReplica({ log: [1, 1] });
-      a.becomeLeader();
+      const a = electedLeader({ log: [1, 1] });
       a.give({ kind: 'readIndex', id: 1 });
       a.wait(100);
       a.tick();
@@ -46,7 +44,10 @@ export const reads: readonly Scenario[] = [
       const a = drivenLeader();
       a.give({ kind: 'readIndex', id: 7 });
       a.heartbeat('b', { term: 9 });
-      expectThat(a.reads.length === 1 && a.reads[0]?.index === undefined, 'the read is rejected, so that the client retries on the new leader');
+      expectThat(
+        a.reads.length === 1 && a.reads[0]?.index === undefined,
+        'the read is rejected, so that the client retries on the new leader',
+      );
     },
   },
   {

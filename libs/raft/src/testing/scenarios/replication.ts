@@ -1,7 +1,8 @@
-import { toLogIndex, toReplicaId, toTerm } from '../../ids.js';
+import { toReplicaId, toTerm } from '../../ids.js';
 import { DrivenReplica, logOf } from '../driven-replica.js';
-import { drivenLeader } from './driven-leader.js';
+import { drivenLeader, leaderWithHeldDisk, electedLeader } from '../driven-roles.js';
 import { expectThat, type Scenario } from './scenario.js';
+import { appendConflict, appendRequest, appendSuccess, messageFrom } from '../messages.js';
 
 /** Scenarios for which entries a follower may treat as committed, and which a leader may treat as acknowledged. */
 export const replication: readonly Scenario[] = [
@@ -34,13 +35,7 @@ export const replication: readonly Scenario[] = [
       a.confirmHeartbeat('b');
       const { requestId, prevLogIndex } = a.latest('appendRequest', 'b');
       expectThat(prevLogIndex === 1, 'the leader probes the last entry that the follower acknowledged');
-      a.receive('b', {
-        kind: 'appendResponse',
-        requestId,
-        term: a.status.term,
-        matchIndex: undefined,
-        conflict: { index: toLogIndex(1), term: undefined },
-      });
+      a.receive('b', appendConflict({ requestId, term: a.status.term }, { index: 1 }));
       expectThat(
         a.latest('appendRequest', 'b').prevLogIndex === 0,
         'its disk was rolled back: it gets everything again',
@@ -50,58 +45,33 @@ export const replication: readonly Scenario[] = [
   {
     name: 'an append response from an earlier term does not count towards a commit',
     run: () => {
-      const a = new DrivenReplica({ log: [1, 1], term: 1 });
-      a.becomeLeader();
-      a.receive('b', {
-        kind: 'appendResponse',
-        requestId: 999,
-        term: toTerm(1),
-        matchIndex: toLogIndex(3),
-        conflict: undefined,
-      });
+      const a = electedLeader({ log: [1, 1], term: 1 });
+      a.receive('b', appendSuccess({ requestId: 999, term: 1 }, 3));
       expectThat(a.status.commitIndex === 0, 'the response of b refers to a different log');
     },
   },
   {
     name: 'figure 8: an entry of an older term is not committed by counting',
     run: () => {
-      const a = new DrivenReplica({ log: [1, 2], term: 3, raft: { maxBatchEntries: 1 } });
-      a.becomeLeader();
+      const a = electedLeader({ log: [1, 2], term: 3, raft: { maxBatchEntries: 1 } });
       for (let batches = 0; batches < 2 && a.status.lastLogIndex > 2; batches += 1) {
         const request = a.latest('appendRequest', 'b');
         if (request.prevLogIndex + request.entries.length > 2) break;
         a.confirmAppend('b');
       }
-      a.receive('b', {
-        kind: 'appendResponse',
-        requestId: 999,
-        term: a.status.term,
-        matchIndex: toLogIndex(2),
-        conflict: undefined,
-      });
+      a.receive('b', appendSuccess({ requestId: 999, term: a.status.term }, 2));
       expectThat(a.status.commitIndex === 0, 'entry 2 of term 2 is on a majority and can still be overwritten');
     },
   },
   {
     name: "the leader's own log counts when it is on disk",
     run: () => {
-      const a = new DrivenReplica({ voters: ['a', 'b', 'c', 'd', 'e'] });
-      a.becomeLeader();
+      const a = electedLeader({ voters: ['a', 'b', 'c', 'd', 'e'] });
       a.confirmAppend('b');
       expectThat(a.status.commitIndex === 0, 'two of five are no majority');
-      const alone = new DrivenReplica({ voters: ['a', 'b'], instantDisk: false });
-      alone.tick();
-      alone.answer('b', 'preVote', true);
-      alone.persistAll();
-      alone.answer('b', 'vote', true);
+      const alone = leaderWithHeldDisk({ voters: ['a', 'b'] });
       const { term } = alone.status;
-      alone.receive('b', {
-        kind: 'appendResponse',
-        requestId: 999,
-        term,
-        matchIndex: toLogIndex(1),
-        conflict: undefined,
-      });
+      alone.receive('b', appendSuccess({ requestId: 999, term }, 1));
       expectThat(alone.status.commitIndex === 0, "entry 1 is on b's disk alone");
     },
   },
@@ -152,30 +122,9 @@ export const replication: readonly Scenario[] = [
     run: () => {
       const a = new DrivenReplica({ instantDisk: false });
       const give = (from: string, term: number, terms: readonly number[]) =>
-        a.give({
-          kind: 'message',
-          from: toReplicaId(from),
-          message: {
-            kind: 'appendRequest',
-            requestId: 500 + term,
-            term: toTerm(term),
-            prevLogIndex: toLogIndex(0),
-            prevLogTerm: toTerm(0),
-            entries: terms.map((entryTerm, offset) => ({
-              index: toLogIndex(offset + 1),
-              term: toTerm(entryTerm),
-              kind: 'command' as const,
-              data: new Uint8Array([entryTerm]),
-            })),
-            commitIndex: toLogIndex(0),
-          },
-        });
+        a.give(messageFrom(from, appendRequest({ requestId: 500 + term, term }, logOf(terms))));
       give('b', 1, [1, 1, 1]);
-      a.give({
-        kind: 'message',
-        from: toReplicaId('c'),
-        message: { kind: 'heartbeatRequest', requestId: 600, term: toTerm(2), commitIndex: toLogIndex(0) },
-      });
+      a.heartbeat('c', { term: 2 });
       give('c', 2, [2, 2, 2]);
       // Term 2 and the entries from b become durable. The entries from c are still pending.
       a.give({ kind: 'persisted', sequence: 2 });
@@ -193,7 +142,10 @@ export const replication: readonly Scenario[] = [
       const before = a.messages('appendRequest', 'b').length;
       for (let text = 0; text < 20; text += 1) a.propose(`p${text}`);
       const sent = a.messages('appendRequest', 'b').length - before;
-      expectThat(sent === 2, `two batches are in flight, and the other entries wait for the next one; ${sent} were sent`);
+      expectThat(
+        sent === 2,
+        `two batches are in flight, and the other entries wait for the next one; ${sent} were sent`,
+      );
     },
   },
   {
@@ -212,25 +164,10 @@ export const replication: readonly Scenario[] = [
     name: 'a follower reports a log conflict without waiting for its disk',
     run: () => {
       const a = new DrivenReplica({ log: [1], instantDisk: false });
-      const append = (requestId: number, prev: number, entries: number) =>
-        a.give({
-          kind: 'message',
-          from: toReplicaId('b'),
-          message: {
-            kind: 'appendRequest',
-            requestId,
-            term: toTerm(1),
-            prevLogIndex: toLogIndex(prev),
-            prevLogTerm: toTerm(1),
-            entries: logOf(
-              Array.from({ length: entries }, () => 1),
-              prev + 1,
-            ),
-            commitIndex: toLogIndex(0),
-          },
-        });
-      append(501, 1, 2);
-      const { send } = append(502, 9, 1);
+      const append = (requestId: number, prev: number, terms: readonly number[]) =>
+        a.give(messageFrom('b', appendRequest({ requestId, term: 1 }, logOf(terms, prev + 1), [prev, 1])));
+      append(501, 1, [1, 1]);
+      const { send } = append(502, 9, [1]);
       expectThat(
         send.some(({ message }) => message.kind === 'appendResponse' && message.conflict !== undefined),
         'a rejection acknowledges nothing, so it needs no write; the leader can search for the matching entry meanwhile',

@@ -9,7 +9,7 @@ export const slowLinks: readonly Scenario[] = [
   {
     name: 'a follower on a high-latency link catches up',
     run: () => {
-      const { cluster, sent } = farAway({ oneWayMs: 1200 });
+      const { cluster, sent } = farAway();
       cluster.kill('r3');
       for (let turn = 0; turn < 20; turn += 1) commitMore(cluster);
       cluster.replica('r3').start();
@@ -20,7 +20,7 @@ export const slowLinks: readonly Scenario[] = [
   {
     name: 'a follower on a high-latency link receives each chunk of a snapshot about once',
     run: () => {
-      const { cluster, sent } = farAway({ oneWayMs: 1200, snapshotChunkBytes: 64 });
+      const { cluster, sent } = farAway({ snapshotChunkBytes: 64 });
       cluster.kill('r3');
       cluster.replica('r1').snapshotEvery = 60;
       for (let turn = 0; turn < 20; turn += 1) commitMore(cluster);
@@ -35,19 +35,15 @@ export const slowLinks: readonly Scenario[] = [
   },
 ];
 
-function farAway({
-  oneWayMs,
-  snapshotChunkBytes,
-}: {
-  readonly oneWayMs: number;
-  readonly snapshotChunkBytes?: number;
-}): {
+const oneWayMs = 1200;
+
+function farAway(raft: { readonly snapshotChunkBytes?: number } = {}): {
   readonly cluster: SimulatedCluster;
   readonly sent: <K extends Message['kind']>(kind: K) => readonly Extract<Message, { kind: K }>[];
 } {
   const cluster = new SimulatedCluster({
     seed: 5,
-    raft: { trailingEntries: 0, maxBatchEntries: 20, ...(snapshotChunkBytes && { snapshotChunkBytes }) },
+    raft: { trailingEntries: 0, maxBatchEntries: 20, ...raft },
   });
   cluster.elect();
   cluster.runUntil(() => cluster.leader?.id === 'r1', { withinMs: 30_000 });

@@ -1,5 +1,5 @@
 import { SimulatedCluster } from '../simulated-cluster.js';
-import { drivenLeader } from './driven-leader.js';
+import { drivenLeader } from '../driven-roles.js';
 import { expectThat, type Scenario } from './scenario.js';
 
 const stableMs = 2000;

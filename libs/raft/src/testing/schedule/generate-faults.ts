@@ -129,16 +129,12 @@ class FaultGenerator {
       case 'slowDisk':
         return this.add({
           kind: 'slowDisk',
-          victim: prng.chance(0.3) ? 'leader' : this.any(),
+          victim: this.leaderOrAny(0.3),
           conditions: { syncMinMs: this.span(0.1, 20), syncMaxMs: this.span(20, 1500) },
           forMs: this.span(50, 2500),
         });
       case 'failDisk':
-        return this.add({
-          kind: 'failDisk',
-          victim: prng.chance(0.5) ? 'leader' : this.any(),
-          downMs: this.span(1, 1000),
-        });
+        return this.add({ kind: 'failDisk', victim: this.leaderOrAny(0.5), downMs: this.span(1, 1000) });
       case 'jumpClock':
         return this.add({
           kind: 'jumpClock',
@@ -153,7 +149,7 @@ class FaultGenerator {
           forMs: this.span(100, 3000),
         });
       case 'wrongGone':
-        return this.add({ kind: 'wrongGone', victim: this.any(), peer: prng.chance(0.5) ? 'leader' : this.any() });
+        return this.add({ kind: 'wrongGone', victim: this.any(), peer: this.leaderOrAny(0.5) });
       case 'nominate':
         return this.add({ kind: 'nominate', victim: this.any(), termOffset: prng.integer(-1, 2) });
       case 'forgetLeader':
@@ -163,11 +159,7 @@ class FaultGenerator {
       case 'stepDown':
         return this.add({ kind: 'stepDown' });
       case 'loseStore':
-        return this.add({
-          kind: 'loseStore',
-          victim: prng.chance(0.3) ? 'leader' : this.any(),
-          downMs: this.span(1, 300),
-        });
+        return this.add({ kind: 'loseStore', victim: this.leaderOrAny(0.3), downMs: this.span(1, 300) });
       case 'flipBit':
         return this.addFlippedBit();
       case 'changeMembers':
@@ -201,7 +193,7 @@ class FaultGenerator {
    */
   private addFlippedBit(): void {
     const { prng } = this;
-    const victim = prng.chance(0.3) ? 'leader' : this.any();
+    const victim = this.leaderOrAny(0.3);
     this.add({ kind: 'flipBit', victim, place: prng.chance(0.3) ? 1 : rounded(prng.between(0, 1)) });
     if (prng.chance(0.8)) this.add({ kind: 'kill', victim, downMs: this.span(1, 300) }, this.span(0.1, 200));
   }
@@ -270,6 +262,10 @@ class FaultGenerator {
 
   private any(): Victim {
     return this.oneOf(this.limits.replicas);
+  }
+
+  private leaderOrAny(leaderShare: number): Victim {
+    return this.prng.chance(leaderShare) ? 'leader' : this.any();
   }
 
   private some(share: number): readonly Victim[] {

@@ -65,9 +65,9 @@ export class FaultInjector {
       case 'wrongGone':
         return this.find(fault.victim).give({ kind: 'peerGone', peer: this.find(fault.peer).id });
       case 'nominate':
-        return this.nominate(this.find(fault.victim), fault.termOffset);
+        return this.hint('nominate', this.find(fault.victim), fault.termOffset);
       case 'forgetLeader':
-        for (const victim of fault.victims) this.forgetLeader(this.find(victim), fault.termOffset);
+        for (const victim of fault.victims) this.hint('forgetLeader', this.find(victim), fault.termOffset);
         return;
       case 'transfer': {
         const target = fault.target === undefined ? undefined : this.find(fault.target).id;
@@ -153,16 +153,8 @@ export class FaultInjector {
     });
   }
 
-  private nominate(victim: SimulatedReplica, termOffset: number): void {
-    victim.give({ kind: 'nominate', observedTerm: this.observedTerm(victim, termOffset) });
-  }
-
-  private forgetLeader(victim: SimulatedReplica, termOffset: number): void {
-    victim.give({ kind: 'forgetLeader', observedTerm: this.observedTerm(victim, termOffset) });
-  }
-
-  private observedTerm(victim: SimulatedReplica, termOffset: number): Term {
+  private hint(kind: 'nominate' | 'forgetLeader', victim: SimulatedReplica, termOffset: number): void {
     const observed = this.cluster.leader ?? victim;
-    return Math.max(0, (observed.isUp ? observed.status.term : 0) + termOffset) as Term;
+    victim.give({ kind, observedTerm: Math.max(0, (observed.isUp ? observed.status.term : 0) + termOffset) as Term });
   }
 }
