@@ -1,13 +1,24 @@
+interface Range {
+  readonly min: number;
+  readonly max: number;
+  readonly fallback: number;
+}
+
 /** Validates options and collects the problems, so that one error can report all of them. */
 export class OptionChecks {
   readonly problems: string[] = [];
 
-  integer(name: string, value: unknown, range: { min: number; max: number; fallback: number }): number {
+  integer(name: string, value: unknown, range: Range): number {
     if (value === undefined) return range.fallback;
     if (typeof value === 'number' && Number.isSafeInteger(value) && value >= range.min && value <= range.max)
       return value;
     this.problems.push(`${name} must be a whole number from ${range.min} to ${range.max}, got ${describe(value)}`);
     return range.fallback;
+  }
+
+  /** Returns a function that works like `integer`, but looks up the value in `options`. */
+  integersIn<Options extends object>(options: Options): (name: keyof Options & string, range: Range) => number {
+    return (name, range) => this.integer(name, options[name], range);
   }
 
   text(name: string, value: unknown, pattern: RegExp, rule: string): string {

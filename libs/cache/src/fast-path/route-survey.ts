@@ -80,32 +80,29 @@ export class RouteSurvey {
         const handler = prototype[methodName];
         if (typeof handler !== 'function') return [];
         const options = Reflect.getMetadata(cachedMetadata, handler) as CachedOptions | undefined;
-        return options === undefined
-          ? []
-          : [
-              {
-                name: `${metatype.name}.${methodName}`,
-                methodName,
-                paths: servedPaths(this.application, {
-                  controller: metatype,
-                  handler,
-                  module: host?.metatype,
-                  applicationId: this.modules.applicationId,
-                }),
-                host,
-                controller: metatype,
-                handler,
-                options,
-                declared: declaredResponse(handler),
-                guards:
-                  this.missingInternal === undefined
-                    ? guardsOf(wrapper, { controller: metatype, handler, application: this.application })
-                    : undefined,
-                caches: this.interceptorsOf({ host, controller: metatype, handler, options }).flatMap((step) =>
-                  cacheBehind(step, wrapper),
-                ),
-              },
-            ];
+        if (options === undefined) return [];
+        return {
+          name: `${metatype.name}.${methodName}`,
+          methodName,
+          paths: servedPaths(this.application, {
+            controller: metatype,
+            handler,
+            module: host?.metatype,
+            applicationId: this.modules.applicationId,
+          }),
+          host,
+          controller: metatype,
+          handler,
+          options,
+          declared: declaredResponse(handler),
+          guards:
+            this.missingInternal === undefined
+              ? guardsOf(wrapper, { controller: metatype, handler, application: this.application })
+              : undefined,
+          caches: this.interceptorsOf({ host, controller: metatype, handler, options }).flatMap((step) =>
+            cacheBehind(step, wrapper),
+          ),
+        };
       });
     });
   }

@@ -1,12 +1,9 @@
-import type { OnApplicationShutdown } from '@nestjs/common';
-import type { Registry } from 'prom-client';
-
 import { leaseInForce, remainingMs, type Lease } from '../core/lease.js';
 import type { CacheCounters } from '../serving/cache-counters.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { invalidationOutcomes, invalidationSources } from '../serving/invalidation-tally.js';
-import { instanceStates } from '../serving/other-instances.js';
-import { registerSource, type MetricDefinition } from './metric-group.js';
+import { instanceStates, type OtherInstances } from '../serving/other-instances.js';
+import { MetricGroup } from './metric-group.js';
 
 const requestResults = {
   hit: 'hits',
@@ -58,134 +55,6 @@ const plainCounters: readonly (readonly [name: string, counter: keyof CacheCount
   ['cache_heartbeats_failed_total', 'heartbeatsFailed', 'Registrations and heartbeats without a usable response'],
 ];
 
-const invalidationsMetric: MetricDefinition = {
-  name: 'cache_invalidations_total',
-  help: 'Invalidations by source and outcome',
-  kind: 'counter',
-  labelNames: ['cache', 'source', 'outcome'],
-};
-
-const instanceStateMetric: MetricDefinition = {
-  name: 'cache_instance_state',
-  help: '1 for the current state of this instance: serving, or the reason why it does not cache',
-  kind: 'gauge',
-  labelNames: ['cache', 'state'],
-};
-
-const changesMetric: MetricDefinition = {
-  name: 'cache_changes_total',
-  help: 'Writes on this instance, by whether the leader confirmed them',
-  kind: 'counter',
-  labelNames: ['cache', 'outcome'],
-};
-
-const peersMetric: MetricDefinition = {
-  name: 'cache_instance_peers',
-  help: 'Instances that this instance notifies of its short writes directly instead of through the leader',
-  kind: 'gauge',
-  labelNames: ['cache'],
-};
-
-/** Registers the metrics of one cache, and returns a function that removes them. */
-function registerCacheMetrics(runtime: CacheRuntime): () => void {
-  const { metrics, name } = runtime.config;
-  if (metrics === false) return () => undefined;
-  const removals = [
-    ...labelled(metrics, runtime, 'cache_requests_total', 'Requests by how they were served', 'result', requestResults),
-    registerSource(metrics, invalidationsMetric, () =>
-      invalidationSources.flatMap((source) =>
-        invalidationOutcomes.map((outcome) => ({
-          labels: { cache: name, source, outcome },
-          value: runtime.invalidations.of(source, outcome),
-        })),
-      ),
-    ),
-    ...labelled(metrics, runtime, 'cache_flushes_total', 'Times the cache was emptied', 'reason', flushReasons),
-    ...plainCounters.map(([metric, counter, help]) =>
-      registerSource(metrics, { name: metric, help, kind: 'counter', labelNames: ['cache'] }, () => [
-        { labels: { cache: name }, value: runtime.counters[counter] },
-      ]),
-    ),
-    ...gauges(metrics, runtime),
-    ...ofInstances(metrics, runtime),
-  ];
-  return () => removals.forEach((remove) => remove());
-}
-
-function labelled(
-  registry: Registry | undefined,
-  runtime: CacheRuntime,
-  name: string,
-  help: string,
-  label: string,
-  counters: Readonly<Record<string, keyof CacheCounters>>,
-): (() => void)[] {
-  const definition: MetricDefinition = { name, help, kind: 'counter', labelNames: ['cache', label] };
-  const samples = () =>
-    Object.entries(counters).map(([value, counter]) => ({
-      labels: { cache: runtime.config.name, [label]: value },
-      value: runtime.counters[counter],
-    }));
-  return [registerSource(registry, definition, samples)];
-}
-
-function gauges(registry: Registry | undefined, { config, state, scheduler }: CacheRuntime): (() => void)[] {
-  const readings: readonly (readonly [name: string, help: string, read: () => number])[] = [
-    ['cache_entries', 'Cached entries', () => state.values.size],
-    ['cache_negative_entries', 'Cached not-found results', () => state.absences.size],
-    ['cache_private_entries', 'Cached entries of private routes', () => state.privates.size],
-    ['cache_bytes', 'Estimated memory of shared and private entries', () => state.bytes.shared + state.bytes.private],
-    ['cache_floors', 'Keys whose latest invalidation is tracked individually', () => state.floors.byKey.size],
-    [
-      'cache_fills_in_flight',
-      'Loads in flight, including those that timed out and are still running',
-      () => state.fillsInFlight,
-    ],
-    [
-      'cache_lease_remaining_seconds',
-      'Time for which the cache may still serve hits unless the owner renews the lease',
-      () => remainingMs(state.lease, scheduler.now()) / 1000,
-    ],
-  ];
-  const removeState = registerSource(
-    registry,
-    {
-      name: 'cache_lease_state',
-      help: '1 for the current state of the lease',
-      kind: 'gauge',
-      labelNames: ['cache', 'state'],
-    },
-    () => {
-      const current = leaseState(state.lease, scheduler.now());
-      return leaseStates.map((each) => ({
-        labels: { cache: config.name, state: each },
-        value: each === current ? 1 : 0,
-      }));
-    },
-  );
-  const removals = readings.map(([name, help, read]) =>
-    registerSource(registry, { name, help, kind: 'gauge', labelNames: ['cache'] }, () => [
-      { labels: { cache: config.name }, value: read() },
-    ]),
-  );
-  return [removeState, ...removals];
-}
-
-function ofInstances(registry: Registry | undefined, { config, instances }: CacheRuntime): (() => void)[] {
-  if (instances === undefined) return [];
-  const cache = config.name;
-  return [
-    registerSource(registry, instanceStateMetric, () => {
-      const current = instances.status().state;
-      return instanceStates.map((state) => ({ labels: { cache, state }, value: state === current ? 1 : 0 }));
-    }),
-    registerSource(registry, peersMetric, () => [{ labels: { cache }, value: instances.peerCount }]),
-    registerSource(registry, changesMetric, () =>
-      Object.entries(instances.counts).map(([outcome, value]) => ({ labels: { cache, outcome }, value })),
-    ),
-  ];
-}
-
 /**
  * The values of the `state` label of `cache_lease_state`. With `in_force`, the cache serves hits. With `expired`, the
  * cache is registered, but its lease was not renewed in time. With `asked`, it is registering.
@@ -197,18 +66,72 @@ function leaseState(lease: Lease, now: number): (typeof leaseStates)[number] {
   return leaseInForce(lease, now) ? 'in_force' : 'expired';
 }
 
-/**
- * Registers the cache's metrics when the module is created, and removes their time series when the application shuts
- * down.
- */
-export class CacheMetrics implements OnApplicationShutdown {
-  private readonly remove: () => void;
+/** The metrics of one cache. */
+export class CacheMetrics extends MetricGroup {
+  constructor({ config, counters, invalidations, state, scheduler, instances }: CacheRuntime) {
+    super(config.metrics, { cache: config.name });
+    const read = (names: Readonly<Record<string, keyof CacheCounters>>): Record<string, number> =>
+      Object.fromEntries(Object.entries(names).map(([label, counter]) => [label, counters[counter]]));
 
-  constructor(runtime: CacheRuntime) {
-    this.remove = registerCacheMetrics(runtime);
+    this.addByLabel('cache_requests_total', 'Requests by how they were served', 'result', () => read(requestResults));
+    this.addLabelled('cache_invalidations_total', 'Invalidations by source and outcome', ['source', 'outcome'], () =>
+      invalidationSources.flatMap((source) =>
+        invalidationOutcomes.map((outcome) => ({
+          labels: { source, outcome },
+          value: invalidations.of(source, outcome),
+        })),
+      ),
+    );
+    this.addByLabel('cache_flushes_total', 'Times the cache was emptied', 'reason', () => read(flushReasons));
+    for (const [name, counter, help] of plainCounters) this.add(name, help, () => counters[counter]);
+
+    this.addByLabel('cache_lease_state', '1 for the current state of the lease', 'state', () =>
+      currentAmong(leaseStates, leaseState(state.lease, scheduler.now())),
+    );
+    this.add('cache_entries', 'Cached entries', () => state.values.size);
+    this.add('cache_negative_entries', 'Cached not-found results', () => state.absences.size);
+    this.add('cache_private_entries', 'Cached entries of private routes', () => state.privates.size);
+    this.add(
+      'cache_bytes',
+      'Estimated memory of shared and private entries',
+      () => state.bytes.shared + state.bytes.private,
+    );
+    this.add('cache_floors', 'Keys whose latest invalidation is tracked individually', () => state.floors.byKey.size);
+    this.add(
+      'cache_fills_in_flight',
+      'Loads in flight, including those that timed out and are still running',
+      () => state.fillsInFlight,
+    );
+    this.add(
+      'cache_lease_remaining_seconds',
+      'Time for which the cache may still serve hits unless the owner renews the lease',
+      () => remainingMs(state.lease, scheduler.now()) / 1000,
+    );
+    if (instances !== undefined) this.addInstanceMetrics(instances);
   }
 
-  onApplicationShutdown(): void {
-    this.remove();
+  private addInstanceMetrics(instances: OtherInstances): void {
+    this.addByLabel(
+      'cache_instance_state',
+      '1 for the current state of this instance: serving, or the reason why it does not cache',
+      'state',
+      () => currentAmong(instanceStates, instances.status().state),
+    );
+    this.add(
+      'cache_instance_peers',
+      'Instances that this instance notifies of its short writes directly instead of through the leader',
+      () => instances.peerCount,
+    );
+    this.addByLabel(
+      'cache_changes_total',
+      'Writes on this instance, by whether the leader confirmed them',
+      'outcome',
+      () => instances.counts,
+    );
   }
+}
+
+/** Maps the current state to 1, and every other state to 0. */
+function currentAmong(states: readonly string[], current: string): Record<string, number> {
+  return Object.fromEntries(states.map((state) => [state, Number(state === current)]));
 }

@@ -5,32 +5,50 @@ export interface Sample {
   readonly value: number;
 }
 
-export interface MetricDefinition {
-  readonly name: string;
-  readonly help: string;
-  readonly kind: 'counter' | 'gauge';
-  readonly labelNames: readonly string[];
-}
-
 type Source = () => readonly Sample[];
 
 const sourcesOf = new WeakMap<Registry, Map<string, Set<Source>>>();
 
 /**
- * Registers a metric whose values are read when it is scraped, so that counting an event costs only an addition.
- * Several caches in one process may register the same metric in one registry, because their labels distinguish them.
- * Returns a function that removes the source.
+ * Metrics whose values are read when they are scraped, so that counting an event costs only an addition. Several groups
+ * may register the same metric in one registry, because their labels distinguish them. A metric whose name ends in
+ * `_total` is a counter, and any other metric is a gauge.
  */
-export function registerSource(
-  registry: Registry | undefined,
-  definition: MetricDefinition,
-  source: Source,
-): () => void {
-  const target = registry ?? defaultRegistry;
-  const sources = sourcesFor(target, definition.name);
-  if (target.getSingleMetric(definition.name) === undefined) createMetric(target, definition, sources);
-  sources.add(source);
-  return () => sources.delete(source);
+export class MetricGroup {
+  private readonly removals: (() => void)[] = [];
+
+  /** @param labels - The labels that all time series of this group have. */
+  constructor(
+    private readonly registry: Registry | false = defaultRegistry,
+    private readonly labels: Sample['labels'] = {},
+  ) {}
+
+  add(name: string, help: string, read: () => number): void {
+    this.addLabelled(name, help, [], () => [{ labels: {}, value: read() }]);
+  }
+
+  /** Adds a metric with one label, which has a time series for each property of the record that `read` returns. */
+  addByLabel(name: string, help: string, label: string, read: () => Readonly<Record<string, number>>): void {
+    this.addLabelled(name, help, [label], () =>
+      Object.entries(read()).map(([key, value]) => ({ labels: { [label]: key }, value })),
+    );
+  }
+
+  addLabelled(name: string, help: string, labelNames: readonly string[], read: Source): void {
+    const { registry, labels } = this;
+    if (registry === false) return;
+    const sources = sourcesFor(registry, name);
+    if (registry.getSingleMetric(name) === undefined)
+      createMetric({ name, help, labelNames: [...Object.keys(labels), ...labelNames], registers: [registry] }, sources);
+    const source: Source = () => read().map((sample) => ({ ...sample, labels: { ...labels, ...sample.labels } }));
+    sources.add(source);
+    this.removals.push(() => sources.delete(source));
+  }
+
+  /** Removes the time series of this group. Nest calls this method if the group is a provider. */
+  onApplicationShutdown(): void {
+    for (const remove of this.removals) remove();
+  }
 }
 
 function sourcesFor(registry: Registry, name: string): Set<Source> {
@@ -42,13 +60,11 @@ function sourcesFor(registry: Registry, name: string): Set<Source> {
 }
 
 function createMetric(
-  registry: Registry,
-  { name, help, kind, labelNames }: MetricDefinition,
+  common: { name: string; help: string; labelNames: string[]; registers: Registry[] },
   sources: Set<Source>,
 ): void {
-  const common = { name, help, labelNames: [...labelNames], registers: [registry] };
   const samples = () => [...sources].flatMap((source) => source());
-  if (kind === 'gauge') {
+  if (!common.name.endsWith('_total')) {
     new Gauge({
       ...common,
       collect() {

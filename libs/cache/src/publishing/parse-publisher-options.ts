@@ -10,43 +10,21 @@ import type { CachePublisherOptions, PublisherConfig } from './publisher-options
  */
 export function parsePublisherOptions(options: CachePublisherOptions): PublisherConfig {
   const check = new OptionChecks();
+  const integer = check.integersIn(options);
   checkAuthentication(check, options.auth);
-  const leaseMs = check.integer('leaseMs', options.leaseMs, { min: 100, max: 600_000, fallback: 2_000 });
+  const leaseMs = integer('leaseMs', { min: 100, max: 600_000, fallback: 2_000 });
+  const quarterMs = Math.floor(leaseMs / 4);
   const config: PublisherConfig = {
     auth: options.auth,
     leaseMs,
-    heartbeatMs: check.integer('heartbeatMs', options.heartbeatMs, {
-      min: 10,
-      max: 150_000,
-      fallback: Math.min(500, Math.floor(leaseMs / 4)),
-    }),
-    renewGuardMs: check.integer('renewGuardMs', options.renewGuardMs, {
-      min: 0,
-      max: 600_000,
-      fallback: Math.min(250, Math.floor(leaseMs / 4)),
-    }),
+    heartbeatMs: integer('heartbeatMs', { min: 10, max: 150_000, fallback: Math.min(500, quarterMs) }),
+    renewGuardMs: integer('renewGuardMs', { min: 0, max: 600_000, fallback: Math.min(250, quarterMs) }),
     mode: check.oneOf('mode', options.mode, ['strict', 'background'], 'strict'),
-    subscribersMax: check.integer('subscribersMax', options.subscribersMax, { min: 1, max: 10_000, fallback: 64 }),
-    pendingKeysMax: check.integer('pendingKeysMax', options.pendingKeysMax, {
-      min: 1,
-      max: 1_000_000,
-      fallback: 4_096,
-    }),
-    mutationsWaitingMax: check.integer('mutationsWaitingMax', options.mutationsWaitingMax, {
-      min: 1,
-      max: 10_000_000,
-      fallback: 10_000,
-    }),
-    connectionsPerSubscriber: check.integer('connectionsPerSubscriber', options.connectionsPerSubscriber, {
-      min: 1,
-      max: 256,
-      fallback: 8,
-    }),
-    deliveryTimeoutMs: check.integer('deliveryTimeoutMs', options.deliveryTimeoutMs, {
-      min: 10,
-      max: 60_000,
-      fallback: 400,
-    }),
+    subscribersMax: integer('subscribersMax', { min: 1, max: 10_000, fallback: 64 }),
+    pendingKeysMax: integer('pendingKeysMax', { min: 1, max: 1_000_000, fallback: 4_096 }),
+    mutationsWaitingMax: integer('mutationsWaitingMax', { min: 1, max: 10_000_000, fallback: 10_000 }),
+    connectionsPerSubscriber: integer('connectionsPerSubscriber', { min: 1, max: 256, fallback: 8 }),
+    deliveryTimeoutMs: integer('deliveryTimeoutMs', { min: 10, max: 60_000, fallback: 400 }),
     callbackHosts: options.callbackHosts ?? (options.auth === 'none' ? 'loopback' : 'any'),
     openCaller: options.openCaller,
     metrics: options.metrics,

@@ -1,7 +1,6 @@
-import type { OnApplicationShutdown } from '@nestjs/common';
 import { Histogram, register as defaultRegistry, type Registry } from 'prom-client';
 
-import { registerSource } from '../metrics/metric-group.js';
+import { MetricGroup } from '../metrics/metric-group.js';
 
 export interface PublisherCounters {
   acknowledged: number;
@@ -53,75 +52,41 @@ function waitHistogramOf(registry: Registry): Histogram {
 
 type Readings = () => { readonly subscribers: number; readonly mutationsWaiting: number };
 
-/**
- * Registers the publisher's metrics when the module is created, and removes their time series when the application
- * shuts down.
- */
-export class PublisherMetrics implements OnApplicationShutdown {
-  private readonly removals: readonly (() => void)[];
-
+export class PublisherMetrics extends MetricGroup {
   constructor(metrics: Registry | false | undefined, counters: PublisherCounters, readings: Readings) {
-    const add = (name: string, help: string, kind: 'counter' | 'gauge', read: () => number) =>
-      registerSource(metrics === false ? undefined : metrics, { name, help, kind, labelNames: [] }, () => [
-        { labels: {}, value: read() },
-      ]);
-    this.removals =
-      metrics === false
-        ? []
-        : [
-            add(
-              'cache_publisher_acknowledged_total',
-              'Invalidations that subscribers acknowledged',
-              'counter',
-              () => counters.acknowledged,
-            ),
-            add(
-              'cache_publisher_retries_total',
-              'Invalidations that had to be sent again',
-              'counter',
-              () => counters.retries,
-            ),
-            add(
-              'cache_publisher_sessions_voided_total',
-              'Heartbeats of unknown or ended sessions',
-              'counter',
-              () => counters.voided,
-            ),
-            add(
-              'cache_publisher_renewals_refused_total',
-              'Heartbeats whose lease renewal was rejected because of an outstanding invalidation',
-              'counter',
-              () => counters.renewalsRefused,
-            ),
-            add('cache_publisher_subscribers', 'Subscribed sessions', 'gauge', () => readings().subscribers),
-            add(
-              'cache_publisher_ack_wait_seconds_max',
-              'Longest wait for acknowledgements since the process started',
-              'gauge',
-              () => counters.waitMsMax / 1000,
-            ),
-            add(
-              'cache_publisher_ack_wait_running_seconds_max',
-              'Longest wait for acknowledgements, excluding time in which this process was paused',
-              'gauge',
-              () => counters.runningWaitMsMax / 1000,
-            ),
-            add(
-              'cache_publisher_ack_wait_running_seconds_total',
-              'Total wait for acknowledgements, excluding time in which this process was paused',
-              'counter',
-              () => counters.runningWaitMsTotal / 1000,
-            ),
-            add(
-              'cache_publisher_mutations_waiting',
-              'Mutations that are waiting for acknowledgements',
-              'gauge',
-              () => readings().mutationsWaiting,
-            ),
-          ];
-  }
-
-  onApplicationShutdown(): void {
-    for (const remove of this.removals) remove();
+    super(metrics);
+    this.add(
+      'cache_publisher_acknowledged_total',
+      'Invalidations that subscribers acknowledged',
+      () => counters.acknowledged,
+    );
+    this.add('cache_publisher_retries_total', 'Invalidations that had to be sent again', () => counters.retries);
+    this.add('cache_publisher_sessions_voided_total', 'Heartbeats of unknown or ended sessions', () => counters.voided);
+    this.add(
+      'cache_publisher_renewals_refused_total',
+      'Heartbeats whose lease renewal was rejected because of an outstanding invalidation',
+      () => counters.renewalsRefused,
+    );
+    this.add('cache_publisher_subscribers', 'Subscribed sessions', () => readings().subscribers);
+    this.add(
+      'cache_publisher_ack_wait_seconds_max',
+      'Longest wait for acknowledgements since the process started',
+      () => counters.waitMsMax / 1000,
+    );
+    this.add(
+      'cache_publisher_ack_wait_running_seconds_max',
+      'Longest wait for acknowledgements, excluding time in which this process was paused',
+      () => counters.runningWaitMsMax / 1000,
+    );
+    this.add(
+      'cache_publisher_ack_wait_running_seconds_total',
+      'Total wait for acknowledgements, excluding time in which this process was paused',
+      () => counters.runningWaitMsTotal / 1000,
+    );
+    this.add(
+      'cache_publisher_mutations_waiting',
+      'Mutations that are waiting for acknowledgements',
+      () => readings().mutationsWaiting,
+    );
   }
 }

@@ -99,18 +99,7 @@ export interface CachePublisherOptions {
 }
 
 /** The publisher's options after validation, with all defaults applied. The object is frozen. */
-export interface PublisherConfig {
-  readonly auth: CallAuthentication;
-  readonly leaseMs: number;
-  readonly heartbeatMs: number;
-  readonly renewGuardMs: number;
-  readonly mode: AcknowledgementMode;
-  readonly subscribersMax: number;
-  readonly pendingKeysMax: number;
-  readonly mutationsWaitingMax: number;
-  readonly connectionsPerSubscriber: number;
-  readonly deliveryTimeoutMs: number;
-  readonly callbackHosts: 'loopback' | 'any' | readonly string[];
+export interface PublisherConfig extends Required<Omit<CachePublisherOptions, 'openCaller' | 'metrics'>> {
   readonly openCaller: CachePublisherOptions['openCaller'];
   readonly metrics: Registry | false | undefined;
 }

@@ -10,22 +10,17 @@ import type { CacheRuntime } from './cache-runtime.js';
 export const ownVersion: Version = Object.freeze({ epoch: 1, sequence: 0 });
 
 /**
- * Gives the cache a lease that never expires. A process that owns its data learns of every write, so it can always
- * serve.
+ * Gives the cache a lease without an owner. By default it never expires, because a process that owns its data learns of
+ * every write and can always serve.
  */
-export function leaseToItself({ state, scheduler, instance }: CacheRuntime): void {
+export function leaseToItself(
+  { state, scheduler, instance }: CacheRuntime,
+  { epoch = ownVersion.epoch, leaseMs = Number.MAX_SAFE_INTEGER } = {},
+): void {
   const session = formatSession({ instance, ordinal: 1 });
   const now = scheduler.now();
-  const { epoch, sequence } = ownVersion;
+  const { sequence } = ownVersion;
   beginSession(state, session);
   takeGrant(state, session, { epoch, number: 1 });
-  applyLeaseResponse(state, {
-    session,
-    epoch,
-    sequence,
-    sentAt: now,
-    receivedAt: now,
-    leaseMs: Number.MAX_SAFE_INTEGER,
-    invalidations: [],
-  });
+  applyLeaseResponse(state, { session, epoch, sequence, sentAt: now, receivedAt: now, leaseMs, invalidations: [] });
 }

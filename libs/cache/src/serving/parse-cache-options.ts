@@ -26,6 +26,7 @@ const ofSubscribers = [
  */
 export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOptions): CacheConfig {
   const check = new OptionChecks();
+  const integer = check.integersIn(options);
   const subscriber = isForSubscriber(options) ? options : undefined;
   const name =
     options.name === undefined
@@ -42,19 +43,15 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
   check.must(typeof verify === 'number' && verify >= 0 && verify <= 1, 'verify must be a number from 0 to 1');
   check.must(typeof perHost === 'boolean', 'perHost must be true or false');
   check.must(onMismatch === undefined || typeof onMismatch === 'function', 'onMismatch must be a function');
-  const maxTtlMs = check.integer('maxTtlMs', options.maxTtlMs, {
-    min: 1,
-    max: dayMs,
-    fallback: subscriber ? 60_000 : dayMs,
-  });
+  const maxTtlMs = integer('maxTtlMs', { min: 1, max: dayMs, fallback: subscriber ? 60_000 : dayMs });
 
   const config: CacheConfig = {
     name,
     subscription,
     instances: instancesOf(check, options),
     database,
-    capacity: check.integer('capacity', options.capacity, { min: 0, max: 100_000, fallback: 1_000 }),
-    maxBytes: check.integer('maxBytes', options.maxBytes, { min: 0, max: 2 ** 40, fallback: 64 * 2 ** 20 }),
+    capacity: integer('capacity', { min: 0, max: 100_000, fallback: 1_000 }),
+    maxBytes: integer('maxBytes', { min: 0, max: 2 ** 40, fallback: 64 * 2 ** 20 }),
     perHost,
     verify,
     onMismatch,
@@ -62,33 +59,17 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
       typeof options.eviction === 'function'
         ? options.eviction
         : evictionPolicies[check.oneOf('eviction', options.eviction, policyNames, 'lru')],
-    privateCapacity: check.integer('privateCapacity', options.privateCapacity, {
-      min: 0,
-      max: 100_000,
-      fallback: 10_000,
-    }),
+    privateCapacity: integer('privateCapacity', { min: 0, max: 100_000, fallback: 10_000 }),
     negative: Object.freeze({
       capacity: check.integer('negative.capacity', options.negative?.capacity, { min: 0, max: 100_000, fallback: 64 }),
       ttlMs: check.integer('negative.ttlMs', options.negative?.ttlMs, { min: 1, max: dayMs, fallback: 5_000 }),
     }),
-    ttlMs: check.integer('ttlMs', options.ttlMs, { min: 1, max: maxTtlMs, fallback: Math.min(60_000, maxTtlMs) }),
+    ttlMs: integer('ttlMs', { min: 1, max: maxTtlMs, fallback: Math.min(60_000, maxTtlMs) }),
     maxTtlMs,
-    streamBytesMax: check.integer('streamBytesMax', options.streamBytesMax, {
-      min: 0,
-      max: 1_073_741_824,
-      fallback: 1_048_576,
-    }),
+    streamBytesMax: integer('streamBytesMax', { min: 0, max: 1_073_741_824, fallback: 1_048_576 }),
     floorsMax: check.integer('floorsMax', subscriber?.floorsMax, { min: 1, max: 1_000_000, fallback: 1_024 }),
-    fillsInFlightMax: check.integer('fillsInFlightMax', options.fillsInFlightMax, {
-      min: 1,
-      max: 100_000,
-      fallback: 1_024,
-    }),
-    fillTimeoutMs: check.integer('fillTimeoutMs', options.fillTimeoutMs, {
-      min: 1,
-      max: 600_000,
-      fallback: database ? 60_000 : 5_000,
-    }),
+    fillsInFlightMax: integer('fillsInFlightMax', { min: 1, max: 100_000, fallback: 1_024 }),
+    fillTimeoutMs: integer('fillTimeoutMs', { min: 1, max: 600_000, fallback: database ? 60_000 : 5_000 }),
     leaseMarginMs: check.integer('leaseMarginMs', subscriber?.leaseMarginMs, { min: 0, max: 60_000, fallback: 50 }),
     // The application's own data has a constant version, so a client cannot request a newer one and no header is read.
     minimumVersionHeader: subscriber === undefined ? '' : minimumVersionHeaderOf(check, subscriber),

@@ -2,7 +2,6 @@ import type { Cancel, Scheduler } from '../calls/scheduler.js';
 
 interface Wakeup {
   readonly at: number;
-  readonly order: number;
   readonly wake: () => void;
 }
 
@@ -18,7 +17,6 @@ interface Wakeup {
  */
 export class ManualScheduler implements Scheduler {
   private time = 0;
-  private order = 0;
   private readonly wakeups = new Set<Wakeup>();
 
   /** Returns the current virtual time, in ms. */
@@ -28,7 +26,7 @@ export class ManualScheduler implements Scheduler {
 
   /** Schedules `wake` to run after `delayMs` of virtual time, and returns a function that cancels it. */
   after(delayMs: number, wake: () => void): Cancel {
-    const wakeup = { at: this.time + Math.max(0, delayMs), order: (this.order += 1), wake };
+    const wakeup = { at: this.time + Math.max(0, delayMs), wake };
     this.wakeups.add(wakeup);
     return () => this.wakeups.delete(wakeup);
   }
@@ -61,13 +59,8 @@ export class ManualScheduler implements Scheduler {
   private nextDue(until: number): Wakeup | undefined {
     let earliest: Wakeup | undefined;
     for (const wakeup of this.wakeups) {
-      if (wakeup.at > until) continue;
-      if (
-        earliest === undefined ||
-        wakeup.at < earliest.at ||
-        (wakeup.at === earliest.at && wakeup.order < earliest.order)
-      )
-        earliest = wakeup;
+      // The set keeps the order of insertion, so the oldest of several simultaneous wake-ups is chosen.
+      if (wakeup.at <= until && (earliest === undefined || wakeup.at < earliest.at)) earliest = wakeup;
     }
     return earliest;
   }

@@ -144,7 +144,7 @@ export class LedgerModelCheck {
       this.send(['owner', cache.id, responseLabel(decision.kind, 'heartbeat')], () => {
         if (formatSession(cache.session) !== session) return;
         if (decision.kind === 'void' || epoch !== granted.epoch) this.register(cache);
-        else cache.take({ ...decision, session, epoch, sentAt });
+        else cache.take({ ...decision, sentAt });
       });
     });
   }

@@ -4,8 +4,6 @@ import type { Session } from '../../core/session.js';
 
 /** The owner's response to a heartbeat, together with the time at which the heartbeat was sent. */
 export interface ModelledResponse {
-  readonly session: string;
-  readonly epoch: number;
   readonly sentAt: number;
   readonly leaseMs: number;
   readonly invalidations: readonly PendingInvalidation[];

@@ -45,7 +45,7 @@ export class SimWorld {
   readonly checker: CoherenceChecker;
   readonly waits: WaitMeter;
   private readonly stock: DurableStock = { rows: new Map(), commits: 0, incarnations: 0 };
-  private readonly absences = new Map<string, { readonly version: Version; readonly revision: number }>();
+  private readonly absences = new Map<string, number>();
   private readonly frontends = new Map<NodeName, SimFrontend>();
   private readonly keys: readonly CacheKey[];
   private owner: SimOwner | undefined;
@@ -128,18 +128,11 @@ export class SimWorld {
 
   /** Records the revision of a cached "not found" entry for the checker, because such an entry has no value. */
   rememberAbsence(frontend: NodeName, key: CacheKey, entry: Entry<number>, revision: number): void {
-    if (entry.kind !== 'absence') return;
-    this.absences.set(`${frontend} ${key} ${entry.version.epoch}.${entry.version.sequence} ${entry.readAt}`, {
-      version: entry.version,
-      revision,
-    });
+    if (entry.kind === 'absence') this.absences.set(absenceName(frontend, key, entry), revision);
   }
 
   absenceRevision(frontend: NodeName, key: CacheKey, entry: Entry<number>): number {
-    return (
-      this.absences.get(`${frontend} ${key} ${entry.version.epoch}.${entry.version.sequence} ${entry.readAt}`)
-        ?.revision ?? 0
-    );
+    return this.absences.get(absenceName(frontend, key, entry)) ?? 0;
   }
 
   private showTo(witness: Witness): void {
@@ -305,4 +298,8 @@ function waitsOfCutMaxMs(scenario: Scenario, { delayMaxMs }: SimNetwork): number
 
 export function simulate(seed: number, mutant: Mutant, witness?: Witness): SimulationReport {
   return new SimWorld(scenarioOf(seed), mutant, witness).run();
+}
+
+function absenceName(frontend: NodeName, key: CacheKey, { version, readAt }: Entry<number>): string {
+  return `${frontend} ${key} ${version.epoch}.${version.sequence} ${readAt}`;
 }
