@@ -1,4 +1,4 @@
-import type { Clock } from '../primitives/clock.js';
+import { type Clock, sleep } from '../primitives/clock.js';
 import type { DirectoryEvent, Leader } from './directory-options.js';
 import type { MemberCalls } from '../wire/calls/member-calls.js';
 import type { StatusProbes } from './status-probes.js';
@@ -54,7 +54,7 @@ export class AddressSearch implements Search {
         return leader;
       }
       this.trace({ kind: 'waiting', why: 'no reachable member is the leader' });
-      await this.sleep(this.settings.pollIntervalMs * Math.min(pollGrowth ** round, pollGrowthMax));
+      await sleep(this.clock, this.settings.pollIntervalMs * Math.min(pollGrowth ** round, pollGrowthMax));
     }
     return undefined;
   }
@@ -88,10 +88,6 @@ export class AddressSearch implements Search {
     if (reply.kind === 'status') return reply.status;
     this.trace({ kind: 'memberFailed', member: url, what: 'status', why: reply.why });
     return undefined;
-  }
-
-  private sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => this.clock.setTimer(this.clock.now() + ms, resolve));
   }
 }
 

@@ -1,5 +1,5 @@
 import type { MemberOptions } from '../primitives/member.js';
-import type { Clock } from '../primitives/clock.js';
+import { type Clock, sleep } from '../primitives/clock.js';
 import { type LeaderDecision, decideLeader } from './decide-leader.js';
 import type { DirectoryEvent, Leader } from './directory-options.js';
 import { allMembersOf, votersIn } from './known-members.js';
@@ -100,7 +100,8 @@ export class LeaderSearch implements Search {
       } else {
         this.trace({ kind: 'waiting', why: decision.why });
       }
-      await this.sleep(
+      await sleep(
+        this.clock,
         this.settings.pollIntervalMs *
           Math.min(pollGrowth ** Math.max(0, this.unchangedRounds - quickRounds), pollGrowthMax),
       );
@@ -213,9 +214,5 @@ export class LeaderSearch implements Search {
   /** Returns the voter with this id, or undefined if a later reply has shown that the member is no longer a voter. */
   private voter(id: string): MemberOptions | undefined {
     return votersIn(this.probes.known).find((member) => member.id === id);
-  }
-
-  private sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => this.clock.setTimer(this.clock.now() + ms, resolve));
   }
 }

@@ -36,7 +36,7 @@ export async function replaceFileAgain(
   }
 }
 
-async function removeIfThere(files: FileOps, path: string): Promise<void> {
+export async function removeIfThere(files: FileOps, path: string): Promise<void> {
   try {
     await files.remove(path);
   } catch (error) {

@@ -194,21 +194,14 @@ function injectablesOf(name: string | undefined, names: readonly string[] | unde
     }
     return found;
   };
+  const provider = (provide: symbol, part: 'election' | 'membership' | 'log'): Injectable => ({
+    provide,
+    useFactory: (groups: LeaderGroups) => hosted(groups)[part],
+    inject: [LeaderGroups],
+  });
   return [
-    {
-      provide: electionToken(name),
-      useFactory: (groups: LeaderGroups) => hosted(groups).election,
-      inject: [LeaderGroups],
-    },
-    {
-      provide: membershipToken(name),
-      useFactory: (groups: LeaderGroups) => hosted(groups).membership,
-      inject: [LeaderGroups],
-    },
-    {
-      provide: replicatedLogToken(name),
-      useFactory: (groups: LeaderGroups) => hosted(groups).log,
-      inject: [LeaderGroups],
-    },
+    provider(electionToken(name), 'election'),
+    provider(membershipToken(name), 'membership'),
+    provider(replicatedLogToken(name), 'log'),
   ];
 }

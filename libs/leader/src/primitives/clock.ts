@@ -72,3 +72,8 @@ export class SystemClock implements Clock {
     setImmediate(outsideTrace, run);
   }
 }
+
+/** Waits on `clock` for `ms`, or until `deadline` if that is earlier. */
+export function sleep(clock: Clock, ms: number, deadline = Infinity): Promise<void> {
+  return new Promise((resolve) => clock.setTimer(Math.min(clock.now() + ms, deadline), resolve));
+}

@@ -13,7 +13,7 @@ import type { Membership } from '../group/membership/membership.js';
 import { GroupLog } from '../group/replicated-log/group-log.js';
 import type { ReplicatedLog } from '../group/replicated-log/replicated-log.js';
 import type { StateMachine } from '../group/replicated-log/state-machine.js';
-import type { Clock } from '../primitives/clock.js';
+import { type Clock, sleep } from '../primitives/clock.js';
 import type { PeerHistory } from '../group/runtime/first-start.js';
 import { GroupReplica } from '../group/runtime/group-replica.js';
 import type { ReplicaObserver } from '../group/runtime/replica-observer.js';
@@ -256,8 +256,7 @@ export class InMemoryCluster<M extends StateMachine = StateMachine> {
 
   private newStorage(name: string): MemberStorage {
     const { clock, syncMs = 0 } = this.options;
-    const sync = (): Promise<void> =>
-      syncMs === 0 ? Promise.resolve() : new Promise((resolve) => clock.setTimer(clock.now() + syncMs, resolve));
+    const sync = (): Promise<void> => (syncMs === 0 ? Promise.resolve() : sleep(clock, syncMs));
     const store = new MemoryLogStore({ name, sync });
     return { newStore: () => store, crash: () => store.crash() };
   }

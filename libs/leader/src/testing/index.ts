@@ -6,7 +6,8 @@ export {
   type InMemoryClusterOptions,
   type MemberStorage,
 } from './in-memory-cluster.js';
-export { describeLogStore, type LogStoreUnderTest, type TestRunner } from './log-store-conformance.js';
+export { describeLogStore, type LogStoreUnderTest } from './log-store-conformance.js';
+export type { TestRunner } from './describe-behaviours.js';
 export { describePeerTransport, type TransportsUnderTest } from './peer-transport-conformance.js';
 export { LeaderTestingModule } from './leader-testing.module.js';
 export { describeSharedLog, type SharedLogsUnderTest } from './shared-log-conformance.js';

@@ -3,15 +3,10 @@ import { failures } from './log-store/failures.js';
 import { logChanges } from './log-store/log-changes.js';
 import type { LogStoreBehaviours, LogStoreUnderTest } from './log-store/log-store-under-test.js';
 import { opening } from './log-store/opening.js';
+import { describeBehaviours, type TestRunner } from './describe-behaviours.js';
 
 export type { LogStoreUnderTest } from './log-store/log-store-under-test.js';
 export { batch, run, snapshot, vote } from './log-store/stored-state.js';
-
-/** The `describe` and `it` functions of a test runner. */
-export interface TestRunner {
-  describe(name: string, body: () => void): void;
-  it(name: string, body: () => Promise<void>): void;
-}
 
 /**
  * Registers the conformance tests that every {@link LogStore} must pass. Call it in a spec file. The tests use Node's
@@ -32,18 +27,7 @@ export function describeLogStore(
   create: () => Promise<LogStoreUnderTest>,
   runner: TestRunner = globalThis as unknown as TestRunner,
 ): void {
-  runner.describe(`${name} as a log store`, () => {
-    for (const [title, body] of Object.entries(behaviours)) {
-      runner.it(title, async () => {
-        const storage = await create();
-        try {
-          await body(storage);
-        } finally {
-          await storage.dispose();
-        }
-      });
-    }
-  });
+  describeBehaviours(runner, `${name} as a log store`, create, behaviours);
 }
 
 const behaviours: LogStoreBehaviours = { ...durability, ...logChanges, ...opening, ...failures };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { Envelope, LogIndex, Message, ReplicaId, Term } from '@quorumkit/raft';
+import type { LogIndex, Message, ReplicaId, Term } from '@quorumkit/raft';
 import type { PeerReceiver, PeerTransport } from '../wire/transport/peer-transport.js';
-import type { TestRunner } from './log-store-conformance.js';
+import { describeBehaviours, type TestRunner } from './describe-behaviours.js';
 
 /** The transports of members that can reach each other, with methods through which a test controls them. */
 export interface TransportsUnderTest {
@@ -15,6 +15,8 @@ export interface TransportsUnderTest {
 interface Station extends PeerReceiver {
   readonly received: { readonly from: string; readonly message: Message }[];
   readonly gone: string[];
+  send(to: string, message: Message): void;
+  close(): Promise<void>;
 }
 
 /**
@@ -35,18 +37,7 @@ export function describePeerTransport(
   create: () => Promise<TransportsUnderTest>,
   runner: TestRunner = globalThis as unknown as TestRunner,
 ): void {
-  runner.describe(`${name} as a peer transport`, () => {
-    for (const [title, body] of Object.entries(behaviours)) {
-      runner.it(title, async () => {
-        const network = await create();
-        try {
-          await body(network);
-        } finally {
-          await network.dispose();
-        }
-      });
-    }
-  });
+  describeBehaviours(runner, `${name} as a peer transport`, create, behaviours);
 }
 
 const behaviours: Record<string, (network: TransportsUnderTest) => Promise<void>> = {
@@ -61,9 +52,9 @@ const behaviours: Record<string, (network: TransportsUnderTest) => Promise<void>
       conflict: undefined,
     };
 
-    transport(transports, 'a').send(envelope('a', 'b', request));
+    a.send('b', request);
     await until(() => b.received.length === 1, 'the request to arrive');
-    transport(transports, 'b').send(envelope('b', 'a', response));
+    b.send('a', response);
     await until(() => a.received.length === 1, 'the response to arrive');
 
     assert.deepEqual(plain(b.received), plain([{ from: 'a', message: request }]));
@@ -71,11 +62,9 @@ const behaviours: Record<string, (network: TransportsUnderTest) => Promise<void>
   },
 
   'keeps the order of append requests to one peer': async ({ transports }) => {
-    open(transports, 'a');
-    const b = open(transports, 'b');
+    const [a, b] = [open(transports, 'a'), open(transports, 'b')];
 
-    for (const requestId of [1, 2])
-      transport(transports, 'a').send(envelope('a', 'b', append(requestId, requestId, [Buffer.alloc(200_000)])));
+    for (const requestId of [1, 2]) a.send('b', append(requestId, requestId, [Buffer.alloc(200_000)]));
     await until(() => b.received.length === 2, 'both to arrive');
 
     assert.deepEqual(
@@ -85,53 +74,46 @@ const behaviours: Record<string, (network: TransportsUnderTest) => Promise<void>
   },
 
   'delivers heartbeats while appends await their responses': async ({ transports }) => {
-    open(transports, 'a');
-    const b = open(transports, 'b');
-    for (const requestId of [1, 2])
-      transport(transports, 'a').send(envelope('a', 'b', append(requestId, requestId, [Buffer.alloc(500_000)])));
+    const [a, b] = [open(transports, 'a'), open(transports, 'b')];
+    for (const requestId of [1, 2]) a.send('b', append(requestId, requestId, [Buffer.alloc(500_000)]));
 
-    transport(transports, 'a').send(envelope('a', 'b', heartbeat(3)));
+    a.send('b', heartbeat(3));
 
     await until(() => b.received.some(({ message }) => message.requestId === 3), 'the heartbeat to arrive');
   },
 
   'delivers the newest of many heartbeats that get no response': async ({ transports }) => {
-    open(transports, 'a');
-    const b = open(transports, 'b');
+    const [a, b] = [open(transports, 'a'), open(transports, 'b')];
 
-    for (let requestId = 1; requestId <= 50; requestId++)
-      transport(transports, 'a').send(envelope('a', 'b', heartbeat(requestId)));
+    for (let requestId = 1; requestId <= 50; requestId++) a.send('b', heartbeat(requestId));
     const responded = new Set<number>();
     await until(() => {
       for (const { message } of b.received) {
         if (responded.has(message.requestId)) continue;
         responded.add(message.requestId);
-        transport(transports, 'b').send(
-          envelope('b', 'a', { kind: 'heartbeatResponse', requestId: message.requestId, term: 7 as Term }),
-        );
+        b.send('a', { kind: 'heartbeatResponse', requestId: message.requestId, term: 7 as Term });
       }
       return responded.has(50);
     }, 'the newest to arrive');
   },
 
   'drops undeliverable messages without throwing': async ({ transports, kill }) => {
-    open(transports, 'a');
+    const a = open(transports, 'a');
     open(transports, 'b');
     await kill('b');
 
     for (let requestId = 1; requestId <= 500; requestId++) {
-      transport(transports, 'a').send(envelope('a', 'b', heartbeat(requestId)));
-      transport(transports, 'a').send(envelope('a', 'b', append(1000 + requestId, requestId, [])));
-      transport(transports, 'a').send(envelope('a', 'nobody', heartbeat(2000 + requestId)));
+      a.send('b', heartbeat(requestId));
+      a.send('b', append(1000 + requestId, requestId, []));
+      a.send('nobody', heartbeat(2000 + requestId));
     }
   },
 
   'reports a peer whose process has ended': async ({ transports, kill }) => {
-    const a = open(transports, 'a');
-    const b = open(transports, 'b');
-    transport(transports, 'b').send(envelope('b', 'a', heartbeat(1)));
+    const [a, b] = [open(transports, 'a'), open(transports, 'b')];
+    b.send('a', heartbeat(1));
     await until(() => a.received.length === 1, 'a first message');
-    transport(transports, 'a').send(envelope('a', 'b', { kind: 'heartbeatResponse', requestId: 1, term: 7 as Term }));
+    a.send('b', { kind: 'heartbeatResponse', requestId: 1, term: 7 as Term });
     await until(() => b.received.length === 1, 'its response');
 
     await kill('b');
@@ -140,12 +122,11 @@ const behaviours: Record<string, (network: TransportsUnderTest) => Promise<void>
   },
 
   'does not call its receiver after it was closed': async ({ transports }) => {
-    open(transports, 'a');
-    const b = open(transports, 'b');
+    const [a, b] = [open(transports, 'a'), open(transports, 'b')];
 
-    await transport(transports, 'b').close();
-    transport(transports, 'a').send(envelope('a', 'b', heartbeat(1)));
-    transport(transports, 'b').send(envelope('b', 'a', heartbeat(1)));
+    await b.close();
+    a.send('b', heartbeat(1));
+    b.send('a', heartbeat(1));
     await turns(20);
 
     assert.deepEqual(b.received, []);
@@ -153,25 +134,19 @@ const behaviours: Record<string, (network: TransportsUnderTest) => Promise<void>
 };
 
 function open(transports: ReadonlyMap<string, PeerTransport>, id: string): Station {
+  const transport = transports.get(id);
+  assert.ok(transport, `the suite needs a transport ${id}`);
   const station: Station = {
     received: [],
     gone: [],
     message: (from, message) => void station.received.push({ from, message }),
     peerGone: (peer) => void station.gone.push(peer),
     dropped: () => undefined,
+    send: (to, message) => transport.send({ from: id as ReplicaId, to: to as ReplicaId, message }),
+    close: () => transport.close(),
   };
-  transport(transports, id).open(station);
+  transport.open(station);
   return station;
-}
-
-function transport(transports: ReadonlyMap<string, PeerTransport>, id: string): PeerTransport {
-  const found = transports.get(id);
-  assert.ok(found, `the suite needs a transport ${id}`);
-  return found;
-}
-
-function envelope(from: string, to: string, message: Message): Envelope {
-  return { from: from as ReplicaId, to: to as ReplicaId, message };
 }
 
 function heartbeat(requestId: number): Message {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { genesis, type Mark, type SharedLog } from '../log-store/shared-log.js';
-import type { TestRunner } from './log-store-conformance.js';
+import { describeBehaviours, type TestRunner } from './describe-behaviours.js';
 
 /** The open connections of two members to the same new log. */
 export interface SharedLogsUnderTest {
@@ -25,18 +26,7 @@ export function describeSharedLog(
   create: () => Promise<SharedLogsUnderTest>,
   runner: TestRunner = globalThis as unknown as TestRunner,
 ): void {
-  runner.describe(`${name} as a shared log`, () => {
-    for (const [title, body] of Object.entries(behaviours)) {
-      runner.it(title, async () => {
-        const logs = await create();
-        try {
-          await body(logs);
-        } finally {
-          await logs.dispose();
-        }
-      });
-    }
-  });
+  describeBehaviours(runner, `${name} as a shared log`, create, behaviours);
 }
 
 /** Appends `count` records to an empty log, at slots 1 to `count`, with the ids `s1`, `s2` and so on. */
@@ -195,7 +185,7 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
     // The first notifications may be sent before the subscription is active, so keep appending until one arrives.
     for (let slot = 1, isWoken = false; !isWoken; slot++) {
       await first.append(slot, slot === 1 ? genesis.id : `s${slot - 1}`, `s${slot}`, bytes('x'));
-      isWoken = await Promise.race([woken.then(() => true), pause(50)]);
+      isWoken = await Promise.race([woken.then(() => true), sleep(50, false)]);
     }
     unfollow();
   },
@@ -206,7 +196,3 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
     await assert.rejects(first.read(0, 1));
   },
 };
-
-function pause(ms: number): Promise<false> {
-  return new Promise((resolve) => setTimeout(() => resolve(false), ms));
-}

@@ -1,4 +1,5 @@
 import { StorageDamagedError } from '../../log-store/errors.js';
+import { parseJsonFields } from '../../primitives/parse-json.js';
 
 /** The complete state of a group, as far as one of its members has applied the log. */
 export interface ExportedState {
@@ -21,7 +22,7 @@ export function encodeExport({ data, ...head }: ExportedState): Buffer {
 /** @throws StorageDamagedError if the bytes are not an export, or are in the format of a later release. */
 export function decodeExport(bytes: Uint8Array): ExportedState {
   const end = bytes.indexOf(lineFeed);
-  const { format, ...head } = headIn(Buffer.from(bytes.subarray(0, Math.max(0, end))).toString('utf8'));
+  const { format, ...head } = parseJsonFields(Buffer.from(bytes.subarray(0, Math.max(0, end))).toString('utf8'));
   if (format !== 1)
     throw new StorageDamagedError(
       'unknownFormat',
@@ -29,13 +30,5 @@ export function decodeExport(bytes: Uint8Array): ExportedState {
       0,
       'this release can only read exports in format 1',
     );
-  return { ...head, data: bytes.subarray(end + 1) };
-}
-
-function headIn(text: string): Omit<ExportedState, 'data'> & { readonly format: unknown } {
-  try {
-    return JSON.parse(text) as ReturnType<typeof headIn>;
-  } catch {
-    return { format: undefined, group: '', index: 0, term: 0 };
-  }
+  return { ...(head as Omit<ExportedState, 'data'>), data: bytes.subarray(end + 1) };
 }

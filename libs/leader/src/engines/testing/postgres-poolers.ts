@@ -20,7 +20,7 @@ export async function startPooler(
   const config = join(folder, 'config');
   const behind = new URL(server.url);
   const url = server.url.replace(behind.host, `127.0.0.1:${port}`);
-  const common = { command: program(pooler) ?? '', folder, user, port, url };
+  const common = { command: program(pooler) ?? '', folder, user, url };
   if (pooler === 'pgbouncer') {
     const own = [`listen_port=${port}`, 'listen_addr=127.0.0.1', 'unix_socket_dir=', 'auth_type=any', ...settings];
     const database = `postgres = host=127.0.0.1 port=${behind.port} user=${behind.username}`;

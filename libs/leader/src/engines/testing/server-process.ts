@@ -108,7 +108,7 @@ async function startPostgresOn(
   if (language !== undefined) args.push('-c', 'lc_messages=C.UTF-8');
   const env = { ...process.env, ...(language && { LANGUAGE: language }) };
   return serve(
-    { command: postgres, args, folder, user, port, env, url: `postgres://test@127.0.0.1:${port}/postgres` },
+    { command: postgres, args, folder, user, env, url: `postgres://test@127.0.0.1:${port}/postgres` },
     /ready to accept|bereit, um/,
   );
 }
@@ -149,7 +149,7 @@ export function startEtcdMember(
   const args = ['--name', name, '--data-dir', join(folder, 'data'), ...addresses, ...options];
   const command = programs.etcd ?? '';
   return serve(
-    { command, args, folder, user: undefined, port, url: `etcd://127.0.0.1:${port}` },
+    { command, args, folder, user: undefined, url: `etcd://127.0.0.1:${port}` },
     /ready to serve client requests|serving insecure client requests/,
   );
 }
@@ -159,7 +159,6 @@ export interface Program {
   readonly args: readonly string[];
   readonly folder: string;
   readonly user: { readonly uid: number; readonly gid: number } | undefined;
-  readonly port: number;
   readonly env?: NodeJS.ProcessEnv;
   readonly url: string;
 }

@@ -5,6 +5,7 @@ import { LogFiles } from '../../log-store/log-files.js';
 import { replaceFileAgain } from '../../log-store/replace-file.js';
 import { systemCodeOf, withStorageErrors } from '../../log-store/storage-errors.js';
 import { isGroupId } from '../../wire/group-id/founding-entry.js';
+import { parseJsonFields } from '../../primitives/parse-json.js';
 
 /** Identifies the member and the group that own a data directory. */
 export interface FolderIdentity {
@@ -83,14 +84,7 @@ export class IdentityFile {
  */
 function parse(text: string | undefined): FolderIdentity | undefined {
   if (text === undefined) return undefined;
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-  if (typeof json !== 'object' || json === null) return undefined;
-  const { member, groupId, bootId, url } = json as Record<string, unknown>;
+  const { member, groupId, bootId, url } = parseJsonFields(text);
   if (typeof member !== 'string') return undefined;
   const isServed = typeof bootId === 'string' && memberUrlOf(url) !== undefined;
   return { member, ...(isGroupId(groupId) && { groupId }), ...(isServed && { bootId, url: url as string }) };

@@ -24,6 +24,7 @@ import { rejectionOf } from './requests/request-errors.js';
 import type { ServerLog } from './requests/stored-requests.js';
 import { showRow } from './show-job.js';
 import { InitialPause } from './scheduling/initial-pause.js';
+import { sleep } from '../../primitives/clock.js';
 
 const defaultSchedulesMax = 20_000;
 const pollMs = 10;
@@ -274,8 +275,7 @@ export class GroupJobs {
       replica.status !== undefined && (reports !== undefined || this.placement !== undefined);
     runtime.own.abandon();
     const deadline = clock.now() + replica.config.limits.deadlineMs;
-    while (runtime.own.hasOpen && !isStored() && canRecord() && clock.now() < deadline)
-      await new Promise<void>((resolve) => clock.setTimer(clock.now() + pollMs, resolve));
+    while (runtime.own.hasOpen && !isStored() && canRecord() && clock.now() < deadline) await sleep(clock, pollMs);
     for (const { name, outcome } of isStored() ? [] : runtime.own.ends)
       if (outcome === 'done' || outcome === 'failed')
         this.warn(

@@ -10,6 +10,7 @@ import type { MemberOptions } from '../../primitives/member.js';
 import type { Outcome, ProposeOptions } from '../replicated-log/replicated-log.js';
 import type { GroupReplica } from '../runtime/group-replica.js';
 import type { GroupCalls } from './group-calls.js';
+import { sleep } from '../../primitives/clock.js';
 
 /**
  * The timeout of one attempt of a repeatable call. The leader may hang, and the next attempt can reach its successor.
@@ -87,7 +88,7 @@ export async function atLeader<T>(replica: GroupReplica, deadline: number, call:
       if (kind === 'indeterminate') unanswered = call.noResponseError(leader as LeaderRef, error);
       if (unanswered !== undefined && !call.isRepeatable) throw unanswered;
     }
-    await new Promise<void>((resolve) => clock.setTimer(Math.min(clock.now() + retryMs, deadline), resolve));
+    await sleep(clock, retryMs, deadline);
   }
   throw unanswered ?? new NoLeaderError(replica.config.name, clock.now() - began, { cause: rejection });
 }

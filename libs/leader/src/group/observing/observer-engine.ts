@@ -1,6 +1,6 @@
 import { NoLeaderError } from '../../primitives/errors/leader-errors.js';
 import type { MemberOptions } from '../../primitives/member.js';
-import type { Clock } from '../../primitives/clock.js';
+import { type Clock, sleep } from '../../primitives/clock.js';
 import type { EngineHost, GroupEngine } from '../runtime/group-engine.js';
 import type { GroupCalls } from './group-calls.js';
 import type { LogResponse } from './log-response.js';
@@ -54,7 +54,7 @@ export class ObserverEngine implements GroupEngine {
         return await read(0);
       } catch (cause) {
         if (clock.now() - began >= limits.deadlineMs) throw new NoLeaderError(name, clock.now() - began, { cause });
-        await new Promise<void>((resolve) => clock.setTimer(clock.now() + retryMs, resolve));
+        await sleep(clock, retryMs);
       }
     }
   }

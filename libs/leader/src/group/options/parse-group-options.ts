@@ -25,45 +25,29 @@ export interface GroupConfig {
   readonly ports: Pick<GroupOptions, 'transport' | 'logStore' | 'clock' | 'decorate'>;
 }
 
-const defaultLimits: GroupLimits = {
-  proposalsMax: 16_384,
-  readsMax: 65_536,
-  waitsMax: 65_536,
-  commandBytesMax: 1024 * 1024,
-  applyBacklogMax: 65_536,
-  backlogBytesMax: 64 * 1024 * 1024,
-  applySliceMs: 8,
-  resultsMax: 100_000,
-  resultTtlMs: 25 * 60 * 60 * 1000,
-  deadlineMs: 5000,
-  handoverGraceMs: 500,
-  hookTimeoutMs: 10_000,
-  fitnessTimeoutMs: 1000,
-  transferTimeoutMs: 2000,
-  slowFsyncMs: 500,
-  snapshotEveryEntries: 50_000,
-  snapshotEveryBytes: 64 * 1024 * 1024,
+const limitRanges: Record<keyof GroupLimits, readonly [min: number, max: number, byDefault: number]> = {
+  proposalsMax: [1, 1_000_000, 16_384],
+  readsMax: [1, 10_000_000, 65_536],
+  waitsMax: [1, 10_000_000, 65_536],
+  commandBytesMax: [1, 4 * 1024 * 1024, 1024 * 1024],
+  applyBacklogMax: [1, 10_000_000, 65_536],
+  backlogBytesMax: [1024, 64 * 1024 ** 3, 64 * 1024 * 1024],
+  applySliceMs: [1, 1000, 8],
+  resultsMax: [1, 10_000_000, 100_000],
+  resultTtlMs: [1000, 366 * 24 * 60 * 60 * 1000, 25 * 60 * 60 * 1000],
+  deadlineMs: [1, 600_000, 5000],
+  handoverGraceMs: [0, 60_000, 500],
+  hookTimeoutMs: [1, 600_000, 10_000],
+  fitnessTimeoutMs: [1, 60_000, 1000],
+  transferTimeoutMs: [1, 60_000, 2000],
+  slowFsyncMs: [0, 600_000, 500],
+  snapshotEveryEntries: [0, 1_000_000_000, 50_000],
+  snapshotEveryBytes: [0, 64 * 1024 ** 3, 64 * 1024 * 1024],
 };
 
-const limitRanges: { readonly [K in keyof GroupLimits]: readonly [min: number, max: number] } = {
-  proposalsMax: [1, 1_000_000],
-  readsMax: [1, 10_000_000],
-  waitsMax: [1, 10_000_000],
-  commandBytesMax: [1, 4 * 1024 * 1024],
-  applyBacklogMax: [1, 10_000_000],
-  backlogBytesMax: [1024, 64 * 1024 ** 3],
-  applySliceMs: [1, 1000],
-  resultsMax: [1, 10_000_000],
-  resultTtlMs: [1000, 366 * 24 * 60 * 60 * 1000],
-  deadlineMs: [1, 600_000],
-  handoverGraceMs: [0, 60_000],
-  hookTimeoutMs: [1, 600_000],
-  fitnessTimeoutMs: [1, 60_000],
-  transferTimeoutMs: [1, 60_000],
-  slowFsyncMs: [0, 600_000],
-  snapshotEveryEntries: [0, 1_000_000_000],
-  snapshotEveryBytes: [0, 64 * 1024 ** 3],
-};
+const defaultLimits = Object.fromEntries(
+  Object.entries(limitRanges).map(([name, [, , byDefault]]) => [name, byDefault]),
+) as Record<keyof GroupLimits, number>;
 
 /** Validates a member list and returns its problems. The same rules apply to a group and to a `LeaderDirectory`. */
 export function membersProblems(members: readonly MemberOptions[]): string[] {
@@ -119,19 +103,11 @@ function choiceProblems(options: GroupOptions): string[] {
 }
 
 function limitsProblems(limits: GroupLimits): string[] {
-  return (Object.keys(limitRanges) as (keyof GroupLimits)[])
-    .filter(
-      (name) =>
-        !(
-          Number.isInteger(limits[name]) &&
-          limits[name] >= limitRanges[name][0] &&
-          limits[name] <= limitRanges[name][1]
-        ),
-    )
-    .map(
-      (name) =>
-        `limits.${name}: must be an integer from ${limitRanges[name][0]} to ${limitRanges[name][1]}, got ${limits[name]}`,
-    );
+  return Object.entries(limitRanges).flatMap(([name, [min, max]]) => {
+    const value = limits[name as keyof GroupLimits];
+    const isValid = Number.isInteger(value) && value >= min && value <= max;
+    return isValid ? [] : [`limits.${name}: must be an integer from ${min} to ${max}, got ${value}`];
+  });
 }
 
 function timingProblems(options: GroupOptions): string[] {

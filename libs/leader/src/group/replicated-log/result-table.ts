@@ -39,10 +39,6 @@ export class ResultTable {
 
   constructor(private readonly limits: { readonly resultsMax: number; readonly resultTtlMs: number }) {}
 
-  get size(): number {
-    return this.results.size;
-  }
-
   get(key: string): RecordedResult | undefined {
     return this.results.get(key);
   }

@@ -1,7 +1,7 @@
 import type { ReplicaId, StoredState, Term } from '@quorumkit/raft';
 import type { GroupMember } from '../../primitives/member.js';
 import type { LogStore } from '../../log-store/log-store.js';
-import type { Clock } from '../../primitives/clock.js';
+import { type Clock, sleep } from '../../primitives/clock.js';
 
 /** What another member reports about its own log. */
 export interface PeerHistory {
@@ -93,7 +93,7 @@ export async function decideFirstStart(settings: FirstStartSettings): Promise<Fi
     if (silent.length === 0) return { kind: 'newGroup', term, beganWith: peers.flatMap((peer) => peer.bootId ?? []) };
     if (reported !== silent.join()) waiting(silent);
     reported = silent.join();
-    await new Promise<void>((resolve) => clock.setTimer(clock.now() + pauseMs, resolve));
+    await sleep(clock, pauseMs);
   }
 }
 

@@ -9,6 +9,8 @@ import { classifyHolder } from './classify-holder.js';
 import type { LockEvidence } from './classify-holder.js';
 import type { KernelLock } from './kernel-lock.js';
 import type { ProcessIdentity, ProcessTable } from './process-table.js';
+import { parseJsonFields } from '../../primitives/parse-json.js';
+import { removeIfThere } from '../replace-file.js';
 
 export interface FolderLock {
   release(): Promise<void>;
@@ -225,18 +227,8 @@ async function release(options: FolderLockOptions, number: number): Promise<void
 }
 
 function parseLock(text: string): LockRecord | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
-  if (typeof value !== 'object' || value === null) return undefined;
-  const { pid, host, started, boot, pidSpace, since, released, hasKernelLock, pipe, isOnOwnDisk } = value as Record<
-    string,
-    unknown
-  >;
+  const { pid, host, started, boot, pidSpace, since, released, hasKernelLock, pipe, isOnOwnDisk } =
+    parseJsonFields(text);
   if (typeof pid !== 'number' || typeof host !== 'string' || typeof since !== 'string') return undefined;
   return {
     pid,
@@ -250,12 +242,4 @@ function parseLock(text: string): LockRecord | undefined {
     pipe: typeof pipe === 'string' && /^[\w-]+$/.test(pipe) ? pipe : undefined,
     isOnOwnDisk: typeof isOnOwnDisk === 'boolean' ? isOnOwnDisk : undefined,
   };
-}
-
-async function removeIfThere(files: FileOps, path: string): Promise<void> {
-  try {
-    await files.remove(path);
-  } catch (error) {
-    if (errorCodeOf(error) !== 'ENOENT') throw error;
-  }
 }

@@ -4,6 +4,7 @@ import { StorageDamagedError } from '../errors.js';
 import type { FileOps } from '../file-ops.js';
 import { LogFiles } from '../log-files.js';
 import { replaceFileAgain } from '../replace-file.js';
+import { parseJsonFields } from '../../primitives/parse-json.js';
 
 /** The decision to move a damaged log away and replace it with an empty log that has a new store id. */
 export interface SetAside {
@@ -74,11 +75,6 @@ function encode(decided: SetAside): Buffer {
 }
 
 function decode(text: string): SetAside | undefined {
-  try {
-    const { checksum, decided } = JSON.parse(text) as { readonly checksum?: unknown; readonly decided?: SetAside };
-    return decided !== undefined && checksum === crc32(JSON.stringify(decided)) ? decided : undefined;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
+  const { checksum, decided } = parseJsonFields(text);
+  return decided !== undefined && checksum === crc32(JSON.stringify(decided)) ? (decided as SetAside) : undefined;
 }

@@ -1,4 +1,4 @@
-import { markMethod } from './method-marks.js';
+import { markMethod, type HookDecorator } from './method-marks.js';
 
 export const fitToLeadMetadata = Symbol.for('@quorumkit/leader:fit-to-lead');
 
@@ -23,12 +23,6 @@ type FitnessMethod = () => boolean | Promise<boolean>;
  *
  * @param group - The group's name. Omit it if only one group is configured.
  */
-export function FitToLead(
-  group?: string,
-): <M extends FitnessMethod>(
-  target: object,
-  property: string | symbol,
-  descriptor: TypedPropertyDescriptor<M>,
-) => void {
+export function FitToLead(group?: string): HookDecorator<FitnessMethod> {
   return markMethod(fitToLeadMetadata, { group });
 }

@@ -1,7 +1,6 @@
 import {
   type CanActivate,
   type ExecutionContext,
-  HttpException,
   Injectable,
   SetMetadata,
   UseFilters,
@@ -12,6 +11,7 @@ import { ModuleRef, Reflector } from '@nestjs/core';
 import { electionToken } from '../tokens.js';
 import type { Election } from '../../group/election/election.js';
 import { MisdirectedMessageError, MisdirectedMessageFilter } from './misdirected-message.js';
+import { problemException } from '../http/problem-details.js';
 
 export const leaderOnlyMetadata = Symbol.for('@quorumkit/leader:leader-only');
 
@@ -36,19 +36,12 @@ export class LeaderOnlyGuard implements CanActivate {
       const known = leader === undefined || leaderUrl === undefined ? undefined : { id: leader, url: leaderUrl };
       throw new MisdirectedMessageError(id, known, term);
     }
-    throw new HttpException(
-      {
-        type: 'about:blank',
-        title: 'Misdirected Request',
-        status: 421,
-        detail: 'This replica is not the leader; nothing was done.',
-        code: 'NOT_LEADER',
-        leader: leader ?? null,
-        leaderUrl: leaderUrl ?? null,
-        term,
-      },
-      421,
-    );
+    throw problemException(421, 'This replica is not the leader; nothing was done.', {
+      code: 'NOT_LEADER',
+      leader: leader ?? null,
+      leaderUrl: leaderUrl ?? null,
+      term,
+    });
   }
 }
 

@@ -1,4 +1,4 @@
-import { markMethod } from './method-marks.js';
+import { markMethod, type HookDecorator } from './method-marks.js';
 import type { Fence } from '../../group/election/election.js';
 
 export const onElectedMetadata = Symbol.for('@quorumkit/leader:on-elected');
@@ -10,11 +10,6 @@ export interface LeadershipHookMetadata {
 
 type ElectedMethod = (fence: Fence, signal: AbortSignal) => void | Promise<void>;
 type DeposedMethod = () => void | Promise<void>;
-type HookDecorator<Method> = <M extends Method>(
-  target: object,
-  property: string | symbol,
-  descriptor: TypedPropertyDescriptor<M>,
-) => void;
 
 /**
  * Calls a provider's method when this replica starts serving as leader. This happens after the first entry of the term

@@ -1,3 +1,10 @@
+/** A method decorator whose type makes a method with an incompatible signature a compile error. */
+export type HookDecorator<Method> = <M extends Method>(
+  target: object,
+  property: string | symbol,
+  descriptor: TypedPropertyDescriptor<M>,
+) => void;
+
 /**
  * A method decorator that appends `value` to a list. The list is stored under the method's name and on the function,
  * so it survives both a decorator that replaces the function and a mixin that copies it to another class.

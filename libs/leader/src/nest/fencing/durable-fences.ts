@@ -9,6 +9,7 @@ import { replaceFileAgain } from '../../log-store/replace-file.js';
 import { systemCodeOf, withStorageErrors } from '../../log-store/storage-errors.js';
 import type { FenceStore } from './fence-store.js';
 import { rejectFence, termJumpMaxDefault } from './reject-fence.js';
+import { parseJsonFields } from '../../primitives/parse-json.js';
 
 /** The content of the file: the highest term of each group, and a CRC-32 of those terms. */
 interface FencesFile {
@@ -135,13 +136,7 @@ async function isThere(path: string, files: FileOps): Promise<boolean> {
 }
 
 function parse(text: string): FencesFile | undefined {
-  let value: Partial<FencesFile> | null;
-  try {
-    value = JSON.parse(text) as Partial<FencesFile> | null;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
-  if (value?.format !== 1 || typeof value.highest !== 'object') return undefined;
+  const value = parseJsonFields(text) as Partial<FencesFile>;
+  if (value.format !== 1 || typeof value.highest !== 'object') return undefined;
   return value.checksum === crc32(JSON.stringify(value.highest)) ? (value as FencesFile) : undefined;
 }

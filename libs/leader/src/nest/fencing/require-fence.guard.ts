@@ -1,7 +1,6 @@
 import {
   type CanActivate,
   type ExecutionContext,
-  HttpException,
   Injectable,
   SetMetadata,
   UseGuards,
@@ -14,6 +13,8 @@ import { fenceHeader, parseFence } from './fence-header.js';
 import { fenceStoreToken, groupFenceStoreToken } from './fence-store-token.js';
 import type { FenceStore } from './fence-store.js';
 import { FenceMemory } from './fence-memory.js';
+import { problemException } from '../http/problem-details.js';
+import { leaderErrorStatus } from '../../primitives/errors/leader-error-status.js';
 
 const requireFenceMetadata = Symbol.for('@quorumkit/leader:require-fence');
 
@@ -39,59 +40,16 @@ export class FenceGuard implements CanActivate {
     ];
     const fence = typeof value === 'string' ? parseFence(value) : undefined;
     if (fence === undefined || fence.group !== group) {
-      throw new HttpException(
-        {
-          type: 'about:blank',
-          title: 'Bad Request',
-          status: 400,
-          detail: `The header X-Fence: ${group};<term> is required; nothing was done.`,
-        },
-        400,
-      );
+      throw problemException(400, `The header X-Fence: ${group};<term> is required; nothing was done.`);
     }
     try {
       await this.fenceStore.admit(fence);
     } catch (error) {
-      if (error instanceof StorageFailedError) {
-        throw new HttpException(
-          {
-            type: 'about:blank',
-            title: 'Service Unavailable',
-            status: 503,
-            detail: 'The fence could not be stored; nothing was done.',
-            code: error.code,
-          },
-          503,
-          { cause: error },
-        );
-      }
-      if (error instanceof ImplausibleFenceError) {
-        throw new HttpException(
-          {
-            type: 'about:blank',
-            title: 'Bad Request',
-            status: 400,
-            detail: error.message,
-            code: error.code,
-            seenTerm: error.seenTerm,
-          },
-          400,
-          { cause: error },
-        );
-      }
-      if (!(error instanceof StaleFenceError)) throw error;
-      throw new HttpException(
-        {
-          type: 'about:blank',
-          title: 'Precondition Failed',
-          status: 412,
-          detail: error.message,
-          code: error.code,
-          seenTerm: error.seenTerm,
-        },
-        412,
-        { cause: error },
-      );
+      if (error instanceof StorageFailedError)
+        throw problemException(503, 'The fence could not be stored; nothing was done.', { code: error.code }, error);
+      if (!(error instanceof ImplausibleFenceError || error instanceof StaleFenceError)) throw error;
+      const { message, code, seenTerm } = error;
+      throw problemException(leaderErrorStatus(error), message, { code, seenTerm }, error);
     }
     return true;
   }

@@ -24,7 +24,6 @@ export class SharedFences implements FenceStore {
   constructor(
     private readonly engine: SharedLogEngine,
     private readonly service: string,
-    private readonly termJumpMax = termJumpMaxDefault,
   ) {}
 
   /**
@@ -46,7 +45,7 @@ export class SharedFences implements FenceStore {
   }
 
   private reject(fence: Fence): void {
-    rejectFence(fence, { highest: this.highest(fence.group), termJumpMax: this.termJumpMax });
+    rejectFence(fence, { highest: this.highest(fence.group), termJumpMax: termJumpMaxDefault });
   }
 
   /** Synchronizes the group's term with the server. Concurrent callers share the exchange that is already in flight. */

@@ -1,6 +1,7 @@
 import type { SharedLogReplica } from '../../engines/shared-log/shared-log-replica.js';
 import type { GroupLog } from '../../group/replicated-log/group-log.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
+import { sleep } from '../../primitives/clock.js';
 
 /** The time limit for a starting script to apply all the entries that were already committed. */
 const catchUpMs = 60_000;
@@ -21,7 +22,7 @@ export async function catchUpAtStart(
   if (replica.status === undefined || replica.storeCondition === 'full') return;
   const deadline = clock.now() + replica.config.limits.deadlineMs;
   while (replica.status !== undefined && replica.leaderRef() === undefined && clock.now() < deadline)
-    await new Promise<void>((resolve) => clock.setTimer(clock.now() + pollMs, resolve));
+    await sleep(clock, pollMs);
   const applied = (index: number): Promise<void> => replica.applied(index, clock.now() + catchUpMs);
   // If a server stores the log, read the last index from it, so that this process does not have to reach the leader.
   const caughtUp =

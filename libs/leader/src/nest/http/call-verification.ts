@@ -4,6 +4,7 @@ import { splitMemberUrl } from '../../primitives/member-rules.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 import { type MemberCall, groupNamedIn } from './member-call.js';
+import { problemDetails } from './problem-details.js';
 
 type Verifier = CallAuthenticator & Required<Pick<CallAuthenticator, 'verify'>>;
 
@@ -14,16 +15,7 @@ export class UnverifiedCallError extends HttpException {
   readonly isChallenge: boolean;
 
   constructor(cause: unknown) {
-    super(
-      {
-        type: 'about:blank',
-        title: 'Unauthorized',
-        status: 401,
-        detail: 'The call could not be verified; nothing was done.',
-      },
-      401,
-      { cause },
-    );
+    super(problemDetails(401, 'The call could not be verified; nothing was done.'), 401, { cause });
     const { wwwAuthenticate } = (cause ?? {}) as { readonly wwwAuthenticate?: string };
     this.isChallenge = wwwAuthenticate !== undefined;
     this.wwwAuthenticate = wwwAuthenticate ?? 'Quorumkit realm="leader"';

@@ -8,6 +8,7 @@ import { type ParsedRequest, bodyOf } from './forwarded-body.js';
 import { type ClientRequest, clientHeaders, endToEnd } from './forwarded-headers.js';
 import { toHttp } from './leader-error-response.js';
 import { type ForwardingMember, type LeaderRoute, routeToLeader } from './route-to-leader.js';
+import { problemException } from './problem-details.js';
 
 /** The error codes of undici and the operating system which mean that the request was never sent. */
 const neverArrived = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EHOSTUNREACH', 'ENETUNREACH', 'UND_ERR_CONNECT_TIMEOUT']);
@@ -80,15 +81,6 @@ async function relay(
 }
 
 function unknownOutcome(leader: string, cause: unknown): HttpException {
-  const status = 504;
   const detail = `The request was forwarded to the leader ${leader}, but no response arrived: it may or may not have been executed. Retry it only if it is idempotent.`;
-  const body = {
-    type: 'about:blank',
-    title: 'Gateway Timeout',
-    status,
-    detail,
-    code: 'INDETERMINATE',
-    definite: false,
-  };
-  return new HttpException(body, status, { cause });
+  return problemException(504, detail, { code: 'INDETERMINATE', definite: false }, cause);
 }

@@ -2,8 +2,8 @@ import { NotFoundException } from '@nestjs/common';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import type { ReplicaFitness, ReplicaStatus } from '../hosting/replica-status.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
-import { toHttp } from './leader-error-response.js';
-import { badRequest, parseLeaderHint, parseNomination, parseTransferRequest } from './requests.js';
+import { badRequest, parseLeaderHint, parseNomination, parseTransferRequest, requestedGroup } from './requests.js';
+import { problemDetails } from './problem-details.js';
 
 /**
  * Reports whether this replica accepted a nomination, hint or transfer request, together with its own view of the
@@ -25,19 +25,15 @@ export class LeaderHandlers {
   constructor(private readonly groups: LeaderGroups) {}
 
   status(group?: string): ReplicaStatus {
-    return this.find(group).status();
+    return requestedGroup(this.groups, group).status();
   }
 
   /**
    * Reports whether this replica's application can currently do a leader's work. A leader queries this before it
    * transfers leadership.
    */
-  async fitness(group?: string): Promise<ReplicaFitness> {
-    try {
-      return await this.find(group).fitness();
-    } catch (error) {
-      throw toHttp(error);
-    }
+  fitness(group?: string): Promise<ReplicaFitness> {
+    return requestedGroup(this.groups, group).fitness();
   }
 
   /**
@@ -45,14 +41,9 @@ export class LeaderHandlers {
    * requests it.
    */
   snapshotPart(group?: string, name?: string): { readonly base64: string } {
-    const bytes = this.find(group).replica?.snapshotPart(name ?? '');
+    const bytes = requestedGroup(this.groups, group).replica?.snapshotPart(name ?? '');
     if (bytes === undefined)
-      throw new NotFoundException({
-        type: 'about:blank',
-        title: 'Not Found',
-        status: 404,
-        detail: 'No snapshot on this member refers to this part.',
-      });
+      throw new NotFoundException(problemDetails(404, 'No snapshot on this member refers to this part.'));
     return { base64: Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64') };
   }
 
@@ -62,9 +53,9 @@ export class LeaderHandlers {
    */
   nominate(body: unknown): HintResponse {
     const nomination = parseNomination(body);
-    const group = this.find(nomination.group);
+    const group = requestedGroup(this.groups, nomination.group);
     this.checkMember(group, 'nominee', nomination.nominee);
-    return mapErrors(() => respond(group, group.nominated(nomination)));
+    return respond(group, group.nominated(nomination));
   }
 
   /**
@@ -74,7 +65,7 @@ export class LeaderHandlers {
    */
   hint(body: unknown): HintResponse {
     const hint = parseLeaderHint(body);
-    const group = this.find(hint.group);
+    const group = requestedGroup(this.groups, hint.group);
     this.checkMember(group, 'leader', hint.leader);
     const { term, leader } = group.election.state();
     const why =
@@ -89,26 +80,10 @@ export class LeaderHandlers {
   /** Transfers leadership, and responds when another member has become the leader. */
   async transfer(body: unknown): Promise<HintResponse> {
     const { group: name, to } = parseTransferRequest(body);
-    const group = this.find(name);
+    const group = requestedGroup(this.groups, name);
     if (to !== undefined) this.checkMember(group, 'to', to);
-    try {
-      await group.election.transferLeadership(to);
-    } catch (error) {
-      throw toHttp(error);
-    }
+    await group.election.transferLeadership(to);
     return respond(group, undefined);
-  }
-
-  private find(name: string | undefined): HostedGroup {
-    const group = this.groups.find(name);
-    if (group === undefined)
-      throw new NotFoundException({
-        type: 'about:blank',
-        title: 'Not Found',
-        status: 404,
-        detail: 'This process has no such group.',
-      });
-    return group;
   }
 
   private checkMember(group: HostedGroup, property: string, id: string): void {
@@ -121,12 +96,4 @@ export class LeaderHandlers {
 function respond(group: HostedGroup, why: string | undefined): HintResponse {
   const { id, term, role, leader } = group.status();
   return { id, accepted: why === undefined, why: why ?? null, term, role, leader };
-}
-
-function mapErrors<T>(run: () => T): T {
-  try {
-    return run();
-  } catch (error) {
-    throw toHttp(error);
-  }
 }

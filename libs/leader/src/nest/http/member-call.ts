@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { BadRequestException, HttpException } from '@nestjs/common';
 import type { CallHeaders } from '../../wire/signing/call-authenticator.js';
 import { readBody } from '../hosting/raw-body.js';
+import { parseJson } from '../../primitives/parse-json.js';
 
 /** A request to one of this package's routes, in the shape that Express, Fastify and `callIn` all provide. */
 export interface MemberCall {
@@ -57,11 +58,8 @@ export function callIn(
  * caller has been authenticated.
  */
 function jsonIn(body: Buffer): unknown {
-  try {
-    return JSON.parse(body.toString('utf8')) as unknown;
-  } catch {
-    return body;
-  }
+  const json = parseJson(body.toString('utf8'));
+  return json === undefined ? body : json;
 }
 
 /**

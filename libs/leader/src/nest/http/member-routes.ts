@@ -13,6 +13,7 @@ import { ObserverHandlers } from './observer-handlers.js';
 import { NodeReply } from './node-reply.js';
 import { rejectOtherGroup } from './other-group.js';
 import { PeerMessages } from './peer-messages.js';
+import { toHttp } from './leader-error-response.js';
 
 interface RouteRequest {
   readonly query: { readonly group?: string; readonly name?: string; readonly after?: string };
@@ -78,7 +79,11 @@ export class MemberRoutes {
     rejectOtherGroup(this.groups.find(groupNamedIn(query, body)), call.headers[groupHeader], call.method);
     const socket = (call.raw ?? call).socket as Socket;
     reply.header(serviceCallsHeader, '1');
-    sendJson(reply, 200, await continueTrace(call.headers, () => handler({ query, body, socket })));
+    try {
+      sendJson(reply, 200, await continueTrace(call.headers, () => handler({ query, body, socket })));
+    } catch (error) {
+      throw toHttp(error);
+    }
   }
 
   /**

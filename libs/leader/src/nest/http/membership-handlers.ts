@@ -1,9 +1,7 @@
-import { NotFoundException } from '@nestjs/common';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 import type { GroupMember } from '../../primitives/member.js';
-import { toHttp } from './leader-error-response.js';
-import { type MemberChange, parseMemberChange } from './requests.js';
+import { parseMemberChange, requestedGroup } from './requests.js';
 
 interface MembersResponse {
   readonly group: string;
@@ -16,7 +14,7 @@ export class MembershipHandlers {
 
   /** Returns the members according to this replica's log. */
   members(group?: string): MembersResponse {
-    return respond(this.find(group));
+    return respond(requestedGroup(this.groups, group));
   }
 
   /**
@@ -24,43 +22,14 @@ export class MembershipHandlers {
    * leader respond with 421.
    */
   async change(body: unknown): Promise<MembersResponse> {
-    const change = parseMemberChange(body);
-    const group = this.find(change.group);
-    try {
-      await carryOut(group, change);
-    } catch (error) {
-      throw toHttp(error);
-    }
+    const { group: name, change, id, url = '', priority = 0 } = parseMemberChange(body);
+    const group = requestedGroup(this.groups, name);
+    if (change === 'addLearner') await group.membership.addLearner({ id, url, priority });
+    else await group.membership[change](id);
     return respond(group);
-  }
-
-  private find(name: string | undefined): HostedGroup {
-    const group = this.groups.find(name);
-    if (group !== undefined) return group;
-    throw new NotFoundException({
-      type: 'about:blank',
-      title: 'Not Found',
-      status: 404,
-      detail: 'This process has no such group.',
-    });
   }
 }
 
 function respond(group: HostedGroup): MembersResponse {
-  try {
-    return { group: group.config.name, members: group.membership.members() };
-  } catch (error) {
-    throw toHttp(error);
-  }
-}
-
-function carryOut({ membership }: HostedGroup, { change, id, url, priority }: MemberChange): Promise<void> {
-  switch (change) {
-    case 'addLearner':
-      return membership.addLearner({ id, url: url ?? '', priority: priority ?? 0 });
-    case 'promote':
-    case 'demote':
-    case 'remove':
-      return membership[change](id);
-  }
+  return { group: group.config.name, members: group.membership.members() };
 }

@@ -1,6 +1,7 @@
 import { HttpException } from '@nestjs/common';
 import { type LeaderRef, NotLeaderError } from '../../primitives/errors/leader-errors.js';
 import { toHttp } from './leader-error-response.js';
+import { problemException } from './problem-details.js';
 
 const logEveryMs = 60_000;
 
@@ -30,8 +31,7 @@ export class MisroutedRequests {
     );
     const detail =
       "The request could not be forwarded, because the leader's address leads to another instance. Nothing was done; a retry is safe.";
-    const problem = { type: 'about:blank', title: 'Service Unavailable', status: 503, detail };
-    return new HttpException({ ...problem, code: 'NO_LEADER', definite: true }, 503);
+    return problemException(503, detail, { code: 'NO_LEADER', definite: true });
   }
 
   /** Builds the error for the case that another member mistook this follower for the leader. The status is 421. */

@@ -1,4 +1,4 @@
-import { HttpException, NotFoundException } from '@nestjs/common';
+import { HttpException } from '@nestjs/common';
 import { fieldsOf } from '../../primitives/errors/leader-error-from.js';
 import { GroupStoppedError, JobRefusedError, LeaderError } from '../../primitives/errors/leader-errors.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
@@ -17,6 +17,7 @@ import {
   parseLeaderQuery,
   parseProposal,
   parseReportCall,
+  requestedGroup,
 } from './requests.js';
 
 /**
@@ -33,7 +34,7 @@ export class ObserverHandlers {
     const index = Number(after);
     if (!Number.isSafeInteger(index) || index < 0) throw badRequest(['after: must be a log index']);
     return withHttpErrors(() => {
-      const group = this.find(name);
+      const group = requestedGroup(this.groups, name);
       return { status: group.status(), ...logBehind(index, openReplicaOf(group)) };
     });
   }
@@ -44,7 +45,7 @@ export class ObserverHandlers {
   readIndex(body: unknown): Promise<{ readonly index: number }> {
     const { group, to } = parseLeaderQuery(body);
     return withHttpErrors(async () => {
-      const replica = openReplicaOf(this.find(group));
+      const replica = openReplicaOf(requestedGroup(this.groups, group));
       if (replica.config.nodeId !== to || replica.status?.role !== 'leader') throw replica.notLeader();
       const { index } = await replica.confirmLeadership(replica.ports.clock.now() + replica.config.limits.deadlineMs);
       return { index };
@@ -55,7 +56,7 @@ export class ObserverHandlers {
   propose(body: unknown): Promise<Outcome<unknown>> {
     const { group: name, to, command, timeoutMs, key, needs } = parseProposal(body);
     return withHttpErrors(() => {
-      const group = this.find(name);
+      const group = requestedGroup(this.groups, name);
       const replica = openReplicaOf(group);
       if (replica.config.nodeId !== to) throw replica.notLeader();
       return group.log.propose(command, {
@@ -84,7 +85,7 @@ export class ObserverHandlers {
   report(body: unknown): Promise<object> {
     const { group: name, report } = parseReportCall(body);
     return withHttpErrors(() => {
-      const group = this.find(name);
+      const group = requestedGroup(this.groups, name);
       const replica = openReplicaOf(group);
       if (!group.jobs.received(report)) throw replica.notLeader();
       return {};
@@ -93,20 +94,9 @@ export class ObserverHandlers {
 
   private take({ group: name, timeoutMs, ...request }: JobCall): Promise<JobReceipt> {
     return withHttpErrors(() => {
-      const group = this.find(name);
+      const group = requestedGroup(this.groups, name);
       if (!this.groups.acceptsJobRequests(group)) throw new JobRefusedError(request.job, 'noSecret');
       return group.jobs.take(openReplicaOf(group), request, timeoutMs);
-    });
-  }
-
-  private find(name: string | undefined): HostedGroup {
-    const group = this.groups.find(name);
-    if (group !== undefined) return group;
-    throw new NotFoundException({
-      type: 'about:blank',
-      title: 'Not Found',
-      status: 404,
-      detail: 'This process has no such group.',
     });
   }
 }

@@ -1,5 +1,5 @@
-import { HttpException } from '@nestjs/common';
 import type { HostedGroup } from '../hosting/hosted-group.js';
+import { problemException } from './problem-details.js';
 
 /**
  * Rejects a mutating call that is meant for another group. Peer messages are checked by the transport instead, because
@@ -12,13 +12,6 @@ export function rejectOtherGroup(group: HostedGroup | undefined, sender: unknown
   const other = group?.peerIdentities?.called('a caller from outside', sender, undefined);
   // A GET from another group is served, because it changes nothing and its response identifies this group.
   if (other === undefined || method === 'GET') return;
-  throw new HttpException(
-    {
-      type: 'about:blank',
-      title: 'Another group',
-      status: 409,
-      detail: `The call is meant for group ${other.theirs}, but this is ${group?.config.nodeId} of group ${other.own}. Nothing was done; correct the URL.`,
-    },
-    409,
-  );
+  const detail = `The call is meant for group ${other.theirs}, but this is ${group?.config.nodeId} of group ${other.own}. Nothing was done; correct the URL.`;
+  throw problemException(409, detail, { title: 'Another group' });
 }

@@ -6,6 +6,7 @@ import { MalformedMessageError } from '../../wire/transport/byte-frame.js';
 import { WrongPeerError } from '../../wire/transport/http-peer-transport.js';
 import { bootHeader } from '../../wire/transport/peer-processes.js';
 import type { MemberCall, MemberReply } from './member-call.js';
+import { problemDetails } from './problem-details.js';
 
 /** Passes messages from other members to `HttpPeerTransport`. It uses no body parser, validation library or mapping. */
 export class PeerMessages {
@@ -48,5 +49,5 @@ function introduce(reply: MemberReply, group: HostedGroup): void {
 
 function reject(reply: MemberReply, status: number, detail: string): void {
   reply.header('content-type', 'application/problem+json');
-  reply.status(status).send(JSON.stringify({ type: 'about:blank', title: 'Peer message refused', status, detail }));
+  reply.status(status).send(JSON.stringify(problemDetails(status, detail, { title: 'Peer message refused' })));
 }

@@ -1,10 +1,13 @@
-import { BadRequestException } from '@nestjs/common';
+import { BadRequestException, NotFoundException } from '@nestjs/common';
 import type { JobRequest } from '../../group/jobs/core/job-request.js';
 import { jobRequestProblem } from '../../group/jobs/request-rules.js';
 import { batchRequestsMax } from '../../group/jobs/requests/request-batch.js';
 import { type MemberReport, parseMemberReport } from '../../group/reports/report-channel.js';
 import { storableTrace } from '../../primitives/tracing.js';
 import type { LeaderQuery, ProposalRequest } from '../../wire/calls/observer-requests.js';
+import { problemDetails } from './problem-details.js';
+import type { HostedGroup } from '../hosting/hosted-group.js';
+import type { LeaderGroups } from '../hosting/leader-groups.js';
 
 /**
  * The body of `POST /leader/nominations`, which a client outside the group sends when it believes that there is no
@@ -167,10 +170,12 @@ function isName(value: unknown): boolean {
 
 /** Builds a 400 error with an RFC 9457 body, for a request that was not executed. */
 export function badRequest(problems: readonly string[]): BadRequestException {
-  return new BadRequestException({
-    type: 'about:blank',
-    title: 'Bad Request',
-    status: 400,
-    detail: problems.join('; '),
-  });
+  return new BadRequestException(problemDetails(400, problems.join('; ')));
+}
+
+/** @throws NotFoundException if this process has no group with the name that a request specifies. */
+export function requestedGroup(groups: LeaderGroups, name: string | undefined): HostedGroup {
+  const group = groups.find(name);
+  if (group === undefined) throw new NotFoundException(problemDetails(404, 'This process has no such group.'));
+  return group;
 }

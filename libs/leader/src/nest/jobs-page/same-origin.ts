@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { ForbiddenException } from '@nestjs/common';
+import { problemDetails } from '../http/problem-details.js';
 
 /** The name of both the cookie and the header in which the page sends the same random value (a double-submit token). */
 export const tokenName = 'leader-jobs-token';
@@ -11,12 +12,8 @@ export const tokenName = 'leader-jobs-token';
  */
 export function rejectOtherOrigin(headers: IncomingHttpHeaders): void {
   if (isSameOrigin(headers)) return;
-  throw new ForbiddenException({
-    type: 'about:blank',
-    title: 'Forbidden',
-    status: 403,
-    detail: `A page from ${headers.origin ?? 'another origin'} is not allowed to control jobs. Nothing was changed. Use the application's own jobs page, with cookies enabled.`,
-  });
+  const detail = `A page from ${headers.origin ?? 'another origin'} is not allowed to control jobs. Nothing was changed. Use the application's own jobs page, with cookies enabled.`;
+  throw new ForbiddenException(problemDetails(403, detail));
 }
 
 function isSameOrigin({

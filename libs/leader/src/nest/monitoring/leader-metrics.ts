@@ -10,7 +10,8 @@ const seconds = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1
 type Described = { readonly name: string; readonly help: string };
 /** A gauge's value, or undefined if the metric does not apply to the group. */
 type Reading = number | undefined;
-type Reader = () => Promise<void>;
+/** A gauge to which each application that shares the registry adds a reader for its own groups. */
+type SharedGauge = Gauge & { readonly readers?: (() => Promise<void>)[] };
 
 /** Prometheus metrics of all groups of a process, labelled by group and node. */
 export class LeaderMetrics {
@@ -115,30 +116,16 @@ export class LeaderMetrics {
   private gauges(registry: Registry): void {
     const { groups } = this;
     const gauge = (metric: Described, read: (group: HostedGroup) => Reading | Promise<Reading>): void => {
-      const existing = registry.getSingleMetric(metric.name) as (Gauge & { readers?: Reader[] }) | undefined;
-      const readAll = async (into: Gauge): Promise<void> => {
+      const shared =
+        (registry.getSingleMetric(metric.name) as SharedGauge | undefined) ?? sharedGauge(metric, registry);
+      shared.readers?.push(async () => {
         for (const group of groups) {
           const labels = { group: group.config.name, node: group.config.nodeId };
           const reading = await read(group);
-          if (reading === undefined) into.remove(labels);
-          else into.set(labels, reading);
+          if (reading === undefined) shared.remove(labels);
+          else shared.set(labels, reading);
         }
-      };
-      if (existing !== undefined) {
-        existing.readers?.push(() => readAll(existing));
-        return;
-      }
-      const readers: Reader[] = [];
-      const made: Gauge & { readers?: Reader[] } = new Gauge({
-        ...metric,
-        labelNames: [...labelNames],
-        registers: [registry],
-        collect: async () => {
-          await Promise.all(readers.map((reader) => reader()));
-        },
       });
-      made.readers = readers;
-      readers.push(() => readAll(made));
     };
     gauge({ name: 'leader_role', help: '1 while this node leads, else 0' }, ({ election }) =>
       Number(election.state().role === 'leader'),
@@ -229,4 +216,12 @@ async function freeDiskBytes({ config }: HostedGroup): Promise<Reading> {
 function logServerSilentSeconds({ config, replica }: HostedGroup): Reading {
   if (config.sharedLog === undefined) return undefined;
   return replica?.status === undefined ? Infinity : replica.running.leaderContactAgeMs() / 1000;
+}
+
+function sharedGauge(metric: Described, registry: Registry): SharedGauge {
+  const readers: (() => Promise<void>)[] = [];
+  const collect = async (): Promise<void> => void (await Promise.all(readers.map((reader) => reader())));
+  return Object.assign(new Gauge({ ...metric, labelNames: [...labelNames], registers: [registry], collect }), {
+    readers,
+  });
 }

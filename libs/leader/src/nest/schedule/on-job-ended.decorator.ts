@@ -1,5 +1,5 @@
 import type { JobEnded } from '../../group/jobs/job-views.js';
-import { markMethod } from '../decorators/method-marks.js';
+import { markMethod, type HookDecorator } from '../decorators/method-marks.js';
 
 export const onJobEndedMetadata = Symbol.for('@quorumkit/leader:on-job-ended');
 
@@ -22,12 +22,6 @@ export type JobEndedMethod = (ended: JobEnded) => unknown;
  * }
  * ```
  */
-export function OnJobEnded(
-  group?: string,
-): <M extends JobEndedMethod>(
-  target: object,
-  property: string | symbol,
-  descriptor: TypedPropertyDescriptor<M>,
-) => void {
+export function OnJobEnded(group?: string): HookDecorator<JobEndedMethod> {
   return markMethod(onJobEndedMetadata, { group });
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { StorageFailedError } from '../../log-store/errors.js';
-import type { LogStoreBehaviours } from './log-store-under-test.js';
+import { type LogStoreBehaviours, openStore, stateAfterCrash } from './log-store-under-test.js';
 import { assertState, batch, plain, range, run, vote } from './stored-state.js';
 
 /** Tests that a store rejects invalid batches, and how it behaves when the disk fails. */
@@ -21,17 +21,14 @@ export const failures: LogStoreBehaviours = {
       });
       await assert.rejects(store.append(batch({ entries: run(3, 3, 1) })), StorageFailedError);
       assert.equal(failures.length, 1);
-      await storage.crash();
-
-      const state = await storage.newStore().open();
+      const state = await stateAfterCrash(storage);
       assert.deepEqual(state.hardState, vote(1, 'a'));
       assert.deepEqual(state.entries.slice(0, 1).map(plain), run(1, 1, 1).map(plain));
       assert(state.entries.length <= 2);
     },
 
   'rejects all batches that are queued behind a failed sync': async (storage) => {
-    const store = storage.newStore();
-    await store.open();
+    const store = await openStore(storage);
     storage.failNextSync('EIO');
     const release = storage.holdSyncs();
 
@@ -44,16 +41,14 @@ export const failures: LogStoreBehaviours = {
   },
 
   'distinguishes a full disk from a broken one': async (storage) => {
-    const store = storage.newStore();
-    await store.open();
+    const store = await openStore(storage);
     storage.failNextSync('ENOSPC');
 
     await assert.rejects(store.append(batch({ entries: run(1, 1, 1) })), { reason: 'diskFull' });
   },
 
   'rejects a batch that leaves a gap, a second vote in a term, and a decreasing term': async (storage) => {
-    const store = storage.newStore();
-    await store.open();
+    const store = await openStore(storage);
     await store.append(batch({ hardState: vote(5, 'a'), entries: run(1, 2, 5) }));
     const wrong = [
       batch({ entries: run(4, 4, 5) }),
@@ -64,12 +59,10 @@ export const failures: LogStoreBehaviours = {
 
     for (const each of wrong) {
       await storage.crash();
-      const restarted = storage.newStore();
-      await restarted.open();
+      const restarted = await openStore(storage);
       await assert.rejects(restarted.append(each), { name: 'InvariantViolation' });
     }
 
-    await storage.crash();
-    assertState(await storage.newStore().open(), { term: 5, votedFor: 'a', entries: run(1, 2, 5) });
+    assertState(await stateAfterCrash(storage), { term: 5, votedFor: 'a', entries: run(1, 2, 5) });
   },
 };

@@ -1,18 +1,15 @@
 import assert from 'node:assert/strict';
-import type { LogStoreBehaviours } from './log-store-under-test.js';
+import { type LogStoreBehaviours, openStore, stateAfterCrash } from './log-store-under-test.js';
 import { assertState, batch, members, range, run, snapshot, vote } from './stored-state.js';
 
 /** Tests the truncation of log suffixes, and the replacement of log prefixes by snapshots. */
 export const logChanges: LogStoreBehaviours = {
   'truncates a conflicting suffix and appends in its place': async (storage) => {
-    const store = storage.newStore();
-    await store.open();
+    const store = await openStore(storage);
     await store.append(batch({ entries: run(1, 5, 1) }));
     await store.append(batch({ hardState: vote(2, undefined), truncateFrom: 3, entries: run(3, 4, 2) }));
 
-    await storage.crash();
-
-    assertState(await storage.newStore().open(), {
+    assertState(await stateAfterCrash(storage), {
       term: 2,
       votedFor: undefined,
       entries: [...run(1, 2, 1), ...run(3, 4, 2)],
@@ -20,41 +17,31 @@ export const logChanges: LogStoreBehaviours = {
   },
 
   'truncates a suffix that an earlier process wrote': async (storage) => {
-    const first = storage.newStore();
-    await first.open();
+    const first = await openStore(storage);
     await first.append(batch({ entries: run(1, 5, 1) }));
     await first.close();
-    const second = storage.newStore();
-    await second.open();
+    const second = await openStore(storage);
     await second.append(batch({ truncateFrom: 2 }));
     await second.append(batch({ entries: run(2, 2, 4) }));
 
-    await storage.crash();
-
-    assertState(await storage.newStore().open(), { entries: [...run(1, 1, 1), ...run(2, 2, 4)] });
+    assertState(await stateAfterCrash(storage), { entries: [...run(1, 1, 1), ...run(2, 2, 4)] });
   },
 
   'ignores a truncation beyond the end of the log': async (storage) => {
-    const store = storage.newStore();
-    await store.open();
+    const store = await openStore(storage);
     await store.append(batch({ entries: run(1, 2, 1) }));
     await store.append(batch({ truncateFrom: 3, entries: run(3, 3, 1) }));
 
-    await storage.crash();
-
-    assertState(await storage.newStore().open(), { entries: run(1, 3, 1) });
+    assertState(await stateAfterCrash(storage), { entries: run(1, 3, 1) });
   },
 
   'replaces a log prefix with a snapshot and keeps the later entries': async (storage) => {
-    const store = storage.newStore();
-    await store.open();
+    const store = await openStore(storage);
     await store.append(batch({ hardState: vote(2, 'a'), entries: [...run(1, 4, 1), ...run(5, 8, 2)] }));
     await store.append(batch({ snapshot: snapshot(5, 2) }));
     await store.append(batch({ entries: run(9, 9, 2) }));
 
-    await storage.crash();
-
-    assertState(await storage.newStore().open(), {
+    assertState(await stateAfterCrash(storage), {
       term: 2,
       votedFor: 'a',
       snapshot: snapshot(5, 2),
@@ -63,26 +50,20 @@ export const logChanges: LogStoreBehaviours = {
   },
 
   'drops the whole log when a snapshot contradicts it': async (storage) => {
-    const store = storage.newStore();
-    await store.open();
+    const store = await openStore(storage);
     await store.append(batch({ entries: run(1, 8, 1) }));
     await store.append(batch({ hardState: vote(3, undefined), snapshot: snapshot(5, 3), entries: run(6, 6, 3) }));
 
-    await storage.crash();
-
-    assertState(await storage.newStore().open(), { term: 3, snapshot: snapshot(5, 3), entries: run(6, 6, 3) });
+    assertState(await stateAfterCrash(storage), { term: 3, snapshot: snapshot(5, 3), entries: run(6, 6, 3) });
   },
 
   'accepts a snapshot whose index is beyond the end of its log': async (storage) => {
-    const store = storage.newStore();
-    await store.open();
+    const store = await openStore(storage);
     await store.append(batch({ entries: run(1, 2, 1) }));
     await store.append(batch({ snapshot: snapshot(100, 4) }));
     await store.append(batch({ entries: run(101, 102, 4) }));
 
-    await storage.crash();
-
-    assertState(await storage.newStore().open(), { snapshot: snapshot(100, 4), entries: run(101, 102, 4) });
+    assertState(await stateAfterCrash(storage), { snapshot: snapshot(100, 4), entries: run(101, 102, 4) });
   },
 
   'keeps only the newest of several snapshots, through several restarts': async (storage) => {
@@ -100,8 +81,7 @@ export const logChanges: LogStoreBehaviours = {
 
   'stores the membership with a snapshot': async (storage) => {
     const configuration = members('a', 'réplica-日本');
-    const store = storage.newStore();
-    await store.open();
+    const store = await openStore(storage);
     await store.append(batch({ entries: run(1, 6, 1) }));
     await store.append(batch({ snapshot: { ...snapshot(5, 1), configuration } }));
 

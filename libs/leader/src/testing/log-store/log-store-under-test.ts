@@ -1,3 +1,4 @@
+import type { StoredState } from '@quorumkit/raft';
 import type { StorageFailedError } from '../../log-store/errors.js';
 import type { LogStore } from '../../log-store/log-store.js';
 
@@ -21,3 +22,15 @@ export interface LogStoreUnderTest {
 
 /** Test bodies, keyed by test title. */
 export type LogStoreBehaviours = Readonly<Record<string, (storage: LogStoreUnderTest) => Promise<void>>>;
+
+export async function openStore(storage: LogStoreUnderTest): Promise<LogStore> {
+  const store = storage.newStore();
+  await store.open();
+  return store;
+}
+
+/** Simulates a crash, and returns the state that a new store finds afterwards. */
+export async function stateAfterCrash(storage: LogStoreUnderTest): Promise<StoredState> {
+  await storage.crash();
+  return storage.newStore().open();
+}

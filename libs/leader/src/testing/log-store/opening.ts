@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { StoreInUseError } from '../../log-store/errors.js';
-import type { LogStoreBehaviours } from './log-store-under-test.js';
+import { type LogStoreBehaviours, openStore, stateAfterCrash } from './log-store-under-test.js';
 import { assertState, batch, run, snapshot, vote } from './stored-state.js';
 
 /** Tests the store's id, its exclusive use of the storage, and that it accepts batches only while it is open. */
@@ -17,23 +17,20 @@ export const opening: LogStoreBehaviours = {
     await again.append(batch({ snapshot: snapshot(30, 2) }));
     await again.append(batch({ entries: run(41, 60, 3) }));
 
-    await storage.crash();
-    const { storeId, entries } = await storage.newStore().open();
+    const { storeId, entries } = await stateAfterCrash(storage);
 
     assert.deepEqual([storeId, entries.length], [given, 30]);
   },
 
   'cannot get another store id after the first append': async (storage) => {
-    const store = storage.newStore();
-    await store.open();
+    const store = await openStore(storage);
     await store.append(batch({ hardState: vote(1, 'a') }));
 
     await assert.rejects(store.identify(), { name: 'InvariantViolation' });
   },
 
   'waits for pending appends when it is closed': async (storage) => {
-    const store = storage.newStore();
-    await store.open();
+    const store = await openStore(storage);
     const appended = store.append(batch({ entries: run(1, 3, 1) }));
 
     await store.close();
@@ -43,8 +40,7 @@ export const opening: LogStoreBehaviours = {
   },
 
   'rejects a second store while the first one is open, but not after it was closed': async (storage) => {
-    const first = storage.newStore();
-    await first.open();
+    const first = await openStore(storage);
     await first.append(batch({ entries: run(1, 1, 1) }));
 
     await assert.rejects(storage.newStore().open(), (error) => {

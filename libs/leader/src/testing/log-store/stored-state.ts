@@ -79,8 +79,3 @@ export function plain<T extends { readonly data: Uint8Array }>(value: T): Omit<T
 export function range(first: number, last: number): number[] {
   return Array.from({ length: last - first + 1 }, (_, offset) => first + offset);
 }
-
-/** Waits for one turn of the event loop, so that callbacks that were ready have run. */
-export function turn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
-}

@@ -7,6 +7,7 @@ import { signatureAfterRejection, signatureOf } from '../signing/signature.js';
 import { groupHeader } from '../group-id/introduction.js';
 import { type MemberRejections, summarizeBody } from '../transport/member-rejections.js';
 import { type MemberReply, parseMemberStatus } from './member-status.js';
+import { parseJson } from '../../primitives/parse-json.js';
 
 /** A member's response to a nomination, which is a request that it start an election. */
 export type NominationReply =
@@ -90,13 +91,8 @@ export class HttpMemberCalls implements MemberCalls {
 
   /** Queries whether a member is fit to lead. Rejects if there is no usable response. */
   async isFit(member: MemberOptions, timeoutMs: number, needs = { jobs: false }): Promise<boolean> {
-    const { status, json } = await this.call(
-      member,
-      'GET',
-      `/leader/fitness?group=${this.group}`,
-      undefined,
-      timeoutMs,
-    );
+    const path = `/leader/fitness?group=${this.group}`;
+    const { status, json } = await this.call(member, 'GET', path, undefined, timeoutMs);
     const { id, fit, hasJobs } = (json ?? {}) as Readonly<Record<string, unknown>>;
     // A member whose release has no `/leader/fitness` route responds with 404, and is assumed to be fit to lead.
     if (status === 404) return true;
@@ -116,13 +112,8 @@ export class HttpMemberCalls implements MemberCalls {
 
   async nominate(member: MemberOptions, nomination: object, timeoutMs: number): Promise<NominationReply> {
     try {
-      const { status, json } = await this.call(
-        member,
-        'POST',
-        '/leader/nominations',
-        { group: this.group, ...nomination },
-        timeoutMs,
-      );
+      const body = { group: this.group, ...nomination };
+      const { status, json } = await this.call(member, 'POST', '/leader/nominations', body, timeoutMs);
       const { accepted, why } = (json ?? {}) as { accepted?: unknown; why?: unknown };
       if (status !== 200) return { kind: 'failed', why: rejectionIn(status, json) };
       return accepted === true ? { kind: 'accepted' } : { kind: 'refused', why: String(why) };
@@ -133,13 +124,8 @@ export class HttpMemberCalls implements MemberCalls {
 
   async hint(member: MemberOptions, hint: object, timeoutMs: number): Promise<string | undefined> {
     try {
-      const { status, json } = await this.call(
-        member,
-        'POST',
-        '/leader/hints',
-        { group: this.group, ...hint },
-        timeoutMs,
-      );
+      const body = { group: this.group, ...hint };
+      const { status, json } = await this.call(member, 'POST', '/leader/hints', body, timeoutMs);
       return status === 200 ? undefined : rejectionIn(status, json);
     } catch (error) {
       return (error as Error).message;
@@ -190,7 +176,7 @@ export class HttpMemberCalls implements MemberCalls {
       response = await send(signature);
       text = await response.body.text();
     }
-    return { status: response.statusCode, json: parsedJson(text), text };
+    return { status: response.statusCode, json: parseJson(text), text };
   }
 
   private pool({ id, url }: MemberOptions): Pool {
@@ -215,15 +201,6 @@ export class HttpMemberCalls implements MemberCalls {
       void idle.destroy();
     }
     return pool;
-  }
-}
-
-/** Returns undefined if the text is not JSON, such as a proxy's error page. */
-function parsedJson(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
   }
 }
 

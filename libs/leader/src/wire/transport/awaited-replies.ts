@@ -16,10 +16,6 @@ export class AwaitedReplies {
     private readonly now: () => number,
   ) {}
 
-  get size(): number {
-    return this.awaiting.size;
-  }
-
   expect(requestId: number): Promise<Buffer | undefined> {
     // A restarted sender reuses request ids, so an older request may still be waiting under this id.
     this.take(requestId)?.settle(undefined);

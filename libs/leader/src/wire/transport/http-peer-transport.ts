@@ -15,7 +15,7 @@ import { bootHeader, PeerProcesses, type SecondProcess } from './peer-processes.
 import { peerStreamParties, peerStreamPath, writeSender } from './peer-stream.js';
 import type { PeerReceiver, PeerTransport } from './peer-transport.js';
 import { PeerChannel } from './peer-channel.js';
-import { type ProbeResult, probeProcess } from './process-probe.js';
+import { probeProcess } from './process-probe.js';
 
 export interface HttpPeerTransportOptions {
   readonly group: string;
@@ -35,19 +35,8 @@ export interface HttpPeerTransportOptions {
   readonly peerIdentities?: PeerIdentities;
   /** Tracks and reports responses that a working member would not send, for example because its URL is wrong. */
   readonly refusals?: MemberRejections;
-  /**
-   * The maximum number of heartbeats, vote requests and leadership transfers in flight to one peer. The default is 4.
-   */
-  readonly controlInFlightMax?: number;
-  /** The maximum number of appends and snapshot chunks in flight to one peer. The default is 4. */
-  readonly dataInFlightMax?: number;
   /** The timeout of a control message in ms. The default is 1000. */
   readonly controlTimeoutMs?: number;
-  /**
-   * The timeout of an append or a snapshot chunk in ms. The default is 5000, because a follower responds to an append
-   * only after its fsync.
-   */
-  readonly dataTimeoutMs?: number;
 }
 
 /** A message has an unexpected sender or receiver. The message had no effect, and the response has HTTP status 403. */
@@ -75,6 +64,10 @@ interface Peer {
 const heartbeatsInFlightMax = 2;
 const unknownPeersMax = 32;
 const responseBytesMax = 64 * 1024;
+/** The maximum number of messages in flight to one peer, separately for its control channel and its data channel. */
+const inFlightMax = 4;
+/** The timeout of an append or a snapshot chunk. It is long because a follower responds only after its fsync. */
+const dataTimeoutMs = 5000;
 
 /**
  * Sends Raft messages as `POST /raft/:group/messages` over keep-alive connections. The response to a request message is
@@ -96,10 +89,7 @@ export class HttpPeerTransport implements PeerTransport {
   private receiver: PeerReceiver | undefined;
   private closed = false;
 
-  constructor(
-    private readonly options: HttpPeerTransportOptions,
-    private readonly probe: (url: string) => Promise<ProbeResult> = probeProcess,
-  ) {
+  constructor(private readonly options: HttpPeerTransportOptions) {
     this.path = `/raft/${options.group}/messages`;
     this.processes = new PeerProcesses(() => options.clock.now());
     this.peers = new Map(
@@ -225,9 +215,8 @@ export class HttpPeerTransport implements PeerTransport {
     const now = (): number => options.clock.now();
     const { origin, path: basePath } = splitMemberUrl(member.url);
     const path = basePath + this.path;
-    const lane = { baseUrl: origin, path, connectTimeoutMs: 1000, answerBytesMax: responseBytesMax, now };
-    const { controlInFlightMax = 4, dataInFlightMax = 4, controlTimeoutMs = 1000, dataTimeoutMs = 5000 } = options;
-    const { group, self, streamSecret: secret } = options;
+    const lane = { baseUrl: origin, path, inFlightMax, connectTimeoutMs: 1000, answerBytesMax: responseBytesMax, now };
+    const { group, self, streamSecret: secret, controlTimeoutMs = 1000 } = options;
     const stream = secret && {
       path: basePath + peerStreamPath(group),
       parties: peerStreamParties(group, self, member.id),
@@ -238,11 +227,8 @@ export class HttpPeerTransport implements PeerTransport {
       id: member.id as ReplicaId,
       url: member.url,
       path,
-      control: new PeerChannel(
-        { ...lane, inFlightMax: controlInFlightMax, requestTimeoutMs: controlTimeoutMs },
-        stream,
-      ),
-      data: new PeerChannel({ ...lane, inFlightMax: dataInFlightMax, requestTimeoutMs: dataTimeoutMs }, stream),
+      control: new PeerChannel({ ...lane, requestTimeoutMs: controlTimeoutMs }, stream),
+      data: new PeerChannel({ ...lane, requestTimeoutMs: dataTimeoutMs }, stream),
       awaited: this.newReplies(),
       parked: undefined,
       probing: undefined,
@@ -371,7 +357,7 @@ export class HttpPeerTransport implements PeerTransport {
   /** Probes the peer's port after a connection has broken. At most one probe per peer runs at a time. */
   private suspect(peer: Peer): void {
     if (this.closed) return;
-    peer.probing ??= this.probe(peer.url)
+    peer.probing ??= probeProcess(peer.url)
       .then((result) => {
         if (result === 'gone' && !this.closed) this.receiver?.peerGone(peer.id);
       })

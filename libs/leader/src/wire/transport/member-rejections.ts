@@ -1,3 +1,5 @@
+import { parseJsonFields } from '../../primitives/parse-json.js';
+
 /** A response from a member's URL that shows that the server there is not working as that member. */
 export interface MemberRejection {
   readonly member: string;
@@ -52,18 +54,9 @@ export class MemberRejections {
  * error page.
  */
 export function summarizeBody(text: string): string {
-  return String(detailIn(text) ?? text)
+  const { detail, message } = parseJsonFields(text);
+  return String(detail ?? message ?? text)
     .replaceAll(/\s+/g, ' ')
     .trim()
     .slice(0, 200);
-}
-
-function detailIn(text: string): unknown {
-  try {
-    const { detail, message } = JSON.parse(text) as { readonly detail?: unknown; readonly message?: unknown };
-    return detail ?? message;
-  } catch {
-    // The body is not JSON. It may be a proxy's error page.
-    return undefined;
-  }
 }

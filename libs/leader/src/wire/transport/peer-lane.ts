@@ -57,10 +57,6 @@ export class PeerLane {
     return this.sentAt.length;
   }
 
-  get isFull(): boolean {
-    return this.sentAt.length >= this.options.inFlightMax;
-  }
-
   /** Sends a request. Call this only while the lane is not full. `reply` receives exactly one result. */
   post(body: Buffer, headers: Record<string, string>, reply: LaneReply): void {
     this.posts += 1;

@@ -1,5 +1,6 @@
 import { type Schedule, calendarOf } from '../calendar/schedule.js';
 import type { JobState, StoredRow } from './job-record.js';
+import { parseJson } from '../../../primitives/parse-json.js';
 
 /** The start of the year 11,000, which leaves room for the next due time after the latest accepted instant. */
 const instantMax = Date.UTC(11_000, 0);
@@ -44,11 +45,5 @@ function hasValidFields(schedule: Schedule | null): boolean {
 }
 
 function isJson(data: unknown): boolean {
-  if (typeof data !== 'string') return data === undefined;
-  try {
-    JSON.parse(data);
-    return true;
-  } catch {
-    return false;
-  }
+  return typeof data === 'string' ? parseJson(data) !== undefined : data === undefined;
 }

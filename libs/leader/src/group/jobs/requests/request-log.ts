@@ -13,6 +13,8 @@ import type { RequestPosition } from '../core/job-record.js';
 import type { JobRequest } from '../core/job-request.js';
 import { type StoredBatch, batchRequestsMax } from './request-batch.js';
 import type { RequestSource } from './request-feed.js';
+import { parseJsonFields } from '../../../primitives/parse-json.js';
+import { sleep } from '../../../primitives/clock.js';
 
 /** The limit of requests that no leader has applied yet. */
 export const backlogRequestsMax = 20_000;
@@ -67,7 +69,7 @@ export class RequestLog implements RequestSource {
           return batch;
         }
         // Another instance took the slot. The random pause keeps the two from colliding again.
-        await this.sleep(randomInt(retryMsMax));
+        await sleep(this.place.clock, randomInt(retryMsMax));
       } while (clock.now() < deadline);
       throw new Error('other instances appended first every time');
     } catch (cause) {
@@ -137,7 +139,7 @@ export class RequestLog implements RequestSource {
         if (this.ledger.resultsOf(batch.id) !== undefined) return batch;
         if (this.place.clock.now() >= deadline)
           throw new IndeterminateError(0, 0, 'deadlinePassed', undefined, { cause });
-        await this.sleep(retryMsMax);
+        await sleep(this.place.clock, retryMsMax);
       }
     }
   }
@@ -174,11 +176,6 @@ export class RequestLog implements RequestSource {
       },
     );
   }
-
-  private sleep(ms: number): Promise<void> {
-    const { clock } = this.place;
-    return new Promise((resolve) => clock.setTimer(clock.now() + ms, resolve));
-  }
 }
 
 function logIdOf({ id }: Slot): string {
@@ -188,7 +185,7 @@ function logIdOf({ id }: Slot): string {
 /** Parses a slot. Unreadable data becomes a request that the leader rejects, so that it cannot stop the leader. */
 function recordIn({ slot, record }: Slot): StoredRecord {
   if (slot === genesis.slot) return { before: 0, storedAt: 0, requests: [] };
-  const { before, storedAt, requests } = Object(jsonIn(record)) as Partial<StoredRecord>;
+  const { before, storedAt, requests } = parseJsonFields(Buffer.from(record).toString()) as Partial<StoredRecord>;
   return {
     before: Number(before) || 0,
     storedAt: Number(storedAt) || 0,
@@ -196,14 +193,6 @@ function recordIn({ slot, record }: Slot): StoredRecord {
       typeof request?.job === 'string' ? (request as JobRequest) : ({ job: '' } as JobRequest),
     ),
   };
-}
-
-function jsonIn(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(Buffer.from(bytes).toString());
-  } catch {
-    return undefined;
-  }
 }
 
 function batchIn(slot: Slot): StoredBatch {

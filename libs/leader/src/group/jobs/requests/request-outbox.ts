@@ -3,6 +3,7 @@ import { classifyFailure } from '../../../wire/calls/classify-failure.js';
 import type { GroupReplica } from '../../runtime/group-replica.js';
 import type { JobReceipt, JobRequest } from '../core/job-request.js';
 import { batchLength } from './request-batch.js';
+import { sleep } from '../../../primitives/clock.js';
 
 const tryAgainMs = 50;
 
@@ -77,7 +78,7 @@ export class RequestOutbox {
     const deadline = began + config.limits.deadlineMs;
     let open = await this.attempt(batch, deadline);
     while (open.length > 0 && clock.now() < deadline) {
-      await new Promise<void>((resolve) => clock.setTimer(Math.min(clock.now() + tryAgainMs, deadline), resolve));
+      await sleep(clock, tryAgainMs, deadline);
       if (clock.now() < deadline) open = await this.attempt(open, deadline);
     }
     if (open.length === 0) return;

@@ -5,6 +5,7 @@ import { inBackground } from '../../../primitives/tracing.js';
 import type { CallAuthenticator } from '../../../wire/signing/call-authenticator.js';
 import { signatureAfterRejection, signatureOf } from '../../../wire/signing/signature.js';
 import { socketHeaders } from '../../http/process-socket.js';
+import { parseJsonFields } from '../../../primitives/parse-json.js';
 
 /** The maximum number of connections to one member. Further requests wait for a free connection. */
 const connectionsMax = 128;
@@ -94,9 +95,5 @@ async function fieldsIn(response: IncomingMessage): Promise<MemberResponse['fiel
     if (bytes > responseBytesMax) throw new Error(`the response has more than ${responseBytesMax} bytes`);
     chunks.push(chunk);
   }
-  try {
-    return Object(JSON.parse(Buffer.concat(chunks).toString())) as MemberResponse['fields'];
-  } catch {
-    return {};
-  }
+  return parseJsonFields(Buffer.concat(chunks).toString());
 }

@@ -3,6 +3,7 @@ import { HttpException } from '@nestjs/common';
 import type { StreamService } from '../../../wire/stream/hosted-stream.js';
 import type { HostedGroup } from '../hosted-group.js';
 import { type Sealed, type ServiceCall, type ServiceResponse, seal, serviceCallKeys, unseal } from './service-call.js';
+import { problemException } from '../../http/problem-details.js';
 
 /**
  * The maximum time, in ms, for which a request stays open. It is well below proxy timeouts, such as Envoy's default of
@@ -71,6 +72,5 @@ export class PostedCalls {
 }
 
 function rejection(status: number, why: string): HttpException {
-  const detail = `${why} Nothing was done.`;
-  return new HttpException({ type: 'about:blank', title: 'Service call rejected', status, detail }, status);
+  return problemException(status, `${why} Nothing was done.`, { title: 'Service call rejected' });
 }
