@@ -38,6 +38,11 @@ const silentMs = 1_000;
 
 const deadlines = new Deadlines();
 const nothing = Buffer.alloc(0);
+/**
+ * The status with which a process of another release reports that it does not serve this call on streams. The call is
+ * then sent over HTTP.
+ */
+const notServed = 0;
 
 /** Sends calls to one process on a stream, with the same responses and errors as over HTTP. */
 export class StreamTransport implements HttpTransport {
@@ -78,7 +83,8 @@ export class StreamTransport implements HttpTransport {
 
   private send(call: TransportCall): Promise<TransportAnswer> {
     const { method, path, headers = {}, body = nothing, deadlineMs, signal } = call;
-    const target = { method, path, receiver: this.options.receiver };
+    const { http, receiver } = this.options;
+    const target = { method, path, receiver };
     const startedAt = performance.now();
     return new Promise((resolve, reject) => {
       const settled = (): void => {
@@ -102,7 +108,8 @@ export class StreamTransport implements HttpTransport {
           settled();
           this.respondedAt = performance.now();
           const [status, responseHeaders] = JSON.parse(head) as [number, TransportAnswer['headers']];
-          resolve({ status, headers: responseHeaders, body: response });
+          if (status !== notServed) resolve({ status, headers: responseHeaders, body: response });
+          else resolve(http.request({ ...call, deadlineMs: deadlineMs - (performance.now() - startedAt) }));
         },
         failed: (cause) => {
           settled();
