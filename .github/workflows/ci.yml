@@ -32,6 +32,7 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm test
+      - run: npm run integration
       - run: npm run demo
 
   debian:

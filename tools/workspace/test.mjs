@@ -7,5 +7,5 @@ const nx = (args) => spawnSync(`nx run-many ${args}`, { shell: true, stdio: 'inh
 
 for (const file of countFiles()) rmSync(file);
 // Everything is built before the first test starts, because Nx replaces a `dist` folder when it restores a build.
-const hasPassed = nx('-t typecheck bundle') && nx('-t test lint tour --exclude all --excludeTaskDependencies');
+const hasPassed = nx('-t typecheck bundle') && nx('-t test lint-all tour --exclude all --excludeTaskDependencies');
 printCount({ hasPassed });

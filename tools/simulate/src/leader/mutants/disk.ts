@@ -17,14 +17,14 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     name: 'file-renamed-before-sync',
     description: 'A file is renamed before its contents are durable.',
     rule: 'A file that replaces another file is synced before it is renamed.',
-    where: 'log-store/crash',
+    where: 'log-store/crash.integration',
     edits: [['log-store/replace-file.ts', '    await file.syncData();\n  } finally {', '  } finally {']],
   },
   {
     name: 'folder-never-synced',
     description: 'A crash can undo a rename.',
     rule: 'A rename is durable only after its folder is synced.',
-    where: 'log-store/crash',
+    where: 'log-store/crash.integration',
     edits: [
       [
         'log-store/replace-file.ts',
@@ -37,7 +37,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     name: 'recovered-tail-not-rewritten',
     description: 'Recovery trusts pages that the kernel has never written.',
     rule: 'Recovered data is rewritten before it is synced, because the kernel marks pages as clean after a failed fsync.',
-    where: 'log-store/crash › does not trust unsynced data',
+    where: 'log-store/crash.integration › does not trust unsynced data',
     edits: [
       [
         'log-store/log-writer.ts',
@@ -50,7 +50,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     name: 'recovered-log-not-synced',
     description: 'A recovered log is used without a sync.',
     rule: 'A recovered log is made durable before it is used.',
-    where: 'log-store/crash',
+    where: 'log-store/crash.integration',
     edits: [
       [
         'log-store/log-writer.ts',
@@ -79,14 +79,14 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     name: 'failed-disk-lives-on',
     description: 'The process keeps running with a failed disk.',
     rule: 'A process exits when a sync fails.',
-    where: 'nest/hosting/failing-disk › EIO',
+    where: 'nest/hosting/failing-disk.integration › EIO',
     edits: [['nest/hosting/leader-groups.ts', '    process.exit(1);\n', '']],
   },
   {
     name: 'failed-sync-tried-again',
     description: 'A failed sync is retried.',
     rule: 'A failed sync is never retried, even if it failed only because the disk was full.',
-    where: 'nest/hosting/failing-disk › ENOSPC',
+    where: 'nest/hosting/failing-disk.integration › ENOSPC',
     edits: [
       ['log-store/errors.ts', "error.reason === 'diskFull' && !error.duringSync;", "error.reason === 'diskFull';"],
     ],
@@ -110,7 +110,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     description: 'Entries pile up in memory while the disk is full.',
     rule: 'A replica with a full disk accepts no entries.',
     breaks: 'Bounds',
-    where: 'group/runtime/disk-faults › makes the leader transfer leadership',
+    where: 'group/runtime/disk-faults.integration › makes the leader transfer leadership',
     edits: [['group/runtime/replica-driver.ts', 'if (this.appendsHeld && needsDisk(message))', 'if (false)']],
   },
   {
@@ -118,7 +118,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     description: 'A replica with a full disk starts elections.',
     rule: 'A replica with a full disk does not start an election.',
     breaks: 'Liveness',
-    where: 'group/runtime/disk-faults › keeps a replica from campaigning',
+    where: 'group/runtime/disk-faults.integration › keeps a replica from campaigning',
     edits: [
       [
         'group/runtime/replica-driver.ts',
@@ -132,7 +132,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     description: 'A leader with a full disk remains the leader.',
     rule: 'A leader with a full disk transfers leadership.',
     breaks: 'Liveness',
-    where: 'group/runtime/disk-faults › makes a single-member group step down',
+    where: 'group/runtime/disk-faults.integration › makes a single-member group step down',
     edits: [['group/runtime/leadership-transfer.ts', "if (this.storeCondition === 'full') {", 'if (false) {']],
   },
   {
@@ -140,7 +140,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     description: 'A leader with a full disk accepts proposals.',
     rule: 'A leader with a full disk rejects proposals.',
     breaks: 'Liveness',
-    where: 'group/runtime/disk-faults › makes the leader reject proposals immediately',
+    where: 'group/runtime/disk-faults.integration › makes the leader reject proposals immediately',
     edits: [
       [
         'group/replicated-log/group-log.ts',
@@ -154,7 +154,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     description: 'The sync latency limit is not passed to the Raft core.',
     rule: 'The Raft core uses the group’s sync latency limit to detect slow disks.',
     breaks: 'Liveness',
-    where: 'group/runtime/disk-faults › that stalls repeatedly',
+    where: 'group/runtime/disk-faults.integration › that stalls repeatedly',
     edits: [['group/runtime/raft-member.ts', ', slowFsyncMs: config.limits.slowFsyncMs', '']],
   },
   {
@@ -162,7 +162,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     description: 'Failed leadership transfers are retried at a constant rate.',
     rule: 'A failed leadership transfer is retried with increasing delays.',
     breaks: 'Liveness',
-    where: 'group/runtime/disk-faults › whose successor cannot take over',
+    where: 'group/runtime/disk-faults.integration › whose successor cannot take over',
     edits: [
       ['group/runtime/retry-pause.ts', 'this.at = now + firstMs * 2 ** Math.min(this.failures, doublingsMax);', ''],
     ],

@@ -62,7 +62,7 @@ export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }
     name: 'fence-of-any-group',
     description: 'A fence of another group is accepted.',
     rule: 'A fence of another group is rejected.',
-    where: 'nest/leader.module › with @RequireFence',
+    where: 'nest/leader.module.integration › with @RequireFence',
     edits: [
       [
         'nest/fencing/require-fence.guard.ts',

@@ -83,7 +83,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     description: 'After a failed leadership transfer, no member serves.',
     rule: 'A leader whose transfer failed starts serving again.',
     breaks: 'Liveness',
-    where: 'group/runtime/disk-faults › whose successor cannot take over',
+    where: 'group/runtime/disk-faults.integration › whose successor cannot take over',
     edits: [['group/runtime/hand-over.ts', '    replica.leadership.readmit();', '    void replica;']],
   },
   {
@@ -155,7 +155,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     alias: 'office-before-bootstrap',
     description: 'Hooks run in an application that is still starting.',
     rule: 'No hook runs before the application listens.',
-    where: 'nest/hosting/leadership-and-bootstrap',
+    where: 'nest/hosting/leadership-and-bootstrap.integration',
     edits: [['nest/hosting/leader-groups.ts', 'this.adapterHost.listen$.pipe(take(1)).subscribe(open);', 'open();']],
   },
   {
@@ -163,7 +163,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     description: 'An election makes healthy members look dead.',
     rule: 'The liveness check never fails because there is no leader.',
     breaks: 'Liveness',
-    where: 'nest/monitoring/leader-health',
+    where: 'nest/monitoring/leader-health.integration',
     edits: [
       [
         'nest/monitoring/leader-health.ts',
@@ -177,7 +177,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     description: 'A stopped replica reports that it is alive.',
     rule: 'A replica that has stopped permanently fails the liveness check.',
     breaks: 'Liveness',
-    where: 'nest/monitoring/leader-health',
+    where: 'nest/monitoring/leader-health.integration',
     edits: [
       [
         'nest/monitoring/leader-health.ts',

@@ -8,35 +8,35 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     name: 'unsigned-calls-taken',
     description: 'A member accepts unauthenticated calls.',
     rule: 'Calls that the authenticator rejects change nothing.',
-    where: 'nest/leader.module › reject calls that the authenticator',
+    where: 'nest/leader.module.integration › reject calls that the authenticator',
     edits: [['nest/http/call-verification.ts', 'return rejection as HttpException;', "return 'verified';"]],
   },
   {
     name: 'calls-unsigned',
     description: 'Calls are sent without a signature.',
     rule: 'Every call to a peer is signed for its receiver.',
-    where: 'wire/transport/http-peer-transport',
+    where: 'wire/transport/http-peer-transport.integration',
     edits: [['wire/transport/http-peer-transport.ts', ', ...signatureOf(auth, call)', '']],
   },
   {
     name: 'message-of-another-taken',
     description: 'A member accepts messages that are addressed to another member.',
     rule: 'A member rejects a message that is addressed to another member.',
-    where: 'wire/transport/http-peer-transport',
+    where: 'wire/transport/http-peer-transport.integration',
     edits: [['wire/transport/http-peer-transport.ts', 'if (to !== this.options.self)', 'if (false)']],
   },
   {
     name: 'own-name-answered',
     description: 'A member responds to another process that uses its id.',
     rule: 'A member rejects a message that is sent with its own id.',
-    where: 'wire/transport/http-peer-transport',
+    where: 'wire/transport/http-peer-transport.integration',
     edits: [['wire/transport/http-peer-transport.ts', 'if (from === this.options.self)', 'if (false)']],
   },
   {
     name: 'answer-of-another-taken',
     description: 'Any response is attributed to the member that the request was sent to.',
     rule: 'A response counts only if it comes from the member that the request was sent to.',
-    where: 'wire/transport/http-peer-transport',
+    where: 'wire/transport/http-peer-transport.integration',
     edits: [
       ['wire/transport/http-peer-transport.ts', 'if (from !== peer.id || isRequest(message)', 'if (isRequest(message)'],
     ],
@@ -45,7 +45,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     name: 'answer-to-another-request',
     description: 'A response is matched with the wrong request.',
     rule: 'A response counts only for its own request.',
-    where: 'wire/transport/http-peer-transport',
+    where: 'wire/transport/http-peer-transport.integration',
     edits: [['wire/transport/http-peer-transport.ts', '|| message.requestId !== request.message.requestId', '']],
   },
   {
@@ -53,7 +53,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     description: 'A member remembers an unlimited number of unknown senders.',
     rule: 'The number of unknown senders that a member responds to is limited.',
     breaks: 'Bounds',
-    where: 'wire/transport/http-peer-transport',
+    where: 'wire/transport/http-peer-transport.integration',
     edits: [['wire/transport/http-peer-transport.ts', 'if (this.unknownPeers.size >= unknownPeersMax)', 'if (false)']],
   },
   {
@@ -61,7 +61,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     description: 'A dead connection is used forever.',
     rule: 'A connection that delivers no responses is closed.',
     breaks: 'Liveness',
-    where: 'wire/transport/http-peer-transport',
+    where: 'wire/transport/http-peer-transport.integration',
     edits: [
       [
         'wire/transport/peer-lane.ts',
@@ -89,7 +89,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     description: 'A dropped connection is treated as a crash of the peer.',
     rule: 'One dropped connection does not prove that a process has exited.',
     breaks: 'One Leader',
-    where: 'wire/transport/process-probe',
+    where: 'wire/transport/process-probe.integration',
     edits: [['wire/transport/process-probe.ts', 'attempt <= options.attemptsMax', 'attempt <= 1']],
   },
   {
@@ -97,7 +97,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     description: 'A partitioned member is treated as crashed.',
     rule: 'An unreachable member is not assumed to have exited.',
     breaks: 'One Leader',
-    where: 'wire/transport/process-probe',
+    where: 'wire/transport/process-probe.integration',
     edits: [
       [
         'wire/transport/process-probe.ts',
@@ -110,7 +110,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     name: 'second-process-starts',
     description: 'A member starts twice.',
     rule: 'A member does not start if another process responds at its address.',
-    where: 'nest/hosting/second-process',
+    where: 'nest/hosting/second-process.integration',
     edits: [['nest/hosting/hosted-group.ts', 'if (boot !== undefined && boot !== this.bootId)', 'if (false)']],
   },
   {
@@ -143,7 +143,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     name: 'unknown-group-answered',
     description: 'A process responds for any group.',
     rule: 'A process does not respond for a group that it does not host.',
-    where: 'nest/leader.module › for unknown groups',
+    where: 'nest/leader.module.integration › for unknown groups',
     edits: [
       [
         'nest/hosting/leader-groups.ts',
@@ -156,7 +156,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     name: 'status-of-another-believed',
     description: 'One member’s status is attributed to another member.',
     rule: 'A status from the wrong member is treated as no response.',
-    where: 'directory/decide-leader, wire/calls/member-calls',
+    where: 'directory/decide-leader, wire/calls/member-calls.integration',
     edits: [['wire/calls/member-status.ts', "(id !== anyMember && rest['id'] !== id) ||", '']],
   },
   {
@@ -170,7 +170,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     name: 'other-group-answers',
     description: 'Responses from another group are counted.',
     rule: 'Responses from another group are ignored.',
-    where: 'wire/group-id/peer-identities, wire/transport/http-peer-transport',
+    where: 'wire/group-id/peer-identities, wire/transport/http-peer-transport.integration',
     edits: [['wire/group-id/peer-identities.ts', '(own.isSettled || isRejection)', 'isRejection']],
   },
   {

@@ -34,7 +34,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
     description: 'A log store does not open after a crash during a write.',
     rule: 'A write that a crash interrupted is not treated as corruption.',
     breaks: 'Liveness',
-    where: 'log-store/recovery/damage › torn at any byte',
+    where: 'log-store/recovery/damage.integration › torn at any byte',
     edits: [
       [
         'log-store/format/frame.ts',
@@ -47,14 +47,14 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
     name: 'torn-tail-kept',
     description: 'Half a frame stays in the log.',
     rule: 'Recovery truncates the partial write that a crash left behind.',
-    where: 'log-store/recovery/damage › interrupted a long write',
+    where: 'log-store/recovery/damage.integration › interrupted a long write',
     edits: [['log-store/log-writer.ts', '      await file.truncate(tail.end);\n', '']],
   },
   {
     name: 'damage-cut-off',
     description: 'Everything after a corrupt frame is discarded.',
     rule: 'Corruption before an intact frame is an error, and the log is not truncated.',
-    where: 'log-store/recovery/damage › precedes an intact frame',
+    where: 'log-store/recovery/damage.integration › precedes an intact frame',
     edits: [
       [
         'log-store/format/frame.ts',
@@ -67,7 +67,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
     name: 'note-not-read',
     description: 'A log that has lost acknowledged frames opens.',
     rule: 'A log that ends before the recorded acknowledged position is corrupt.',
-    where: 'log-store/recovery/damage › in the very last frame',
+    where: 'log-store/recovery/damage.integration › in the very last frame',
     edits: [
       [
         'log-store/recovery/recover-log.ts',
@@ -80,7 +80,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
     name: 'lost-segment-accepted',
     description: 'A log opens without its last segments.',
     rule: 'A log without its last segments is corrupt.',
-    where: 'log-store/recovery/damage › reports a missing segment',
+    where: 'log-store/recovery/damage.integration › reports a missing segment',
     edits: [
       [
         'log-store/recovery/recover-log.ts',
@@ -93,7 +93,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
     name: 'shortened-segment-accepted',
     description: 'A log opens with a shortened segment.',
     rule: 'Each segment records the length of the previous segment.',
-    where: 'log-store/recovery/damage › whose last frame is gone',
+    where: 'log-store/recovery/damage.integration › whose last frame is gone',
     edits: [
       [
         'log-store/recovery/recover-log.ts',
@@ -113,7 +113,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
     name: 'snapshot-checksum-ignored',
     description: 'A corrupt snapshot is restored.',
     rule: 'A snapshot is valid only if its checksum matches.',
-    where: 'log-store/recovery/damage › any single bit of any file',
+    where: 'log-store/recovery/damage.integration › any single bit of any file',
     edits: [['log-store/recovery/recover-log.ts', 'if (!isSnapshotData(data, ref)) {', 'if (false) {']],
   },
   {
@@ -146,7 +146,7 @@ export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durabili
     name: 'only-copy-set-aside',
     description: 'The only copy of the data is set aside.',
     rule: 'A group of one never sets its log aside, because no other member has the data.',
-    where: 'nest/leader.module › does not start with a corrupted log',
+    where: 'nest/leader.module.integration › does not start with a corrupted log',
     edits: [
       [
         'group/options/parse-group-options.ts',

@@ -49,7 +49,7 @@ describe('the examples in the cache manual', () => {
   it('match the tested code exactly, and include every tested example', async () => {
     const folder = new URL('../test/examples/', import.meta.url);
     const programs = (await readdir(folder)).map((name) => new URL(name, folder));
-    const specs = [new URL('readme.spec.ts', import.meta.url), ...programs];
+    const specs = [new URL('readme.integration.spec.ts', import.meta.url), ...programs];
     const run = (await Promise.all(specs.map((file) => examplesIn(file, inCode)))).flat();
     const manual = new URL('../../../docs/cache/', import.meta.url);
     const pages = [

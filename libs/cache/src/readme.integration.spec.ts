@@ -156,7 +156,7 @@ const biggestFirst: EvictionPolicy = (capacity) => new BiggestFirstSlots(capacit
 
 describeSlots('biggestFirst', biggestFirst, { describe, it });
 
-/** `examples.spec.ts` checks that the manual shows the same code as the marked examples. */
+/** `examples.integration.spec.ts` checks that the manual shows the same code as the marked examples. */
 describe('the features that the cache manual describes', () => {
   let app: NestFastifyApplication;
   let cache: CoherentCache;

@@ -54,10 +54,10 @@ it('the program of the README becomes the leader with only its members set in th
 
 it('every example of the README and the manual matches the code that a spec runs', async () => {
   const specs = [
-    'readme.spec.ts',
-    'manual.spec.ts',
-    'quick-start.spec.ts',
-    'nest/fencing/readme-fences.spec.ts',
+    'readme.integration.spec.ts',
+    'manual.integration.spec.ts',
+    'quick-start.integration.spec.ts',
+    'nest/fencing/readme-fences.integration.spec.ts',
     '../../../apps/leader-e2e/src/engines.e2e-spec.ts',
   ];
   // apps/packages-e2e reads these programs from the manual, and compiles them against the packed package.
