@@ -10,7 +10,6 @@ export interface Campaign {
   /** The name is also the command: `npm run simulate -- <name>`. */
   readonly name: string;
   readonly aliases?: readonly string[];
-  /** A one-sentence description of what the campaign tests. */
   readonly description: string;
   readonly world: 'virtual' | 'live';
   readonly faults: string;

@@ -44,14 +44,12 @@ export async function replay(source: string, options: ReplayOptions): Promise<bo
   const file = /^\d+$/.test(source) ? undefined : await readReplayFile(source, options.campaign);
   const simulation = await simulationCalled(file?.of ?? options.campaign ?? 'raft');
   const generated = file === undefined ? simulation.generate(Number(source), options.variant) : file.plan;
-  const {
-    plan,
-    outcome,
-    story: description,
-  } = await runAndDescribe(simulation, generated, options).catch((cause: unknown) => {
-    if (file === undefined) throw cause;
-    throw new UsageError(`The plan in ${source} cannot be run: ${String(cause)}. Was it edited?`, { cause });
-  });
+  const { plan, outcome, description } = await runAndDescribe(simulation, generated, options).catch(
+    (cause: unknown) => {
+      if (file === undefined) throw cause;
+      throw new UsageError(`The plan in ${source} cannot be run: ${String(cause)}. Was it edited?`, { cause });
+    },
+  );
   const { breach, digest, counts } = outcome;
   const sums = Object.entries(counts).flatMap(([name, sum]) =>
     typeof sum === 'number' ? `${name} ${Math.round(sum)}` : [],
@@ -78,11 +76,11 @@ export async function runAndDescribe(
   simulation: Simulation,
   generated: unknown,
   { shrink = false, lines }: ReplayOptions,
-): Promise<{ readonly plan: unknown; readonly outcome: Outcome; readonly story: readonly string[] }> {
+): Promise<{ readonly plan: unknown; readonly outcome: Outcome; readonly description: readonly string[] }> {
   const shrinks = shrink && (await simulation.run(generated)).breach !== undefined;
   const plan = shrinks ? ((await simulation.shrink?.(generated)) ?? generated) : generated;
   const outcome = await simulation.run(plan, { record: true });
   const { sequence = [] } = outcome;
   const description = [...(simulation.describe?.(plan) ?? []), ...sequence.slice(Math.max(0, sequence.length - lines))];
-  return { plan, outcome, story: description };
+  return { plan, outcome, description };
 }

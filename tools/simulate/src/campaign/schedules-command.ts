@@ -31,7 +31,6 @@ interface SchedulesOptions extends ReplayOptions {
 const progressEveryMs = 10_000;
 const failuresExplained = 3;
 
-/** Defines the command of a campaign that has a simulation. */
 export async function defineSchedules(command: Command, { name, mutants }: Campaign): Promise<void> {
   const simulation = await simulationCalled(name);
   const { variants = {}, workers = 1 } = simulation;
@@ -113,7 +112,7 @@ async function explain(simulation: Simulation, { failures }: Verdict, options: S
     console.error(`seed ${seed}: ${promise}\n  ${detail}\n  ${again}${flag} --replay ${seed}`);
   }
   for (const { seed } of failures.filter(({ promise }) => promise !== 'Determinism').slice(0, failuresExplained)) {
-    const { story: description, ...run } = await runAndDescribe(simulation, simulation.generate(seed, variant), {
+    const { description, ...run } = await runAndDescribe(simulation, simulation.generate(seed, variant), {
       shrink: true,
       lines: 40,
     });

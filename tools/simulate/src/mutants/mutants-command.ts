@@ -20,7 +20,6 @@ interface Target {
   readonly mutant: Mutant;
 }
 
-/** Creates the `mutants` command and its shorthands for single campaigns. */
 export function mutantsCommands(campaigns: readonly Campaign[]): readonly Command[] {
   const test = (names: readonly string[], options: MutantsOptions): Promise<void> =>
     runMutants(targetsOf(campaigns, names, options.only ?? ''), options);

@@ -44,11 +44,6 @@ export class VirtualProcess {
     return this.world.now + this.monotonicOffsetMs;
   }
 
-  /** Converts a reading of this process's monotonic clock to simulated time. */
-  worldTimeOf(reading: number): number {
-    return reading - this.monotonicOffsetMs;
-  }
-
   get isPaused(): boolean {
     return this.pausedUntil > this.world.now;
   }

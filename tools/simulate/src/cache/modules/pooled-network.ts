@@ -13,7 +13,6 @@ const roundsOfCalmMax = 40;
 
 export const messageKinds = ['registration', 'heartbeat', 'farewell', 'DELETE', 'read'] as const;
 
-/** The kind of a message, and whether it is a request or a response. */
 export interface Traffic {
   readonly what: (typeof messageKinds)[number];
   readonly leg: 'request' | 'answer';
@@ -28,7 +27,6 @@ export type Hindrance = 'lost' | 'held';
 interface Message extends Traffic {
   readonly from: string;
   readonly to: string;
-  /** The message's text in a recording. */
   readonly text: string;
   readonly onDelivered?: (() => void) | undefined;
   readonly arrive: () => void;

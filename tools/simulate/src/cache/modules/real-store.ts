@@ -180,8 +180,8 @@ export class RealStore {
   /** Checks that, after all faults have healed, a repeated request is a cache hit. */
   async checkRecovery(): Promise<void> {
     await this.quiet();
-    for (const name of this.frontends.keys()) {
-      const { cache } = (this.frontends.get(name) as FrontendIncarnation).subscriber;
+    for (const { name, subscriber } of this.frontends.values()) {
+      const { cache } = subscriber;
       const hits = () => cache.stats().hits + cache.stats().negativeHits;
       this.get(name, 'tux');
       await settled();

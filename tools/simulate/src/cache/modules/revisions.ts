@@ -44,9 +44,7 @@ export class Revisions {
   }
 
   private historyOf(name: string): RevisionHistory {
-    const known = this.histories.get(name);
-    if (known !== undefined) return known;
-    const history: RevisionHistory = [];
+    const history = this.histories.get(name) ?? [];
     this.histories.set(name, history);
     return history;
   }

@@ -1,16 +1,10 @@
+import type { CommittedEntry } from '@quorumkit/leader';
 import type { OrderCommand, OrderCommandResult } from '@toystore/domain/order';
 import type { Store } from '../store/store.js';
 
 interface Moment {
   readonly logMs: number;
   readonly worldMs: number;
-}
-
-interface EntrySeen {
-  readonly index: number;
-  /** The timestamp of the log entry, in ms. */
-  readonly time: number;
-  readonly command: OrderCommand;
 }
 
 /**
@@ -26,7 +20,7 @@ export class KeyWatch {
   constructor(private readonly store: Store) {}
 
   /** Called for each entry when the first replica applies it. */
-  applied(entry: EntrySeen, result: OrderCommandResult, remembers: (key: string) => boolean): void {
+  applied(entry: CommittedEntry<OrderCommand>, result: OrderCommandResult, remembers: (key: string) => boolean): void {
     const { time, command } = entry;
     if (command.kind === 'intent' && result.kind === 'opened')
       this.begun(command.key, `entry ${entry.index} is another intent of it`);

@@ -1,12 +1,8 @@
+import type { CommittedEntry } from '@quorumkit/leader';
 import type { OrderRequest } from '@toystore/contracts';
 import type { OrderCommand, OrderCommandResult, Settlement } from '@toystore/domain/order';
 import type { StockCommand, StockResult } from '@toystore/domain/catalog';
 import type { World } from '../../world/world.js';
-
-interface AppliedEntry<C> {
-  readonly index: number;
-  readonly command: C;
-}
 
 /** A debit that the catalog has executed, with its position in the catalog's log. */
 export interface Sale {
@@ -65,7 +61,7 @@ export class Truth {
   /** @returns whether this is the first replica to apply the entry */
   orderApplied(
     replica: string,
-    entry: AppliedEntry<OrderCommand>,
+    entry: CommittedEntry<OrderCommand>,
     applied: { readonly result: OrderCommandResult; readonly hash: string },
   ): boolean {
     const { index, command } = entry;
@@ -119,7 +115,7 @@ export class Truth {
 
   /** @returns the orders that the catalog decided in this entry */
   stockApplied(
-    entry: AppliedEntry<StockCommand>,
+    entry: CommittedEntry<StockCommand>,
     result: StockResult,
     stock: readonly StockReading[],
   ): readonly Intent[] {
@@ -128,7 +124,10 @@ export class Truth {
     const known = this.stockLog.get(index);
     if (known !== undefined) {
       if (known !== fact)
-        this.world.violate('Same Log', `the catalog applies entry ${index} as ${fact}, and before a restart as ${known}`);
+        this.world.violate(
+          'Same Log',
+          `the catalog applies entry ${index} as ${fact}, and before a restart as ${known}`,
+        );
       return [];
     }
     this.stockLog.set(index, fact);
@@ -153,7 +152,7 @@ export class Truth {
 
   /** Returns the intents that an entry of the catalog's log executes. */
   private executed(
-    { index, command }: AppliedEntry<StockCommand>,
+    { index, command }: CommittedEntry<StockCommand>,
     result: StockResult,
     taken: Map<string, number>,
   ): readonly Intent[] {

@@ -104,7 +104,6 @@ export async function runAtPoint(
   });
   const { world, points } = store;
   let reached = 0;
-  const strike = (at: string): void => hit(store, fault, at);
   points.watch = (visited, at) => {
     // A term begins with open orders only if the previous leader left some, so kill a leader while it has an open
     // order.
@@ -113,7 +112,7 @@ export async function runAtPoint(
     }
     if (visited !== point) return;
     reached += 1;
-    if (reached === visit) strike(at);
+    if (reached === visit) hit(store, fault, at);
   };
   return withVirtualGlobals(world, async () => {
     const shoppers = new Shoppers(store, new Freshness(world, store.truth));

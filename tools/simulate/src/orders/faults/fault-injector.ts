@@ -11,7 +11,6 @@ const hourMs = 3_600_000;
 
 /** Injects a script of faults into a store, and restarts killed processes after a delay. */
 export class FaultInjector {
-  /** How many faults of each kind were injected. */
   readonly counts = new Map<OrderFaultKind, number>();
   /** Replicas whose disk was replaced. */
   readonly lostStores = new Set<string>();

@@ -66,13 +66,13 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
     );
     signal?.addEventListener('abort', aborted, { once: true });
 
-    const backTo = (sender: VirtualProcess | undefined, finish: () => void): void => {
-      const delay = sender === undefined ? network.transmit(to, from.name) : network.transmit(sender, from.name);
+    const backTo = (finish: () => void): void => {
+      const delay = network.transmit(to, from.name);
       if (delay === undefined || from.incarnation !== incarnation) return;
       world.schedule(world.now + delay, `answer ${what}`, () => end(finish), from);
     };
     const fail = (definite: boolean, why: string): void =>
-      backTo(undefined, () => reject(new ConnectionFailedError(target, { definite, cause: new Error(why) })));
+      backTo(() => reject(new ConnectionFailedError(target, { definite, cause: new Error(why) })));
     const arrive = (isDelivered: boolean): void => {
       if (!to.isAlive) {
         if (isDelivered) fail(true, 'connection refused');
@@ -97,7 +97,7 @@ export function carry<T>(network: Network, call: Call<T>): Promise<T> {
               from.name,
               describeCallResponse(what, response, from.name),
             );
-            backTo(to, () => {
+            backTo(() => {
               responseReceived?.();
               resolve(response);
             });

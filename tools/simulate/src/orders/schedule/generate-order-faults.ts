@@ -20,7 +20,6 @@ type Recipes = {
   readonly [K in GeneratedKind]: (random: Prng, cast: Cast) => Omit<Extract<OrderFault, { kind: K }>, 'kind'>;
 };
 
-/** A generator for each kind of fault. */
 const recipes: Recipes = {
   'kill leader': (random) => ({ downMs: aWhile(random) }),
   'kill replica': (random, { replicas }) => ({ victim: random.pick(replicas), downMs: aWhile(random) }),
@@ -108,7 +107,8 @@ export function generateOrderFaults(random: Prng, about: FaultScript): readonly 
   };
   const faults: TimedOrderFault[] = [];
   for (let atMs = random.between(0, 2 * everyMs); atMs < faultsMs; atMs += random.between(0, 2 * everyMs)) {
-    faults.push({ atMs: ms(atMs), fault: generateFault(random, random.pick(kinds), cast) });
+    const kind = random.pick(kinds);
+    faults.push({ atMs: ms(atMs), fault: { kind, ...recipes[kind](random, cast) } as OrderFault });
   }
   return faults;
 }
@@ -120,10 +120,6 @@ export interface FaultScript {
   readonly faultsMs: number;
   /** The replicas that are not initial members. */
   readonly spares: readonly string[];
-}
-
-function generateFault<K extends GeneratedKind>(random: Prng, kind: K, cast: Cast): OrderFault {
-  return { kind, ...recipes[kind](random, cast) } as OrderFault;
 }
 
 /** Picks a clock jump in hours. It often exceeds the retention period of idempotency keys. */

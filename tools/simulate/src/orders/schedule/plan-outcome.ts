@@ -14,7 +14,6 @@ export interface OrderReport {
   readonly reads: number;
   /** The number of order requests that got no definite response. */
   readonly unanswered: number;
-  /** How many faults of each kind were injected. */
   readonly faults: ReadonlyMap<OrderFaultKind, number>;
   readonly points: ReadonlyMap<ProtocolPoint, number>;
   readonly happened: ReadonlyMap<StoreEvent, number>;

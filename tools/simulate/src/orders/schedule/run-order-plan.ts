@@ -20,19 +20,8 @@ export async function runOrderPlan(
   { record = false, recorder }: RunOptions = {},
 ): Promise<PlanOutcome> {
   Logger.overrideLogger(false);
-  const { seed, host, stock, group, keys, releases, standBys, repriceEveryMs, shoppers: habits, faultsMs } = plan;
-  const store = new Store({
-    seed,
-    keepTrace: record,
-    recorder,
-    host,
-    stock,
-    group,
-    keys,
-    releases,
-    standBys,
-    repriceEveryMs,
-  });
+  const { seed, keys, shoppers: habits, faultsMs } = plan;
+  const store = new Store({ ...plan, keepTrace: record, recorder });
   const { world, truth } = store;
   return withVirtualGlobals(world, async () => {
     const shoppers = new Shoppers(store, new Freshness(world, truth));

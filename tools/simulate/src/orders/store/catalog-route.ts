@@ -2,7 +2,7 @@ import type { HttpAnswer, HttpCall } from '@quorumkit/cache/internal/testing';
 import type { LeaderDirectory } from '@quorumkit/leader';
 import type { TransportAnswer, TransportCall } from '@toystore/contracts';
 import { CatalogGroupTransport } from '@toystore/cluster';
-import { carry } from '../network/calls.js';
+import { type Call, carry } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { Catalog } from './catalog.js';
 import { type FoundGroup, groupDirectory } from './group-directory.js';
@@ -13,12 +13,7 @@ export const misdirected = { kind: 'misdirected' } as const;
 export type Misdirected = typeof misdirected;
 
 /** A call to the catalog whose response is passed as a value, without serialization. */
-export interface CatalogRequest<T> {
-  /** `METHOD /path`. */
-  readonly what: string;
-  readonly summary?: string | undefined;
-  readonly deadlineMs: number;
-  readonly signal?: AbortSignal | undefined;
+export interface CatalogRequest<T> extends Pick<Call<T>, 'what' | 'summary' | 'deadlineMs' | 'signal'> {
   readonly serve: (catalog: Catalog) => T | Misdirected | Promise<T | Misdirected>;
 }
 

@@ -6,13 +6,7 @@ import {
   type HttpCall,
   type HttpCaller,
 } from '@quorumkit/cache/internal/testing';
-import {
-  type CommittedEntry,
-  LeaderError,
-  type ProposeOptions,
-  type ReplicaStatus,
-  type ReplicatedLog,
-} from '@quorumkit/leader';
+import { type CommittedEntry, LeaderError, type ProposeOptions, type ReplicatedLog } from '@quorumkit/leader';
 import type {
   CatalogAuditResult,
   DebitBatch,
@@ -41,15 +35,12 @@ import {
 } from '@toystore/domain/catalog';
 import type { LogVersion } from '@toystore/domain/upgrade';
 import { carry } from '../network/calls.js';
-import type { VirtualProcess } from '../../world/virtual-process.js';
+import { GroupMember } from './group-member.js';
 import type { ProtocolPoint } from './protocol-points.js';
 import { type Misdirected, misdirected } from './catalog-route.js';
-import { Disk } from './disk.js';
-import { type Hosted, hostGroup } from './group-host.js';
+import type { Hosted } from './group-host.js';
 import { calmTuning } from './group-tuning.js';
 import { logVersionOf } from './member-versions.js';
-import type { Service } from './service.js';
-import type { Store } from './store.js';
 import { timing } from './timing.js';
 
 const restockLevel = 6;
@@ -91,32 +82,12 @@ interface Run {
  * Each incarnation has one of two lease settings, so that a restart may have to wait for a longer lease than its own.
  * Standbys have their own settings, as during a rolling configuration change.
  */
-export class Catalog implements Service {
-  readonly process: VirtualProcess;
-  readonly disk: Disk;
-  private run: Run | undefined;
+export class Catalog extends GroupMember<Run> {
   /** Acknowledgements of each DELETE, by its path: product, epoch and sequence. */
   private readonly acknowledged = new Map<string, number>();
 
-  constructor(
-    private readonly store: Store,
-    readonly name: string,
-  ) {
-    this.process = store.world.addProcess(name);
-    this.disk = new Disk(this.process);
-  }
-
   get machine(): StockStateMachine | undefined {
     return this.run?.machine;
-  }
-
-  get commitIndex(): number {
-    return this.raft === undefined ? 0 : (this.run?.hosted.log.commitIndex ?? 0);
-  }
-
-  /** The state of the Raft core. Undefined until the group is open. */
-  get raft(): NonNullable<Hosted['group']['replica']>['status'] {
-    return this.run?.hosted.group.replica?.status;
   }
 
   get isOpen(): boolean {
@@ -144,28 +115,15 @@ export class Catalog implements Service {
       { leaseMs, heartbeatMs: leaseMs / heartbeatsPerLease, deliveryTimeoutMs },
       { scheduler: process.scheduler(), callerOf: (id) => this.callerOf(id) },
     );
-    hostGroup(
+    this.host(
       {
-        kind: store.options.host,
         group: 'catalog',
-        nodeId: name,
         members: store.catalogMembers,
-        clock: process.clock(),
-        store: this.disk.store({
-          condition: (condition) => {
-            if (condition === 'full') store.count('disk was full');
-            this.run?.hosted.group.replica?.storeConditionChanged(condition);
-          },
-        }),
         transport: store.catalogPeers.transport(process),
-        seed: process.random.integer(1, 2 ** 31),
         tuning: { ...calmTuning, limits: { ...calmTuning.limits, snapshotEveryEntries: 10 } },
         stateMachine: machine,
         elected: (fence, signal) => this.run?.opening.open(fence, signal),
         deposed: () => this.run?.leadership.leave(),
-        fatal: (error) => {
-          if (process.incarnation === incarnation) store.ends(this, `cannot go on: ${error.stack ?? error.message}`);
-        },
       },
       (hosted) => {
         const log = hosted.log as ReplicatedLog<StockCommand, StockResult>;
@@ -192,20 +150,13 @@ export class Catalog implements Service {
           subscribers: endpoint,
         };
       },
-    ).catch((error: unknown) => {
-      if (process.incarnation === incarnation) store.ends(this, `does not start: ${String(error)}`);
-    });
+    );
     const restockAgain = (): void => {
       void this.restock();
       process.after(timing.restockIntervalMs, restockAgain);
     };
     process.after(timing.restockIntervalMs, restockAgain);
     if (store.options.repriceEveryMs !== undefined) this.repriceEvery(store.options.repriceEveryMs);
-  }
-
-  lose(): void {
-    this.disk.crash();
-    this.run = undefined;
   }
 
   /** `POST /debits`. */
@@ -315,16 +266,6 @@ export class Catalog implements Service {
     const response = (): HttpAnswer => this.run?.subscribers(call) ?? { status: 503, ...nothing };
     if (!this.store.hasStandBys) return response();
     return this.isConfirmed().then((isLeader) => (isLeader ? response() : { status: 421, ...nothing }));
-  }
-
-  status(): ReplicaStatus | undefined {
-    return this.run?.hosted.group.status();
-  }
-
-  /** `POST /leader/nominations`. Returns the reason for a rejection, or undefined. */
-  nominated(nomination: { readonly observedTerm: number; readonly nominee: string }): string | undefined {
-    const { run } = this;
-    return run?.hosted.group.replica?.status === undefined ? 'starting' : run.hosted.group.nominated(nomination);
   }
 
   /** Transfers leadership as a shutdown does, but keeps running. */

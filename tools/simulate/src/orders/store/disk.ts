@@ -3,7 +3,7 @@ import { MemoryLogStore } from '@quorumkit/leader/internal/testing';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { timing } from './timing.js';
 
-type PersistBatch = Parameters<LogStore['append']>[0];
+export type PersistBatch = Parameters<LogStore['append']>[0];
 
 /** A sync that will report an error, which ends the process. */
 export interface SyncError {
@@ -15,7 +15,7 @@ export interface SyncError {
 
 /** The disk events that one incarnation of a process receives. */
 export interface DiskListener {
-  readonly written?: (batch: PersistBatch) => void;
+  readonly written?: ((batch: PersistBatch) => void) | undefined;
   readonly condition: (condition: StoreCondition) => void;
 }
 

@@ -1,16 +1,11 @@
-import { type DirectoryPorts, LeaderDirectory, type ReplicaStatus } from '@quorumkit/leader';
+import { type DirectoryPorts, LeaderDirectory } from '@quorumkit/leader';
 import { carry } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { memberOptions } from './group-host.js';
+import type { GroupMember } from './group-member.js';
 import type { Store } from './store.js';
 
-/** A group member as the leader directory queries it. Its status is undefined while it starts. */
-export interface QueriedMember {
-  readonly process: VirtualProcess;
-  status(): ReplicaStatus | undefined;
-  /** Returns the reason why the nomination is rejected, or undefined. */
-  nominated(nomination: { readonly observedTerm: number; readonly nominee: string }): string | undefined;
-}
+type QueriedMember = Pick<GroupMember<never>, 'process' | 'status' | 'nominated'>;
 
 export interface FoundGroup {
   readonly group: string;

@@ -114,10 +114,8 @@ async function hostModule(hosting: HostedBy, before: (hosted: Hosted) => void): 
       before({ group, election: group.election, log: group.log });
     },
   };
+  @Module({ imports: [leaderModule], providers: [machineProvider(hosting), hooksProvider(hosting), begin] })
   class SimulatedModule {}
-  Module({ imports: [leaderModule], providers: [machineProvider(hosting), hooksProvider(hosting), begin] })(
-    SimulatedModule,
-  );
   renewIdsOfNest();
   await NestFactory.createApplicationContext(SimulatedModule, { logger: false, abortOnError: false });
 }
@@ -141,34 +139,29 @@ function renewIdsOfNest(): void {
 
 function machineProvider({ group, stateMachine }: HostedBy): Provider {
   // The module discovers a state machine by its decorated class, so this class wraps the existing object.
+  @ReplicatedStateMachine(group)
   class SimulatedMachine implements StateMachine {
     readonly commands = stateMachine.commands ?? 0;
     apply = stateMachine.apply.bind(stateMachine);
     snapshot = stateMachine.snapshot.bind(stateMachine);
     restore = stateMachine.restore.bind(stateMachine);
   }
-  ReplicatedStateMachine(group)(SimulatedMachine);
   return SimulatedMachine;
 }
 
 function hooksProvider({ group, elected, deposed }: HostedBy): Provider {
+  @Injectable()
   class SimulatedHooks {
+    @OnElected(group)
     async elected(fence: Fence, signal: AbortSignal): Promise<void> {
       await elected(fence, signal);
     }
 
+    @OnDeposed(group)
     async deposed(): Promise<void> {
       await deposed();
     }
   }
-  const { prototype } = SimulatedHooks;
-  const decorate = (name: 'elected' | 'deposed', decorator: MethodDecorator): void => {
-    const descriptor = Object.getOwnPropertyDescriptor(prototype, name);
-    if (descriptor !== undefined) decorator(prototype, name, descriptor as TypedPropertyDescriptor<never>);
-  };
-  decorate('elected', OnElected(group) as MethodDecorator);
-  decorate('deposed', OnDeposed(group) as MethodDecorator);
-  Injectable()(SimulatedHooks);
   return SimulatedHooks;
 }
 

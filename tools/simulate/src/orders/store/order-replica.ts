@@ -1,12 +1,4 @@
-import type {
-  CommittedEntry,
-  Election,
-  Fence,
-  Outcome,
-  ProposeOptions,
-  ReadConsistency,
-  ReplicaStatus,
-} from '@quorumkit/leader';
+import type { CommittedEntry, Election, Fence, Outcome, ProposeOptions, ReadConsistency } from '@quorumkit/leader';
 import { NotLeaderError, ReplicatedLog } from '@quorumkit/leader';
 import {
   type OrderNumber,
@@ -25,15 +17,13 @@ import {
   OrderStateMachine,
 } from '@toystore/domain/order';
 import type { Observable } from 'rxjs';
-import type { VirtualProcess } from '../../world/virtual-process.js';
 import { CatalogCalls } from './catalog-calls.js';
-import { Disk, type DiskListener } from './disk.js';
-import { type Hosted, hostGroup, memberOptions } from './group-host.js';
+import type { PersistBatch } from './disk.js';
+import { type Hosted, memberOptions } from './group-host.js';
+import { GroupMember } from './group-member.js';
 import { LeadershipWatch } from './leadership-watch.js';
 import { logVersionOf } from './member-versions.js';
-import type { Service } from './service.js';
 import { spareName } from './process-names.js';
-import type { Store } from './store.js';
 import { timing } from './timing.js';
 import { TwoRounds } from './two-rounds.js';
 
@@ -106,21 +96,8 @@ interface Run {
   twoRounds?: TwoRounds | undefined;
 }
 
-/** One order replica as a virtual process. Its disk survives kills, the rest does not. */
-export class OrderReplica implements Service {
-  readonly process: VirtualProcess;
-  readonly disk: Disk;
-  private readonly leadership: LeadershipWatch;
-  private run: Run | undefined;
-
-  constructor(
-    private readonly store: Store,
-    readonly name: string,
-  ) {
-    this.process = store.world.addProcess(name);
-    this.disk = new Disk(this.process);
-    this.leadership = new LeadershipWatch(store, this);
-  }
+export class OrderReplica extends GroupMember<Run> {
+  private readonly leadership = new LeadershipWatch(this.store, this);
 
   get machine(): OrderStateMachine | undefined {
     return this.run?.machine;
@@ -128,15 +105,6 @@ export class OrderReplica implements Service {
 
   get state(): ReturnType<Election['state']> | undefined {
     return this.run?.hosted.election.state();
-  }
-
-  get commitIndex(): number {
-    return this.raft === undefined ? 0 : (this.run?.hosted.log.commitIndex ?? 0);
-  }
-
-  /** The state of the Raft core. Undefined until the group is open. */
-  get raft(): NonNullable<Hosted['group']['replica']>['status'] {
-    return this.run?.hosted.group.replica?.status;
   }
 
   begin(): void {
@@ -155,26 +123,17 @@ export class OrderReplica implements Service {
       store.points.reach('intent committed', name);
       this.run?.twoRounds?.settle();
     };
-    hostGroup(
+    this.host(
       {
-        kind: store.options.host,
         group: 'orders',
-        nodeId: name,
         members: store.firstMembers,
         joining: name === spareName ? { id: name, priority: store.options.group.sparePriority ?? 0 } : undefined,
-        clock: process.clock(),
-        store: this.disk.store(this.diskListener()),
+        written: (batch) => this.written(batch),
         transport: store.peers.transport(process),
-        seed: process.random.integer(1, 2 ** 31),
         tuning: store.options.group.tuning,
         stateMachine: machine,
         elected: (fence) => this.elected(fence),
         deposed: () => this.deposed(),
-        fatal: (error) => {
-          if (process.incarnation !== incarnation) return;
-          if (error.name === 'LaterCommandError' && store.isEarlier(process)) return store.upgrade(name);
-          store.ends(this, `cannot go on: ${error.stack ?? error.message}`);
-        },
       },
       (hosted) => {
         const log = new PointedLog(hosted.log as OrderLog, (point, { kind }) => {
@@ -197,9 +156,7 @@ export class OrderReplica implements Service {
         this.run = { hosted, machine, service, beginTwoRounds: (term) => new TwoRounds(term, ports, service) };
         this.leadership.watch(hosted.election);
       },
-    ).catch((error: unknown) => {
-      if (process.incarnation === incarnation) store.ends(this, `does not start: ${String(error)}`);
-    });
+    );
     machine.changes$.subscribe((change) => {
       if (process.incarnation !== incarnation) return;
       if (change.kind === 'restored' && this.state?.role !== 'stopped') store.count('snapshot installed');
@@ -207,11 +164,6 @@ export class OrderReplica implements Service {
       if (isLeader() && change.kind === 'settled')
         store.points.reach(change.intent > 0 ? 'outcome committed' : 'record committed', name);
     });
-  }
-
-  lose(): void {
-    this.disk.crash();
-    this.run = undefined;
   }
 
   /** Whether this leader has orders that are not yet in the log, or does not yet know what its predecessor sold. */
@@ -242,16 +194,6 @@ export class OrderReplica implements Service {
     return run.service.findOrder.byNumber(number as OrderNumber, { deadline: this.process.monotonicNow + deadlineMs });
   }
 
-  status(): ReplicaStatus | undefined {
-    return this.run?.hosted.group.status();
-  }
-
-  /** `POST /leader/nominations`. Returns the reason for a rejection, or undefined. */
-  nominated(nomination: { readonly observedTerm: number; readonly nominee: string }): string | undefined {
-    const { run } = this;
-    return run?.hosted.group.replica?.status === undefined ? 'starting' : run.hosted.group.nominated(nomination);
-  }
-
   /** Transfers leadership as a shutdown does, but keeps running. */
   transferLeadership(to?: string): void {
     const { run } = this;
@@ -267,6 +209,11 @@ export class OrderReplica implements Service {
     const { firstMembers, options } = this.store;
     const priority = firstMembers.find((member) => member.id === id)?.priority ?? options.group.sparePriority ?? 0;
     return membership.addLearner(memberOptions({ id, priority }));
+  }
+
+  protected override fail(error: Error): void {
+    if (error.name === 'LaterCommandError' && this.store.isEarlier(this.process)) this.store.upgrade(this.name);
+    else super.fail(error);
   }
 
   private elected(fence: Fence): void {
@@ -288,23 +235,15 @@ export class OrderReplica implements Service {
   }
 
   /** Observes what becomes durable on this replica while it is a follower. */
-  private diskListener(): DiskListener {
+  private written(batch: PersistBatch): void {
     const { store, name } = this;
-    return {
-      condition: (condition) => {
-        if (condition === 'full') store.count('disk was full');
-        this.run?.hosted.group.replica?.storeConditionChanged(condition);
-      },
-      written: (batch) => {
-        if (batch.snapshot !== undefined) store.points.reach('snapshot taken', name);
-        if (this.state?.role === 'leader') return;
-        for (const { data } of batch.entries) {
-          const text = Buffer.from(data).toString('latin1');
-          if (text.includes('"kind":"intent"')) store.points.reach('intent on one follower', name);
-          if (text.includes('"kind":"outcomes"')) store.points.reach('outcome on one follower', name);
-          if (text.includes('"kind":"sales"')) store.points.reach('record on one follower', name);
-        }
-      },
-    };
+    if (batch.snapshot !== undefined) store.points.reach('snapshot taken', name);
+    if (this.state?.role === 'leader') return;
+    for (const { data } of batch.entries) {
+      const text = Buffer.from(data).toString('latin1');
+      if (text.includes('"kind":"intent"')) store.points.reach('intent on one follower', name);
+      if (text.includes('"kind":"outcomes"')) store.points.reach('outcome on one follower', name);
+      if (text.includes('"kind":"sales"')) store.points.reach('record on one follower', name);
+    }
   }
 }

@@ -4,13 +4,13 @@ import { checkCost } from '../checks/order-cost.js';
 import { carry } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { type Prng } from '../../world/prng.js';
+import type { OrderPlan } from '../schedule/order-plan.js';
 import type { Frontend } from './frontend.js';
 import type { Store } from './store.js';
 
 /** The order that a shopper wants to place under one idempotency key. */
 export type Wish = OrderRequest;
 
-/** The definite response that a shopper received. */
 export type FinalResponse =
   { readonly kind: 'placed'; readonly number: number } | { readonly kind: 'refused'; readonly why: string };
 
@@ -23,6 +23,8 @@ export interface OrderRecord {
   nothingPlaced: boolean;
   walkedAway: boolean;
 }
+
+type Habits = Omit<OrderPlan['shoppers'], 'wishes'>;
 
 const callDeadlineMs = 4_000;
 
@@ -54,13 +56,10 @@ export class Shoppers {
   }
 
   /** Starts one shopper, which alternates between reading and ordering until it has tried all of its orders. */
-  begin(
-    wishes: readonly Omit<Wish, 'key'>[],
-    { pauseMsMax, impatience }: { readonly pauseMsMax: number; readonly impatience: number },
-  ): void {
+  begin(wishes: readonly Omit<Wish, 'key'>[], habits: Habits): void {
     this.busy += 1;
-    this.process.after(this.random.between(0, pauseMsMax), () => {
-      void this.shop(wishes, { pauseMsMax, impatience }).then(() => {
+    this.process.after(this.random.between(0, habits.pauseMsMax), () => {
+      void this.shop(wishes, habits).then(() => {
         this.busy -= 1;
       });
     });
@@ -121,10 +120,7 @@ export class Shoppers {
     this.store.world.violate('Liveness', `order ${number} cannot be read after everything has healed`);
   }
 
-  private async shop(
-    wishes: readonly Omit<Wish, 'key'>[],
-    { pauseMsMax, impatience }: { readonly pauseMsMax: number; readonly impatience: number },
-  ): Promise<void> {
+  private async shop(wishes: readonly Omit<Wish, 'key'>[], { pauseMsMax, impatience }: Habits): Promise<void> {
     for (const wish of wishes) {
       await this.read(wish.name);
       const record = await this.order(wish, impatience);
@@ -181,10 +177,7 @@ export class Shoppers {
   private expectNothing({ wish, nothingPlaced }: OrderRecord, response: string): void {
     const intent = this.store.truth.intentOfKey.get(wish.key);
     if (nothingPlaced && intent !== undefined)
-      this.store.world.violate(
-        'Nothing Placed',
-        `${wish.key} gets the response ${response}, but has intent ${intent}`,
-      );
+      this.store.world.violate('Nothing Placed', `${wish.key} gets the response ${response}, but has intent ${intent}`);
   }
 
   /** Checks that a lookup never reports an acknowledged order as missing, regardless of faults. */

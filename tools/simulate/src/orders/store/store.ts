@@ -2,7 +2,7 @@ import { logVersionMax, logVersionMin, type OrderContent, versionNeededBy } from
 import type { Recorder } from '../../recording/recorder.js';
 import { type LinkConditions, Network } from '../network/network.js';
 import { PeerLinks } from '../network/peer-links.js';
-import type { KeyPlan, ReleasePlan, StandByPlan } from '../schedule/order-plan.js';
+import type { OrderPlan } from '../schedule/order-plan.js';
 import { KeyWatch } from '../checks/key-watch.js';
 import type { OrderRule } from '../checks/order-rule.js';
 import { Truth } from '../checks/truth.js';
@@ -11,8 +11,6 @@ import { Catalog } from './catalog.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { Disk } from './disk.js';
 import { Frontend } from './frontend.js';
-import type { HostKind } from './group-host.js';
-import type { OrderGroupPlan } from './group-tuning.js';
 import { OrderReplica } from './order-replica.js';
 import { catalogNames, frontendNames, replicaNames, spareName } from './process-names.js';
 import { PointLog } from './protocol-points.js';
@@ -20,22 +18,9 @@ import { recordStore } from './record-store.js';
 import type { Service } from './service.js';
 import type { StoreEvent } from './store-events.js';
 
-export interface StoreOptions {
-  readonly seed: number;
+export interface StoreOptions extends Omit<OrderPlan, 'shoppers' | 'faultsMs' | 'faults'> {
   readonly keepTrace: boolean;
   readonly recorder?: Recorder | undefined;
-  /** How the replicated groups are hosted: bare, or by the whole Nest module. */
-  readonly host: HostKind;
-  readonly stock: Readonly<Record<string, number>>;
-  readonly keys: KeyPlan;
-  /** Priorities and timing of the order group. */
-  readonly group: OrderGroupPlan;
-  /** By default, all processes run the current release. */
-  readonly releases?: ReleasePlan | undefined;
-  /** By default, there is only one catalog. */
-  readonly standBys?: StandByPlan | undefined;
-  /** The interval at which the leading catalog changes all prices, in ms. Default: prices never change. */
-  readonly repriceEveryMs?: number | undefined;
   /** The initial link conditions. Faults change them. */
   readonly links?: LinkConditions;
 }
@@ -48,7 +33,6 @@ export interface SentToCatalog {
   readonly serve: (catalog: Catalog) => Promise<unknown>;
 }
 
-/** One world with all of the store's processes in it. */
 export class Store {
   readonly world: World<OrderRule>;
   readonly network: Network;
@@ -104,9 +88,7 @@ export class Store {
   }
 
   catalogNamed(name: string): Catalog {
-    const catalog = this.catalogs.find((candidate) => candidate.name === name);
-    if (catalog === undefined) throw new RangeError(`there is no catalog ${name}`);
-    return catalog;
+    return named(this.catalogs, name);
   }
 
   /** The only catalog, or the one with the newest epoch. If none is serving, the first one. */
@@ -116,9 +98,7 @@ export class Store {
   }
 
   service(name: string): Service {
-    const service = this.services.find(({ process }) => process.name === name);
-    if (service === undefined) throw new RangeError(`there is no ${name}`);
-    return service;
+    return named(this.services, name);
   }
 
   /** The replica serving as leader in the newest term. */
@@ -129,12 +109,9 @@ export class Store {
   }
 
   replica(name: string): OrderReplica {
-    const replica = this.replicas.find((candidate) => candidate.name === name);
-    if (replica === undefined) throw new RangeError(`there is no replica ${name}`);
-    return replica;
+    return named(this.replicas, name);
   }
 
-  /** The names and priorities of the initial members. */
   get firstMembers(): readonly { readonly id: string; readonly priority: number }[] {
     return replicaNames.map((id, position) => ({ id, priority: this.options.group.priorities[position] ?? 1 }));
   }
@@ -208,4 +185,10 @@ export class Store {
     this.peers.announceGone(process);
     if (this.hasStandBys) this.catalogPeers.announceGone(process);
   }
+}
+
+function named<T extends Service>(services: readonly T[], name: string): T {
+  const service = services.find(({ process }) => process.name === name);
+  if (service === undefined) throw new RangeError(`there is no ${name}`);
+  return service;
 }

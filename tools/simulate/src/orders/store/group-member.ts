@@ -1,0 +1,83 @@
+import type { ReplicaStatus } from '@quorumkit/leader';
+import type { VirtualProcess } from '../../world/virtual-process.js';
+import { Disk, type DiskListener } from './disk.js';
+import { type Hosted, type HostedBy, hostGroup } from './group-host.js';
+import type { Service } from './service.js';
+import type { Store } from './store.js';
+
+interface MemberHosting extends Omit<HostedBy, 'kind' | 'nodeId' | 'clock' | 'store' | 'seed' | 'fatal'> {
+  readonly written?: DiskListener['written'];
+}
+
+/** A member of a replicated group as a virtual process. Its disk survives kills, and its `Run` does not. */
+export abstract class GroupMember<Run extends { readonly hosted: Hosted }> implements Service {
+  readonly process: VirtualProcess;
+  readonly disk: Disk;
+  protected run: Run | undefined;
+
+  constructor(
+    protected readonly store: Store,
+    readonly name: string,
+  ) {
+    this.process = store.world.addProcess(name);
+    this.disk = new Disk(this.process);
+  }
+
+  get commitIndex(): number {
+    return this.raft === undefined ? 0 : (this.run?.hosted.log.commitIndex ?? 0);
+  }
+
+  /** The state of the Raft core. Undefined until the group is open. */
+  get raft(): NonNullable<Hosted['group']['replica']>['status'] {
+    return this.run?.hosted.group.replica?.status;
+  }
+
+  abstract begin(): void;
+
+  lose(): void {
+    this.disk.crash();
+    this.run = undefined;
+  }
+
+  /** Undefined while the member starts. */
+  status(): ReplicaStatus | undefined {
+    return this.run?.hosted.group.status();
+  }
+
+  /** `POST /leader/nominations`. Returns the reason for a rejection, or undefined. */
+  nominated(nomination: { readonly observedTerm: number; readonly nominee: string }): string | undefined {
+    return this.raft === undefined ? 'starting' : this.run?.hosted.group.nominated(nomination);
+  }
+
+  /** Starts the group of this incarnation. `before` runs before the group opens its log. */
+  protected host({ written, ...hosting }: MemberHosting, before: (hosted: Hosted) => void): void {
+    const { store, process } = this;
+    const { incarnation } = process;
+    hostGroup(
+      {
+        ...hosting,
+        kind: store.options.host,
+        nodeId: this.name,
+        clock: process.clock(),
+        store: this.disk.store({
+          written,
+          condition: (condition) => {
+            if (condition === 'full') store.count('disk was full');
+            this.run?.hosted.group.replica?.storeConditionChanged(condition);
+          },
+        }),
+        seed: process.random.integer(1, 2 ** 31),
+        fatal: (error) => {
+          if (process.incarnation === incarnation) this.fail(error);
+        },
+      },
+      before,
+    ).catch((error: unknown) => {
+      if (process.incarnation === incarnation) store.ends(this, `does not start: ${String(error)}`);
+    });
+  }
+
+  protected fail(error: Error): void {
+    this.store.ends(this, `cannot go on: ${error.stack ?? error.message}`);
+  }
+}
