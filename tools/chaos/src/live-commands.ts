@@ -19,8 +19,8 @@ const percent = wholeNumberFrom(0, 100);
 export function defineChaos(command: Command, run = actions): Command {
   defineCoherence(command.command('coherence').description('Checks every response for stale stock.'), run);
   return withRecordingOptions(command)
-    .addOption(number('--seconds <n>', 'duration of each run', 75))
-    .addOption(number('--shoppers <n>', 'concurrent shoppers', 16))
+    .option('--seconds <n>', 'duration of each run', wholeNumber, 75)
+    .option('--shoppers <n>', 'concurrent shoppers', wholeNumber, 16)
     .addOption(frontendsOption(1))
     .addOption(catalogsOption())
     .addOption(
@@ -31,25 +31,17 @@ export function defineChaos(command: Command, run = actions): Command {
         .choices(engineNames)
         .default('raft'),
     )
-    .addOption(number('--runs <n>', 'number of consecutive runs, each with its own seed and a new store', 1))
+    .option('--runs <n>', 'number of consecutive runs, each with its own seed and a new store', wholeNumber, 1)
     .option('--seed <n>', 'seed of the first run', seedNumber, 1)
-    .addOption(
-      new Option('--victims <list>', victims.join(','))
-        .default(['leader', 'follower', 'catalog', 'all-orders'] as Victim[])
-        .argParser(victimList),
-    )
-    .addOption(number('--gap-ms <n>', 'mean time between two faults', 2500))
-    .addOption(new Option('--pause-percent <n>', 'percentage of faults that are pauses').default(0).argParser(percent))
-    .addOption(
-      new Option('--cut-percent <n>', 'percentage of faults that are network partitions').default(0).argParser(percent),
-    )
-    .addOption(
-      new Option(
-        '--suffer-percent <n>',
-        'percentage of faults that are injected inside a process: crashes at named points, faulty disks',
-      )
-        .default(0)
-        .argParser(percent),
+    .option('--victims <list>', victims.join(','), victimList, ['leader', 'follower', 'catalog', 'all-orders'])
+    .option('--gap-ms <n>', 'mean time between two faults', wholeNumber, 2500)
+    .option('--pause-percent <n>', 'percentage of faults that are pauses', percent, 0)
+    .option('--cut-percent <n>', 'percentage of faults that are network partitions', percent, 0)
+    .option(
+      '--suffer-percent <n>',
+      'percentage of faults that are injected inside a process: crashes at named points, faulty disks',
+      percent,
+      0,
     )
     .option('--keep', 'keep the data folders of runs that passed')
     .option('--json', 'print one line of JSON for each run')
@@ -67,29 +59,22 @@ export function defineChaos(command: Command, run = actions): Command {
 
 export function defineCoherence(command: Command, run = actions): Command {
   return withRecordingOptions(command)
-    .addOption(
-      new Option('--readers <n>', 'number of connections that read').default(12).argParser(wholeNumberFrom(1, 1000)),
-    )
+    .option('--readers <n>', 'number of connections that read', wholeNumberFrom(1, 1000), 12)
     .addOption(frontendsOption(3))
     .addOption(catalogsOption())
-    .addOption(number('--reads <n>', 'number of responses to check', 1_000_000))
-    .addOption(number('--seconds-max <n>', 'give up after this time', 1800))
+    .option('--reads <n>', 'number of responses to check', wholeNumber, 1_000_000)
+    .option('--seconds-max <n>', 'give up after this time', wholeNumber, 1800)
     .option('--seed <n>', 'seed of faults, readers and writers', seedNumber, 1)
-    .addOption(number('--gap-ms <n>', 'mean time between two faults', 4000))
-    .addOption(
-      new Option(
-        '--without <rule>',
-        'remove a rule from the store’s code; exit code 0 only if wrong responses are found',
-      ).argParser((name) => mutantCalled(coherenceMutants, name).name),
+    .option('--gap-ms <n>', 'mean time between two faults', wholeNumber, 4000)
+    .option(
+      '--without <rule>',
+      'remove a rule from the store’s code; exit code 0 only if wrong responses are found',
+      (name) => mutantCalled(coherenceMutants, name).name,
     )
     .option('--keep', 'keep the data folder when the run passed')
     .option('--json', 'print the report as JSON')
     .addHelpText('after', `\nRules that can be removed:\n${ruleLines().join('\n')}`)
     .action((options: CoherenceArguments) => run.coherence(options));
-}
-
-function number(flags: string, description: string, byDefault: number): Option {
-  return new Option(flags, description).default(byDefault).argParser(wholeNumber);
 }
 
 function victimList(text: string): Victim[] {

@@ -29,7 +29,6 @@ export interface LiveOptions extends ChaosStoreOptions {
   readonly recorder?: Recorder | undefined;
 }
 
-/** The state that the shoppers of a run share. */
 export interface Shopping extends Pick<ChaosStore, 'frontends' | 'bound'> {
   readonly journal: ShoppingJournal;
   readonly stop: AbortSignal;

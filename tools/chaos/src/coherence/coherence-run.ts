@@ -78,6 +78,6 @@ export async function runCoherence(options: CoherenceOptions): Promise<Coherence
   // Logging every read would take most of the CPU time.
   const env = { ...options.env, LOG_LEVEL: 'warn', RESTOCK_INTERVAL_MS: '250', ...planted };
   const { verdict, journal, seconds } = await runLive(campaign, { ...options, stock, env });
-  const { checked, wrongCount: stale } = tally;
-  return { ...verdict, seconds, checked, stale, byFrontend: tally.byFrontend(), sales: journal.sales.length, restocks };
+  const { checked, wrongCount: stale, byFrontend } = tally;
+  return { ...verdict, seconds, checked, stale, byFrontend, sales: journal.sales.length, restocks };
 }

@@ -21,7 +21,7 @@ const wrongShownMax = 50;
 
 /** Counts every read of a run and stores descriptions of the incorrect ones. */
 export class ReadTally {
-  private readonly frontends = new Map<string, FrontendReads>();
+  readonly byFrontend: Record<string, FrontendReads> = {};
   /** Descriptions of the first incorrect reads. */
   readonly wrong: string[] = [];
   wrongCount = 0;
@@ -30,21 +30,12 @@ export class ReadTally {
   constructor(private readonly onWrong?: (description: string) => void) {}
 
   at(frontend: string): FrontendReads {
-    let reads = this.frontends.get(frontend);
-    if (reads === undefined) {
-      reads = { checked: 0, hits: 0, afterChange: 0, late: 0, refused: 0, unanswered: 0 };
-      this.frontends.set(frontend, reads);
-    }
-    return reads;
+    return (this.byFrontend[frontend] ??= { checked: 0, hits: 0, afterChange: 0, late: 0, refused: 0, unanswered: 0 });
   }
 
   noteWrong(description: string): void {
     this.onWrong?.(description);
     this.wrongCount += 1;
     if (this.wrong.length < wrongShownMax) this.wrong.push(description);
-  }
-
-  byFrontend(): Readonly<Record<string, FrontendReads>> {
-    return Object.fromEntries(this.frontends);
   }
 }

@@ -52,10 +52,7 @@ async function lookAt(
   const knownBefore = new Map(products.map((name) => [name, bound.known(name)]));
   const response = await transport
     .request({ method: 'GET', path: publicRoutes.products, deadlineMs })
-    .catch((error: unknown) => {
-      if (error instanceof Error) return undefined;
-      throw error;
-    });
+    .catch(() => undefined);
   if (response?.status !== 200) return undefined;
   const { etag } = response.headers;
   const version = parseVersion(typeof etag === 'string' ? etag : undefined);

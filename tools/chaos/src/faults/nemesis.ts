@@ -148,12 +148,8 @@ async function namesOf(store: LocalStore, { victim, which }: Fault): Promise<str
       const { leader } = await store.status();
       // While there is no leader, any replica can be the victim.
       if (victim === 'leader' && leader !== null) return [leader];
-      return [
-        choose(
-          orders.filter((name) => name !== leader),
-          which,
-        ),
-      ];
+      const followers = orders.filter((name) => name !== leader);
+      return [choose(followers, which)];
     }
   }
 }

@@ -1,4 +1,4 @@
-import type { OrderRequest, OrderView } from '@toystore/contracts';
+import type { OrderRequest } from '@toystore/contracts';
 
 /** A shopper's record of one attempted order and its outcome. */
 export type OrderRecord = OrderRequest &
@@ -9,5 +9,3 @@ export type OrderRecord = OrderRequest &
     /** No definite response arrived, even after all retries. The order may exist, at most once. */
     | { readonly kind: 'unknown'; readonly why: string }
   );
-
-export type StoredOrder = OrderView;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { StoreClient, UndiciTransport } from '@toystore/contracts';
-import type { OrderRecord, StoredOrder } from '../shopping/order-record.js';
+import { type OrderView, StoreClient, UndiciTransport } from '@toystore/contracts';
+import type { OrderRecord } from '../shopping/order-record.js';
 
 const deadlineMs = 15_000;
 /** A busy machine can respond slowly, and a timeout here would discard the results of a long run. */
@@ -15,10 +15,10 @@ const connections = 8;
 export async function fetchOrders(
   url: string,
   { records, count }: { readonly records: readonly OrderRecord[]; readonly count: number },
-): Promise<StoredOrder[]> {
+): Promise<OrderView[]> {
   const transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections });
   const client = new StoreClient(transport, { sessionId: 'chaos-verdict' });
-  const stored: StoredOrder[] = [];
+  const stored: OrderView[] = [];
   try {
     const numbers = Array.from({ length: Math.max(count, highestNumber(records) + 1) }, (_, number) => number);
     const workers = Array.from({ length: connections }, async () => {
@@ -35,7 +35,7 @@ export async function fetchOrders(
 }
 
 /** Returns undefined only if the store responds that the order does not exist. */
-async function readOrder(client: StoreClient, number: number): Promise<StoredOrder | undefined> {
+async function readOrder(client: StoreClient, number: number): Promise<OrderView | undefined> {
   const giveUpAt = performance.now() + patienceMs;
   for (;;) {
     try {

@@ -1,5 +1,5 @@
-import { isSameContent } from '@toystore/contracts';
-import type { OrderRecord, StoredOrder } from '../shopping/order-record.js';
+import { isSameContent, type OrderView } from '@toystore/contracts';
+import type { OrderRecord } from '../shopping/order-record.js';
 
 /**
  * Compares the responses that shoppers received with the stored orders, and returns a description of each violation.
@@ -8,9 +8,9 @@ import type { OrderRecord, StoredOrder } from '../shopping/order-record.js';
  * must be contiguous from 0. There may be no more orders than acknowledged and unknown outcomes together, because a
  * rejected key never becomes an order.
  */
-export function judgeOrders(records: readonly OrderRecord[], stored: readonly StoredOrder[]): string[] {
+export function judgeOrders(records: readonly OrderRecord[], stored: readonly OrderView[]): string[] {
   const violations: string[] = [];
-  const byNumber = new Map<number, StoredOrder>();
+  const byNumber = new Map<number, OrderView>();
   for (const order of stored) {
     if (byNumber.has(order.number)) violations.push(`Order ${order.number} is listed twice.`);
     byNumber.set(order.number, order);

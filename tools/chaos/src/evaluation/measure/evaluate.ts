@@ -48,24 +48,10 @@ export async function evaluate(options: EvaluationOptions): Promise<Evaluation> 
   const { seed, clients, stop } = options;
   const startedAtMs = Date.now();
   const machine = await thisMachine();
-  const steps = new Steps(options);
   const folder = await mkdtemp(join(tmpdir(), 'toystore-evaluation-'));
-  const found = await inFolder(folder, async () => {
-    steps.begin('starting two stores, one without a cache');
-    const stores = await startBoth(folder, options);
-    try {
-      const calm = await compare(stores, options, steps);
-      steps.begin('verifying the store without a cache');
-      const withoutCache = { name: 'without a cache', verify: await stores.withoutCache.verify() };
-      await stores.withoutCache.stop();
-      const endRecording = options.recorder && recordLiveStore(stores.withCache, options.recorder);
-      const disturbed = await disturb(stores.withCache, options, steps).finally(endRecording);
-      steps.begin('verifying the store');
-      const withCache = { name: 'with a cache', verify: await stores.withCache.verify() };
-      return { calm, disturbed, stores: [withCache, withoutCache] };
-    } finally {
-      await Promise.all([stores.withCache.stop(), stores.withoutCache.stop()]);
-    }
+  const found = await measure(folder, options).catch(async (error: unknown) => {
+    await rm(folder, { recursive: true, force: true });
+    throw error;
   });
   const runs = [...found.calm.flatMap((pair) => [pair.withCache, pair.withoutCache]), ...found.disturbed.runs];
   const broken = found.stores.flatMap(({ verify }) => verify.violations);
@@ -80,7 +66,7 @@ export async function evaluate(options: EvaluationOptions): Promise<Evaluation> 
   return {
     format: 1,
     ok,
-    verdict: verdictOn({ runs, seed, broken, interrupted: stop.aborted }),
+    verdict: verdictOn(runs, broken, options),
     exitCode: isBroken ? 1 : stop.aborted ? 130 : ok ? 0 : 1,
     interrupted: stop.aborted,
     startedAtMs,
@@ -93,6 +79,32 @@ export async function evaluate(options: EvaluationOptions): Promise<Evaluation> 
     ...found,
   };
 }
+
+async function measure(
+  folder: string,
+  options: EvaluationOptions,
+): Promise<Pick<Evaluation, 'calm' | 'disturbed' | 'stores'>> {
+  const stepCount = 4 + 2 * options.probs.length;
+  let begun = 0;
+  const begin: BeginStep = (what) => options.onStep({ what, done: begun++ / stepCount });
+  begin('starting two stores, one without a cache');
+  const stores = await startBoth(folder, options);
+  try {
+    const calm = await compare(stores, options, begin);
+    begin('verifying the store without a cache');
+    const withoutCache = { name: 'without a cache', verify: await stores.withoutCache.verify() };
+    await stores.withoutCache.stop();
+    const endRecording = options.recorder && recordLiveStore(stores.withCache, options.recorder);
+    const disturbed = await disturb(stores.withCache, options, begin).finally(endRecording);
+    begin('verifying the store');
+    const withCache = { name: 'with a cache', verify: await stores.withCache.verify() };
+    return { calm, disturbed, stores: [withCache, withoutCache] };
+  } finally {
+    await Promise.all([stores.withCache.stop(), stores.withoutCache.stop()]);
+  }
+}
+
+type BeginStep = (what: string) => void;
 
 interface BothStores {
   readonly withCache: LocalStore;
@@ -119,17 +131,17 @@ async function startBoth(folder: string, { toys }: EvaluationOptions): Promise<B
 async function compare(
   { withCache, withoutCache }: BothStores,
   options: EvaluationOptions,
-  steps: Steps,
+  begin: BeginStep,
 ): Promise<readonly CalmPair[]> {
   const { clients, seed, calmSeconds, stop } = options;
   const shopAt = async (store: LocalStore, prob: number, seconds = calmSeconds): Promise<RunReport | undefined> =>
     (await runShoppers({ url: store.url, clients, prob, seconds, seed, stop }))[0];
-  steps.begin('warming up both stores');
+  begin('warming up both stores');
   for (const store of [withCache, withoutCache]) await shopAt(store, 0.5, warmUpSeconds);
   const pairs: CalmPair[] = [];
   for (const prob of options.probs) {
     if (stop.aborted) break;
-    steps.begin(`${clients} shoppers, ${percent(prob)} of their queries followed by an order`);
+    begin(`${clients} shoppers, ${percent(prob)} of their queries followed by an order`);
     const before = await fetchStatus(withCache.url);
     const cached = await shopAt(withCache, prob);
     const after = await fetchStatus(withCache.url);
@@ -146,7 +158,7 @@ async function compare(
 async function disturb(
   store: LocalStore,
   { clients, seed, disturbedSeconds, meanGapMs, probs, stop }: EvaluationOptions,
-  steps: Steps,
+  begin: BeginStep,
 ): Promise<Evaluation['disturbed']> {
   const over = new AbortController();
   const polling = pollStatus(store.url, over.signal);
@@ -162,7 +174,7 @@ async function disturb(
   try {
     for (const prob of probs.toReversed()) {
       if (stop.aborted) break;
-      steps.begin(`the same while replicas are killed: ${percent(prob)}`);
+      begin(`the same while replicas are killed: ${percent(prob)}`);
       runs.push(...(await runShoppers({ url: store.url, clients, prob, seconds: disturbedSeconds, seed, stop })));
     }
   } finally {
@@ -180,48 +192,17 @@ function cacheUse(before: Sighting, after: Sighting): Pick<CalmPair, 'hitShare' 
   return { hitShare, lookUps };
 }
 
-function verdictOn({
-  runs,
-  seed,
-  broken,
-  interrupted,
-}: {
-  readonly runs: readonly RunReport[];
-  readonly seed: number;
-  readonly broken: VerifyReport['violations'];
-  readonly interrupted: boolean;
-}): string {
+function verdictOn(
+  runs: readonly RunReport[],
+  broken: VerifyReport['violations'],
+  { seed, stop }: EvaluationOptions,
+): string {
   const shoppers = verdict({ ok: true, url: '', seed, out: null, interrupted: false, visitsPlanned: 0, runs });
   const stores =
     broken.length === 0 ? 'Every invariant holds on every replica.' : `${broken.length} invariants are BROKEN.`;
-  return [...(interrupted ? ['Interrupted.'] : []), shoppers, stores].join(' ');
+  return [...(stop.aborted ? ['Interrupted.'] : []), shoppers, stores].join(' ');
 }
 
 function percent(share: number): string {
   return `${Math.round(share * 100)} %`;
-}
-
-/** Reports progress through a number of steps that is known in advance. */
-class Steps {
-  private begun = 0;
-  private readonly count: number;
-
-  constructor(private readonly options: EvaluationOptions) {
-    this.count = 4 + 2 * options.probs.length;
-  }
-
-  begin(what: string): void {
-    this.options.onStep({ what, done: this.begun / this.count });
-    this.begun += 1;
-  }
-}
-
-/** Runs `work`, and deletes the data folder if it fails. */
-async function inFolder<T>(folder: string, work: () => Promise<T>): Promise<T> {
-  try {
-    return await work();
-  } catch (error) {
-    await rm(folder, { recursive: true, force: true });
-    throw error;
-  }
 }

@@ -42,18 +42,14 @@ export function describeKill(
     backAtMs,
     withoutOrdersMs: pauses.length === 0 ? null : Math.max(...pauses.map(lengthOf)),
     slowestOrderMs: slices.length === 0 ? null : Math.max(...slices.map(({ slowestOrderMs }) => slowestOrderMs)),
-    missedEntries: missedEntries(name, { sightings, killedAtMs, backAtMs }),
+    missedEntries: missedEntries(sightings, { name, killedAtMs, backAtMs }),
   };
 }
 
 /** How far the other replicas' logs had advanced between the kill and the replica's return. */
 function missedEntries(
-  name: string,
-  {
-    sightings,
-    killedAtMs,
-    backAtMs,
-  }: { readonly sightings: readonly Sighting[]; readonly killedAtMs: number; readonly backAtMs: number },
+  sightings: readonly Sighting[],
+  { name, killedAtMs, backAtMs }: Pick<Kill, 'name' | 'killedAtMs' | 'backAtMs'>,
 ): number | null {
   const before = sightings.findLast(({ atMs, appliedIndexes }) => atMs <= killedAtMs && name in appliedIndexes);
   const after = sightings.findLast(({ atMs }) => atMs <= backAtMs);

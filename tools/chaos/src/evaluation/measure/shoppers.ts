@@ -26,22 +26,9 @@ export class ShoppingFailedError extends Error {
  * Runs shoppers in a separate process, which verifies every order before it exits. The signal stops them early, like
  * Ctrl-C, and the result may then be empty. Rejects with a {@link ShoppingFailedError} if they could not shop.
  */
-export async function runShoppers({
-  url,
-  clients,
-  prob,
-  seconds,
-  seed,
-  stop,
-}: Shopping): Promise<readonly RunReport[]> {
-  const numbers = Object.entries({ clients, prob, seconds, seed, requests: requestsOfEach });
-  const args = [
-    ...numbers.flatMap(([name, value]) => [`--${name}`, String(value)]),
-    '--url',
-    url,
-    '--no-out',
-    '--json',
-  ];
+export async function runShoppers({ url, stop, ...workload }: Shopping): Promise<readonly RunReport[]> {
+  const options = Object.entries({ ...workload, requests: requestsOfEach, url });
+  const args = [...options.flatMap(([name, value]) => [`--${name}`, String(value)]), '--no-out', '--json'];
   // The child has its own process group, so that Ctrl-C reaches it only once, through `stop`.
   const child = spawn(process.execPath, [client, ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
