@@ -138,13 +138,9 @@ async function runRounds(
 ): Promise<void> {
   for (let number = 1 - warmUpRounds; number <= rounds; number += 1) {
     for (let turn = 0; turn < contestants.length; turn += 1) {
-      const {
-        url,
-        pid,
-        rounds: figures,
-      } = contestants[(warmUpRounds + number + turn) % contestants.length] as Contestant;
-      const load = await loadGet({ url, pid, seconds, connections });
-      if (number > 0) figures.push(load);
+      const contestant = contestants[(warmUpRounds + number + turn) % contestants.length] as Contestant;
+      const load = await loadGet({ url: contestant.url, pid: contestant.pid, seconds, connections });
+      if (number > 0) contestant.rounds.push(load);
     }
   }
 }

@@ -1,17 +1,5 @@
 /** The modes in which `cache-server.js` can serve a product. */
-export const cacheContestants = [
-  'raw',
-  'hook',
-  'interceptor',
-  'pipeline',
-  'plain',
-  'plainWithHeaders',
-  'floor',
-  'stock',
-] as const;
-export type CacheContestant = (typeof cacheContestants)[number];
-
-export const contestantTitles: Readonly<Record<CacheContestant, string>> = {
+export const contestantTitles = {
   raw: 'raw fast path, all headers',
   hook: '@Cached({ fastPath: true }), all headers',
   interceptor: 'the default, behind a guard, all headers',
@@ -20,4 +8,8 @@ export const contestantTitles: Readonly<Record<CacheContestant, string>> = {
   plainWithHeaders: 'the same handler, sending the same headers',
   floor: 'an interceptor behind a guard that only returns the text',
   stock: "Nest's CacheInterceptor behind a guard, LRU store",
-};
+} as const;
+
+export type CacheContestant = keyof typeof contestantTitles;
+
+export const cacheContestants = Object.keys(contestantTitles) as readonly CacheContestant[];

@@ -82,12 +82,7 @@ class FloorController extends PlainController {}
 @Controller('products')
 @UseGuards(OpenGuard)
 @UseInterceptors(StockInterceptor)
-class StockController {
-  @Get(':name')
-  product(): Record<string, unknown> {
-    return value;
-  }
-}
+class StockController extends PlainController {}
 
 @Controller('products')
 @UseGuards(OpenGuard)

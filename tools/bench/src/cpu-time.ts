@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { sum } from './figures.js';
 
 /**
  * Returns the CPU time (user and system) of a process's threads so far, in µs. Linux only. It reads the scheduler's
@@ -7,7 +8,7 @@ import { readdirSync, readFileSync } from 'node:fs';
  */
 export function cpuMicrosOf(pid: number): number {
   const threads = readdirSync(`/proc/${pid}/task`);
-  return threads.reduce((sum, thread) => sum + threadNanosOf(pid, thread), 0) / 1000;
+  return sum(threads.map((thread) => threadNanosOf(pid, thread))) / 1000;
 }
 
 function threadNanosOf(pid: number, thread: string): number {
@@ -23,6 +24,13 @@ function threadNanosOf(pid: number, thread: string): number {
 
 /** Returns the CPU time of a process and its running children, in µs. PostgreSQL has one child per connection. */
 export function cpuMicrosOfFamily(pid: number): number {
-  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').filter(Boolean);
-  return cpuMicrosOf(pid) + children.reduce((sum, child) => sum + cpuMicrosOf(Number(child)), 0);
+  return sum([pid, ...childrenOf(pid)].map(cpuMicrosOf));
+}
+
+export function childrenOf(pid: number): number[] {
+  return readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean).map(Number);
+}
+
+export function residentMegabytesOf(pid: number): number {
+  return Number(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 }

@@ -1,10 +1,10 @@
-import { readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type LocalStore, startStore } from '@toystore/lab';
 import { pidOf } from './bench-store.js';
+import { residentMegabytesOf } from './cpu-time.js';
 import { lagMax } from './failover.js';
 import { quantile, round } from './figures.js';
 import { writeGrownStore } from './grown-store.js';
@@ -95,7 +95,7 @@ async function measure(dataDir: string, importFrom: string, seconds: number): Pr
     const took = samples.map(({ startedAtMs, acknowledgedAtMs }) => acknowledgedAtMs - startedAtMs);
     const catchUpMs = await measureCatchUp(store);
     const memory = await Promise.all(
-      [...replicas, 'catalog'].map(async (name) => residentMb(await pidOf(store, name))),
+      [...replicas, 'catalog'].map(async (name) => residentMegabytesOf(await pidOf(store, name))),
     );
     return {
       ordersPerSecond: samples.length / seconds,
@@ -129,9 +129,4 @@ async function measureCatchUp(store: LocalStore): Promise<number> {
     if ((behind?.appliedIndex ?? 0) >= (ahead?.commitIndex ?? Infinity) - lagMax) return performance.now() - startedAt;
     await sleep(50);
   }
-}
-
-function residentMb(pid: number): number {
-  const [, kilobytes] = /^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];
-  return Number(kilobytes) / 1024;
 }

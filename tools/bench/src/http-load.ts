@@ -17,14 +17,9 @@ export interface LoadFigures {
 }
 
 /** Sends GET requests to one URL over keep-alive connections. Throws if any response is not a success. */
-export async function loadGet({ url, pid, seconds, connections, headers }: LoadOptions): Promise<LoadFigures> {
+export async function loadGet({ url, pid, seconds, connections, headers = {} }: LoadOptions): Promise<LoadFigures> {
   const cpuBefore = cpuMicrosOf(pid);
-  const result = await autocannon({
-    url,
-    connections,
-    duration: seconds,
-    ...(headers === undefined ? {} : { headers }),
-  });
+  const result = await autocannon({ url, connections, duration: seconds, headers });
   const cpuAfter = cpuMicrosOf(pid);
   const successCount = result['2xx'];
   if (result.errors + result.non2xx > 0 || successCount === 0) {

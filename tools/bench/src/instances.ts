@@ -1,6 +1,7 @@
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
 import { PriceFleet } from '@toystore/chaos/instances';
 import { median, round, spread } from './figures.js';
+import { withoutPostgres } from './follow/conditions.js';
 import type { Measurement } from './measurement.js';
 import { hitMicros, timePhase, warmUp, warmUpChanges, type Phase } from './price-phases.js';
 import { startRedis, type RedisServer } from './redis-server.js';
@@ -39,10 +40,7 @@ interface Bench {
 }
 
 export async function benchInstances({ rounds = 25 } = {}): Promise<readonly Measurement[]> {
-  if (!hasPostgres) {
-    const conditions = 'Not measured: PostgreSQL is not installed (postgres, initdb).';
-    return [{ title: 'Five instances', conditions, columns: [], rows: [], goals: [] }];
-  }
+  if (!hasPostgres) return [withoutPostgres('Five instances')];
   const redis = await startRedis();
   const shared = { program, environment: { REDIS_URL: redis?.url ?? '' } };
   const measurements: Measurement[] = [];

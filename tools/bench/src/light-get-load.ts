@@ -1,16 +1,11 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { cpuMicrosOf } from './cpu-time.js';
+import type { LoadOptions } from './http-load.js';
 
-export interface GetLoadOptions {
-  readonly url: string;
-  /** The server whose CPU time is counted. */
-  readonly pid: number;
-  readonly connections: number;
-  readonly seconds: number;
+export interface GetLoadOptions extends LoadOptions {
   /** Requests in flight on each connection. Default: 1. */
   readonly pipelining?: number;
-  readonly headers?: Readonly<Record<string, string>>;
   /** A connection waits for this before it sends requests. */
   readonly beforeRequest?: (() => Promise<unknown>) | undefined;
 }

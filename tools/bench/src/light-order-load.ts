@@ -2,12 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { randomProduct } from './bench-store.js';
+import type { LoadOptions } from './http-load.js';
 
-export interface LightLoadOptions {
-  readonly url: string;
-  readonly connections: number;
-  readonly seconds: number;
-}
+type LightLoadOptions = Pick<LoadOptions, 'url' | 'connections' | 'seconds'>;
 
 /**
  * Places orders sequentially on each connection, each for a random toy and with its own key. It uses raw sockets,

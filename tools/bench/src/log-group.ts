@@ -2,7 +2,6 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { freePort } from '@quorumkit/leader/testing';
 import type { ReplicaOrder, ReplicaReport } from './replicated-log-protocol.js';
 
@@ -65,11 +64,10 @@ export class LogGroup {
 }
 
 function startReplica(env: Record<string, string>): Replica {
-  const child = fork(fileURLToPath(new URL('./replicated-log-replica.js', import.meta.url)), {
+  const profileDir = process.env['BENCH_PROFILE'];
+  const child = fork(new URL('replicated-log-replica.js', import.meta.url), {
     env: { ...process.env, ...env },
-    ...(process.env['BENCH_PROFILE'] === undefined
-      ? {}
-      : { execArgv: ['--cpu-prof', `--cpu-prof-dir=${process.env['BENCH_PROFILE']}`] }),
+    ...(profileDir !== undefined && { execArgv: ['--cpu-prof', `--cpu-prof-dir=${profileDir}`] }),
   });
   const replica: Replica = { process: child, leads: false };
   child.on('message', (report: ReplicaReport) => {

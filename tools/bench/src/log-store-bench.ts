@@ -19,14 +19,11 @@ interface Sample {
 
 /**
  * Measures durable appends to the log store against a baseline without group commit: one positional write and one
- * fdatasync at a time on a growing file. The rounds are interleaved, and the median round is reported. `folder` must be
- * on the disk to be measured, not on a memory file system.
+ * fdatasync at a time on a growing file. The rounds are interleaved, and the median round is reported. The temporary
+ * folder must be on the disk to be measured, not on a memory file system.
  */
-export async function benchLogStore(
-  options: { folder?: string; roundMs?: number; rounds?: number } = {},
-): Promise<Measurement> {
-  const { roundMs = 1000, rounds = 5 } = options;
-  const folder = await mkdtemp(join(options.folder ?? tmpdir(), 'bench-log-'));
+export async function benchLogStore({ roundMs = 1000, rounds = 5 } = {}): Promise<Measurement> {
+  const folder = await mkdtemp(join(tmpdir(), 'bench-log-'));
   const raw: Sample[] = [];
   const byCount = new Map<number, Sample[]>(appenderCounts.map((count) => [count, []]));
   try {

@@ -20,6 +20,8 @@ export interface Measurement {
   readonly chart?: Chart;
 }
 
+export type Goal = Measurement['goals'][number];
+
 export function printMeasurement(measurement: Measurement): string {
   const table = new Table({ head: [...measurement.columns], style: { head: [], border: [] } });
   for (const row of measurement.rows) table.push([...row]);

@@ -1,9 +1,7 @@
 import { median, medianAndRange, ratiosByRound, round, sum } from './figures.js';
-import type { Measurement } from './measurement.js';
+import type { Goal, Measurement } from './measurement.js';
 import type { OrderRound, OrderSeries } from './order-rounds.js';
 import { orderServiceNames } from './order-service-names.js';
-
-type Goal = Measurement['goals'][number];
 
 /** The store's minimum throughput as a multiple of the Fastify and PostgreSQL baseline's, by number of connections. */
 const plainRatiosMin: Readonly<Record<number, number>> = { 1: 0.6, 16: 1.4, 64: 2.5 };

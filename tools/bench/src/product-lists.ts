@@ -1,7 +1,7 @@
 import type { LocalStore } from '@toystore/lab';
 import { benchProducts, pidOf, withStore } from './bench-store.js';
 import { cpuMicrosOf } from './cpu-time.js';
-import { median, round, spread } from './figures.js';
+import { median, ratiosByRound, round, spread } from './figures.js';
 import { loadGet } from './http-load.js';
 import type { Measurement } from './measurement.js';
 
@@ -62,8 +62,7 @@ function toMeasurement(
   { rounds, seconds }: { readonly rounds: number; readonly seconds: number },
 ): Measurement {
   const [small, ...others] = lists as [List, ...List[]];
-  const ratios = ({ micros }: List): readonly number[] =>
-    micros.map((each, number) => each / (small.micros[number] as number));
+  const ratios = ({ micros }: List): readonly number[] => ratiosByRound(micros, { to: small.micros });
   const highestRatio = round(Math.max(...others.map((list) => median(ratios(list)))), 2);
   return {
     title: 'The list of toys',

@@ -2,8 +2,8 @@ import { randomInt, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StoreClient, UndiciTransport } from '@toystore/contracts';
 import type { LocalStore } from '@toystore/lab';
-import { benchProducts, withStores } from './bench-store.js';
-import { median, quantile, round, spread } from './figures.js';
+import { randomProduct, withStores } from './bench-store.js';
+import { median, quantile, round, spread, sum } from './figures.js';
 import type { Measurement } from './measurement.js';
 import { type OrderService, storeService } from './order-services.js';
 
@@ -35,8 +35,7 @@ export async function benchSplit({ counts = [1, 2, 4], rounds = 5, seconds = 4 }
 }
 
 async function measure(services: readonly OrderService[], seconds: number): Promise<Round> {
-  const cpu = (): number =>
-    services.flatMap((service) => Object.values(service.cpuMicros())).reduce((a, b) => a + b, 0);
+  const cpu = (): number => sum(services.flatMap((service) => Object.values(service.cpuMicros())));
   const shops = services.map(({ url }) => new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 16 }));
   const clients = shops.map((transport) => new StoreClient(transport));
   const purchases: Promise<readonly number[]>[] = [];
@@ -68,7 +67,7 @@ async function buyTwo(stores: readonly StoreClient[]): Promise<readonly number[]
   const first = randomInt(stores.length);
   const latencies: number[] = [];
   for (const item of [0, 1]) {
-    const name = benchProducts[randomInt(benchProducts.length)] as string;
+    const name = randomProduct();
     const store = stores[(first + item) % stores.length] as StoreClient;
     const startedAt = performance.now();
     // The keys are derived from the purchase, so a client that crashes halfway can resend both orders safely.

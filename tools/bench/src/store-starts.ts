@@ -1,10 +1,11 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { findFreeBasePort } from '@toystore/lab';
+import { childrenOf, residentMegabytesOf } from './cpu-time.js';
 import { thisCheckout } from './this-checkout.js';
 import { whileOpen } from './while-open.js';
 
@@ -47,12 +48,4 @@ export async function measureStarts(
   }
   rmSync(dataDir, { recursive: true });
   return { opening, idleMegabytes, idleSeconds };
-}
-
-function childrenOf(pid: number): number[] {
-  return readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean).map(Number);
-}
-
-function residentMegabytesOf(pid: number): number {
-  return Number(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 }

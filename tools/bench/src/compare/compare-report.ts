@@ -1,6 +1,6 @@
 import { median, medianAndRange, ratiosByRound } from '../figures.js';
 import type { Measurement } from '../measurement.js';
-import type { Budget, Comparison } from './comparison.js';
+import { type Comparison, isWithin } from './comparison.js';
 
 const columns = ['measure', 'this checkout', 'baseline', 'ratio'];
 const legend =
@@ -39,8 +39,4 @@ function rowOf(comparison: Comparison): readonly string[] {
 
 function ratiosOf({ current, baseline }: Comparison): readonly number[] {
   return ratiosByRound(current, { to: baseline });
-}
-
-function isWithin(budget: Budget, ratio: number): boolean {
-  return budget.kind === 'at least' ? ratio >= budget.ratio : ratio <= budget.ratio;
 }

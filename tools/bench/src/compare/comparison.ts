@@ -4,6 +4,10 @@ export interface Budget {
   readonly ratio: number;
 }
 
+export function isWithin(budget: Budget, ratio: number): boolean {
+  return budget.kind === 'at least' ? ratio >= budget.ratio : ratio <= budget.ratio;
+}
+
 /** One figure of both checkouts, with a value for each round. */
 export interface Comparison {
   /** What was measured, including the unit. */

@@ -13,7 +13,7 @@ import { storeService } from '../order-services.js';
 import { outageSeconds } from '../restart.js';
 import { whileOpen } from '../while-open.js';
 import { labMainOf, type Pair, withStorePair } from './checkout.js';
-import { budgets, type Compared } from './comparison.js';
+import { budgets, type Compared, type Comparison } from './comparison.js';
 import { hits } from './hits.js';
 import { orderComparisons, sideNames } from './order-comparisons.js';
 
@@ -102,10 +102,7 @@ async function failover(checkouts: Pair<string>, { kills }: CompareSchedule): Pr
   };
 }
 
-interface Sides {
-  readonly current: readonly number[];
-  readonly baseline: readonly number[];
-}
+type Sides = Pick<Comparison, 'current' | 'baseline'>;
 
 async function afterWarmUpRound<T>(
   pair: Pair<T>,

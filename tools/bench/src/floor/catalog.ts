@@ -1,6 +1,6 @@
+import { setting } from '../settings.js';
 import { type Channel, serveChannels } from './channel.js';
 import type { Invalidate, Invalidated, Sell, Sold, Subscribe } from './messages.js';
-import { setting } from './settings.js';
 import { SyncedLog } from './synced-log.js';
 
 type Peer = Channel<Subscribe | Sell | Invalidated, Subscribe | Invalidate | Sold>;

@@ -1,6 +1,6 @@
+import { setting } from '../settings.js';
 import { serveChannels } from './channel.js';
 import type { Appended, Entry } from './messages.js';
-import { setting } from './settings.js';
 import { SyncedLog } from './synced-log.js';
 
 const log = new SyncedLog(setting('LOG_FILE'));

@@ -1,7 +1,7 @@
 import { createServer, type ServerResponse } from 'node:http';
+import { setting } from '../settings.js';
 import { connectChannel, listen } from './channel.js';
 import type { Invalidate, Invalidated, Order, Placed, Subscribe } from './messages.js';
-import { setting } from './settings.js';
 
 const leader = await connectChannel<Placed, Order>(setting('LEADER_URL'));
 const catalog = await connectChannel<Subscribe | Invalidate, Subscribe | Invalidated>(setting('CATALOG_URL'));

@@ -1,6 +1,6 @@
+import { setting } from '../settings.js';
 import { type Channel, connectChannel, serveChannels } from './channel.js';
 import type { Appended, Entry, Order, Placed, Sell, Sold } from './messages.js';
-import { setting } from './settings.js';
 import { SyncedLog } from './synced-log.js';
 
 const batchMax = 256;

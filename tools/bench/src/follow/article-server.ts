@@ -22,15 +22,10 @@ import { Cached, CoherentCacheModule } from '@quorumkit/cache';
 import { followPostgres } from '@quorumkit/cache/postgres';
 import type { Cache } from 'cache-manager';
 import pg from 'pg';
+import { setting } from '../settings.js';
 import { Articles } from './articles.js';
 import { FloorInterceptor } from './floor.interceptor.js';
 import { loadTypeorm } from './typeorm.js';
-
-function setting(name: string): string {
-  const value = process.env[name];
-  if (value === undefined) throw new Error(`The environment variable ${name} is not set.`);
-  return value;
-}
 
 const articles = await Articles.connect(loadTypeorm(setting('TYPEORM_FOLDER')), setting('DATABASE_URL'));
 

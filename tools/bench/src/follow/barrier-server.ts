@@ -9,6 +9,7 @@ import { NestFactory } from '@nestjs/core';
 import { CoherentCache, CoherentCacheModule } from '@quorumkit/cache';
 import { followPostgres } from '@quorumkit/cache/postgres';
 import pg from 'pg';
+import { setting } from '../settings.js';
 import { meanMicros } from './mean-micros.js';
 
 export interface BarrierRound {
@@ -17,8 +18,7 @@ export interface BarrierRound {
   readonly misses: number;
 }
 
-const url = process.env['DATABASE_URL'];
-if (url === undefined) throw new Error('The environment variable DATABASE_URL is not set.');
+const url = setting('DATABASE_URL');
 const database = followPostgres(url, { tables: process.env['TABLES']?.split(',') ?? 'all', install: true });
 const app = await NestFactory.createApplicationContext(CoherentCacheModule.forRoot({ database }), {
   logger: ['error'],

@@ -1,14 +1,12 @@
-import type { Budget } from '../compare/comparison.js';
+import { type Budget, isWithin } from '../compare/comparison.js';
 import { median, medianAndRange } from '../figures.js';
-import type { Measurement } from '../measurement.js';
-
-export type Goal = Measurement['goals'][number];
+import type { Goal } from '../measurement.js';
 
 /** Returns a goal that is met if the median of the per-round ratios is within the budget. */
-export function ratioGoal(subject: string, ratios: readonly number[], { kind, ratio }: Budget): Goal {
+export function ratioGoal(subject: string, ratios: readonly number[], budget: Budget): Goal {
   return {
-    goal: `${subject}, ${kind} ${ratio}`,
+    goal: `${subject}, ${budget.kind} ${budget.ratio}`,
     measured: medianAndRange(ratios, 2),
-    met: kind === 'at least' ? median(ratios) >= ratio : median(ratios) <= ratio,
+    met: isWithin(budget, median(ratios)),
   };
 }

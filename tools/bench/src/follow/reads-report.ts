@@ -1,7 +1,7 @@
 import { median, medianAndRange, ratiosByRound, sum } from '../figures.js';
 import type { GetRound } from '../light-get-load.js';
-import type { Measurement } from '../measurement.js';
-import { type Goal, ratioGoal } from './ratio-goal.js';
+import type { Goal, Measurement } from '../measurement.js';
+import { ratioGoal } from './ratio-goal.js';
 
 const labels = {
   plain: 'no module',

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JobRow } from '@quorumkit/leader';
 import type { Measurement } from '../measurement.js';
-import { type JobEngine, withEngines } from './job-engines.js';
+import { onEachEngine } from './job-engines.js';
 import { JobGroup, type JobMember, until } from './job-group.js';
 import type { CallEvent } from './job-protocol.js';
 
@@ -27,26 +27,13 @@ interface Kill {
 /**
  * Restarts and kills members under a realistic load of jobs, and compares the job history with the actual job calls.
  */
-export function benchJobDeployments({ restarts }: { readonly restarts: number }): Promise<Measurement> {
-  return withEngines(async (engines) => {
-    const folder = await mkdtemp(join(tmpdir(), 'job-calls-'));
-    const groups: JobGroup[] = [];
-    const logOf = ({ name }: JobEngine): string => join(folder, name);
-    try {
-      for (const engine of engines)
-        groups.push(
-          await JobGroup.start({ server: engine.server, jobCount: 0, workload: 'deployments', callLog: logOf(engine) }),
-        );
-      const all = engines.map(async (engine, offset) => ({
-        name: engine.name,
-        ...(await deploy(groups[offset] as JobGroup, restarts, logOf(engine))),
-      }));
-      return report(await Promise.all(all), restarts);
-    } finally {
-      await Promise.all(groups.map((group) => group.kill()));
-      await rm(folder, { recursive: true });
-    }
-  });
+export async function benchJobDeployments({ restarts }: { readonly restarts: number }): Promise<Measurement> {
+  const folder = await mkdtemp(join(tmpdir(), 'job-calls-'));
+  const findings = await onEachEngine(
+    (engine) => ({ jobCount: 0, workload: 'deployments', callLog: join(folder, engine) }),
+    (group, engine) => deploy(group, restarts, join(folder, engine)),
+  ).finally(() => rm(folder, { recursive: true }));
+  return report(findings, restarts);
 }
 
 async function deploy(group: JobGroup, restarts: number, callLog: string): Promise<Omit<Findings, 'name'>> {

@@ -1,6 +1,7 @@
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { JobGroup, type GroupSetup } from './job-group.js';
 
-export interface JobEngine {
+interface JobEngine {
   readonly name: string;
   readonly server: string | undefined;
 }
@@ -15,4 +16,20 @@ export async function withEngines<T>(measure: (engines: readonly JobEngine[]) =>
   } finally {
     for (const server of servers.values()) await server?.dispose();
   }
+}
+
+/** Starts a group on each engine, measures them side by side, and labels each result with its engine. */
+export function onEachEngine<T>(
+  setupOf: (engine: string) => Omit<GroupSetup, 'server'>,
+  measure: (group: JobGroup, engine: string) => Promise<T>,
+): Promise<(T & { readonly name: string })[]> {
+  return withEngines(async (engines) => {
+    const groups = new Map<string, JobGroup>();
+    try {
+      for (const { name, server } of engines) groups.set(name, await JobGroup.start({ server, ...setupOf(name) }));
+      return await Promise.all([...groups].map(async ([name, group]) => ({ name, ...(await measure(group, name)) })));
+    } finally {
+      await Promise.all([...groups.values()].map((group) => group.kill()));
+    }
+  });
 }

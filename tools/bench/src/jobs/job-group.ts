@@ -69,6 +69,8 @@ export class JobMember {
   }
 }
 
+export type GroupSetup = Pick<MemberSetup, 'server' | 'jobCount' | 'workload' | 'leaseMs' | 'callLog'>;
+
 /** A group of members, three by default, with the job calls that they have reported. */
 export class JobGroup {
   private constructor(
@@ -76,10 +78,7 @@ export class JobGroup {
     readonly calls: readonly Call[],
   ) {}
 
-  static async start(
-    setup: Pick<MemberSetup, 'server' | 'jobCount' | 'workload' | 'leaseMs' | 'callLog'>,
-    size = 3,
-  ): Promise<JobGroup> {
+  static async start(setup: GroupSetup, size = 3): Promise<JobGroup> {
     const folder = await mkdtemp(join(tmpdir(), 'jobs-'));
     const { orders: ports } = portBlock(await findFreeBasePort(), {});
     const members = ports

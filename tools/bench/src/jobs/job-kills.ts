@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { JobRow } from '@quorumkit/leader';
 import { quantile } from '../figures.js';
 import type { Measurement } from '../measurement.js';
-import { withEngines } from './job-engines.js';
+import { onEachEngine } from './job-engines.js';
 import { JobGroup, until } from './job-group.js';
 import type { Call } from './job-protocol.js';
 
@@ -18,17 +18,9 @@ interface Findings {
 }
 
 /** Repeatedly kills the leader while a job is due every second, and compares the job's calls with its history. */
-export function benchJobKills({ kills }: { readonly kills: number }): Promise<Measurement> {
-  return withEngines(async (engines) => {
-    const groups: (readonly [string, JobGroup])[] = [];
-    try {
-      for (const { name, server } of engines) groups.push([name, await JobGroup.start({ server, jobCount: 1 })]);
-      const all = groups.map(async ([name, group]) => ({ name, ...(await killLeaders(group, kills)) }));
-      return report(await Promise.all(all), kills);
-    } finally {
-      await Promise.all(groups.map(([, group]) => group.kill()));
-    }
-  });
+export async function benchJobKills({ kills }: { readonly kills: number }): Promise<Measurement> {
+  const setup = () => ({ jobCount: 1 });
+  return report(await onEachEngine(setup, (group) => killLeaders(group, kills)), kills);
 }
 
 async function killLeaders(group: JobGroup, kills: number): Promise<Findings> {

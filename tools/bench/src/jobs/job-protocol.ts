@@ -29,7 +29,6 @@ export interface CallEvent extends Call {
   readonly event: 'start' | 'end';
 }
 
-/** The requests that a member handles. */
 export interface MemberRequests {
   status(): { readonly serving: boolean; readonly isReady: boolean; readonly term: number };
   history(): Promise<readonly JobRow[]>;

@@ -60,23 +60,13 @@ export async function benchLeases({ rounds = 3 }: { readonly rounds?: number }):
 }
 
 async function defaultCost(server: string, database: Client): Promise<string> {
-  const position = async (): Promise<readonly [number, number]> => {
-    const { rows } = await database.query<{ statements: string; bytes: string }>(
-      `SELECT sum(calls) AS statements, pg_current_wal_lsn() - '0/0' AS bytes
-        FROM pg_stat_statements WHERE query NOT LIKE '%pg_stat_statements%'`,
-    );
-    return [Number(rows[0]?.statements), Number(rows[0]?.bytes)];
-  };
+  const statementsSql = "SELECT sum(calls) FROM pg_stat_statements WHERE query NOT LIKE '%pg_stat_statements%'";
   await database.query('CREATE EXTENSION pg_stat_statements');
   const group = await JobGroup.start({ server, jobCount: 0, workload: 'schedules' }, 2);
   try {
     await group.leader();
     await sleep(3000);
-    const before = await position();
-    await sleep(defaultWindowMs);
-    const after = await position();
-    const statements = ((after[0] - before[0]) * 1000) / defaultWindowMs;
-    const megabytes = ((after[1] - before[1]) * 86.4) / defaultWindowMs;
+    const [statements, megabytes] = await ratesOver(defaultWindowMs, database, statementsSql);
     return `${statements.toFixed(1)} statements/s and ${megabytes.toFixed(0)} MB of WAL a day`;
   } finally {
     await group.kill();
@@ -84,25 +74,32 @@ async function defaultCost(server: string, database: Client): Promise<string> {
 }
 
 async function idleCost(group: JobGroup, database: Client): Promise<string[]> {
-  const position = async (): Promise<readonly [number, number]> => {
-    const { rows } = await database.query<{ slots: string; bytes: string }>(
-      `SELECT (SELECT sum(last) FROM (SELECT max(slot) AS last FROM quorumkit.quorumkit_log GROUP BY name) AS logs) AS slots,
-        pg_current_wal_lsn() - '0/0' AS bytes`,
-    );
-    return [Number(rows[0]?.slots), Number(rows[0]?.bytes)];
-  };
+  const slotsSql =
+    'SELECT sum(last) FROM (SELECT max(slot) AS last FROM quorumkit.quorumkit_log GROUP BY name) AS logs';
   await group.leader();
   await sleep(3000);
-  const commits: number[] = [];
-  const megabytes: number[] = [];
-  for (let window = 0; window < windows; window++) {
-    const before = await position();
-    await sleep(windowMs);
-    const after = await position();
-    commits.push(((after[0] - before[0]) * 1000) / windowMs);
-    megabytes.push(((after[1] - before[1]) * 86.4) / windowMs);
-  }
-  return [median(commits).toFixed(1), median(megabytes).toFixed(0)];
+  const rates: Rates[] = [];
+  for (let window = 0; window < windows; window++) rates.push(await ratesOver(windowMs, database, slotsSql));
+  return [
+    median(rates.map(([commits]) => commits)).toFixed(1),
+    median(rates.map(([, megabytes]) => megabytes)).toFixed(0),
+  ];
+}
+
+type Rates = readonly [countPerSecond: number, walMegabytesPerDay: number];
+
+/** Measures how fast a counter and the write-ahead log grow. */
+async function ratesOver(durationMs: number, database: Client, counterSql: string): Promise<Rates> {
+  const position = async (): Promise<readonly [number, number]> => {
+    const { rows } = await database.query<{ count: string; bytes: string }>(
+      `SELECT (${counterSql}) AS count, pg_current_wal_lsn() - '0/0' AS bytes`,
+    );
+    return [Number(rows[0]?.count), Number(rows[0]?.bytes)];
+  };
+  const before = await position();
+  await sleep(durationMs);
+  const after = await position();
+  return [((after[0] - before[0]) * 1000) / durationMs, ((after[1] - before[1]) * 86.4) / durationMs];
 }
 
 async function firstWrite(group: JobGroup, rounds: number, fail: (leader: JobMember) => unknown): Promise<string> {
