@@ -1,18 +1,12 @@
 import { type Command, Option } from 'commander';
-import type { LabCommand } from '../control/lab-command.js';
 import { shellWord } from '../hints/shell-word.js';
 import type { ExportReport } from '../moving/export-store.js';
 import { defaultDataDir } from '../store/defaults.js';
 import { hasPassword, redactEngine } from '../store/redact-engine.js';
+import type { ClientOptions, CommandPorts } from './command-ports.js';
 import { typedPath } from './typed-path.js';
 
-interface MovingOptions {
-  readonly dataDir: string;
-  readonly env?: string;
-  readonly json?: boolean;
-}
-
-interface ImportOptions extends MovingOptions {
+interface ImportOptions extends ClientOptions {
   readonly dryRun?: boolean;
   readonly engine?: string;
   readonly catalogs?: number;
@@ -35,13 +29,8 @@ export type ImportStore = (options: {
   readonly catalogs?: number;
 }) => Promise<ImportReport>;
 
-/** The functions with which the commands call the running lab, create a store and print their results. */
-export interface MovingPorts {
-  /** Adds a command with the common options. */
-  readonly command: (parent: Command, nameAndArguments: string, description: string) => Command;
-  readonly send: (options: MovingOptions, command: LabCommand) => Promise<unknown>;
+interface MovingPorts extends CommandPorts {
   readonly importStore: ImportStore;
-  readonly print: <T>(options: MovingOptions, result: T, text: (result: T) => string) => void;
   readonly wholeNumber: (text: string) => number;
 }
 
@@ -54,7 +43,7 @@ export function addMovingCommands(program: Command, ports: MovingPorts): void {
     'write the orders, idempotency keys and stock of the running store to a file, to back it up or to move it',
   )
     .option('--down', 'stop accepting orders, and stop the store when the file is complete')
-    .action(async (typed: string, options: MovingOptions & { down?: boolean }) => {
+    .action(async (typed: string, options: ClientOptions & { down?: boolean }) => {
       const { down = false } = options;
       const report = await send(options, { kind: 'export', file: typedPath(typed), down });
       print(options, report as ExportReport, ({ file, orders, products }) =>

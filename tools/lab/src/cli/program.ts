@@ -17,6 +17,7 @@ import { idleWaitMsDefault } from '../verification/verify-store.js';
 import { asTypedHere, programName } from '../installation/store-commands.js';
 import { defaultDataDir, defaultPort } from '../store/defaults.js';
 import { commandsForStore, type StoreLocation } from '../hints/commands-for-store.js';
+import type { ClientOptions } from './command-ports.js';
 import { faultLines } from './fault-lines.js';
 import { addHelpNotes } from './help-notes.js';
 import { printResult } from './output.js';
@@ -26,12 +27,6 @@ import { addMovingCommands, type ImportStore } from './moving-commands.js';
 import { addToysCommand } from './toys-command.js';
 import { typedPath } from './typed-path.js';
 import type { UpOptions } from './up.js';
-
-interface ClientOptions {
-  readonly dataDir: string;
-  readonly env?: string;
-  readonly json?: boolean;
-}
 
 interface FaultSettings {
   readonly at?: string;
@@ -98,37 +93,14 @@ export function labProgram(ports: ProgramPorts): Command {
     )
     .option('--no-restock', 'leave sold-out toys sold out, as RESTOCK=off does')
     .option('--faults', 'enable fault injection, which the cut, heal and fault commands need')
-    .action(
-      async ({
-        port,
-        dataDir,
+    .action(({ faults = false, engine, currency, restock, ...options }: UpOptions) =>
+      ports.up({
+        ...options,
         faults,
-        frontends,
-        catalogs,
-        engine,
-        currency,
-        restock,
-      }: {
-        port: number;
-        dataDir: string;
-        faults?: boolean;
-        frontends: number;
-        catalogs?: number;
-        engine?: string;
-        currency?: string;
-        restock: boolean;
-      }) => {
-        await ports.up({
-          port,
-          dataDir,
-          faults: faults === true,
-          frontends,
-          ...(catalogs !== undefined && { catalogs }),
-          ...(engine && { engine }),
-          ...(currency && { currency }),
-          ...(!restock && { restock }),
-        });
-      },
+        ...(engine && { engine }),
+        ...(currency && { currency }),
+        ...(!restock && { restock: false }),
+      }),
     );
 
   program

@@ -13,10 +13,10 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { unknownOutcome } from '../corrections/correct-toy.js';
 import { LabError } from '../lab-error.js';
 import type { StatusReport } from '../observation/status-report.js';
+import type { ClientOptions, CommandPorts } from './command-ports.js';
 import { unlessInterrupted } from './interrupted-write.js';
-import type { ToysPorts } from './toys-command.js';
 
-type CorrectionOptions = Parameters<ToysPorts['send']>[0] & {
+type CorrectionOptions = ClientOptions & {
   readonly quantity?: number;
   /** The price in cents. */
   readonly price?: number;
@@ -26,7 +26,7 @@ type CorrectionOptions = Parameters<ToysPorts['send']>[0] & {
 const keyHelp = 'repeat a command whose outcome is unknown, with the key from its error message';
 
 /** Adds `lab toys set NAME` and `lab toys remove NAME` to the `toys` command. */
-export function addToyCorrections(toys: Command, { command, send, print }: ToysPorts): void {
+export function addToyCorrections(toys: Command, { command, send, print }: CommandPorts): void {
   // Whether the store has never run an earlier release. A failed query counts as false and is not an error, because the
   // correction has already succeeded.
   const isNewStore = (options: CorrectionOptions): Promise<boolean> =>

@@ -1,32 +1,21 @@
 import { type Command, Option } from 'commander';
 import { toyListBytesMax, type ToyImportReport, toyListOptions, type ToyListOptions } from '@toystore/contracts';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
-import type { LabCommand } from '../control/lab-command.js';
 import { LabError, messageOf } from '../lab-error.js';
 import { importLines } from '../toys/import-lines.js';
 import { type ToyExport, unknownImportOutcome } from '../toys/toy-list-transfer.js';
+import type { ClientOptions, CommandPorts } from './command-ports.js';
 import { unlessInterrupted } from './interrupted-write.js';
 import { addToyCorrections } from './toy-corrections.js';
 import { typedPath } from './typed-path.js';
 
-interface ToysOptions {
-  readonly dataDir: string;
-  readonly env?: string;
-  readonly json?: boolean;
+interface ImportOptions extends ClientOptions {
   readonly dryRun?: boolean;
   readonly encoding?: string;
 }
 
-/** The functions with which the commands call the running lab and print its response. */
-export interface ToysPorts {
-  /** Adds a command with the common options. */
-  readonly command: (parent: Command, nameAndArguments: string, description: string) => Command;
-  readonly send: (options: ToysOptions, command: LabCommand) => Promise<unknown>;
-  readonly print: <T>(options: ToysOptions, result: T, text: (result: T) => string) => void;
-}
-
 /** Adds `lab toys import FILE` and `lab toys export FILE`. */
-export function addToysCommand(program: Command, { command, send, print }: ToysPorts): void {
+export function addToysCommand(program: Command, { command, send, print }: CommandPorts): void {
   const toys = program.command('toys').description('import, export, correct or remove the toys of a running store');
   const importing = command(
     toys,
@@ -36,7 +25,7 @@ export function addToysCommand(program: Command, { command, send, print }: ToysP
     .option('--dry-run', 'only report what would change')
     .option('--encoding <name>', "the list's encoding if it is not UTF-8, such as windows-1252");
   const listOptionsGiven = addListOptions(importing);
-  importing.action(async (file: string, options: ToysOptions) => {
+  importing.action(async (file: string, options: ImportOptions) => {
     const { dryRun, encoding } = options;
     const list = readList(typedPath(file)).toString('base64');
     const listOptions = listOptionsGiven();
@@ -46,7 +35,7 @@ export function addToysCommand(program: Command, { command, send, print }: ToysP
     print(options, report as ToyImportReport, importLines);
   });
   command(toys, 'export <file>', 'write the toys as a list that can be edited and imported again').action(
-    async (typed: string, options: ToysOptions) => {
+    async (typed: string, options: ClientOptions) => {
       const { list } = (await send(options, { kind: 'export-toys' })) as ToyExport;
       const file = typedPath(typed);
       writeList(file, list);

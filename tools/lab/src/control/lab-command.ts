@@ -6,7 +6,8 @@ import { parseSignal } from '../supervision/kill-signal.js';
 import { parseListOptions } from '../toys/list-options.js';
 import type { AcknowledgedOrder } from '../verification/acknowledged-orders.js';
 
-/** The commands that a running lab accepts. */
+type Fields = Readonly<Record<string, unknown>>;
+
 export type LabCommand =
   | { readonly kind: 'status' }
   | { readonly kind: 'kill'; readonly name: string; readonly signal: NodeJS.Signals }
@@ -22,7 +23,7 @@ export type LabCommand =
   /** Returns the lab's own view of the processes and the results of its shoppers, without querying the store. */
   | { readonly kind: 'watch' }
   /** Arms, shows or clears a fault. `order` is validated when the command is executed. */
-  | { readonly kind: 'fault'; readonly name: string; readonly order: Readonly<Record<string, unknown>> }
+  | { readonly kind: 'fault'; readonly name: string; readonly order: Fields }
   | { readonly kind: 'explain'; readonly product: string }
   /** The two processes to reconnect; without them everything is healed. */
   | { readonly kind: 'heal'; readonly pair?: ProcessPair }
@@ -65,7 +66,7 @@ const idleWaitMsMax = 600_000;
 /** Validates a received command. Throws a `LabError` that describes what is wrong with it. */
 export function parseLabCommand(value: unknown): LabCommand {
   if (typeof value !== 'object' || value === null) throw invalidCommand('A command must be a JSON object.');
-  const fields = value as Readonly<Record<string, unknown>>;
+  const fields = value as Fields;
   switch (fields['kind']) {
     case 'status':
     case 'export-toys':
@@ -84,11 +85,7 @@ export function parseLabCommand(value: unknown): LabCommand {
     case 'cut':
       return { kind: 'cut', ...pair(fields), oneWay: flag(fields, 'oneWay'), refuse: flag(fields, 'refuse') };
     case 'fault':
-      return {
-        kind: 'fault',
-        name: text(fields, 'name'),
-        order: (fields['order'] ?? {}) as Readonly<Record<string, unknown>>,
-      };
+      return { kind: 'fault', name: text(fields, 'name'), order: (fields['order'] ?? {}) as Fields };
     case 'import-toys':
     case 'import-toys-with-options':
       return {
@@ -108,7 +105,7 @@ export function parseLabCommand(value: unknown): LabCommand {
     case 'heal':
       return fields['pair'] === undefined
         ? { kind: 'heal' }
-        : { kind: 'heal', pair: pair((fields['pair'] ?? {}) as Readonly<Record<string, unknown>>) };
+        : { kind: 'heal', pair: pair((fields['pair'] ?? {}) as Fields) };
     case 'talk': // `talk` is an alias of `message-trace`.
     case 'message-trace':
       return typeof fields['sinceMs'] === 'number' && fields['sinceMs'] >= 0
@@ -121,10 +118,7 @@ export function parseLabCommand(value: unknown): LabCommand {
     case 'traffic':
       return {
         kind: 'traffic',
-        wish:
-          fields['wish'] === 'stop'
-            ? 'stop'
-            : parseTrafficWish((fields['wish'] ?? {}) as Readonly<Record<string, unknown>>),
+        wish: fields['wish'] === 'stop' ? 'stop' : parseTrafficWish((fields['wish'] ?? {}) as Fields),
       };
     case 'verify':
       return {
@@ -142,20 +136,20 @@ function invalidCommand(message: string): LabError {
   return new LabError('invalid-command', message);
 }
 
-function text(fields: Readonly<Record<string, unknown>>, name: string): string {
+function text(fields: Fields, name: string): string {
   const value = fields[name];
   if (typeof value !== 'string' || value === '')
     throw invalidCommand(`The command's '${name}' must be a non-empty string.`);
   return value;
 }
 
-function flag(fields: Readonly<Record<string, unknown>>, name: string): boolean {
+function flag(fields: Fields, name: string): boolean {
   const value = fields[name];
   if (typeof value !== 'boolean') throw invalidCommand(`The command's '${name}' must be true or false.`);
   return value;
 }
 
-function pair(fields: Readonly<Record<string, unknown>>): ProcessPair {
+function pair(fields: Fields): ProcessPair {
   return { a: text(fields, 'a'), b: text(fields, 'b') };
 }
 
@@ -176,7 +170,7 @@ function restWaitMs(value: unknown): number {
 function acknowledgedOrders(value: unknown): readonly AcknowledgedOrder[] {
   if (!Array.isArray(value)) throw invalidCommand("The command's 'acknowledged' must be a list.");
   return value.map((entry: unknown) => {
-    const { number, name, quantity, note, cost, key, source } = (entry ?? {}) as Readonly<Record<string, unknown>>;
+    const { number, name, quantity, note, cost, key, source } = (entry ?? {}) as Fields;
     const known =
       typeof number === 'number' &&
       typeof name === 'string' &&

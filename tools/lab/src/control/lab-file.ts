@@ -1,5 +1,6 @@
 import { chmodSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readIfPresent } from '../read-if-present.js';
 import { folderIdentity } from './folder-identity.js';
 
 /**
@@ -32,14 +33,8 @@ export function labFilePath(dataDir: string): string {
 
 /** Reads `lab.json`. Returns undefined if the file is missing or invalid. */
 export function readLabFile(dataDir: string): LabFile | undefined {
-  let content: string;
-  try {
-    content = readFileSync(labFilePath(dataDir), 'utf8');
-  } catch (error) {
-    if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
-    throw error;
-  }
-  return parseLabFile(content);
+  const content = readIfPresent(labFilePath(dataDir));
+  return content === undefined ? undefined : parseLabFile(content);
 }
 
 function parseLabFile(content: string): LabFile | undefined {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { faultKinds, killPoints, type Fault } from '@toystore/contracts';
 import { MemoryTransport, type PeerAnswer } from '@toystore/contracts/testing';
-import { labProgram } from '../cli/program.js';
+import { labProgram, type ProgramPorts } from '../cli/program.js';
 import { ServicePeers } from '../observation/service-peers.js';
 import type { ProcessState } from '../supervision/process-state.js';
 import type { SupervisedService } from '../supervision/supervisor.js';
@@ -107,10 +107,22 @@ describe('parseFaultCommand', () => {
 });
 
 describe('the CLI command lab fault', () => {
+  const idlePorts: ProgramPorts = {
+    send: () => Promise.resolve({}),
+    sendToMembers: () => Promise.resolve({}),
+    up: () => Promise.resolve(),
+    demo: () => Promise.resolve(0),
+    importStore: () => Promise.reject(new Error('Nothing is imported here.')),
+    stdout: () => undefined,
+    stderr: () => undefined,
+    exitCode: () => undefined,
+  };
+
   async function run(...args: string[]) {
     const sent: unknown[] = [];
     const out: string[] = [];
     const program = labProgram({
+      ...idlePorts,
       send: (_dataDir, command) => {
         sent.push(JSON.parse(JSON.stringify(command)));
         return Promise.resolve({
@@ -119,13 +131,7 @@ describe('the CLI command lab fault', () => {
           faults: { ...report, armed: [{ kind: 'slow-sync', ms: 50 }], delayedSyncs: 3 },
         });
       },
-      sendToMembers: () => Promise.resolve({}),
-      up: () => Promise.resolve(),
-      demo: () => Promise.resolve(0),
-      importStore: () => Promise.reject(new Error('Nothing is imported here.')),
       stdout: (text) => out.push(text),
-      stderr: () => undefined,
-      exitCode: () => undefined,
     });
     await program.parseAsync(['node', 'lab', 'fault', ...args]);
     return { sent, out };
@@ -147,16 +153,7 @@ describe('the CLI command lab fault', () => {
 
   it('lists every fault kind and crash point in its help', () => {
     let help = '';
-    const program = labProgram({
-      send: () => Promise.resolve({}),
-      sendToMembers: () => Promise.resolve({}),
-      up: () => Promise.resolve(),
-      demo: () => Promise.resolve(0),
-      importStore: () => Promise.reject(new Error('Nothing is imported here.')),
-      stdout: () => undefined,
-      stderr: () => undefined,
-      exitCode: () => undefined,
-    });
+    const program = labProgram(idlePorts);
     const command = program.commands.find((each) => each.name() === 'fault');
     command?.configureOutput({ writeOut: (text) => (help += text) });
     command?.outputHelp();

@@ -11,7 +11,6 @@ import { LabError, messageOf } from '../lab-error.js';
 import type { ServicePeer } from '../observation/service-peers.js';
 import type { SupervisedService } from '../supervision/supervisor.js';
 
-/** A process with the faults that are armed in it. */
 export interface FaultedProcess {
   readonly name: string;
   readonly pid: number | null;

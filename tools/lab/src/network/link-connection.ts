@@ -65,8 +65,6 @@ class Flow {
 
 /** A connection between two processes, through the lab. Both sockets keep half-open connections (`allowHalfOpen`). */
 export class LinkConnection {
-  private readonly dial: () => Socket;
-  private readonly onClosed: () => void;
   private condition: LinkCondition;
   private early: Buffer[] = [];
   private earlyBytes = 0;
@@ -77,10 +75,8 @@ export class LinkConnection {
 
   constructor(
     private readonly client: Socket,
-    options: { condition: LinkCondition; dial: () => Socket; onClosed: () => void },
+    private readonly options: { condition: LinkCondition; dial: () => Socket; onClosed: () => void },
   ) {
-    this.dial = options.dial;
-    this.onClosed = options.onClosed;
     this.condition = options.condition;
     client.once('close', () => this.markClosed());
     if (this.condition.forwardHeld) this.wait();
@@ -120,7 +116,7 @@ export class LinkConnection {
 
   private open(): void {
     this.client.off('data', this.keepEarly).off('end', this.giveUp).off('error', this.giveUp);
-    const target = this.dial();
+    const target = this.options.dial();
     this.target = target;
     target.once('close', () => this.markClosed());
     for (const bytes of this.early) target.write(bytes);
@@ -149,6 +145,6 @@ export class LinkConnection {
   }
 
   private markClosed(): void {
-    if (this.client.destroyed && this.target?.destroyed !== false) this.onClosed();
+    if (this.client.destroyed && this.target?.destroyed !== false) this.options.onClosed();
   }
 }

@@ -14,9 +14,12 @@ export interface ProcessPair {
   readonly b: string;
 }
 
-interface FaultyDirection {
+interface Direction {
   readonly from: string;
   readonly to: string;
+}
+
+interface FaultyDirection extends Direction {
   readonly fault: 'hold' | 'refuse';
 }
 
@@ -62,7 +65,7 @@ export function isCut(table: LinkTable, pair: ProcessPair): boolean {
  * connection: a one-way cut from A to B holds both A's requests and A's responses to B. A refusal only affects the
  * connections that `from` opens.
  */
-export function conditionOf(table: LinkTable, link: { readonly from: string; readonly to: string }): LinkCondition {
+export function conditionOf(table: LinkTable, link: Direction): LinkCondition {
   const forward = table.find((direction) => isSame(direction, link))?.fault;
   const back = table.find((direction) => isSame(direction, { from: link.to, to: link.from }))?.fault;
   return { refused: forward === 'refuse', forwardHeld: forward === 'hold', backHeld: back === 'hold' };
@@ -80,10 +83,7 @@ export function cutsOf(table: LinkTable): readonly Cut[] {
   return cuts;
 }
 
-function isSame(
-  one: { readonly from: string; readonly to: string },
-  other: { readonly from: string; readonly to: string },
-): boolean {
+function isSame(one: Direction, other: Direction): boolean {
   return one.from === other.from && one.to === other.to;
 }
 

@@ -9,15 +9,12 @@ const pollMs = 100;
  * detectors rely on that.
  */
 export class TargetPort {
-  readonly port: number;
   private isOpen = false;
   private closed = false;
   private timer: NodeJS.Timeout | undefined;
   private readonly observers: (() => void)[] = [];
 
-  constructor(port: number) {
-    this.port = port;
-  }
+  constructor(readonly port: number) {}
 
   get listens(): boolean {
     return this.isOpen;

@@ -42,10 +42,7 @@ export async function cacheWaitsOf(
   if (state !== 'running' || pid === null) return undefined;
   const response = await transport
     .request({ method: 'GET', path: publicRoutes.metrics, deadlineMs })
-    .catch((error: unknown) => {
-      if (error instanceof Error) return undefined;
-      throw error;
-    });
+    .catch(() => undefined);
   if (response?.status !== 200) return undefined;
   const text = response.body.toString('utf8');
   return {

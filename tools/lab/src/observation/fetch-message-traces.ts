@@ -14,10 +14,9 @@ export async function fetchMessageTraces(
       try {
         const { status, body } = await transport.request({ method: 'GET', path, deadlineMs });
         return status === 200 ? [JSON.parse(body.toString('utf8')) as MessageTrace] : [];
-      } catch (error) {
+      } catch {
         // The replica is dead, hanging or starting, which the lab page shows elsewhere.
-        if (error instanceof Error) return [];
-        throw error;
+        return [];
       }
     }),
   );

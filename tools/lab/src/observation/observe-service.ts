@@ -21,10 +21,9 @@ export async function observeService(peer: ServicePeer): Promise<Observation> {
       case 'frontend':
         return unobserved;
     }
-  } catch (error) {
+  } catch {
     // An unresponsive process is not an error of the command. Its row in the status stays empty.
-    if (error instanceof Error) return unobserved;
-    throw error;
+    return unobserved;
   }
 }
 

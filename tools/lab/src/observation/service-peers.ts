@@ -1,4 +1,5 @@
 import { CatalogClient, OrderClient, UndiciTransport, type CallSigner, type HttpTransport } from '@toystore/contracts';
+import { HmacAuthenticator } from '@toystore/service';
 import type { ServiceSpec } from '../topology/store-topology.js';
 
 export type Listener = 'public' | 'internal';
@@ -13,7 +14,9 @@ const responseBytesMax = 4 * 1024 ** 3;
  * Creates transports with keep-alive connections. Calls to internal listeners are signed, and calls to a frontend's
  * public port are not.
  */
-export function signedTransports(sign: CallSigner): TransportFactory {
+export function signedTransports(secret: string): TransportFactory {
+  const lab = new HmacAuthenticator({ self: 'lab', secret });
+  const sign: CallSigner = (call) => lab.sign(call);
   return (spec, listener) =>
     new UndiciTransport({
       baseUrl: listener === 'public' ? spec.url : spec.internalUrl,

@@ -14,12 +14,9 @@ export async function currencyOf(
 ): Promise<string | undefined> {
   for (const { name, spec, state } of services) {
     if (spec.kind !== 'frontend' || state !== 'running') continue;
-    try {
-      return await new StoreClient(peers.peer(name).transport).currency({ deadlineMs });
-    } catch (error) {
-      // A frontend that is starting or unreachable must not fail an export. The next one may respond.
-      if (!(error instanceof Error)) throw error;
-    }
+    // A frontend that is starting or unreachable must not fail an export. The next one may respond.
+    const currency = await new StoreClient(peers.peer(name).transport).currency({ deadlineMs }).catch(() => undefined);
+    if (currency !== undefined) return currency;
   }
   return undefined;
 }

@@ -6,7 +6,6 @@ import {
   commonFields,
   ConfigError,
   type Environment,
-  HmacAuthenticator,
   loadClusterSecret,
   localReplicas,
   members,
@@ -113,15 +112,9 @@ class MemberStore {
 
   static async open(environment: Environment, warn?: (message: string) => void): Promise<MemberStore> {
     const settings = readConfig(schema, environment);
-    const lab = new HmacAuthenticator({ self: 'lab', secret: await secretIn(settings, warn) });
+    const secret = await secretIn(settings, warn);
     const specs = [...specsOf('catalog', catalogsOf(settings)), ...specsOf('order', settings.members)];
-    return new MemberStore(
-      specs,
-      new ServicePeers(
-        specs,
-        signedTransports((call) => lab.sign(call)),
-      ),
-    );
+    return new MemberStore(specs, new ServicePeers(specs, signedTransports(secret)));
   }
 
   get members(): Parameters<typeof takeSnapshot>[0] {

@@ -1,6 +1,5 @@
 const password = /^(\w+:\/\/[^:@]*):.*@|([?&])password=[^&]*&?/gs;
 
-/** Whether an engine URL contains a password. */
 export function hasPassword(engine: string): boolean {
   return redactEngine(engine) !== engine;
 }

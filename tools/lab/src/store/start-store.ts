@@ -1,4 +1,4 @@
-import { flag, HmacAuthenticator, loadClusterSecret } from '@toystore/service';
+import { flag, loadClusterSecret } from '@toystore/service';
 import { labPagePath } from '@toystore/contracts';
 import { existsSync, mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -145,11 +145,7 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
     secret: options.env?.['CLUSTER_SECRET'] ?? process.env['CLUSTER_SECRET'],
     file: options.env?.['CLUSTER_SECRET_FILE'] ?? clusterSecretFile(dataDir),
   });
-  const lab = new HmacAuthenticator({ self: 'lab', secret });
-  const peers = new ServicePeers(
-    specs,
-    signedTransports((call) => lab.sign(call)),
-  );
+  const peers = new ServicePeers(specs, signedTransports(secret));
   const supervisor = new Supervisor({
     specs,
     probe: (spec) => probeReadiness(peers.peer(spec.name)),

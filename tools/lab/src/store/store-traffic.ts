@@ -60,7 +60,4 @@ export function replicaPorts(
 }
 
 /** Ignores the error of a dead or hanging replica, because another replica or the next poll provides the result. */
-function ignoreFailure(error: unknown): undefined {
-  if (error instanceof Error) return undefined;
-  throw error;
-}
+const ignoreFailure = (): undefined => undefined;

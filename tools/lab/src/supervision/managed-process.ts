@@ -25,7 +25,6 @@ export interface ProcessExit {
 interface Run {
   readonly child: ChildProcess;
   readonly pid: number;
-  readonly logOffset: number;
   readonly logWatch: NodeJS.Timeout;
   readonly exited: Promise<ProcessExit>;
   asked: boolean;
@@ -37,19 +36,15 @@ interface Run {
  * its state.
  */
 export class ManagedProcess {
-  readonly spec: ServiceSpec;
-  private readonly inheritedEnv: NodeJS.ProcessEnv;
-  private readonly onExit: (exit: ProcessExit) => void;
   private run: Run | undefined;
   private state: ProcessState = 'dead';
   private exit: ProcessExit | undefined;
-  private lastLogOffset = 0;
+  private logOffset = 0;
 
-  constructor(spec: ServiceSpec, options: { inheritedEnv: NodeJS.ProcessEnv; onExit: (exit: ProcessExit) => void }) {
-    this.spec = spec;
-    this.inheritedEnv = options.inheritedEnv;
-    this.onExit = options.onExit;
-  }
+  constructor(
+    readonly spec: ServiceSpec,
+    private readonly options: { inheritedEnv: NodeJS.ProcessEnv; onExit: (exit: ProcessExit) => void },
+  ) {}
 
   status(): ProcessStatus {
     return { name: this.spec.name, state: this.state, pid: this.run?.pid ?? null };
@@ -61,7 +56,7 @@ export class ManagedProcess {
 
   /** The last lines that the current or latest run wrote. */
   lastLines(linesMax: number): readonly string[] {
-    return lastLogLines(this.spec.dataDir, this.run?.logOffset ?? this.lastLogOffset, linesMax);
+    return lastLogLines(this.spec.dataDir, this.logOffset, linesMax);
   }
 
   /** Spawns the process and returns its pid, without waiting for it to be ready. */
@@ -73,7 +68,7 @@ export class ManagedProcess {
     try {
       child = spawn(process.execPath, [`--import=${orphanGuard}`, fileOf(this.spec.entry)], {
         // A local store has no load balancer that needs a shutdown delay. A delay that the user sets takes precedence.
-        env: { SHUTDOWN_DELAY_MS: '0', ...this.inheritedEnv, ...this.spec.env },
+        env: { SHUTDOWN_DELAY_MS: '0', ...this.options.inheritedEnv, ...this.spec.env },
         stdio: ['ignore', log.fd, log.fd, 'ipc'],
         // A process group of its own: Ctrl-C reaches the lab alone, which then stops the processes in order.
         // On Windows, a detached process has no console, and it outlives a killed lab long enough to shut down.
@@ -96,10 +91,10 @@ export class ManagedProcess {
       child.once('exit', (code, signal) => resolve(this.ended({ pid, code, signal, asked: run.asked })));
     });
     const logWatch = setInterval(() => rotateServiceLog(this.spec.dataDir), logWatchMs).unref();
-    const run: Run = { child, pid, logOffset: log.offset, logWatch, exited, asked: false, watch: undefined };
+    const run: Run = { child, pid, logWatch, exited, asked: false, watch: undefined };
     writePidFile(this.spec.dataDir, pid);
     this.run = run;
-    this.lastLogOffset = log.offset;
+    this.logOffset = log.offset;
     this.state = next;
     return pid;
   }
@@ -181,7 +176,7 @@ export class ManagedProcess {
     this.run = undefined;
     this.state = 'dead';
     this.exit = exit;
-    this.onExit(exit);
+    this.options.onExit(exit);
     return exit;
   }
 }

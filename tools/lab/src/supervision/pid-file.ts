@@ -1,5 +1,6 @@
-import { closeSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readIfPresent } from '../read-if-present.js';
 import { processStart } from './process-start.js';
 import { serviceLogPath } from './service-log.js';
 
@@ -36,13 +37,7 @@ export async function leftoversEnded(
 }
 
 function hasLeftover(dataDir: string, startOf: typeof processStart): boolean {
-  let recorded: string;
-  try {
-    recorded = readFileSync(pidFile(dataDir), 'utf8');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
-    throw error;
-  }
+  const recorded = readIfPresent(pidFile(dataDir)) ?? '';
   // On macOS, the start time is a date that contains blanks.
   const [, pid, start] = /^([1-9]\d*)(?: (.+))?$/.exec(recorded.trim()) ?? [];
   const running = pid === undefined ? undefined : startOf(Number(pid));

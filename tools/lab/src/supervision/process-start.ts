@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readIfPresent } from '../read-if-present.js';
 
 /**
  * Returns the start time of a process as a text that no other process with the same pid shares, or undefined if it is
@@ -22,24 +22,14 @@ function isRunning(pid: number): boolean {
 }
 
 function startOnLinux(pid: number): string | undefined {
-  const stat = readIfThere(`/proc/${pid}/stat`);
+  const stat = readIfPresent(`/proc/${pid}/stat`);
   if (stat === undefined) return undefined;
   // Parse from the third field on, because the second, the command name in parentheses, may contain any character
   // (proc(5)).
   const [state, ...fields] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const ticksSinceBoot = fields[18];
   // A zombie has exited, although its parent has not reaped it yet.
-  return state === 'Z' ? undefined : `${readIfThere('/proc/sys/kernel/random/boot_id')?.trim()}/${ticksSinceBoot}`;
-}
-
-function readIfThere(file: string): string | undefined {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch (error) {
-    // ESRCH: the process ended while its file was being read.
-    if (['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
-    throw error;
-  }
+  return state === 'Z' ? undefined : `${readIfPresent('/proc/sys/kernel/random/boot_id')?.trim()}/${ticksSinceBoot}`;
 }
 
 function startByPs(pid: number): string | undefined {

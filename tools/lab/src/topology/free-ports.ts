@@ -3,7 +3,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { LabError } from '../lab-error.js';
-import { portBlock, portOwners } from './port-block.js';
+import { portBlock, portOwners, type StoreSize } from './port-block.js';
 import { storeLinks } from './store-links.js';
 import { storeHosts, type StoreHosts } from './store-topology.js';
 
@@ -33,11 +33,7 @@ export function isPortFree(port: number, host = loopback): Promise<boolean> {
 }
 
 /** The settings that determine which ports a store needs. */
-export interface StoreExtent {
-  /** How many frontends. Default 1. */
-  readonly frontends?: number;
-  /** How many catalogs. Default 1. */
-  readonly catalogs?: number;
+export interface StoreExtent extends StoreSize {
   /** Whether calls between processes go through links. Default false. */
   readonly faults?: boolean;
   /** The addresses on which the processes listen. Default: 127.0.0.1. */

@@ -8,7 +8,6 @@ export interface FrontendPorts {
   readonly internal: number;
 }
 
-/** The listener of one catalog. */
 export interface CatalogPort {
   /** `catalog` for the first one, `catalog-2` and so on for the others. */
   readonly name: string;

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { listenerUrl, withoutSettingsFiles } from '@toystore/contracts/settings';
 import { areModulesWanted } from '@toystore/service/launch';
-import { portBlock, type CatalogPort, type FrontendPorts } from './port-block.js';
+import { type CatalogPort, type FrontendPorts, portBlock, type StoreSize } from './port-block.js';
 import type { StoreLink } from './store-links.js';
 
 export type ServiceKind = 'catalog' | 'order' | 'frontend';
@@ -23,12 +23,8 @@ export interface ServiceSpec {
   readonly env: Readonly<Record<string, string>>;
 }
 
-export interface TopologyOptions {
+export interface TopologyOptions extends StoreSize {
   readonly basePort: number;
-  /** How many frontends, 1 to 5. Default 1. */
-  readonly frontends?: number;
-  /** How many catalogs, 1 to 5. Default 1. */
-  readonly catalogs?: number;
   /** The absolute path of the store's data folder. Each process gets a subfolder. */
   readonly dataDir: string;
   /** The checkout that holds `apps/` and `data/toys.csv`. */

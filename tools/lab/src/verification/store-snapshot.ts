@@ -1,7 +1,6 @@
 import type { CatalogAudit, OrderAudit, OrderView } from '@toystore/contracts';
 import type { CatalogCopy } from './catalog-copies.js';
 
-/** The state of one order replica. */
 export interface ReplicaSnapshot {
   readonly audit: OrderAudit;
   /** All orders, as the replica lists them. */

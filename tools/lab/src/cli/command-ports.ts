@@ -1,0 +1,17 @@
+import type { Command } from 'commander';
+import type { LabCommand } from '../control/lab-command.js';
+
+/** The options of every command that acts on a running store. */
+export interface ClientOptions {
+  readonly dataDir: string;
+  readonly env?: string;
+  readonly json?: boolean;
+}
+
+/** The functions with which a command calls the running lab and prints its response. */
+export interface CommandPorts {
+  /** Adds a command with the common options. */
+  readonly command: (parent: Command, nameAndArguments: string, description: string) => Command;
+  readonly send: (options: ClientOptions, command: LabCommand) => Promise<unknown>;
+  readonly print: <T>(options: ClientOptions, result: T, text: (result: T) => string) => void;
+}
