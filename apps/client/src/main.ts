@@ -15,23 +15,10 @@ import { RecordsError } from './records/records-error.js';
 import { printable } from './report/printable.js';
 import { reportText } from './report/report-text.js';
 
-async function run({
-  clients,
-  requests,
-  seconds,
-  prob: probs,
-  url,
-  out,
-  json,
-  html,
-  toys,
-  restock,
-  idempotencyKeys,
-  pause: pauseMs,
-  seed = randomInt(2 ** 32),
-}: ClientArguments): Promise<void> {
+async function run(given: ClientArguments): Promise<void> {
+  const { prob: probs, pause: pauseMs, seed = randomInt(2 ** 32), out, json, html, ...options } = given;
   const progress = openProgress({
-    total: clients * requests * probs.length,
+    total: options.clients * options.requests * probs.length,
     visible: process.stderr.isTTY === true && json !== true,
   });
   const interrupts = new Interrupts({
@@ -45,15 +32,9 @@ async function run({
   try {
     const writePage = html === undefined ? undefined : reportFile(html);
     const report = await runFleet({
-      url,
-      clients,
-      requests,
-      seconds,
+      ...options,
       probs,
       seed,
-      toys,
-      restock,
-      idempotencyKeys,
       pauseMs,
       out: folderFor(out),
       onVisit: () => progress.advance(),

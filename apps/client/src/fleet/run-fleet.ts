@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { CourseRecorder, type FailedRequest, type FleetReport, isRunOk, type RunReport } from '@toystore/report';
 import { randomUUID } from 'node:crypto';
 import { HistoryLog } from '../checks/history-log.js';
@@ -64,17 +65,8 @@ const readBackFailuresMax = 2;
 
 const systemClock: SessionClock = {
   now: () => performance.now(),
-  sleep: (ms, signal) =>
-    new Promise((resolve) => {
-      const end = (): void => {
-        clearTimeout(timer);
-        signal?.removeEventListener('abort', end);
-        resolve();
-      };
-      const timer = setTimeout(end, ms);
-      if (signal?.aborted === true) end();
-      else signal?.addEventListener('abort', end);
-    }),
+  // The timer rejects only when the signal fires.
+  sleep: (ms, signal) => sleep(ms, undefined, { signal }).catch(() => undefined),
 };
 
 /** Converts a time of the session clock to ms since the Unix epoch, so that it can be compared across processes. */
@@ -89,8 +81,8 @@ function sinceEpoch(clockMs: number): number {
  * report.
  */
 export async function runFleet(options: FleetOptions): Promise<FleetReport> {
-  const { clients, requests, probs, signal, wrapUpMs = wrapUpMsDefault } = options;
-  const interruption = new TimedInterruption({ signal, wrapUpMs });
+  const { clients, requests, probs, signal = new AbortController().signal, wrapUpMs = wrapUpMsDefault } = options;
+  const interruption = new TimedInterruption(signal, wrapUpMs);
   const connector = new StoreConnector({
     toys: options.toys,
     idempotencyKeys: options.idempotencyKeys,
@@ -107,7 +99,7 @@ export async function runFleet(options: FleetOptions): Promise<FleetReport> {
       runs.push(await runOne(options, { part, prob, interruption, connector, history, failures }));
     }
     const requirements = await checkStore(history.complete(runs), {
-      connection: connector.connect({ url: urlsOf(options)[0], client: 'checker' }),
+      connection: connector.connect(urlsOf(options)[0], 'checker'),
       restock: options.restock ?? { kind: 'sold-out' },
       interruption,
     });
@@ -186,7 +178,7 @@ async function runClient(
   const urls = urlsOf(options);
   const url = urls[(number - 1) % urls.length] ?? urls[0];
   const records = await openRecords(options, client);
-  const connection = connector.connect({ url, client, failures });
+  const connection = connector.connect(url, client, failures);
   try {
     // In the first run, a refused connection means that there is no store. In later runs, it means that the store is
     // restarting.

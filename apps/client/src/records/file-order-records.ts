@@ -19,25 +19,13 @@ export interface OrderFiles {
  * a {@link RecordsError}.
  */
 export class FileOrderRecords implements OrderRecords {
-  private readonly files: OrderFiles;
-  private readonly csv: FileHandle;
-  private readonly journal: FileHandle;
-  private readonly openByKey: Map<string, IntendedOrder>;
-  private readonly recorded: AcknowledgedOrder[];
-
-  private constructor(state: {
-    files: OrderFiles;
-    csv: FileHandle;
-    journal: FileHandle;
-    pending: Map<string, IntendedOrder>;
-    acknowledged: AcknowledgedOrder[];
-  }) {
-    this.files = state.files;
-    this.csv = state.csv;
-    this.journal = state.journal;
-    this.openByKey = state.pending;
-    this.recorded = state.acknowledged;
-  }
+  private constructor(
+    private readonly files: OrderFiles,
+    private readonly csv: FileHandle,
+    private readonly journal: FileHandle,
+    private readonly openByKey: Map<string, IntendedOrder>,
+    private readonly recorded: AcknowledgedOrder[],
+  ) {}
 
   static open(files: OrderFiles): Promise<FileOrderRecords> {
     return explained(files, { definite: true }, () => FileOrderRecords.openFiles(files));
@@ -51,7 +39,7 @@ export class FileOrderRecords implements OrderRecords {
     if (csv.text === '') await appendDurably(csv.handle, orderCsvHeader);
     const acknowledged = [...parseOrderRows(csv.text)];
     const pending = new Map(pendingOrders(journal.text, store).map((order) => [order.key, order]));
-    const records = new FileOrderRecords({ files, csv: csv.handle, journal: journal.handle, pending, acknowledged });
+    const records = new FileOrderRecords(files, csv.handle, journal.handle, pending, acknowledged);
     // After a crash between the two writes, the order is in the CSV file but still pending in the journal.
     for (const { key } of acknowledged) if (pending.has(key)) await records.settle(key);
     return records;

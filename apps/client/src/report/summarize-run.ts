@@ -1,14 +1,7 @@
-import type { RunCourse, RunReport } from '@toystore/report';
+import type { RunReport } from '@toystore/report';
 import type { SessionReport } from '../session/run-session.js';
 
-export interface RunFacts {
-  readonly prob: number;
-  readonly clients: number;
-  readonly requests: number;
-  readonly latency: RunReport['latency'];
-  readonly course: RunCourse;
-  readonly elapsedMs: number;
-}
+type RunFacts = Pick<RunReport, 'prob' | 'clients' | 'requests' | 'latency' | 'course' | 'elapsedMs'>;
 
 export function summarizeRun(facts: RunFacts, sessions: readonly SessionReport[]): RunReport {
   const total = (count: (session: SessionReport) => number): number =>

@@ -1,5 +1,5 @@
 import type { ProductView, StoreClient, Unavailable } from '@toystore/contracts';
-import type { Mismatch } from '@toystore/report';
+import type { Mismatch, RunReport } from '@toystore/report';
 import type { HistoryRecorder, OrderEvent } from '../checks/history.js';
 import type { Visit } from '../plan/session-plan.js';
 import type { AcknowledgedOrder, IntendedOrder, OrderRecords } from '../records/order-records.js';
@@ -67,28 +67,14 @@ export interface Interruption {
   readonly giveUp: AbortSignal;
 }
 
+type OrderCounts = RunReport['orders'];
+
 /** What a session did. Orders are counted once, under their outcome. */
-export interface SessionReport {
+export interface SessionReport extends OrderCounts {
   readonly client: string;
   readonly queries: number;
   readonly notFound: number;
   readonly failedQueries: number;
-  /** The number of visits for which an order was planned. */
-  readonly wanted: number;
-  /** Planned orders that were skipped because the toy was sold out. */
-  readonly soldOut: number;
-  /** Planned orders that were skipped because the query did not return the toy. */
-  readonly unseen: number;
-  readonly placed: number;
-  readonly refused: number;
-  readonly failed: number;
-  readonly unresolved: number;
-  /** Orders with an unknown outcome that were not retried, because the store has no idempotency keys. */
-  readonly unknown?: number;
-  /** Pending orders of an earlier run that this session resolved. */
-  readonly resumed: number;
-  /** Orders that were not checked because the session was interrupted or reached `readBackFailuresMax`. */
-  readonly unverified: number;
   readonly retries: number;
   /** Orders that the store returned differently from the record, or that could not be read back. */
   readonly mismatches: readonly Mismatch[];
@@ -105,20 +91,13 @@ const tryDeadlineMsDefault = 15_000;
  * Failures of the store are counted in the report. The promise rejects only if the session's records cannot be written.
  */
 export async function runSession(ports: SessionPorts, options: SessionOptions): Promise<SessionReport> {
-  const session = new Session(ports, options);
-  return session.run();
+  return new Session(ports, options).run();
 }
 
 class Session {
-  private readonly client: string;
-  private readonly visits: Iterable<Visit>;
   private readonly retry: RetryPolicy;
-  private readonly tryDeadlineMs: number;
-  private readonly interruption: Interruption | undefined;
-  private readonly closesAtMs: number;
   private readonly idempotencyKeys: boolean;
-  private readonly pauseMs: number;
-  private readonly readBackFailuresMax: number;
+  private readonly interruption: Interruption | undefined;
   private readBackFailures = 0;
   private readonly placed: AcknowledgedOrder[] = [];
   private readonly mismatches: Mismatch[] = [];
@@ -142,42 +121,27 @@ class Session {
 
   constructor(
     private readonly ports: SessionPorts,
-    {
-      client,
-      visits,
-      retry = retryPolicyDefault,
-      tryDeadlineMs = tryDeadlineMsDefault,
-      interruption,
-      closesAtMs = Infinity,
-      idempotencyKeys = true,
-      pauseMs = 0,
-      readBackFailuresMax = Infinity,
-    }: SessionOptions,
+    private readonly options: SessionOptions,
   ) {
-    this.client = client;
-    this.visits = visits;
-    this.retry = retry;
-    this.tryDeadlineMs = tryDeadlineMs;
-    this.interruption = interruption;
-    this.closesAtMs = closesAtMs;
-    this.idempotencyKeys = idempotencyKeys;
-    this.pauseMs = pauseMs;
-    this.readBackFailuresMax = readBackFailuresMax;
+    this.retry = options.retry ?? retryPolicyDefault;
+    this.idempotencyKeys = options.idempotencyKeys ?? true;
+    this.interruption = options.interruption;
   }
 
   async run(): Promise<SessionReport> {
+    const { client, visits, closesAtMs = Infinity, pauseMs = 0 } = this.options;
     for (const order of this.idempotencyKeys ? this.ports.records.pending() : []) {
       if (this.isStopped) break;
       await this.resume(order);
     }
-    for (const visit of this.visits) {
-      if (this.isStopped || this.ports.clock.now() >= this.closesAtMs) break;
+    for (const visit of visits) {
+      if (this.isStopped || this.ports.clock.now() >= closesAtMs) break;
       await this.visit(visit);
       this.ports.observer.visited();
-      if (this.pauseMs > 0) await this.ports.clock.sleep(this.pauseMs, this.interruption?.stop);
+      if (pauseMs > 0) await this.ports.clock.sleep(pauseMs, this.interruption?.stop);
     }
     for (const order of this.placed) await this.check(order);
-    return { client: this.client, ...this.counts, mismatches: this.mismatches, wrongAnswers: this.wrongAnswers };
+    return { client, ...this.counts, mismatches: this.mismatches, wrongAnswers: this.wrongAnswers };
   }
 
   private get isStopped(): boolean {
@@ -189,7 +153,7 @@ class Session {
   }
 
   private callOptions(signal: AbortSignal | undefined): CallOptions {
-    return { deadlineMs: this.tryDeadlineMs, ...(signal && { signal }) };
+    return { deadlineMs: this.options.tryDeadlineMs ?? tryDeadlineMsDefault, ...(signal && { signal }) };
   }
 
   private async resume(order: IntendedOrder): Promise<void> {
@@ -309,7 +273,7 @@ class Session {
 
   private async check(order: AcknowledgedOrder): Promise<void> {
     const response =
-      this.isGivenUp || this.readBackFailures >= this.readBackFailuresMax
+      this.isGivenUp || this.readBackFailures >= (this.options.readBackFailuresMax ?? Infinity)
         ? undefined
         : await this.query(
             (options) => this.ports.store.order(order.number, { ...options, include: 'cost' }),
@@ -324,7 +288,7 @@ class Session {
     this.readBackFailures = unavailable ? this.readBackFailures + 1 : 0;
     if (detail === undefined) return;
     this.mismatches.push({
-      client: this.client,
+      client: this.options.client,
       number: order.number,
       detail: excerpt(detail),
       ...(unavailable && { unavailable }),

@@ -19,7 +19,6 @@ import {
   textMember,
 } from './assignment-response.js';
 
-/** The calls that the client makes to a store. */
 export type ShopperApi = Pick<StoreClient, 'products' | 'product' | 'placeOrder' | 'order'>;
 
 /** Shared by all connections to one store. */

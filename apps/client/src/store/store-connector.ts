@@ -80,15 +80,7 @@ export class StoreConnector {
   }
 
   /** If `failures` is given, it records the failed requests of the connection's `store()`. */
-  connect({
-    url,
-    client,
-    failures,
-  }: {
-    readonly url: string;
-    readonly client: string;
-    readonly failures?: FailureWatch;
-  }): StoreConnection {
+  connect(url: string, client: string, failures?: FailureWatch): StoreConnection {
     const transport = new RecordingTransport(
       new UndiciTransport({ baseUrl: url, connections: 1, receiver: 'the store' }),
     );

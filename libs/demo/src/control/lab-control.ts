@@ -23,7 +23,6 @@ export function parseLabAccess(fragment: string): LabAccess | undefined {
   return port === undefined || token === undefined ? undefined : { url: `http://127.0.0.1:${port}/commands`, token };
 }
 
-/** The commands that are available in each process state. */
 export const commandsFor: Readonly<Record<LabProcess['state'], readonly ProcessCommand[]>> = {
   running: ['kill', 'pause'],
   paused: ['resume', 'kill'],

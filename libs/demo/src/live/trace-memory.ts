@@ -1,12 +1,7 @@
-import type { MessageTrace, TracedMessageKind, TracedMessage } from '@toystore/contracts';
+import type { MessageTrace, TracedMessage } from '@toystore/contracts';
 
 /** One message, merged from the records of its sender and its receiver. */
-export interface Delivery {
-  readonly from: string;
-  readonly to: string;
-  readonly kind: TracedMessageKind;
-  readonly isAnswer: boolean;
-  readonly text: string;
+export interface Delivery extends Pick<TracedMessage, 'from' | 'to' | 'kind' | 'isAnswer' | 'text'> {
   sentMs: number | undefined;
   heardMs: number | undefined;
 }

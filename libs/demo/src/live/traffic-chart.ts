@@ -1,5 +1,6 @@
 import type { TrafficMark, TrafficView } from '@toystore/contracts';
 import { element, part } from '../picture/page-elements.js';
+import { shape } from '../picture/trace-chart.js';
 import {
   areaPath,
   ceiling,
@@ -55,12 +56,8 @@ export class TrafficChart {
     this.gaps.replaceChildren(
       ...marks.flatMap(({ agoMs, silentMs }) => {
         if (silentMs === null || silentMs < tickMs / 2) return [];
-        const gap = document.createElementNS('http://www.w3.org/2000/svg', 'rect');
-        const width = Math.min(silentMs, agoMs) / tickMs;
-        gap.setAttribute('x', String(plotWidth - agoMs / tickMs));
-        gap.setAttribute('width', String(Math.max(1, width)));
-        gap.setAttribute('height', String(plotHeight));
-        return [gap];
+        const width = Math.max(1, Math.min(silentMs, agoMs) / tickMs);
+        return [shape('rect', { x: plotWidth - agoMs / tickMs, width, height: plotHeight })];
       }),
     );
   }

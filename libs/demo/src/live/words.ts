@@ -64,7 +64,6 @@ export function leaderLine({ frontend, leader, replicas }: ClusterView): string 
   return `${leader.id} leads in term ${leader.term}`;
 }
 
-/** Summarizes the state of the cache's lease in one line. */
 export function leaseLine({ isLeaseInForce, leaseRemainingMs }: CacheView): string {
   return isLeaseInForce
     ? `Lease expires in ${seconds(leaseRemainingMs)} unless renewed`

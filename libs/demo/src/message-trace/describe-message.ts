@@ -1,13 +1,9 @@
 import type { PeerTransport } from '@quorumkit/leader';
-import type { TracedMessageKind } from '@toystore/contracts';
+import type { TracedMessage } from '@toystore/contracts';
 
 export type Message = Parameters<PeerTransport['send']>[0]['message'];
 
-export interface MessageWords {
-  readonly kind: TracedMessageKind;
-  readonly isAnswer: boolean;
-  readonly text: string;
-}
+export type MessageWords = Pick<TracedMessage, 'kind' | 'isAnswer' | 'text'>;
 
 /** Describes a Raft message for the trace, for readers who know the Raft paper or are learning it. */
 export function describeMessage(message: Message): MessageWords {

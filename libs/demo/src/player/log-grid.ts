@@ -2,7 +2,6 @@ import type { LogEntry, RunState } from './run-state.js';
 
 /** One replica's log at one index. */
 export interface LogCell {
-  /** Undefined if the log has no entry at this index. */
   readonly entry: LogEntry | undefined;
   /** The log continues beyond this index, but the recording has no entry here, as after a snapshot. */
   readonly isCompacted?: boolean;

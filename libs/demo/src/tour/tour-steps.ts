@@ -21,7 +21,6 @@ export interface Step extends TourStep {
   readonly run: (store: TouredStore) => Promise<TourResult>;
 }
 
-/** Returns the tour with the texts that apply to this store. */
 export function tourOf({ isOnServer }: Pick<TouredStore, 'isOnServer'>): readonly Step[] {
   return tourSteps.map((step) => (isOnServer ? { ...step, ...step.onServer } : step));
 }

@@ -4,7 +4,6 @@ import { type AcknowledgedOrder, Shopping } from './shopping.js';
 import { ShoppingRecord } from './shopping-record.js';
 
 export interface TrafficPorts {
-  /** The URLs of the frontends. */
   readonly urls: readonly string[];
   /** Creates a check that verifies each order once, while more are being placed. */
   readonly runningCheck: () => { look(acknowledged: readonly AcknowledgedOrder[]): Promise<TrafficCheck> };
