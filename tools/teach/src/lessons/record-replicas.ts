@@ -4,7 +4,6 @@ import { describeRaftMessage } from '@toystore/simulate/recording/describe-raft-
 import type { MessageDescription, Recorder } from '@toystore/simulate/recording/recorder';
 import { logOf, replicaNames, type ThreeReplicas, valueOf } from './three-replicas.js';
 
-/** Whether a lesson shows a log entry. */
 type IsShown = (entry: Entry) => boolean;
 
 /**
