@@ -16,17 +16,25 @@ describe('the task graph of Nx', () => {
   });
 
   it('selects the store’s tests and builds for a frontend edit, but no tests of the published libraries', async () => {
-    const tasks = await tasksOf('affected -t test e2e --files=apps/frontend/src/main.ts');
+    const tasks = await tasksOf('affected -t test integration e2e --files=apps/frontend/src/main.ts');
 
     expect(tasks).toEqual(
-      expect.arrayContaining(['frontend:test', 'store-e2e:e2e', 'frontend:build', 'workspace:bundle']),
+      expect.arrayContaining([
+        'frontend:test',
+        'frontend:integration',
+        'store-e2e:e2e',
+        'frontend:build',
+        'workspace:bundle',
+      ]),
     );
-    expect(tasks.filter((task) => /^(raft|leader|cache)(-e2e)?:(test|e2e)$/.test(task))).toEqual([]);
+    expect(tasks.filter((task) => /^(raft|leader|cache)(-e2e)?:(test|integration|e2e)$/.test(task))).toEqual([]);
   });
 
   it('selects only the documentation checks for a Markdown edit', async () => {
-    const tasks = await tasksOf('affected -t test e2e --files=README.md,docs/cache/README.md,libs/leader/README.md');
+    const tasks = await tasksOf(
+      'affected -t test integration e2e --files=README.md,docs/cache/README.md,libs/leader/README.md',
+    );
 
-    expect(tasks.filter((task) => !task.endsWith(':build'))).toEqual(['docs:test']);
+    expect(tasks.filter((task) => !task.endsWith(':build')).sort()).toEqual(['docs:integration', 'docs:test']);
   });
 });

@@ -12,8 +12,11 @@ import { closing, jobName, type Ledger, type Step } from './ledger.js';
 
 // Run the compiled program, so that startup takes as long as in production.
 const ledgerProgram = fileURLToPath(new URL('../../dist/earlier-release/member-process.js', import.meta.url));
-/** The pause between two steps, which leaves CPU time for processes that are starting. */
 const thinkMs = 10;
+/** The pause between two steps while a member loads its code, which takes several times longer under full load. */
+const startupThinkMs = 200;
+/** After this many entries, the other members have a new snapshot and have trimmed their logs (see member-process.ts). */
+const entriesUntilTrimmed = 300;
 const clientNames = ['ada', 'ben', 'cem'];
 
 /** One process of the test application, which is a member of a group with a replicated log. */
@@ -54,6 +57,10 @@ export class Member {
     return exitCode == null ? undefined : `${this.name} ended with code ${exitCode}: ${this.output}`;
   }
 
+  async isListening(): Promise<boolean> {
+    return (await this.send({ method: 'GET' })) !== undefined;
+  }
+
   /** Returns the member's state, or undefined if it does not respond. */
   async ledger(): Promise<Ledger | undefined> {
     const response = await this.send({ method: 'GET' });
@@ -83,6 +90,7 @@ export class UpgradedGroup {
   private readonly clients: readonly Promise<readonly [name: string, acknowledged: number]>[];
   private isOpen = true;
   private isGone = false;
+  private isMemberStarting = false;
 
   private constructor(
     private readonly folder: string,
@@ -117,11 +125,16 @@ export class UpgradedGroup {
   /** Stops a member with SIGTERM, restarts it with the given release, and waits until it has caught up. */
   async replace(member: Member, release: 'tested' | 'earlier', { losesDisk = false } = {}): Promise<void> {
     await member.end('SIGTERM');
+    const trimmedAt = (await this.newest()).applied + entriesUntilTrimmed;
     await this.progress();
+    await this.until(`${member.name} needs a snapshot`, async () => (await this.newest()).applied >= trimmedAt);
     await (release === 'tested' ? this.earlier.upgrade(member.name) : this.earlier.goBack(member.name));
     if (losesDisk) await rm(member.dataDir, { recursive: true, force: true });
     const { applied } = await this.newest();
     member.start();
+    this.isMemberStarting = true;
+    await this.until(`${member.name} listens`, () => member.isListening());
+    this.isMemberStarting = false;
     await this.until(`${member.name} has caught up`, async () => ((await member.ledger())?.applied ?? 0) >= applied);
     await this.progress();
   }
@@ -170,7 +183,7 @@ export class UpgradedGroup {
     while (this.isOpen) {
       await this.take({ by: name, number: acknowledged + 1 });
       acknowledged++;
-      await sleep(thinkMs);
+      await sleep(this.isMemberStarting ? startupThinkMs : thinkMs);
     }
     return [name, acknowledged];
   }
