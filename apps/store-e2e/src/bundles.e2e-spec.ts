@@ -52,7 +52,7 @@ describe.each(['catalog', 'order', 'frontend'])('the %s service', (service) => {
       const source = join(project, `src/config/${service}.config.ts`);
       const lines = (await readFile(source, 'utf8')).split('\n');
 
-      expect(seen.stack).toContain(`${source}:${lines.findIndex((line) => line.includes('Config(process.env')) + 1}`);
+      expect(seen.stack).toContain(`${source}:${lines.findIndex((line) => line.includes('readConfig(')) + 1}`);
       expect(seen.stack).toContain(join('libs/service/src/config/read-config.ts:'));
       expect(seen.stack).not.toContain(join('bundle/program.js'));
     });
