@@ -4,14 +4,13 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { request } from 'undici/index.js';
 import { hasEtcd, startEtcd, type TestServer } from '@quorumkit/leader/internal/testing';
 import { freePort } from '@quorumkit/leader/testing';
+import { bundleTestProgram } from '@toystore/packing/test-program';
 
-const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
-/** Compiling in child processes can be slow on a busy machine. The tests never wait for a fixed time. */
+const main = await bundleTestProgram(new URL('../dist/programs/cluster-process.js', import.meta.url));
 const waitMs = 120_000;
 
 let folder: string;
@@ -39,19 +38,15 @@ async function startCluster(
   const port = String(await freePort());
   const url = `http://127.0.0.1:${port}`;
   const { NODE_OPTIONS: _, ...env } = process.env;
-  const child = spawn(
-    process.execPath,
-    ['--no-warnings', here('../dist/programs/cluster-process.js'), log, port, '3'],
-    {
-      env: {
-        ...env,
-        LEADER_URL: url,
-        LEADER_DATA_DIR: folder,
-        LEADER_MEMBERS: log === '' ? `a=${url}` : '',
-        ...settings,
-      },
+  const child = spawn(process.execPath, ['--no-warnings', main, log, port, '3'], {
+    env: {
+      ...env,
+      LEADER_URL: url,
+      LEADER_DATA_DIR: folder,
+      LEADER_MEMBERS: log === '' ? `a=${url}` : '',
+      ...settings,
     },
-  );
+  });
   program = child;
   // Wait for 'close', not 'exit'. The workers outlive the primary and may still write to the directory, and they keep
   // its output open until they end.

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ElectionState, MemberOptions } from '@quorumkit/leader';
 import type { TestServer } from '@quorumkit/leader/internal/testing';
 import { freePort } from '@quorumkit/leader/testing';
+import { bundleTestProgram } from '@toystore/packing/test-program';
 
 export interface ProcessSetup {
   readonly server?: string | undefined;
@@ -24,7 +25,7 @@ export interface ProcessSetup {
 
 type Message = { readonly event: string } | { readonly id: number; readonly result?: unknown; readonly error?: string };
 
-const program = new URL('../../dist/programs/job-process.js', import.meta.url);
+const program = await bundleTestProgram(new URL('../../dist/programs/job-process.js', import.meta.url));
 const waitMs = 60_000;
 
 /** A child process that runs `job-process.ts`. */

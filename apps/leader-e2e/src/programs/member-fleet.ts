@@ -1,10 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { Agent, type Dispatcher, request } from 'undici/index.js';
 import type { LedgerState, Step } from './member-process.js';
 import { freePort } from '@quorumkit/leader/testing';
+import { bundleTestProgram } from '@toystore/packing/test-program';
+
+const program = await bundleTestProgram(new URL('../../dist/programs/member-process.js', import.meta.url));
 
 /** One process of the test application. It keeps its URL across restarts. */
 export class FleetMember {
@@ -25,8 +27,6 @@ export class FleetMember {
   }
 
   start(): void {
-    // Run the compiled program, so that startup takes as long as in production.
-    const program = fileURLToPath(new URL('../../dist/programs/member-process.js', import.meta.url));
     const { NODE_OPTIONS: _, ...env } = process.env;
     const child = spawn(process.execPath, [program, ...this.args], { stdio: ['ignore', 'pipe', 'pipe'], env });
     const onOutput = (chunk: Buffer): void => void (this.output = (this.output + chunk.toString()).slice(-4000));

@@ -1,9 +1,11 @@
 import { execFile } from 'node:child_process';
+import { existsSync, writeFileSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { bundleTestProgram } from '@toystore/packing/test-program';
 
 const hook = new URL('run-earlier.mjs', import.meta.url).href;
 /** The earlier release resolves its third-party packages from this folder. */
@@ -26,7 +28,7 @@ export class EarlierRelease {
 
   /**
    * @param release - The N of `fixtures/release-N.tar.gz`, which `pack.mjs` creates.
-   * @param processes - The names of the processes that run it. Each must equal the last segment of its `DATA_DIR`.
+   * @param processes - The names of the processes that run it. A service's name is the last segment of its `DATA_DIR`.
    */
   static async install(release: number, processes: readonly string[]): Promise<EarlierRelease> {
     const archive = fileURLToPath(new URL(`../../fixtures/release-${release}.tar.gz`, import.meta.url));
@@ -45,9 +47,21 @@ export class EarlierRelease {
     return join(this.folder, 'release', 'node_modules', packageName, file);
   }
 
-  /** The environment variables that make a process load the earlier release if it is selected for it. */
+  /** The environment variables that make a service of the store load the earlier release if it is selected for it. */
   get env(): Record<string, string> {
     return { EARLIER_RELEASE: this.folder, NODE_OPTIONS: `--import=${hook}` };
+  }
+
+  /** Builds a compiled test program with both releases. The result selects one of them when a process starts. */
+  async build(program: URL): Promise<(name: string) => string> {
+    const tested = await bundleTestProgram(program);
+    const earlier = await bundleTestProgram(program, join(this.folder, 'release'));
+    return (name) => {
+      const run = join(this.folder, 'runs', name);
+      if (!existsSync(run)) return tested;
+      writeFileSync(run, 'loaded');
+      return earlier;
+    };
   }
 
   /** Selects the tested release for the process's next start. Rejects if it never loaded the earlier release. */

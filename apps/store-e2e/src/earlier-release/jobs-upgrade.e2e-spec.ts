@@ -1,7 +1,6 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { JobRow, JobStatus } from '@quorumkit/leader';
 import { etcd } from '@quorumkit/leader/etcd';
@@ -12,7 +11,7 @@ import { until } from '../store-under-test.js';
 import { EarlierRelease, previousRelease, release0bb942a } from './earlier-release.js';
 import { Member } from './upgraded-group.js';
 
-const program = fileURLToPath(new URL('../../dist/earlier-release/job-member-process.js', import.meta.url));
+const program = new URL('../../dist/earlier-release/job-member-process.js', import.meta.url);
 const names = ['member-1', 'member-2', 'member-3'];
 
 const engines: readonly [string, boolean, (() => Promise<TestServer>) | undefined][] = [
@@ -44,9 +43,10 @@ async function startGroup(release: number, earlierNames: readonly string[]): Pro
   folder = await mkdtemp(join(tmpdir(), 'upgraded-jobs-'));
   earlier = await EarlierRelease.install(release, earlierNames);
   const urls = portBlock(await findFreeBasePort(), {}).orders.map((port) => `http://127.0.0.1:${port}`);
-  const env = { ...earlier.env, MEMBERS: urls.join(), ENGINE: server?.url ?? '' };
-  members = names.map((name, place) => new Member(name, urls[place] ?? '', join(folder, name), env));
-  for (const member of members) member.start(program);
+  const env = { MEMBERS: urls.join(), ENGINE: server?.url ?? '' };
+  const programOf = await earlier.build(program);
+  members = names.map((name, place) => new Member(name, urls[place] ?? '', join(folder, name), env, programOf));
+  for (const member of members) member.start();
   for (const member of members) await listens(member);
   return members as [Member, Member, Member];
 }
@@ -54,7 +54,7 @@ async function startGroup(release: number, earlierNames: readonly string[]): Pro
 async function replace(member: Member, step: 'upgrade' | 'goBack'): Promise<void> {
   await member.end('SIGTERM');
   await earlier[step](member.name);
-  member.start(program);
+  member.start();
 }
 
 function listens(member: Member): Promise<void> {
@@ -159,7 +159,7 @@ for (const [place, isInstalled, startServer] of engines) {
       await replace(first, 'goBack');
       const reports = await sendUnder(old, old, '/jobs/report/history', /"outcome":"done"/);
       await runsTheJob(first);
-      second.start(program);
+      second.start();
       await runsTheJob(second);
       const digests = await sendUnder(
         second,

@@ -10,21 +10,13 @@ const run = join(folder, 'runs', basename(dataDir));
 
 // This file also contains the resolve hook, so Node.js loads it again in the hooks thread.
 if (isMainThread && existsSync(run)) register(import.meta.url);
+// A service of the tested release would skip its bundle if it saw this file among the options.
+delete process.env.NODE_OPTIONS;
 
-/**
- * Resolves a service's entry point to that of the earlier release. Any other program is given that release's
- * `@quorumkit` packages.
- */
+/** Resolves a service's entry point to that of the earlier release. */
 export function resolve(specifier, context, nextResolve) {
   const [, app] = /\/apps\/(\w+)\/(?:bundle|dist)\/main\.js$/.exec(specifier) ?? [];
-  if (context.parentURL === undefined && app !== undefined)
-    return nextResolve(released(`apps/${app}/dist/main.js`), context);
-  if (specifier.startsWith('@quorumkit/') && !context.parentURL.startsWith(released('')))
-    return nextResolve(specifier, { ...context, parentURL: released('program.js') });
-  return nextResolve(specifier, context);
-}
-
-function released(file) {
+  if (context.parentURL !== undefined || app === undefined) return nextResolve(specifier, context);
   writeFileSync(run, 'loaded');
-  return pathToFileURL(join(folder, 'release', file)).href;
+  return nextResolve(pathToFileURL(join(folder, 'release/apps', app, 'dist/main.js')).href, context);
 }

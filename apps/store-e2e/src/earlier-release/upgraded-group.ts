@@ -3,15 +3,13 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { type TransportAnswer, type TransportCall, UndiciTransport } from '@toystore/contracts';
 import { findFreeBasePort, portBlock } from '@toystore/lab';
 import { until } from '../store-under-test.js';
 import { EarlierRelease } from './earlier-release.js';
 import { closing, jobName, type Ledger, type Step } from './ledger.js';
 
-// Run the compiled program, so that startup takes as long as in production.
-const ledgerProgram = fileURLToPath(new URL('../../dist/earlier-release/member-process.js', import.meta.url));
+const ledgerProgram = new URL('../../dist/earlier-release/member-process.js', import.meta.url);
 const thinkMs = 10;
 /** The pause between two steps while a member loads its code, which takes several times longer under full load. */
 const startupThinkMs = 200;
@@ -31,13 +29,14 @@ export class Member {
     readonly url: string,
     readonly dataDir: string,
     private readonly env: Readonly<Record<string, string>>,
+    private readonly programOf: (name: string) => string,
   ) {
     this.transport = new UndiciTransport({ baseUrl: url, receiver: name, connections: 16 });
   }
 
-  start(program = ledgerProgram): void {
+  start(): void {
     const env = { ...process.env, ...this.env, NODE_ID: this.name, DATA_DIR: this.dataDir, LEADER_URL: this.url };
-    const child = spawn(process.execPath, [program], { stdio: ['ignore', 'pipe', 'pipe'], env });
+    const child = spawn(process.execPath, [this.programOf(this.name)], { stdio: ['ignore', 'pipe', 'pipe'], env });
     const onOutput = (chunk: Buffer): void => void (this.output = (this.output + chunk.toString()).slice(-8000));
     child.stdout.on('data', onOutput);
     child.stderr.on('data', onOutput);
@@ -108,8 +107,9 @@ export class UpgradedGroup {
     const names = ports.map((_, place) => `member-${place + 1}`);
     const folder = await mkdtemp(join(tmpdir(), 'upgraded-group-'));
     const earlier = await EarlierRelease.install(release, names);
-    const env = { ...earlier.env, MEMBERS: urls.join(), ENGINE: engine };
-    const members = names.map((name, place) => new Member(name, urls[place] ?? '', join(folder, name), env));
+    const env = { MEMBERS: urls.join(), ENGINE: engine };
+    const program = await earlier.build(ledgerProgram);
+    const members = names.map((name, place) => new Member(name, urls[place] ?? '', join(folder, name), env, program));
     return new UpgradedGroup(folder, earlier, members);
   }
 

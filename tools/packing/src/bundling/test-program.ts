@@ -1,0 +1,21 @@
+import { execFile } from 'node:child_process';
+import { basename, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+
+// These paths are valid from both `src` and `dist`.
+const bundler = fileURLToPath(new URL('../../dist/bundling/write-test-program.js', import.meta.url));
+/** From here, a bundle finds the packages that it does not contain. */
+const folder = fileURLToPath(new URL('../../../../node_modules/.cache/test-programs', import.meta.url));
+
+/**
+ * Bundles a compiled Nest program that a test starts many times, and resolves to the bundle's path. Loading the
+ * program's modules one by one takes most of its startup time.
+ *
+ * @param release - A folder with the `@quorumkit` packages to use instead of this checkout's. It receives the bundle.
+ */
+export async function bundleTestProgram(program: URL, release = ''): Promise<string> {
+  const file = join(release || folder, `${basename(program.pathname, '.js')}.mjs`);
+  await promisify(execFile)(process.execPath, [bundler, fileURLToPath(program), file, release]);
+  return file;
+}
