@@ -66,6 +66,7 @@ import {
   sharedSecret,
 } from './index.js';
 import { InMemoryCluster, LeaderTestingModule, ManualClock } from './testing/index.js';
+import { until } from '../test/until.js';
 
 async function program(): Promise<void> {
   // example: counter
@@ -146,11 +147,7 @@ class HealthController {
 
 async function leads(app: { get(token: symbol): unknown }): Promise<void> {
   const election = app.get(electionToken()) as Election;
-  const deadline = performance.now() + 30_000;
-  while (!election.state().serving) {
-    if (performance.now() > deadline) throw new Error('waited 30 s for leadership');
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
+  await until('leadership', () => election.state().serving);
 }
 
 describe('the counter example in the manual', () => {

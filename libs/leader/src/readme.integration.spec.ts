@@ -23,6 +23,7 @@ class AppModule {}
 import { runProgram } from '../test/hosting/example-program.js';
 import { documentedExamples, examplesIn } from '../test/hosting/documented-examples.js';
 import { type Election, electionToken } from './index.js';
+import { until } from '../test/until.js';
 
 async function program(): Promise<void> {
   // example: smallest
@@ -43,9 +44,7 @@ it('the program of the README becomes the leader with only its members set in th
 
   const app = await runProgram(program);
   const election = app.get<Election>(electionToken());
-  const deadline = performance.now() + 30_000;
-  while (!election.state().serving && performance.now() < deadline)
-    await new Promise((resolve) => setTimeout(resolve, 2));
+  await until('leadership', () => election.state().serving);
 
   expect(election.state()).toMatchObject({ group: 'main', id: 'a', serving: true, inOffice: true });
   await app.close();

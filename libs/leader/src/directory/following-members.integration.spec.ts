@@ -14,6 +14,7 @@ import type { CommittedEntry, StateMachine } from '../group/replicated-log/state
 import { replicatedLogToken } from '../nest/tokens.js';
 import { LeaderDirectory } from './leader-directory.js';
 import { freePort } from '../testing/free-port.js';
+import { until } from '../../test/until.js';
 
 @ReplicatedStateMachine('counter')
 class Counter implements StateMachine {
@@ -85,14 +86,6 @@ async function start(
   closing.push(() => app.close());
   await app.listen(Number(new URL(self.url).port), '127.0.0.1');
   return app;
-}
-
-async function until(what: string, probe: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + 30_000;
-  while (!(await probe())) {
-    if (performance.now() > deadline) throw new Error(`waited 30 s for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
 }
 
 const statusOf = async (url: string): Promise<ReplicaStatus> =>

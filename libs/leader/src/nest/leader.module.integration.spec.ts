@@ -27,6 +27,7 @@ import type { CommittedEntry, StateMachine } from '../group/replicated-log/state
 import { LeaderTestingModule } from '../testing/leader-testing.module.js';
 import { InjectElection, InjectReplicatedLog, electionToken, membershipToken, replicatedLogToken } from './tokens.js';
 import { freePort } from '../testing/free-port.js';
+import { until } from '../../test/until.js';
 
 interface Add {
   readonly add: number;
@@ -198,16 +199,6 @@ async function startNodes(members: readonly MemberOptions[], folder: string): Pr
 async function stopNode(node: Node): Promise<void> {
   apps.delete(node.app);
   await node.app.close();
-}
-
-async function until<T>(what: string, probe: () => T | undefined | false): Promise<T> {
-  const deadline = performance.now() + 30_000;
-  for (;;) {
-    const found = probe();
-    if (found !== undefined && found !== false) return found;
-    if (performance.now() > deadline) throw new Error(`waited 30 s for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
 }
 
 const leaderAmong = (nodes: readonly Node[]): Promise<Node> =>

@@ -15,13 +15,13 @@ import { SystemClock, type Timer } from '../../src/primitives/clock.js';
 import { electionToken, replicatedLogToken } from '../../src/nest/tokens.js';
 import type { PeerTransport } from '../../src/wire/transport/peer-transport.js';
 import { freePort } from '../../src/testing/free-port.js';
+import { until } from '../until.js';
 
 /**
  * The election timeout range exceeds the 30 s for which a test waits in `until`, so no member starts an election unless
  * it is nominated.
  */
 const electionTimeoutMs = [60_000, 90_000] as const;
-const limitMs = 30_000;
 
 @ReplicatedStateMachine('counter')
 class Counter implements StateMachine<number, number> {
@@ -227,12 +227,4 @@ export class NominatedGroup {
 
 async function freeUrl(): Promise<string> {
   return `http://127.0.0.1:${await freePort()}`;
-}
-
-export async function until(what: string, holds: () => boolean): Promise<void> {
-  const deadline = performance.now() + limitMs;
-  while (!holds()) {
-    if (performance.now() > deadline) throw new Error(`waited ${limitMs} ms for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
 }

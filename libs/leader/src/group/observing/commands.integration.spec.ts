@@ -32,6 +32,7 @@ import type { CommittedEntry } from '../replicated-log/state-machine.js';
 import { LeaderInterval } from '../../nest/schedule/leader-interval.decorator.js';
 import { electionToken, replicatedLogToken } from '../../nest/tokens.js';
 import { freePort } from '../../testing/free-port.js';
+import { until } from '../../../test/until.js';
 
 @ReplicatedStateMachine()
 class Counter {
@@ -83,14 +84,6 @@ afterEach(async () => {
 
 async function membersOf(...ids: string[]): Promise<MemberOptions[]> {
   return Promise.all(ids.map(async (id) => ({ id, url: `http://127.0.0.1:${await freePort()}`, priority: 1 })));
-}
-
-async function until(what: string, isTrue: () => boolean): Promise<void> {
-  const deadline = performance.now() + 30_000;
-  while (!isTrue()) {
-    if (performance.now() > deadline) throw new Error(`waited 30 s for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
 }
 
 const silent: LoggerService = { log: () => undefined, warn: () => undefined, error: () => undefined };

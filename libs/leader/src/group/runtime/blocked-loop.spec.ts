@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { Notes } from '../../../test/state-machines/notes.js';
 import { InMemoryCluster } from '../../testing/in-memory-cluster.js';
 import { SystemClock } from '../../primitives/clock.js';
+import { until } from '../../../test/until.js';
 
 let cluster: InMemoryCluster<Notes> | undefined;
 
@@ -9,13 +10,6 @@ afterEach(async () => {
   await cluster?.stop();
   cluster = undefined;
 });
-
-async function until(what: string, condition: () => boolean): Promise<void> {
-  for (const end = performance.now() + 30_000; !condition();) {
-    if (performance.now() > end) throw new Error(`waited 30 s for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-}
 
 /** Blocks the event loop, like a long synchronous computation or a suspended process. */
 function block(ms: number): void {

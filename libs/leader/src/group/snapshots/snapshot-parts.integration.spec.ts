@@ -16,6 +16,9 @@ import { electionToken, replicatedLogToken } from '../../nest/tokens.js';
 import { partNameOf } from '../../log-store/part-name.js';
 import { Diary, notesPerPage } from '../../../test/state-machines/diary.js';
 import { freePort } from '../../testing/free-port.js';
+import { until } from '../../../test/until.js';
+
+const waitMsMax = 60_000;
 
 // The timeout is generous because a machine may stall for seconds. Each wait has its own deadline.
 jest.setTimeout(150_000);
@@ -127,17 +130,9 @@ async function freeUrl(): Promise<string> {
   return `http://127.0.0.1:${await freePort()}`;
 }
 
-async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + 60_000;
-  while (!(await holds())) {
-    if (performance.now() > deadline) throw new Error(`waited 60 s for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-}
-
 async function lead(member: Member): Promise<void> {
   member.election.nominate();
-  await until('it to lead', () => member.election.state().serving === true);
+  await until('it to lead', () => member.election.state().serving === true, waitMsMax);
 }
 
 describe('the separately stored parts of a snapshot', () => {
@@ -147,7 +142,7 @@ describe('the separately stored parts of a snapshot', () => {
     await lead(leader);
     // A slow member may take its snapshot only when further entries arrive, so keep writing.
     while (third.firstLogIndex <= snapshotEveryEntries) await leader.write(50);
-    await until('n3 to follow', () => leader.isReplicated && third.diary.text === leader.diary.text);
+    await until('n3 to follow', () => leader.isReplicated && third.diary.text === leader.diary.text, waitMsMax);
     // Count only the full diary pages in n3's snapshot. Other parts in its directory may come from an abandoned
     // snapshot transfer.
     const had = third.diary.pages.slice(0, Math.floor(third.firstLogIndex / notesPerPage) - 1).map(partNameOf);
@@ -157,7 +152,7 @@ describe('the separately stored parts of a snapshot', () => {
     while (leader.firstLogIndex <= needed + snapshotEveryEntries) await leader.write(50);
 
     await third.start();
-    await until('n3 to catch up', () => leader.isReplicated && third.diary.text === leader.diary.text);
+    await until('n3 to catch up', () => leader.isReplicated && third.diary.text === leader.diary.text, waitMsMax);
 
     expect(leader.sent.length).toBeGreaterThan(0);
     expect(leader.sent.filter((name) => had.includes(name))).toEqual([]);
@@ -165,7 +160,7 @@ describe('the separately stored parts of a snapshot', () => {
     const sent = leader.sent.length;
     await third.stop();
     await third.start();
-    await until('n3 to read what it has', () => third.diary.text === leader.diary.text);
+    await until('n3 to read what it has', () => third.diary.text === leader.diary.text, waitMsMax);
     expect(leader.sent.length).toBe(sent);
   });
 
@@ -174,7 +169,7 @@ describe('the separately stored parts of a snapshot', () => {
     await only.start();
     await lead(only);
     await only.write(200);
-    await until('a snapshot', () => only.firstLogIndex > 1);
+    await until('a snapshot', () => only.firstLogIndex > 1, waitMsMax);
     await only.stop();
     const paths = (await only.partFiles()).map((name) => join(only.dataDir, name));
     const whole = await Promise.all(paths.map((path) => readFile(path)));

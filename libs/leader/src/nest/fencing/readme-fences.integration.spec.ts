@@ -30,6 +30,7 @@ import { Fence } from './fence.decorator.js';
 import { fenceHeader, formatFence } from './fence-header.js';
 import { FencesModule } from './fences.module.js';
 import { RequireFence } from './require-fence.guard.js';
+import { until } from '../../../test/until.js';
 
 const proof = { 'x-proof': 'that it is one of us' };
 let warehouse = '';
@@ -159,11 +160,7 @@ describe("fencing tokens, as used in the manual's example,", () => {
   });
 
   const leads = async (): Promise<void> => {
-    const deadline = performance.now() + 30_000;
-    while (!election.state().serving) {
-      if (performance.now() > deadline) throw new Error('waited 30 s for leadership');
-      await new Promise((resolve) => setTimeout(resolve, 2));
-    }
+    await until('leadership', () => election.state().serving);
   };
   const json = { 'content-type': 'application/json' };
   const fill = async (toys: number): Promise<number> => {

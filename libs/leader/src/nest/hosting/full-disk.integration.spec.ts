@@ -13,6 +13,7 @@ import type { ReplicatedLog } from '../../group/replicated-log/replicated-log.js
 import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
 import { electionToken, replicatedLogToken } from '../tokens.js';
 import { LeaderGroups } from './leader-groups.js';
+import { until } from '../../../test/until.js';
 
 @ReplicatedStateMachine('counter')
 class Counter {
@@ -42,13 +43,6 @@ afterEach(async () => {
   await app?.close();
   await rm(folder, { recursive: true });
 });
-
-async function until(what: string, condition: () => boolean): Promise<void> {
-  for (const end = performance.now() + 30_000; !condition();) {
-    if (performance.now() > end) throw new Error(`waited 30 s for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
-}
 
 describe('an application whose disk fills up', () => {
   it('reports the full disk in its status, health, metrics and log, stays alive, and recovers', async () => {

@@ -32,6 +32,7 @@ import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.d
 import type { CommittedEntry } from '../../group/replicated-log/state-machine.js';
 import { InjectReplicatedLog, electionToken } from '../tokens.js';
 import { freePort } from '../../testing/free-port.js';
+import { until } from '../../../test/until.js';
 
 @ReplicatedStateMachine('counter')
 class Counter {
@@ -88,16 +89,6 @@ class HealthController {
 
 const apps: INestApplication[] = [];
 let folder: string;
-
-async function until<T>(what: string, probe: () => T | undefined | false): Promise<T> {
-  const deadline = performance.now() + 30_000;
-  for (;;) {
-    const found = probe();
-    if (found !== undefined && found !== false) return found;
-    if (performance.now() > deadline) throw new Error(`waited 30 s for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
-}
 
 interface Place {
   readonly prefix?: string;

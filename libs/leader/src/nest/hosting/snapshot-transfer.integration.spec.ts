@@ -10,6 +10,9 @@ import type { CommittedEntry, StateMachine } from '../../group/replicated-log/st
 import type { PeerTransport } from '../../wire/transport/peer-transport.js';
 import { HostedGroup } from './hosted-group.js';
 import { freePort } from '../../testing/free-port.js';
+import { until } from '../../../test/until.js';
+
+const waitMsMax = 60_000;
 
 // The machine may stall for seconds. Each wait in the tests has its own deadline.
 jest.setTimeout(150_000);
@@ -153,9 +156,13 @@ async function setUp() {
   const leader = await start('r1');
   await start('r2');
   leader.group.election.nominate();
-  await until('r1 to lead', () => leader.group.election.state().serving === true);
+  await until('r1 to lead', () => leader.group.election.state().serving === true, waitMsMax);
   await Promise.all(Array.from({ length: 400 }, (_, count) => leader.group.log.propose(`${count}`.padEnd(1000, '.'))));
-  await until('the log to be compacted', () => (leader.group.replica?.running.status().firstLogIndex ?? 0) > 1);
+  await until(
+    'the log to be compacted',
+    () => (leader.group.replica?.running.status().firstLogIndex ?? 0) > 1,
+    waitMsMax,
+  );
   return { leader, start, watch, toR3: proxies.get('r3') as MemberProxy };
 }
 
@@ -179,14 +186,6 @@ async function stopMember(group: HostedGroup, server: HttpServer): Promise<void>
   await group.stop();
   server.closeAllConnections();
   await new Promise((resolve) => server.close(resolve));
-}
-
-async function until(what: string, condition: () => boolean): Promise<void> {
-  const deadline = performance.now() + 60_000;
-  while (!condition()) {
-    if (performance.now() > deadline) throw new Error(`waited 60 s for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
 }
 
 const isCaughtUp = (follower: Member, leader: Member): boolean =>
@@ -215,7 +214,7 @@ describe('a snapshot transfer over HTTP', () => {
     };
 
     const follower = await start('r3');
-    await until('the snapshot to be installed', () => isCaughtUp(follower, leader));
+    await until('the snapshot to be installed', () => isCaughtUp(follower, leader), waitMsMax);
 
     expect(before.at(-1)).toBe(cutAt - chunkBytes);
     expect(whileCut).toEqual([cutAt, cutAt, cutAt]);
@@ -225,7 +224,7 @@ describe('a snapshot transfer over HTTP', () => {
 
     await follower.stop();
     const restarted = await start('r3');
-    await until('what it stored to be read', () => isCaughtUp(restarted, leader));
+    await until('what it stored to be read', () => isCaughtUp(restarted, leader), waitMsMax);
     expect(restarted.notes.notes).toEqual(leader.notes.notes);
   });
 
@@ -239,13 +238,13 @@ describe('a snapshot transfer over HTTP', () => {
       if (isRestarted) after.push(offset);
     };
     const first = await start('r3');
-    await until('a third of it to be sent', () => toR3.isCut);
+    await until('a third of it to be sent', () => toR3.isCut, waitMsMax);
 
     await first.stop();
     const second = await start('r3');
     isRestarted = true;
     toR3.isCut = false;
-    await until('the snapshot to be installed', () => isCaughtUp(second, leader));
+    await until('the snapshot to be installed', () => isCaughtUp(second, leader), waitMsMax);
 
     expect(after.filter((offset) => offset === 0).length).toBeGreaterThan(0);
     expect(second.notes.notes).toEqual(leader.notes.notes);

@@ -36,6 +36,7 @@ import { LeaderModule } from '../leader.module.js';
 import { InjectElection, electionToken } from '../tokens.js';
 import { ForwardToLeader } from './forward-to-leader.decorator.js';
 import { freePort } from '../../testing/free-port.js';
+import { until } from '../../../test/until.js';
 
 /** The properties that Express and Fastify requests have in common. */
 interface Seen {
@@ -147,16 +148,6 @@ const adapters: [string, () => AbstractHttpAdapter][] = [
     },
   ],
 ];
-
-async function until<T>(what: string, probe: () => T | undefined | false): Promise<T> {
-  const deadline = performance.now() + 30_000;
-  for (;;) {
-    const found = probe();
-    if (found !== undefined && found !== false) return found;
-    if (performance.now() > deadline) throw new Error(`waited 30 s for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
-}
 
 interface Call {
   /** The request path. Default: `/echo/toy`. */

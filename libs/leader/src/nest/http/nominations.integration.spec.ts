@@ -3,7 +3,8 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { LeaderDirectory } from '../../directory/leader-directory.js';
 import { HttpMemberCalls, type MemberCalls } from '../../wire/calls/member-calls.js';
 import type { DirectoryEvent } from '../../directory/directory-options.js';
-import { NominatedGroup, type NominatedMember, until } from '../../../test/http/nominated-group.js';
+import { NominatedGroup, type NominatedMember } from '../../../test/http/nominated-group.js';
+import { until } from '../../../test/until.js';
 
 let group: NominatedGroup;
 const closing: (() => Promise<void>)[] = [];

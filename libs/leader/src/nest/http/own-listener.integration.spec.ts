@@ -13,6 +13,7 @@ import type { SoleGroupOptions } from '../leader-module-options.js';
 import { LeaderInterval } from '../schedule/leader-interval.decorator.js';
 import { electionToken } from '../tokens.js';
 import { freePort } from '../../testing/free-port.js';
+import { until } from '../../../test/until.js';
 
 const secret = '0123456789abcdef';
 const runs: string[] = [];
@@ -29,14 +30,6 @@ async function listenAnywhere(): Promise<{ readonly server: Server; readonly por
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   return { server, port: (server.address() as AddressInfo).port };
-}
-
-async function until(what: string, isSo: () => boolean): Promise<void> {
-  const deadline = performance.now() + 30_000;
-  while (!isSo()) {
-    if (performance.now() > deadline) throw new Error(`waited 30 s for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
 }
 
 let folder: string;

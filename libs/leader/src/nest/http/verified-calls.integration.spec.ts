@@ -28,6 +28,7 @@ import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { LeaderModule } from '../leader.module.js';
 import { electionToken } from '../tokens.js';
 import { freePort } from '../../testing/free-port.js';
+import { until } from '../../../test/until.js';
 
 const secret = '0123456789abcdef';
 const apps: INestApplication[] = [];
@@ -199,16 +200,6 @@ function macOf(method: string, path: string, body: Uint8Array): string {
   return createHmac('sha256', secret).update(`${method} ${path}\n`).update(body).digest('hex');
 }
 
-async function until<T>(what: string, check: () => T | undefined | false): Promise<T> {
-  const deadline = performance.now() + 30_000;
-  for (;;) {
-    const found = check();
-    if (found !== undefined && found !== false) return found;
-    if (performance.now() > deadline) throw new Error(`waited 30 s until ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-}
-
 const electionOf = (app: INestApplication, name = 'g'): Election => app.get<Election>(electionToken(name));
 
 describe('a group of three in applications with global guards, interceptors, pipes, filters and middleware', () => {
@@ -227,9 +218,9 @@ describe('a group of three in applications with global guards, interceptors, pip
       groups.map((group, position) => start(position === 0 ? 'Express' : 'Fastify', [group], all)),
     );
 
-    const leader = await until('one is serving', () => members.find((app) => electionOf(app).state().serving));
+    const leader = await until('a serving leader', () => members.find((app) => electionOf(app).state().serving));
     const { id } = electionOf(leader).state();
-    await until('all follow it', () => members.every((app) => electionOf(app).state().leader === id));
+    await until('all to follow it', () => members.every((app) => electionOf(app).state().leader === id));
   });
 });
 
@@ -320,7 +311,7 @@ it('each group of a process authenticates its members with its own secret', asyn
   const members = await Promise.all(first.map((group, at) => start('Fastify', [group, second[at] as GroupSettings])));
 
   for (const name of ['first', 'second'])
-    await until(`${name} has a leader`, () => members.some((app) => electionOf(app, name).state().serving));
+    await until(`a leader of ${name}`, () => members.some((app) => electionOf(app, name).state().serving));
 });
 
 describe('a group that cannot authenticate its members', () => {
@@ -337,7 +328,7 @@ describe('a group that cannot authenticate its members', () => {
 
       const members = await Promise.all(groups.map((group) => start(kind, [group], bound)));
 
-      await until('one is serving', () => members.some((app) => electionOf(app).state().serving));
+      await until('a serving leader', () => members.some((app) => electionOf(app).state().serving));
     },
   );
 
@@ -358,7 +349,7 @@ describe('a group that cannot authenticate its members', () => {
     const logger = { log: nothing, warn: nothing, error: (line: string) => errors.push(line) };
 
     await Promise.all(groups.map((group) => start('Express', [group], bound, logger)));
-    await until('an error is logged', () => errors.length > 0);
+    await until('a logged error', () => errors.length > 0);
 
     expect(errors[0]).toMatch(expected);
   });

@@ -11,6 +11,7 @@ import type { LeaderModuleOptions } from '../leader-module-options.js';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import { LeaderCron } from './leader-cron.decorator.js';
 import { LeaderInterval } from './leader-interval.decorator.js';
+import { until } from '../../../test/until.js';
 
 const ran = new Map<string, number>();
 const count = (name: string): void => void ran.set(name, (ran.get(name) ?? 0) + 1);
@@ -73,14 +74,6 @@ class PerRequest {
   @OnElected()
   elected(): void {
     count('request-scoped');
-  }
-}
-
-async function until(what: string, isSo: () => boolean): Promise<void> {
-  const deadline = performance.now() + 30_000;
-  while (!isSo()) {
-    if (performance.now() > deadline) throw new Error(`waited 30 s for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
   }
 }
 

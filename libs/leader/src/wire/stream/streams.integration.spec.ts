@@ -11,6 +11,7 @@ import { StreamCaller } from './stream-caller.js';
 import { StreamHost } from './stream-host.js';
 import { TestAuthority } from '../../engines/testing/certificates.js';
 import { freePort } from '../../testing/free-port.js';
+import { until } from '../../../test/until.js';
 
 const secret = Buffer.alloc(32, 7);
 const path = '/of/tests';
@@ -45,14 +46,6 @@ function callerOf(baseUrl: string, more = {}) {
   return { caller, time };
 }
 
-async function until(condition: () => boolean): Promise<void> {
-  const deadline = performance.now() + 30_000;
-  while (!condition()) {
-    if (performance.now() > deadline) throw new Error(`waited 30 s until ${String(condition)}`);
-    await new Promise((resolve) => setTimeout(resolve, 1));
-  }
-}
-
 const call = (caller: StreamCaller, head: string, body = Buffer.alloc(0)): Promise<string> =>
   new Promise((resolve, reject) =>
     caller.call(head, body, { answered: (response, bytes) => resolve(`${response} ${bytes.length}`), failed: reject }),
@@ -66,7 +59,7 @@ describe('a multiplexed stream connection between two processes', () => {
     const held: HostedCall[] = [];
     serveAt(server, (each) => (each.head === 'first' ? held.push(each) : echo(each)));
     const { caller } = callerOf(baseUrl);
-    await until(() => caller.isReady);
+    await until('an open stream', () => caller.isReady);
 
     const first = call(caller, 'first', Buffer.alloc(3_000_000));
     expect(await call(caller, 'second')).toBe('second of a 0');
@@ -82,7 +75,7 @@ describe('a multiplexed stream connection between two processes', () => {
       const { server, baseUrl } = await listen();
       serveAt(server, echo, { secondSecret: Buffer.alloc(32, 8) });
       const { caller } = callerOf(baseUrl, { secret: Buffer.alloc(32, byte) });
-      await until(() => caller.isReady);
+      await until('an open stream', () => caller.isReady);
 
       expect(await call(caller, 'hello')).toBe('hello of a 0');
     },
@@ -131,7 +124,10 @@ describe('a multiplexed stream connection between two processes', () => {
     const request = (): boolean => caller.isReady;
 
     expect(request()).toBe(false);
-    await until(() => requested === 1 && !(caller as unknown as { opening?: unknown }).opening);
+    await until(
+      'the first attempt to end',
+      () => requested === 1 && !(caller as unknown as { opening?: unknown }).opening,
+    );
     time.now += 9_000;
     request();
     await new Promise((resolve) => setImmediate(resolve));
@@ -139,7 +135,7 @@ describe('a multiplexed stream connection between two processes', () => {
     time.now += 1_001;
     request();
 
-    await until(() => requested === 2);
+    await until('the second attempt', () => requested === 2);
   });
 
   it('fails all its pending calls when it breaks, and is reopened', async () => {
@@ -147,16 +143,16 @@ describe('a multiplexed stream connection between two processes', () => {
     const held: HostedCall[] = [];
     serveAt(server, (each) => (each.head === 'lost' ? held.push(each) : echo(each)));
     const { caller, time } = callerOf(baseUrl);
-    await until(() => caller.isReady);
+    await until('an open stream', () => caller.isReady);
     time.now += 60_000;
 
     const lost = call(caller, 'lost');
-    await until(() => held.length === 1);
+    await until('a held call', () => held.length === 1);
     held[0]?.connection.destroy();
 
     await expect(lost).rejects.toThrow();
     time.now += 60_000;
-    await until(() => caller.isReady);
+    await until('an open stream', () => caller.isReady);
     expect(await call(caller, 'next')).toBe('next of a 0');
   });
 
@@ -165,12 +161,12 @@ describe('a multiplexed stream connection between two processes', () => {
     const held: HostedCall[] = [];
     const host = serveAt(server, (each) => held.push(each));
     const { caller } = callerOf(baseUrl);
-    await until(() => caller.isReady);
+    await until('an open stream', () => caller.isReady);
     const response = call(caller, 'last');
-    await until(() => held.length === 1);
+    await until('a held call', () => held.length === 1);
 
     const drained = host.drain(60_000);
-    await until(() => !caller.isReady);
+    await until('the stream to stop taking calls', () => !caller.isReady);
     held.forEach(echo);
 
     expect(await response).toBe('last of a 0');
@@ -183,7 +179,7 @@ describe('a multiplexed stream connection between two processes', () => {
     let most = 0;
     serveAt(server, (each) => (most = Math.max(most, held.push(each))), { callsMax: 2 });
     const { caller } = callerOf(baseUrl);
-    await until(() => caller.isReady);
+    await until('an open stream', () => caller.isReady);
 
     const responses: Promise<string>[] = [];
     for (let count = 0; count < 6; count++) {
@@ -205,10 +201,10 @@ describe('a multiplexed stream connection between two processes', () => {
     const held: HostedCall[] = [];
     serveAt(server, (each) => (each.head === 'long' ? held.push(each) : echo(each)));
     const { caller } = callerOf(baseUrl);
-    await until(() => caller.isReady);
+    await until('an open stream', () => caller.isReady);
     let received = 0;
     const id = caller.call('long', Buffer.alloc(0), { answered: () => (received += 1), failed: () => (received += 1) });
-    await until(() => held.length === 1);
+    await until('a held call', () => held.length === 1);
 
     caller.cancel(id);
     await call(caller, 'behind it');
@@ -299,7 +295,7 @@ describe('an HTTP server that accepts stream connections from members', () => {
     server.on('upgrade', reject);
     const { caller } = callerOf(baseUrl);
 
-    await until(() => caller.isReady);
+    await until('an open stream', () => caller.isReady);
 
     expect(await call(caller, 'first')).toBe('first of a 0');
     expect(rejected).toEqual([]);
