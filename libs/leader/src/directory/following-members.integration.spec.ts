@@ -8,30 +8,12 @@ import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fa
 import type { MemberOptions } from '../primitives/member.js';
 import type { ReplicaStatus } from '../nest/hosting/replica-status.js';
 import { LeaderModule } from '../nest/leader.module.js';
-import { ReplicatedStateMachine } from '../nest/decorators/replicated-state-machine.decorator.js';
 import type { ReplicatedLog } from '../group/replicated-log/replicated-log.js';
-import type { CommittedEntry, StateMachine } from '../group/replicated-log/state-machine.js';
 import { replicatedLogToken } from '../nest/tokens.js';
 import { LeaderDirectory } from './leader-directory.js';
 import { freePort } from '../testing/free-port.js';
 import { until } from '../../test/until.js';
-
-@ReplicatedStateMachine('counter')
-class Counter implements StateMachine {
-  total = 0;
-
-  apply({ command }: CommittedEntry): number {
-    return (this.total += command as number);
-  }
-
-  snapshot(): number {
-    return this.total;
-  }
-
-  restore(snapshot: unknown): void {
-    this.total = snapshot as number;
-  }
-}
+import { Counter } from '../../test/state-machines/counters.js';
 
 const closing: (() => Promise<unknown>)[] = [];
 afterEach(async () => {

@@ -7,34 +7,17 @@ import type { Election } from '../../src/group/election/election.js';
 import { LeaderModule } from '../../src/nest/leader.module.js';
 import { FaultyFileOps } from '../../src/log-store/testing/faulty-file-ops.js';
 import type { ReplicatedLog } from '../../src/group/replicated-log/replicated-log.js';
-import { ReplicatedStateMachine } from '../../src/nest/decorators/replicated-state-machine.decorator.js';
 import { electionToken, replicatedLogToken } from '../../src/nest/tokens.js';
+import { CommandCounter } from '../state-machines/counters.js';
+
+// The write is synchronous, so a printed line is not lost even if the process exits immediately afterwards.
+const print = (line: string): void => void writeSync(1, `${line}\n`);
 
 /**
  * This program runs a single-member group whose disk fails an fsync of the log during operation. Its arguments are the
  * data directory and the error code. It prints `acknowledged <n>` for each proposal, then `failing`, and then each
  * later file operation.
  */
-@ReplicatedStateMachine('counter')
-class Counter {
-  total = 0;
-
-  apply(): number {
-    return ++this.total;
-  }
-
-  snapshot(): number {
-    return this.total;
-  }
-
-  restore(total: unknown): void {
-    this.total = total as number;
-  }
-}
-
-// The write is synchronous, so a printed line is not lost even if the process exits immediately afterwards.
-const print = (line: string): void => void writeSync(1, `${line}\n`);
-
 async function main([dataDir = '', code = 'EIO']: readonly string[]): Promise<void> {
   let disk: FaultyFileOps | undefined;
 
@@ -55,7 +38,7 @@ async function main([dataDir = '', code = 'EIO']: readonly string[]): Promise<vo
         ],
       }),
     ],
-    providers: [Counter],
+    providers: [CommandCounter],
   })
   class FailingModule {}
 

@@ -9,36 +9,18 @@ import { raft } from '../../src/group/options/raft-engine.js';
 import { LeaderGroups } from '../../src/nest/hosting/leader-groups.js';
 import { LeaderModule } from '../../src/nest/leader.module.js';
 import type { ReplicatedLog } from '../../src/group/replicated-log/replicated-log.js';
-import { ReplicatedStateMachine } from '../../src/nest/decorators/replicated-state-machine.decorator.js';
-import type { CommittedEntry, StateMachine } from '../../src/group/replicated-log/state-machine.js';
 import { SystemClock, type Timer } from '../../src/primitives/clock.js';
 import { electionToken, replicatedLogToken } from '../../src/nest/tokens.js';
 import type { PeerTransport } from '../../src/wire/transport/peer-transport.js';
 import { freePort } from '../../src/testing/free-port.js';
 import { until } from '../until.js';
+import { Counter } from '../state-machines/counters.js';
 
 /**
  * The election timeout range exceeds the 30 s for which a test waits in `until`, so no member starts an election unless
  * it is nominated.
  */
 const electionTimeoutMs = [60_000, 90_000] as const;
-
-@ReplicatedStateMachine('counter')
-class Counter implements StateMachine<number, number> {
-  total = 0;
-
-  apply({ command }: CommittedEntry<number>): number {
-    return (this.total += command);
-  }
-
-  snapshot(): number {
-    return this.total;
-  }
-
-  restore(snapshot: unknown): void {
-    this.total = snapshot as number;
-  }
-}
 
 /** A clock that can jump forward for a single member. A jump does not make its pending timers fire earlier. */
 class AheadClock extends SystemClock {

@@ -4,6 +4,7 @@ import { SharedLogMember } from '../../src/engines/shared-log/shared-log-member.
 import { type ServerFlaws, SimulatedLog } from './simulated-log.js';
 import type { Presence } from '../../src/log-store/shared-log.js';
 import type { GroupInput } from '../../src/group/runtime/group-driver.js';
+import { seededRandom } from '../log-store/seeded-random.js';
 
 export interface GroupFlaws extends ServerFlaws {
   /** Injected bug: a retried append gets a new id instead of reusing that of the first attempt. */
@@ -62,17 +63,6 @@ const callLimitMs = 400;
 const faultsEndAt = 15_000;
 const names = ['a', 'b', 'c'] as const;
 
-/** Mulberry32, a small seeded random number generator that is good enough for choosing faults. */
-function seeded(seed: number): () => number {
-  let state = seed >>> 0;
-  return () => {
-    state = (state + 0x6d2b_79f5) >>> 0;
-    let mixed = Math.imul(state ^ (state >>> 15), state | 1);
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
-  };
-}
-
 /**
  * Simulates three members, their clients and a server in virtual time, with lost and delayed calls, pauses, crashes and
  * outages.
@@ -99,7 +89,7 @@ export class SimulatedGroup {
   private restores = 0;
 
   constructor(private readonly run: SimulatedRun) {
-    this.random = seeded(run.seed);
+    this.random = seededRandom(run.seed);
     this.log = new SimulatedLog(run.flaws);
   }
 

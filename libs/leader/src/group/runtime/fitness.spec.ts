@@ -1,24 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { Membership } from '../membership/membership.js';
-import type { CommittedEntry, StateMachine } from '../replicated-log/state-machine.js';
 import { InMemoryCluster } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
-
-class Notes implements StateMachine {
-  readonly notes: unknown[] = [];
-
-  apply({ command }: CommittedEntry): number {
-    return this.notes.push(command);
-  }
-
-  snapshot(): unknown {
-    return this.notes;
-  }
-
-  restore(snapshot: unknown): void {
-    this.notes.splice(0, Infinity, ...(snapshot as unknown[]));
-  }
-}
+import { Notes } from '../../../test/state-machines/notes.js';
 
 type Fitness = boolean | (() => Promise<boolean>);
 

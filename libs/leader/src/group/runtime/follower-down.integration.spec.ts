@@ -1,39 +1,23 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { BackpressureError } from '../../primitives/errors/leader-errors.js';
-import type { StateMachine } from '../replicated-log/state-machine.js';
 import { type ClusterMember, InMemoryCluster, type InMemoryClusterOptions } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
+import { CommandCounter } from '../../../test/state-machines/counters.js';
 
-class Counter implements StateMachine {
-  total = 0;
-
-  apply(): number {
-    return ++this.total;
-  }
-
-  snapshot(): unknown {
-    return this.total;
-  }
-
-  restore(total: unknown): void {
-    this.total = total as number;
-  }
-}
-
-let running: { readonly clock: ManualClock; readonly cluster: InMemoryCluster<Counter> } | undefined;
+let running: { readonly clock: ManualClock; readonly cluster: InMemoryCluster<CommandCounter> } | undefined;
 
 afterEach(async () => {
   await running?.cluster.stop();
   expect(running?.cluster.fatalErrors).toEqual([]);
 });
 
-async function setUp(options: Partial<InMemoryClusterOptions<Counter>>) {
+async function setUp(options: Partial<InMemoryClusterOptions<CommandCounter>>) {
   const clock = new ManualClock(1000);
-  const cluster = new InMemoryCluster<Counter>({ stateMachine: () => new Counter(), ...options, clock });
+  const cluster = new InMemoryCluster<CommandCounter>({ stateMachine: () => new CommandCounter(), ...options, clock });
   running = { clock, cluster };
   await cluster.start();
   await clock.until(() => cluster.leader !== undefined, 'a serving leader');
-  return { clock, cluster, leader: cluster.leader as ClusterMember<Counter> };
+  return { clock, cluster, leader: cluster.leader as ClusterMember<CommandCounter> };
 }
 
 describe('a follower that is down for 50,000 proposals', () => {

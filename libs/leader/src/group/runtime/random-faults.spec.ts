@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import { GroupIdentity } from '../../wire/group-id/group-identity.js';
-import type { CommittedEntry, StateMachine } from '../replicated-log/state-machine.js';
 import { InMemoryCluster } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
+import { Notes } from '../../../test/state-machines/notes.js';
 
 /** A seeded pseudorandom number generator (Lehmer's), which is good enough to choose among faults. */
 class Dice {
@@ -21,22 +21,6 @@ class Dice {
   }
 }
 
-class Ledger implements StateMachine<string, number> {
-  entries: string[] = [];
-
-  apply({ command }: CommittedEntry<string>): number {
-    return this.entries.push(command);
-  }
-
-  snapshot(): unknown {
-    return this.entries;
-  }
-
-  restore(snapshot: unknown): void {
-    this.entries = [...(snapshot as string[])];
-  }
-}
-
 /** The outcomes that were reported for the proposals with one idempotency key, over all attempts. */
 interface Reported {
   acknowledged?: number;
@@ -50,7 +34,7 @@ class Run {
   /** The group id that each member has stored in its data directory. */
   readonly groupIds = new Map<string, string>();
   readonly otherGroups: object[] = [];
-  readonly cluster: InMemoryCluster<Ledger>;
+  readonly cluster: InMemoryCluster<Notes>;
   private readonly upgraded = new Set<string>();
   /** The member whose disk fails to store the group's id. */
   private forgetful: string | undefined = 'r1';
@@ -59,7 +43,7 @@ class Run {
   constructor(seed: number) {
     this.dice = new Dice(seed);
     this.cluster = new InMemoryCluster({
-      stateMachine: () => new Ledger(),
+      stateMachine: () => new Notes(),
       clock: this.clock,
       syncMs: 1 + this.dice.below(4),
       limits: { snapshotEveryEntries: 10 + this.dice.below(30) },
@@ -188,7 +172,7 @@ describe('a group under random crashes, partitions and leadership transfers', ()
 
       await run.play(250);
 
-      const [ledger, ...others] = run.cluster.members.map(({ stateMachine }) => stateMachine.entries) as [
+      const [ledger, ...others] = run.cluster.members.map(({ stateMachine }) => stateMachine.notes) as [
         string[],
         ...string[][],
       ];

@@ -10,27 +10,10 @@ import { LeaderHealthIndicator } from '../monitoring/leader-health.js';
 import { LeaderModule } from '../leader.module.js';
 import { FaultyFileOps } from '../../log-store/testing/faulty-file-ops.js';
 import type { ReplicatedLog } from '../../group/replicated-log/replicated-log.js';
-import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
 import { electionToken, replicatedLogToken } from '../tokens.js';
 import { LeaderGroups } from './leader-groups.js';
 import { until } from '../../../test/until.js';
-
-@ReplicatedStateMachine('counter')
-class Counter {
-  total = 0;
-
-  apply(): number {
-    return ++this.total;
-  }
-
-  snapshot(): number {
-    return this.total;
-  }
-
-  restore(total: unknown): void {
-    this.total = total as number;
-  }
-}
+import { CommandCounter } from '../../../test/state-machines/counters.js';
 
 let folder: string;
 let app: INestApplicationContext | undefined;
@@ -72,7 +55,7 @@ describe('an application whose disk fills up', () => {
           ],
         }),
       ],
-      providers: [Counter],
+      providers: [CommandCounter],
     })
     class FullModule {}
 

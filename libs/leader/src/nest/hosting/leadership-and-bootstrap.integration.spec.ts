@@ -13,26 +13,11 @@ import { OnDeposed, OnElected } from '../decorators/leadership-hooks.decorator.j
 import type { ProcessOptions } from '../leader-module-options.js';
 import { LeaderModule } from '../leader.module.js';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
-import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
 import { LeaderInterval } from '../schedule/leader-interval.decorator.js';
 import { InMemoryNetwork } from '../../testing/in-memory-network.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { electionToken } from '../tokens.js';
-
-@ReplicatedStateMachine('counter')
-class Counter {
-  apply(): void {
-    /* nothing is counted here */
-  }
-
-  snapshot(): null {
-    return null;
-  }
-
-  restore(): void {
-    /* nothing was counted */
-  }
-}
+import { CommandCounter } from '../../../test/state-machines/counters.js';
 
 let bootstrap: PromiseWithResolvers;
 const events: string[] = [];
@@ -117,7 +102,7 @@ async function newApplication(clock: ManualClock, options: ProcessOptions = {}):
         ],
       }),
     ],
-    providers: [Counter, Connections, SlowService],
+    providers: [CommandCounter, Connections, SlowService],
   })
   class SlowModule {}
 

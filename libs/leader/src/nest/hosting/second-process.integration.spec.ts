@@ -10,24 +10,9 @@ import { MemberInUseError } from '../../primitives/errors/leader-errors.js';
 import type { MemberOptions } from '../../primitives/member.js';
 import { FolderOfOtherMemberError } from '../../log-store/errors.js';
 import { LeaderModule } from '../leader.module.js';
-import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
 import { encodeEnvelope } from '../../wire/transport/message-codec.js';
 import { freePort } from '../../testing/free-port.js';
-
-@ReplicatedStateMachine('counter')
-class Counter {
-  apply(): void {
-    /* nothing is counted here */
-  }
-
-  snapshot(): null {
-    return null;
-  }
-
-  restore(): void {
-    /* nothing was counted */
-  }
-}
+import { CommandCounter } from '../../../test/state-machines/counters.js';
 
 let folder: string;
 const apps: INestApplication[] = [];
@@ -63,7 +48,7 @@ async function processOf(
         groups: [{ name: 'counter', nodeId, members, dataDir, auth: 'none', firstStart: 'assumeNew' }],
       }),
     ],
-    providers: [Counter],
+    providers: [CommandCounter],
   })
   class CounterModule {}
 

@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import type { Envelope } from '@quorumkit/raft';
 import { raft } from '../../group/options/raft-engine.js';
-import type { CommittedEntry, StateMachine } from '../../group/replicated-log/state-machine.js';
 import type { PeerTransport } from '../../wire/transport/peer-transport.js';
 import { HostedGroup } from './hosted-group.js';
 import { freePort } from '../../testing/free-port.js';
 import { until } from '../../../test/until.js';
+import { Notes } from '../../../test/state-machines/notes.js';
 
 const waitMsMax = 60_000;
 
@@ -23,22 +23,6 @@ const cleanUps: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
   for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
 });
-
-class Notes implements StateMachine<string, number> {
-  notes: string[] = [];
-
-  apply({ command }: CommittedEntry<string>): number {
-    return this.notes.push(command);
-  }
-
-  snapshot(): unknown {
-    return this.notes;
-  }
-
-  restore(snapshot: unknown): void {
-    this.notes = [...(snapshot as string[])];
-  }
-}
 
 /** A proxy that gives a member a fixed address, regardless of its process's port. A test can break its connections. */
 class MemberProxy {

@@ -6,26 +6,11 @@ import type { LogIndex, ReplicaId, Term } from '@quorumkit/raft';
 import { LeaderModule } from '../leader.module.js';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import type { ReplicatedLog } from '../../group/replicated-log/replicated-log.js';
-import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
 import { InMemoryNetwork } from '../../testing/in-memory-network.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { electionToken, replicatedLogToken } from '../tokens.js';
 import { LeaderHealthIndicator } from './leader-health.js';
-
-@ReplicatedStateMachine('counter')
-class Counter {
-  apply(): void {
-    /* nothing is counted here */
-  }
-
-  snapshot(): null {
-    return null;
-  }
-
-  restore(): void {
-    /* nothing was counted */
-  }
-}
+import { CommandCounter } from '../../../test/state-machines/counters.js';
 
 let app: INestApplicationContext | undefined;
 
@@ -62,7 +47,7 @@ async function startAlone(
         ],
       }),
     ],
-    providers: [Counter],
+    providers: [CommandCounter],
   })
   class LonelyModule {}
 
