@@ -1,10 +1,11 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { InvalidOptionsError } from '../primitives/errors/leader-errors.js';
 import type { MemberOptions } from '../primitives/member.js';
 import { ManualClock } from '../testing/manual-clock.js';
 import { LeaderDirectory } from './leader-directory.js';
 import type { MemberCalls } from '../wire/calls/member-calls.js';
 import { type MemberReply, parseMemberStatus } from '../wire/calls/member-status.js';
+import { afterTest } from '../../test/after-test.js';
 
 interface Instance {
   readonly role: 'leader' | 'follower';
@@ -52,17 +53,12 @@ class Instances implements MemberCalls {
   }
 }
 
-const running: LeaderDirectory[] = [];
-afterEach(async () => {
-  for (const directory of running.splice(0)) await directory.close();
-});
-
 function setUp(instances: Readonly<Record<string, Instance>>) {
   const clock = new ManualClock(1000);
   const calls = new Instances();
   for (const [name, instance] of Object.entries(instances)) calls.all.set(name, instance);
   const directory = new LeaderDirectory({ group: 'jobs', addresses: [`${service}/`], auth: 'none' }, { clock, calls });
-  running.push(directory);
+  afterTest(() => directory.close());
   directory.start();
   const leads = (id: string): Promise<void> => clock.until(() => directory.current()?.id === id, `${id} to be found`);
   return { clock, calls, directory, leads };

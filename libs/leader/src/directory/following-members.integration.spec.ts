@@ -1,7 +1,5 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { type INestApplication, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
@@ -14,11 +12,7 @@ import { LeaderDirectory } from './leader-directory.js';
 import { freePort } from '../testing/free-port.js';
 import { until } from '../../test/until.js';
 import { Counter } from '../../test/state-machines/counters.js';
-
-const closing: (() => Promise<unknown>)[] = [];
-afterEach(async () => {
-  for (const close of closing.splice(0).reverse()) await close();
-});
+import { afterTest, temporaryFolder } from '../../test/after-test.js';
 
 async function addressesOf(ids: readonly string[]): Promise<MemberOptions[]> {
   return Promise.all(
@@ -65,7 +59,7 @@ async function start(
     new FastifyAdapter({ forceCloseConnections: true }),
     { logger: false, rawBody: true },
   );
-  closing.push(() => app.close());
+  afterTest(() => app.close());
   await app.listen(Number(new URL(self.url).port), '127.0.0.1');
   return app;
 }
@@ -75,8 +69,7 @@ const statusOf = async (url: string): Promise<ReplicaStatus> =>
 
 describe('LeaderDirectory over HTTP, when the members of its group change,', () => {
   it('reaches a group in which the only member that it was configured with has been replaced by three others', async () => {
-    const dataDir = await mkdtemp(join(tmpdir(), 'following-members-'));
-    closing.push(() => rm(dataDir, { recursive: true }));
+    const dataDir = await temporaryFolder('following-members-');
     const [first, ...newcomers] = (await addressesOf(['n1', 'n2', 'n3', 'n4'])) as [MemberOptions, ...MemberOptions[]];
     const apps = new Map([[first.id, await start(first, [first], dataDir)]]);
     const directory = new LeaderDirectory({
@@ -85,7 +78,7 @@ describe('LeaderDirectory over HTTP, when the members of its group change,', () 
       auth: 'none',
       heartbeatIntervalMs: 100,
     });
-    closing.push(() => directory.close());
+    afterTest(() => directory.close());
     directory.start();
     // Like any client, send the change to the leader that the directory reports.
     const change = async (body: object): Promise<void> => {

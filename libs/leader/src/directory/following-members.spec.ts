@@ -1,17 +1,13 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import type { DirectoryEvent, Leader } from './directory-options.js';
 import { LeaderDirectory } from './leader-directory.js';
 import { ChangingGroup } from '../../test/directory/changing-group.js';
 import { ClusterCalls } from '../../test/directory/cluster-calls.js';
-
-const running: { close(): Promise<void> }[] = [];
-afterEach(async () => {
-  for (const part of running.splice(0)) await part.close();
-});
+import { afterTest } from '../../test/after-test.js';
 
 async function withGroup(): Promise<ChangingGroup> {
   const group = await ChangingGroup.start();
-  running.push({ close: () => group.cluster.stop() });
+  afterTest(() => group.cluster.stop());
   return group;
 }
 
@@ -25,7 +21,7 @@ function directoryOf({ clock, cluster }: ChangingGroup, ids = ['r1', 'r2', 'r3']
     { group: 'test', members, auth: 'none', heartbeatIntervalMs, trace },
     { clock, calls, random: () => 0.5 },
   );
-  running.push(directory);
+  afterTest(() => directory.close());
   directory.start();
   return { directory, calls, events };
 }

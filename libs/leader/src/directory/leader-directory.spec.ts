@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import {
   BackpressureError,
   IndeterminateError,
@@ -10,11 +10,8 @@ import { ManualClock } from '../testing/manual-clock.js';
 import type { DirectoryEvent, Leader, LeaderDirectoryOptions } from './directory-options.js';
 import { LeaderDirectory } from './leader-directory.js';
 import { ClusterCalls } from '../../test/directory/cluster-calls.js';
-
-const running: { close(): Promise<void> }[] = [];
-afterEach(async () => {
-  for (const part of running.splice(0)) await part.close();
-});
+import { outcome } from '../../test/manual-cluster.js';
+import { afterTest } from '../../test/after-test.js';
 
 const idle = { apply: () => 1, snapshot: () => 0, restore: () => undefined };
 
@@ -33,7 +30,8 @@ async function setUp(options: Partial<LeaderDirectoryOptions> = {}) {
     },
     { clock, calls, random: () => 0.5 },
   );
-  running.push(directory, { close: () => cluster.stop() });
+  afterTest(() => cluster.stop());
+  afterTest(() => directory.close());
   return { clock, cluster, calls, directory, events };
 }
 
@@ -44,14 +42,6 @@ async function withLeader(options: Partial<LeaderDirectoryOptions> = {}) {
   parts.directory.start();
   await parts.clock.until(() => parts.directory.current() !== undefined, 'a leader to be adopted');
   return { ...parts, leader: parts.directory.current() as Leader };
-}
-
-async function outcome<T>(clock: ManualClock, promise: Promise<T>): Promise<T> {
-  let settled = false;
-  const done = (): void => void (settled = true);
-  promise.then(done, done);
-  await clock.until(() => settled, 'the promise to settle');
-  return promise;
 }
 
 describe('LeaderDirectory', () => {

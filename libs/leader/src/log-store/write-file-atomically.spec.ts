@@ -1,16 +1,14 @@
-import { mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { writeFileAtomically } from './write-file-atomically.js';
+import { temporaryFolder } from '../../test/after-test.js';
 
 let folder: string;
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'projection-'));
+  folder = await temporaryFolder('projection-');
 });
-
-afterEach(() => rm(folder, { recursive: true }));
 
 describe('writeFileAtomically', () => {
   it('replaces the content and leaves nothing else behind', async () => {

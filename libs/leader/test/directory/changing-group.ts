@@ -1,6 +1,7 @@
 import { MembershipRefusedError } from '../../src/primitives/errors/leader-errors.js';
 import { type ClusterMember, InMemoryCluster } from '../../src/testing/in-memory-cluster.js';
 import { ManualClock } from '../../src/testing/manual-clock.js';
+import { leaderOf, outcome } from '../manual-cluster.js';
 
 const idle = { apply: () => 1, snapshot: () => 0, restore: () => undefined };
 const passing: readonly unknown[] = ['notCaughtUp', 'changePending', 'notCommittedInTerm', 'noQuorum'];
@@ -20,17 +21,12 @@ export class ChangingGroup {
   }
 
   /** Advances the clock until the promise settles. */
-  async done<T>(promise: Promise<T>): Promise<T> {
-    let settled = false;
-    const note = (): void => void (settled = true);
-    promise.then(note, note);
-    await this.clock.until(() => settled, 'the promise to settle');
-    return promise;
+  done<T>(promise: Promise<T>): Promise<T> {
+    return outcome(this.clock, promise);
   }
 
-  async leader(): Promise<ClusterMember<Idle>> {
-    await this.clock.until(() => this.cluster.leader !== undefined, 'a serving leader');
-    return this.cluster.leader as ClusterMember<Idle>;
+  leader(): Promise<ClusterMember<Idle>> {
+    return leaderOf(this.clock, this.cluster);
   }
 
   /** Requests a membership change from the current leader, and retries until the group is ready to accept it. */

@@ -1,35 +1,19 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { MembershipRefusedError, NotLeaderError } from '../../primitives/errors/leader-errors.js';
 import { Notes } from '../../../test/state-machines/notes.js';
 import { type ClusterMember, InMemoryCluster, type InMemoryClusterOptions } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
+import { leaderOf, outcome, stopAfterTest } from '../../../test/manual-cluster.js';
 
 type Member = ClusterMember<Notes>;
-const running: InMemoryCluster<Notes>[] = [];
-
-afterEach(async () => {
-  for (const cluster of running.splice(0)) {
-    await cluster.stop();
-    expect(cluster.fatalErrors).toEqual([]);
-  }
-});
 
 async function setUp(options: Partial<InMemoryClusterOptions<Notes>> = {}) {
   const clock = new ManualClock(1000);
   const cluster = new InMemoryCluster<Notes>({ stateMachine: () => new Notes(), ...options, clock });
-  running.push(cluster);
+  stopAfterTest(cluster);
   await cluster.start();
-  const leader = async (): Promise<Member> => {
-    await clock.until(() => cluster.leader !== undefined, 'a serving leader');
-    return cluster.leader as Member;
-  };
-  const done = async <T>(promise: Promise<T>): Promise<T> => {
-    let settled = false;
-    const note = (): void => void (settled = true);
-    promise.then(note, note);
-    await clock.until(() => settled, 'the promise to settle');
-    return promise;
-  };
+  const leader = (): Promise<Member> => leaderOf(clock, cluster);
+  const done = <T>(promise: Promise<T>): Promise<T> => outcome(clock, promise);
   const write = async (note: string): Promise<unknown> => done((await leader()).log.propose(note));
   /** Adds the next member as an operator would: it joins as a learner, catches up, and is promoted to a voter. */
   const grow = async (): Promise<Member> => {

@@ -13,6 +13,7 @@ import {
 } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import type { ReplicaObserver } from './replica-observer.js';
+import { leaderOf, outcome } from '../../../test/manual-cluster.js';
 
 type Cluster = InMemoryCluster<Notes>;
 type Member = ClusterMember<Notes>;
@@ -38,20 +39,6 @@ async function startCluster(
   await leaderOf(clock, cluster);
   await clock.advance(300);
   return cluster;
-}
-
-async function leaderOf(clock: ManualClock, cluster: Cluster): Promise<Member> {
-  await clock.until(() => cluster.leader !== undefined, 'a serving leader');
-  return cluster.leader as Member;
-}
-
-/** Advances the clock until the promise has settled. */
-async function outcome<T>(clock: ManualClock, promise: Promise<T>): Promise<T> {
-  let settled = false;
-  const done = (): void => void (settled = true);
-  promise.then(done, done);
-  await clock.until(() => settled, 'the promise to settle');
-  return promise;
 }
 
 const write = (clock: ManualClock, { log }: Member, note: string): Promise<unknown> =>

@@ -1,19 +1,11 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import type { Membership } from '../membership/membership.js';
 import { InMemoryCluster } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { Notes } from '../../../test/state-machines/notes.js';
+import { stopAfterTest } from '../../../test/manual-cluster.js';
 
 type Fitness = boolean | (() => Promise<boolean>);
-
-const running: InMemoryCluster<Notes>[] = [];
-
-afterEach(async () => {
-  for (const cluster of running.splice(0)) {
-    await cluster.stop();
-    expect(cluster.fatalErrors).toEqual([]);
-  }
-});
 
 /** Priorities increase with the member's number, so r3 leads as long as it is fit. */
 async function setUp({ stableMs = 0 } = {}) {
@@ -41,7 +33,7 @@ async function setUp({ stableMs = 0 } = {}) {
       problem: (what) => void problems.push(`${id}: ${what}`),
     }),
   });
-  running.push(cluster);
+  stopAfterTest(cluster);
   await cluster.start();
   const leaderIs = (id: string): Promise<void> => clock.until(() => cluster.leader?.id === id, `${id} to lead`);
   await leaderIs('r3');

@@ -1,23 +1,16 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { BackpressureError } from '../../primitives/errors/leader-errors.js';
-import { type ClusterMember, InMemoryCluster, type InMemoryClusterOptions } from '../../testing/in-memory-cluster.js';
+import { InMemoryCluster, type InMemoryClusterOptions } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { CommandCounter } from '../../../test/state-machines/counters.js';
-
-let running: { readonly clock: ManualClock; readonly cluster: InMemoryCluster<CommandCounter> } | undefined;
-
-afterEach(async () => {
-  await running?.cluster.stop();
-  expect(running?.cluster.fatalErrors).toEqual([]);
-});
+import { leaderOf, stopAfterTest } from '../../../test/manual-cluster.js';
 
 async function setUp(options: Partial<InMemoryClusterOptions<CommandCounter>>) {
   const clock = new ManualClock(1000);
   const cluster = new InMemoryCluster<CommandCounter>({ stateMachine: () => new CommandCounter(), ...options, clock });
-  running = { clock, cluster };
+  stopAfterTest(cluster);
   await cluster.start();
-  await clock.until(() => cluster.leader !== undefined, 'a serving leader');
-  return { clock, cluster, leader: cluster.leader as ClusterMember<CommandCounter> };
+  return { clock, cluster, leader: await leaderOf(clock, cluster) };
 }
 
 describe('a follower that is down for 50,000 proposals', () => {

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import {
   ApplyError,
   BackpressureError,
@@ -10,6 +10,7 @@ import {
 import type { CommittedEntry, StateMachine } from '../replicated-log/state-machine.js';
 import { type ClusterMember, InMemoryCluster, type InMemoryClusterOptions } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
+import { leaderOf, outcome, stopAfterTest } from '../../../test/manual-cluster.js';
 
 /** A state machine that stores each note, and throws for the note `poison`. */
 class Notebook implements StateMachine<{ note: string }, number> {
@@ -38,37 +39,15 @@ class Notebook implements StateMachine<{ note: string }, number> {
 
 type Cluster = InMemoryCluster<Notebook>;
 type Member = ClusterMember<Notebook>;
-const running: Cluster[] = [];
-
-afterEach(async () => {
-  for (const cluster of running.splice(0)) {
-    await cluster.stop();
-    expect(cluster.fatalErrors).toEqual([]);
-  }
-});
 
 async function setUp(
   options: Partial<InMemoryClusterOptions<Notebook>> = {},
 ): Promise<{ clock: ManualClock; cluster: Cluster; leader: Member }> {
   const clock = (options.clock as ManualClock | undefined) ?? new ManualClock(1000);
   const cluster = new InMemoryCluster<Notebook>({ stateMachine: () => new Notebook(), ...options, clock });
-  running.push(cluster);
+  stopAfterTest(cluster);
   await cluster.start();
   return { clock, cluster, leader: await leaderOf(clock, cluster) };
-}
-
-async function leaderOf(clock: ManualClock, cluster: Cluster): Promise<Member> {
-  await clock.until(() => cluster.leader !== undefined, 'a serving leader');
-  return cluster.leader as Member;
-}
-
-/** Advances the clock until the promise has settled. */
-async function outcome<T>(clock: ManualClock, promise: Promise<T>): Promise<T> {
-  let settled = false;
-  const done = (): void => void (settled = true);
-  promise.then(done, done);
-  await clock.until(() => settled, 'the promise to settle');
-  return promise;
 }
 
 const write = (clock: ManualClock, { log }: Member, note: string, key?: string): Promise<unknown> =>

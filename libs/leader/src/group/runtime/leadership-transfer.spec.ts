@@ -1,17 +1,10 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import type { StateMachine } from '../replicated-log/state-machine.js';
 import { InMemoryCluster } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
+import { stopAfterTest } from '../../../test/manual-cluster.js';
 
 const stableMs = 2000;
-const running: InMemoryCluster<StateMachine>[] = [];
-
-afterEach(async () => {
-  for (const cluster of running.splice(0)) {
-    await cluster.stop();
-    expect(cluster.fatalErrors).toEqual([]);
-  }
-});
 
 /** r2 has just begun to serve as leader, and r3 has the higher priority. Each hook of r2 takes `hookMs`. */
 async function setUp({ hookMs = 0 } = {}) {
@@ -32,7 +25,7 @@ async function setUp({ hookMs = 0 } = {}) {
       },
     }),
   });
-  running.push(cluster);
+  stopAfterTest(cluster);
   await cluster.start();
   await clock.until(() => cluster.leader?.id === 'r3', 'r3 to lead');
   const transferred = cluster.member('r3').election.transferLeadership('r2');

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import type { ReplicaId, Term } from '@quorumkit/raft';
 import { FileLogStore } from '../../log-store/file-log-store.js';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
@@ -8,15 +8,7 @@ import { Notes } from '../../../test/state-machines/notes.js';
 import { type ClusterMember, InMemoryCluster, type MemberStorage } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { type PeerHistory, decideFirstStart, isEmptyStore, prepareEmptyStore } from './first-start.js';
-
-const running: InMemoryCluster<Notes>[] = [];
-
-afterEach(async () => {
-  for (const cluster of running.splice(0)) {
-    await cluster.stop();
-    expect(cluster.fatalErrors).toEqual([]);
-  }
-});
+import { leaderOf, stopAfterTest } from '../../../test/manual-cluster.js';
 
 function setUp(storage?: (id: string) => MemberStorage) {
   const clock = new ManualClock(1000);
@@ -38,11 +30,8 @@ function setUp(storage?: (id: string) => MemberStorage) {
       storeLost: () => void lost.push(id),
     }),
   });
-  running.push(cluster);
-  const leader = async (): Promise<ClusterMember<Notes>> => {
-    await clock.until(() => cluster.leader !== undefined, 'a serving leader');
-    return cluster.leader as ClusterMember<Notes>;
-  };
+  stopAfterTest(cluster);
+  const leader = (): Promise<ClusterMember<Notes>> => leaderOf(clock, cluster);
   const write = async (note: string): Promise<void> => {
     let written = false;
     void (await leader()).log.propose(note).then(() => (written = true));

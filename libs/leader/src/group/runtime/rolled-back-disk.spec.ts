@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { Registry } from 'prom-client';
 import type { TraceEvent } from '@quorumkit/raft';
 import type { HostedGroup } from '../../nest/hosting/hosted-group.js';
@@ -9,6 +9,7 @@ import { LeaderMetrics } from '../../nest/monitoring/leader-metrics.js';
 import { Notes } from '../../../test/state-machines/notes.js';
 import { InMemoryCluster, type MemberStorage } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
+import { afterTest } from '../../../test/after-test.js';
 
 /** In-memory storage that a test can back up and later restore, as an administrator would do with a disk. */
 class BackedUpStorage implements MemberStorage {
@@ -37,10 +38,6 @@ class BackedUpStorage implements MemberStorage {
   }
 }
 
-let running: InMemoryCluster<Notes> | undefined;
-
-afterEach(() => running?.stop());
-
 /** Sets up a group with four committed notes. One follower is down, and has a backup that contains only two. */
 async function withBackup() {
   const clock = new ManualClock(1000);
@@ -56,7 +53,7 @@ async function withBackup() {
     },
     observer: (id) => ({ trace: (event) => void traces.push({ ...event, by: id }) }),
   });
-  running = cluster;
+  afterTest(() => cluster.stop());
   await cluster.start();
   await clock.until(() => cluster.leader !== undefined, 'a serving leader');
   const leader = cluster.leader?.id;

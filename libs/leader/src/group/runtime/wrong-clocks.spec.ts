@@ -1,7 +1,8 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import type { CommittedEntry, StateMachine } from '../replicated-log/state-machine.js';
 import { type ClusterMember, InMemoryCluster } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
+import { leaderOf, outcome, stopAfterTest } from '../../../test/manual-cluster.js';
 
 const hour = 3_600_000;
 
@@ -26,37 +27,18 @@ type Cluster = InMemoryCluster<Counter>;
 type Member = ClusterMember<Counter>;
 let cluster: Cluster;
 
-afterEach(async () => {
-  await cluster.stop();
-  expect(cluster.fatalErrors).toEqual([]);
-});
-
 async function setUp(
   options: { readonly snapshotEveryEntries?: number } = {},
 ): Promise<{ readonly clock: ManualClock; readonly leader: Member }> {
   const clock = new ManualClock(1000);
   cluster = new InMemoryCluster({ stateMachine: () => new Counter(), clock, limits: options });
+  stopAfterTest(cluster);
   await cluster.start();
-  return { clock, leader: await leaderOf(clock) };
+  return { clock, leader: await leaderOf(clock, cluster) };
 }
 
-async function leaderOf(clock: ManualClock): Promise<Member> {
-  await clock.until(() => cluster.leader !== undefined, 'a serving leader');
-  return cluster.leader as Member;
-}
-
-async function write(
-  clock: ManualClock,
-  leader: Member,
-  key: string,
-): Promise<{ readonly replayed: boolean; readonly result: unknown }> {
-  let settled = false;
-  const proposal = leader.log.propose(1, { key });
-  const done = (): void => void (settled = true);
-  proposal.then(done, done);
-  await clock.until(() => settled, 'an outcome');
-  return proposal;
-}
+const write = (clock: ManualClock, { log }: Member, key: string): ReturnType<Member['log']['propose']> =>
+  outcome(clock, log.propose(1, { key }));
 
 describe('a wrong wall clock', () => {
   it('that is off by 25 hours does not make a retry with the same idempotency key apply twice, under any leader', async () => {
@@ -67,7 +49,7 @@ describe('a wrong wall clock', () => {
     await write(clock, leader, 'other');
     const retried = await write(clock, leader, 'k');
     await cluster.crash(leader.id);
-    const next = await leaderOf(clock);
+    const next = await leaderOf(clock, cluster);
     await write(clock, next, 'another');
     const retriedThere = await write(clock, next, 'k');
 

@@ -1,11 +1,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readdir } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { temporaryFolder } from '../../../test/after-test.js';
 
 const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 /** The test waits only for output lines, never for a fixed time. On a loaded machine, they may take long to arrive. */
@@ -14,10 +13,8 @@ const timeoutMs = 600_000;
 let folder: string;
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'diary-'));
+  folder = await temporaryFolder('diary-');
 });
-
-afterEach(() => rm(folder, { recursive: true }));
 
 /** Runs the process until it has acknowledged the given number of notes, kills it, and returns what it printed. */
 async function writeUntilKilled(notes: number): Promise<{ readonly found: string; readonly acknowledged: number }> {

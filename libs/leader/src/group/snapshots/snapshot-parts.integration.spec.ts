@@ -1,7 +1,6 @@
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { type INestApplication, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
@@ -17,6 +16,7 @@ import { partNameOf } from '../../log-store/part-name.js';
 import { Diary, notesPerPage } from '../../../test/state-machines/diary.js';
 import { freePort } from '../../testing/free-port.js';
 import { until } from '../../../test/until.js';
+import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 
 const waitMsMax = 60_000;
 
@@ -24,11 +24,6 @@ const waitMsMax = 60_000;
 jest.setTimeout(150_000);
 
 const snapshotEveryEntries = 100;
-const cleanUps: (() => Promise<unknown>)[] = [];
-
-afterEach(async () => {
-  for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
-});
 
 class Member {
   /** The names of the parts that other members have fetched from this one. */
@@ -92,7 +87,7 @@ class Member {
       if (name !== null) this.sent.push(name);
     });
     this.app = await NestFactory.create(DiaryModule, adapter, { logger: false, rawBody: true, abortOnError: false });
-    cleanUps.push(() => this.stop());
+    afterTest(() => this.stop());
     await this.app.listen(Number(new URL(this.self.url).port), '127.0.0.1');
   }
 
@@ -119,8 +114,7 @@ class Member {
 }
 
 async function membersOf(count: number, options?: Partial<GroupOptions>): Promise<Member[]> {
-  const folder = await mkdtemp(join(tmpdir(), 'snapshot-parts-'));
-  cleanUps.push(() => rm(folder, { recursive: true }));
+  const folder = await temporaryFolder('snapshot-parts-');
   const members: MemberOptions[] = [];
   for (let place = 1; place <= count; place++) members.push({ id: `n${place}`, url: await freeUrl(), priority: place });
   return members.map((self) => new Member(self, members, join(folder, self.id), options));

@@ -1,12 +1,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { FileLogStore } from '../../log-store/file-log-store.js';
+import { temporaryFolder } from '../../../test/after-test.js';
 
 const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 /**
@@ -18,11 +16,7 @@ const timeoutMs = 120_000;
 let folder: string;
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'failing-disk-'));
-});
-
-afterEach(async () => {
-  await rm(folder, { recursive: true });
+  folder = await temporaryFolder('failing-disk-');
 });
 
 async function run(

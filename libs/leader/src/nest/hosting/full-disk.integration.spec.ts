@@ -1,8 +1,5 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { type INestApplicationContext, Module } from '@nestjs/common';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Registry } from 'prom-client';
 import type { Election } from '../../group/election/election.js';
@@ -14,17 +11,12 @@ import { electionToken, replicatedLogToken } from '../tokens.js';
 import { LeaderGroups } from './leader-groups.js';
 import { until } from '../../../test/until.js';
 import { CommandCounter } from '../../../test/state-machines/counters.js';
+import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 
 let folder: string;
-let app: INestApplicationContext | undefined;
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'full-disk-'));
-});
-
-afterEach(async () => {
-  await app?.close();
-  await rm(folder, { recursive: true });
+  folder = await temporaryFolder('full-disk-');
 });
 
 describe('an application whose disk fills up', () => {
@@ -59,15 +51,15 @@ describe('an application whose disk fills up', () => {
     })
     class FullModule {}
 
-    const started = await NestFactory.createApplicationContext(FullModule, { logger: false });
-    app = started;
-    const log = started.get<ReplicatedLog<number, number>>(replicatedLogToken('counter'));
-    const election = started.get<Election>(electionToken('counter'));
+    const app = await NestFactory.createApplicationContext(FullModule, { logger: false });
+    afterTest(() => app.close());
+    const log = app.get<ReplicatedLog<number, number>>(replicatedLogToken('counter'));
+    const election = app.get<Election>(electionToken('counter'));
     const report = async (): Promise<unknown> => {
-      const [health] = started.get(LeaderHealthIndicator).check();
+      const [health] = app.get(LeaderHealthIndicator).check();
       const metric = (await registry.getSingleMetricAsString('leader_disk_full')).split('\n').at(-1)?.split(' ').at(-1);
       return {
-        status: started.get(LeaderGroups).find()?.status().storage,
+        status: app.get(LeaderGroups).find()?.status().storage,
         health: health?.storage,
         ready: health?.ready,
         obstacle: health?.obstacle?.kind,

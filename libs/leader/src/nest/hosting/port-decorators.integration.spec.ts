@@ -1,27 +1,19 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { PortDecorators } from '../../group/options/group-options.js';
 import { FaultyFileOps } from '../../log-store/testing/faulty-file-ops.js';
 import { HostedGroup } from './hosted-group.js';
+import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 
 let folder: string;
-let group: HostedGroup | undefined;
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'decorators-'));
-});
-
-afterEach(async () => {
-  await group?.stop();
-  group = undefined;
-  await rm(folder, { recursive: true, force: true });
+  folder = await temporaryFolder('decorators-');
 });
 
 async function start(decorate: PortDecorators): Promise<HostedGroup> {
   const member = { id: 'a', url: 'http://127.0.0.1:1', priority: 1 };
-  group = new HostedGroup({ name: 'g', nodeId: 'a', members: [member], dataDir: folder, auth: 'none', decorate });
+  const group = new HostedGroup({ name: 'g', nodeId: 'a', members: [member], dataDir: folder, auth: 'none', decorate });
+  afterTest(() => group.stop());
   const stateMachine = { apply: () => null, snapshot: () => null, restore: () => undefined };
   await group.start({
     stateMachine,

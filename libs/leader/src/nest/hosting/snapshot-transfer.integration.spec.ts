@@ -1,9 +1,7 @@
-import { mkdtemp, rm } from 'node:fs/promises';
 import { type Server as HttpServer, createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, type Server, type Socket, connect, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import type { Envelope } from '@quorumkit/raft';
 import { raft } from '../../group/options/raft-engine.js';
 import type { PeerTransport } from '../../wire/transport/peer-transport.js';
@@ -11,6 +9,7 @@ import { HostedGroup } from './hosted-group.js';
 import { freePort } from '../../testing/free-port.js';
 import { until } from '../../../test/until.js';
 import { Notes } from '../../../test/state-machines/notes.js';
+import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 
 const waitMsMax = 60_000;
 
@@ -18,11 +17,6 @@ const waitMsMax = 60_000;
 jest.setTimeout(150_000);
 
 const chunkBytes = 4096;
-const cleanUps: (() => Promise<unknown>)[] = [];
-
-afterEach(async () => {
-  for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
-});
 
 /** A proxy that gives a member a fixed address, regardless of its process's port. A test can break its connections. */
 class MemberProxy {
@@ -87,11 +81,10 @@ interface Member {
  * chunks.
  */
 async function setUp() {
-  const folder = await mkdtemp(join(tmpdir(), 'snapshot-transfer-'));
-  cleanUps.push(() => rm(folder, { recursive: true }));
+  const folder = await temporaryFolder('snapshot-transfer-');
   const ids = ['r1', 'r2', 'r3'];
   const proxies = new Map(await Promise.all(ids.map(async (id) => [id, await MemberProxy.open()] as const)));
-  for (const proxy of proxies.values()) cleanUps.push(() => proxy.close());
+  for (const proxy of proxies.values()) afterTest(() => proxy.close());
   const members = ids.map((id, position) => ({ id, url: proxies.get(id)?.url ?? '', priority: 3 - position }));
   /** Called for each chunk that is sent to r3. */
   const watch = { sending: (_offset: number, _snapshotIndex: number): void => undefined };
@@ -133,7 +126,7 @@ async function setUp() {
     group.replica?.allowServing();
     let stopped: Promise<void> | undefined;
     const stop = (): Promise<void> => (stopped ??= stopMember(group, server));
-    cleanUps.push(stop);
+    afterTest(stop);
     return { group, notes, stop };
   };
 

@@ -5,27 +5,24 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import type { HostedCall } from './hosted-stream.js';
 import { StreamCaller } from './stream-caller.js';
 import { StreamHost } from './stream-host.js';
 import { TestAuthority } from '../../engines/testing/certificates.js';
 import { freePort } from '../../testing/free-port.js';
 import { until } from '../../../test/until.js';
+import { afterTest } from '../../../test/after-test.js';
 
 const secret = Buffer.alloc(32, 7);
 const path = '/of/tests';
-const ends: (() => unknown)[] = [];
-afterEach(async () => {
-  for (const end of ends.splice(0).reverse()) await end();
-});
 
 async function listen(server = createServer((_, response) => response.end('an ordinary answer'))) {
   const sockets = new Set<Socket>();
   server.on('connection', (socket: Socket) => sockets.add(socket));
   const port = await freePort();
   await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
-  ends.push(() => {
+  afterTest(() => {
     for (const socket of sockets) socket.destroy();
     return new Promise((resolve) => server.close(resolve));
   });
@@ -42,7 +39,7 @@ function callerOf(baseUrl: string, more = {}) {
   const time = { now: 0 };
   const parties = { purpose: 'tests', caller: 'a', host: 'b' };
   const caller = new StreamCaller({ baseUrl, path, secret, parties, now: () => time.now, ...more });
-  ends.push(() => caller.close());
+  afterTest(() => caller.close());
   return { caller, time };
 }
 
@@ -245,7 +242,7 @@ describe('an HTTP server that accepts stream connections from members', () => {
 
   it('serves an HTTPS request that offers an upgrade to another protocol [needs OpenSSL]', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'streams-'));
-    ends.push(() => rmSync(folder, { recursive: true }));
+    afterTest(() => rmSync(folder, { recursive: true }));
     const authority = new TestAuthority(folder);
     const { certFile, keyFile } = authority.sign('server');
     const server = https.createServer(
@@ -280,7 +277,7 @@ describe('an HTTP server that accepts stream connections from members', () => {
     }
     const { globalAgent } = http;
     http.globalAgent = new ProxyingAgent();
-    ends.push(() => (http.globalAgent = globalAgent));
+    afterTest(() => (http.globalAgent = globalAgent));
 
     expect(await callerOf(baseUrl, { openTimeoutMs: 30_000 }).caller.open()).toBeUndefined();
   });
