@@ -2,7 +2,7 @@ import { describe, expect, it, jest } from '@jest/globals';
 import type { PersistBatch } from '@quorumkit/raft';
 import { batch, run, snapshot } from '../testing/log-store-conformance.js';
 import { StorageFailedError } from './errors.js';
-import { FileLogStore } from './file-log-store.js';
+import type { FileLogStore } from './file-log-store.js';
 import type { FileOps } from './file-ops.js';
 import { FaultyFileOps } from './testing/faulty-file-ops.js';
 import type { Fault, FaultPlan } from './testing/faulty-file-ops.js';
@@ -10,11 +10,11 @@ import { afterBatch, describeState, emptyState, scriptedBatches } from '../../te
 import { seededRandom } from '../../test/log-store/seeded-random.js';
 import { keepNothing, SimulatedDisk } from './testing/simulated-disk.js';
 import type { StoreTrace } from './store-trace.js';
+import { simulatedStore } from '../../test/log-store/simulated-store.js';
 
 // These tests simulate thousands of crashes, which takes seconds on an idle machine and much longer on a busy one.
 jest.setTimeout(120_000);
 
-const folder = '/data';
 /**
  * The number of batches in a test history. It is enough to open the log, rotate and drop segments, and take snapshots,
  * in about a hundred file operations.
@@ -23,15 +23,7 @@ const historyBatches = 28;
 
 function storeOn(disk: SimulatedDisk, files: FileOps = disk, trace?: (event: StoreTrace) => void): FileLogStore {
   // Each segment holds only a few frames, so that a short history rotates, preallocates and drops segments many times.
-  return new FileLogStore({
-    dataDir: folder,
-    segmentBytesMax: 4096,
-    claimBytes: 1024,
-    onFailure: () => undefined,
-    processes: disk.processes,
-    files,
-    ...(trace && { trace }),
-  });
+  return simulatedStore(disk, { segmentBytesMax: 4096, claimBytes: 1024, files, ...(trace && { trace }) });
 }
 
 /**
@@ -190,12 +182,10 @@ describe('FileLogStore, with an I/O fault injected at each file operation of a s
           return faultFor(bytes);
         };
         const files = new FaultyFileOps(disk, plan, { canWriteThrough });
-        const store = new FileLogStore({
-          dataDir: folder,
+        const store = simulatedStore(disk, {
           segmentBytesMax: 4096,
           claimBytes: 1024,
           files,
-          processes: disk.processes,
           pause: () => Promise.resolve(),
           onFailure: (error) => failures.push(error),
         });

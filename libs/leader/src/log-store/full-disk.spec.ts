@@ -2,13 +2,13 @@ import { describe, expect, it, jest } from '@jest/globals';
 import { batch, run, snapshot } from '../testing/log-store-conformance.js';
 import { StorageFailedError } from './errors.js';
 import type { FileLogStoreOptions } from './file-log-store-options.js';
-import { FileLogStore } from './file-log-store.js';
 import type { StoreCondition } from './log-store.js';
 import { FaultyFileOps } from './testing/faulty-file-ops.js';
 import type { FaultPlan, FileOperation } from './testing/faulty-file-ops.js';
 import { afterBatch, describeState, emptyState, scriptedBatches } from '../../test/log-store/scripted-log.js';
 import { seededRandom } from '../../test/log-store/seeded-random.js';
 import { keepNothing, SimulatedDisk } from './testing/simulated-disk.js';
+import { simulatedStore } from '../../test/log-store/simulated-store.js';
 
 // These tests run hundreds of scenarios, which takes seconds on an idle machine and much longer on a busy one.
 jest.setTimeout(120_000);
@@ -23,12 +23,10 @@ async function setUp(options: Partial<FileLogStoreOptions> = {}) {
   const conditions: StoreCondition[] = [];
   const failures: StorageFailedError[] = [];
   const pauses: { readonly ms: number; readonly end: () => void }[] = [];
-  const store = new FileLogStore({
-    dataDir: '/data',
+  const store = simulatedStore(disk, {
     segmentBytesMax: 4096,
     claimBytes: 512,
     files,
-    processes: disk.processes,
     onFailure: (error) => failures.push(error),
     onCondition: (condition) => conditions.push(condition),
     pause: (ms) => new Promise((resolve) => pauses.push({ ms, end: resolve })),
@@ -37,17 +35,13 @@ async function setUp(options: Partial<FileLogStoreOptions> = {}) {
   await store.open();
   const recovered = async (): Promise<string> => {
     disk.crash(keepNothing);
-    return describeState(await storeOn(disk).open());
+    return describeState(await simulatedStore(disk).open());
   };
   const tryAgain = async (): Promise<void> => {
     pauses.at(-1)?.end();
     await turns();
   };
   return { disk, files, store, conditions, failures, pauses, recovered, tryAgain };
-}
-
-function storeOn(disk: SimulatedDisk): FileLogStore {
-  return new FileLogStore({ dataDir: '/data', onFailure: () => undefined, processes: disk.processes, files: disk });
 }
 
 async function turns(): Promise<void> {
@@ -114,12 +108,10 @@ describe('a disk that is full', () => {
         if (attempts === 1 && bytes > 1) return { kind: 'short', bytes: Math.floor(bytes / 2) };
         return { kind: 'fail', code: 'ENOSPC' };
       };
-      const store = new FileLogStore({
-        dataDir: '/data',
+      const store = simulatedStore(disk, {
         segmentBytesMax: 4096,
         claimBytes: 512,
         files,
-        processes: disk.processes,
         pause: () => Promise.resolve(),
         onFailure: (error) => expect(error).toBeUndefined(),
       });
@@ -132,7 +124,7 @@ describe('a disk that is full', () => {
       for (const each of batches.slice(half)) await store.append(each);
       disk.crash(keepNothing);
 
-      const recovered = [await storeOn(middle).open(), await storeOn(disk).open()].map(describeState);
+      const recovered = [await simulatedStore(middle).open(), await simulatedStore(disk).open()].map(describeState);
 
       expect({ at, recovered }).toEqual({ at, recovered: [states[half]!, states.at(-1)!].map(describeState) });
     }
@@ -154,7 +146,7 @@ describe('a disk that is full', () => {
     await turns();
 
     disk.kill();
-    const restarted = storeOn(disk);
+    const restarted = simulatedStore(disk);
 
     expect((await restarted.open()).entries.map(({ index }) => index)).toEqual([1, 2]);
     await restarted.append(batch({ entries: run(3, 3, 2) }));
@@ -218,6 +210,6 @@ describe('a disk that is full', () => {
 
     await rejected;
     expect(failures).toEqual([]);
-    expect((await storeOn(disk).open()).entries).toHaveLength(1);
+    expect((await simulatedStore(disk).open()).entries).toHaveLength(1);
   });
 });

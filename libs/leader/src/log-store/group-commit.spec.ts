@@ -4,6 +4,7 @@ import { FileLogStore } from './file-log-store.js';
 import type { FileLogStoreOptions } from './file-log-store-options.js';
 import { FaultyFileOps } from './testing/faulty-file-ops.js';
 import { SimulatedDisk } from './testing/simulated-disk.js';
+import { simulatedStore } from '../../test/log-store/simulated-store.js';
 
 interface Measured {
   readonly store: FileLogStore;
@@ -20,10 +21,8 @@ async function openStore(options: Partial<FileLogStoreOptions> = {}): Promise<Me
   const disk = new SimulatedDisk({ blockBytes: 4096 });
   const files = new FaultyFileOps(disk);
   const groups: number[] = [];
-  const store = new FileLogStore({
-    dataDir: '/data',
+  const store = simulatedStore(disk, {
     files,
-    processes: disk.processes,
     onFailure: (error) => {
       throw error;
     },
@@ -153,12 +152,7 @@ describe('group commit in FileLogStore', () => {
 
     const names = (await files.list('/data')).filter((name) => name.endsWith('.wal'));
     expect(names).toHaveLength(2);
-    const reopened = new FileLogStore({
-      dataDir: '/data',
-      files,
-      processes: new SimulatedDisk().processes,
-      onFailure: () => undefined,
-    });
+    const reopened = simulatedStore(new SimulatedDisk(), { files });
     expect((await reopened.open()).entries).toHaveLength(201);
   });
 });
@@ -178,12 +172,7 @@ describe('log segments that a snapshot covers', () => {
     expect(before.length).toBeGreaterThan(4);
     expect(after.length).toBeLessThanOrEqual(3);
     expect(after[0]).not.toBe(before[0]);
-    const reopened = new FileLogStore({
-      dataDir: '/data',
-      files,
-      processes: new SimulatedDisk().processes,
-      onFailure: () => undefined,
-    });
+    const reopened = simulatedStore(new SimulatedDisk(), { files });
     const state = await reopened.open();
     expect([state.snapshot?.index, state.entries.length, state.entries[0]?.index]).toEqual([250, 50, 251]);
   });

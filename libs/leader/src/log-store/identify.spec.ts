@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { FileLogStore } from './file-log-store.js';
 import type { OpenFileOptions, WritableFile } from './file-ops.js';
 import { diskError, SimulatedDisk } from './testing/simulated-disk.js';
+import { simulatedStore } from '../../test/log-store/simulated-store.js';
 
 /** Like Windows, this disk does not let a rename replace a file that is open. */
 class ExclusiveDisk extends SimulatedDisk {
@@ -22,24 +22,21 @@ class ExclusiveDisk extends SimulatedDisk {
   }
 }
 
-const storeOn = (disk: ExclusiveDisk) =>
-  new FileLogStore({ dataDir: '/data', files: disk, processes: disk.processes, onFailure: () => undefined });
-
 describe('FileLogStore.identify', () => {
   it('persists the new store id on a file system that cannot replace an open file', async () => {
     const disk = new ExclusiveDisk();
-    const store = storeOn(disk);
+    const store = simulatedStore(disk);
     await store.open();
 
     const storeId = await store.identify();
     await store.close();
 
-    expect(await storeOn(disk).open()).toMatchObject({ storeId });
+    expect(await simulatedStore(disk).open()).toMatchObject({ storeId });
   });
 
   it('rejects if the segment file cannot be replaced, and close() then leaves no file open', async () => {
     const disk = new ExclusiveDisk();
-    const store = storeOn(disk);
+    const store = simulatedStore(disk);
     await store.open();
     disk.failsToRename = true;
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { DurableFences } from '../nest/fencing/durable-fences.js';
 import { IdentityFile } from '../group/identity/identity-file.js';
-import { FileLogStore } from './file-log-store.js';
 import { FaultyFileOps } from './testing/faulty-file-ops.js';
 import { SimulatedDisk } from './testing/simulated-disk.js';
+import { simulatedStore } from '../../test/log-store/simulated-store.js';
 
 describe.each([
   ['belongs to another user', 'EACCES', 'chown -R'],
@@ -14,10 +14,7 @@ describe.each([
   const files = new FaultyFileOps(disk, () => ({ kind: 'fail', code }));
 
   it.each([
-    [
-      'log',
-      () => new FileLogStore({ dataDir: '/data', files, processes: disk.processes, onFailure: () => undefined }).open(),
-    ],
+    ['log', () => simulatedStore(disk, { files }).open()],
     ['fences', () => DurableFences.open('/data', { files })],
     ['identity', () => new IdentityFile(files, '/data', 'main').read('a')],
   ])(
@@ -33,7 +30,7 @@ describe.each([
 it('the error for a data directory that cannot be created advises checking for a read-only mount', async () => {
   const disk = new SimulatedDisk();
   const files = new FaultyFileOps(disk, () => ({ kind: 'fail', code: 'ENOENT' }));
-  const store = new FileLogStore({ dataDir: '/data', files, processes: disk.processes, onFailure: () => undefined });
+  const store = simulatedStore(disk, { files });
 
   await expect(store.open()).rejects.toThrow(/in \/data.*Nothing was changed.*check that its disk is mounted/);
 });

@@ -3,21 +3,19 @@ import { partNameOf } from './part-name.js';
 import type { Parts } from './part-store.js';
 import { batch, run, snapshot } from '../testing/log-store-conformance.js';
 import { StorageFailedError } from './errors.js';
-import { FileLogStore } from './file-log-store.js';
+import type { FileLogStore } from './file-log-store.js';
 import type { FileOps } from './file-ops.js';
 import { FaultyFileOps } from './testing/faulty-file-ops.js';
 import { seededRandom } from '../../test/log-store/seeded-random.js';
 import { keepNothing, SimulatedDisk } from './testing/simulated-disk.js';
+import { simulatedStore } from '../../test/log-store/simulated-store.js';
 
 // These tests run hundreds of scenarios, which takes seconds on an idle machine and much longer on a busy one.
 jest.setTimeout(120_000);
 
 function storeOn(disk: SimulatedDisk, files: FileOps = disk): FileLogStore {
-  return new FileLogStore({
-    dataDir: '/data',
+  return simulatedStore(disk, {
     segmentBytesMax: 4096,
-    onFailure: () => undefined,
-    processes: disk.processes,
     files,
     partsOf: (data) => Buffer.from(data).toString().split(' '),
   });

@@ -2,7 +2,6 @@ import type { DynamicModule, Type } from '@nestjs/common';
 import { ScheduleModule } from '@nestjs/schedule';
 import { Test, type TestingModule } from '@nestjs/testing';
 import type { GroupOptions } from '../../src/group/options/group-options.js';
-import { FileLogStore } from '../../src/log-store/file-log-store.js';
 import { SimulatedDisk } from '../../src/log-store/testing/simulated-disk.js';
 import { InMemoryNetwork } from '../../src/testing/in-memory-network.js';
 import { ManualClock } from '../../src/testing/manual-clock.js';
@@ -11,6 +10,7 @@ import type { JobDecorator, JobMethod } from '../../src/nest/schedule/job-method
 import type { JobSettings } from '../../src/nest/schedule/job-settings.js';
 import { LeaderCron, type LeaderCronOptions } from '../../src/nest/schedule/leader-cron.decorator.js';
 import { LeaderJobs } from '../../src/nest/schedule/leader-jobs.js';
+import { simulatedStore } from '../log-store/simulated-store.js';
 
 export let clock: ManualClock;
 export let app: TestingModule | undefined;
@@ -69,13 +69,7 @@ export async function start(
 ): Promise<void> {
   const groups = names.map((name) => ({
     ...{ name, nodeId: 'a', members: [{ id: 'a', url: 'http://a.invalid' }], auth: 'none' as const, clock },
-    logStore: new FileLogStore({
-      dataDir: `/${name}`,
-      groupName: name,
-      files: disk,
-      processes: disk.processes,
-      onFailure: nothing,
-    }),
+    logStore: simulatedStore(disk, { dataDir: `/${name}`, groupName: name }),
     transport: new InMemoryNetwork(clock).transport('a'),
     limits: { snapshotEveryEntries: 2 },
     ...group,

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { NotLeaderError } from '../../primitives/errors/leader-errors.js';
-import { FileLogStore } from '../../log-store/file-log-store.js';
+import type { FileLogStore } from '../../log-store/file-log-store.js';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import { FaultyFileOps } from '../../log-store/testing/faulty-file-ops.js';
 import { keepNothing, SimulatedDisk } from '../../log-store/testing/simulated-disk.js';
@@ -14,6 +14,7 @@ import {
 import { ManualClock } from '../../testing/manual-clock.js';
 import type { ReplicaObserver } from './replica-observer.js';
 import { leaderOf, outcome } from '../../../test/manual-cluster.js';
+import { simulatedStore } from '../../../test/log-store/simulated-store.js';
 
 type Cluster = InMemoryCluster<Notes>;
 type Member = ClusterMember<Notes>;
@@ -55,16 +56,7 @@ class FileStorage implements MemberStorage {
   newStore(onCondition: Parameters<MemberStorage['newStore']>[0]): FileLogStore {
     const pause = (ms: number): Promise<void> =>
       new Promise((resolve) => this.clock.setTimer(this.clock.now() + ms, resolve));
-    return new FileLogStore({
-      dataDir: '/data',
-      segmentBytesMax: 4096,
-      claimBytes: 512,
-      files: this.files,
-      processes: this.disk.processes,
-      onFailure: () => undefined,
-      onCondition,
-      pause,
-    });
+    return simulatedStore(this.disk, { segmentBytesMax: 4096, claimBytes: 512, files: this.files, onCondition, pause });
   }
 
   crash(): void {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ReplicaId, Term } from '@quorumkit/raft';
-import { FileLogStore } from '../../log-store/file-log-store.js';
+import type { FileLogStore } from '../../log-store/file-log-store.js';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import { SimulatedDisk } from '../../log-store/testing/simulated-disk.js';
 import type { GroupMember } from '../../primitives/member.js';
@@ -9,6 +9,7 @@ import { type ClusterMember, InMemoryCluster, type MemberStorage } from '../../t
 import { ManualClock } from '../../testing/manual-clock.js';
 import { type PeerHistory, decideFirstStart, isEmptyStore, prepareEmptyStore } from './first-start.js';
 import { leaderOf, stopAfterTest } from '../../../test/manual-cluster.js';
+import { simulatedStore } from '../../../test/log-store/simulated-store.js';
 
 function setUp(storage?: (id: string) => MemberStorage) {
   const clock = new ManualClock(1000);
@@ -193,13 +194,7 @@ class FileStorage implements MemberStorage {
   readonly disk = new SimulatedDisk();
 
   newStore(): FileLogStore {
-    return new FileLogStore({
-      dataDir: '/data',
-      onDamage: 'setAside',
-      files: this.disk,
-      processes: this.disk.processes,
-      onFailure: () => undefined,
-    });
+    return simulatedStore(this.disk, { onDamage: 'setAside' });
   }
 
   crash(): void {

@@ -3,13 +3,14 @@ import { Registry } from 'prom-client';
 import type { TraceEvent } from '@quorumkit/raft';
 import type { HostedGroup } from '../../nest/hosting/hosted-group.js';
 import { describeTrace } from '../../nest/hosting/trace-line.js';
-import { FileLogStore } from '../../log-store/file-log-store.js';
+import type { FileLogStore } from '../../log-store/file-log-store.js';
 import { SimulatedDisk } from '../../log-store/testing/simulated-disk.js';
 import { LeaderMetrics } from '../../nest/monitoring/leader-metrics.js';
 import { Notes } from '../../../test/state-machines/notes.js';
 import { InMemoryCluster, type MemberStorage } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { afterTest } from '../../../test/after-test.js';
+import { simulatedStore } from '../../../test/log-store/simulated-store.js';
 
 /** In-memory storage that a test can back up and later restore, as an administrator would do with a disk. */
 class BackedUpStorage implements MemberStorage {
@@ -17,12 +18,7 @@ class BackedUpStorage implements MemberStorage {
   private backup = this.disk;
 
   newStore(): FileLogStore {
-    return new FileLogStore({
-      dataDir: '/data',
-      files: this.disk,
-      processes: this.disk.processes,
-      onFailure: () => undefined,
-    });
+    return simulatedStore(this.disk);
   }
 
   crash(): void {

@@ -2,11 +2,12 @@ import { join } from 'node:path';
 import { describe, expect, it, jest } from '@jest/globals';
 import { batch, run, snapshot, vote } from '../../testing/log-store-conformance.js';
 import { StorageDamagedError } from '../errors.js';
-import { FileLogStore } from '../file-log-store.js';
+import type { FileLogStore } from '../file-log-store.js';
 import { readSegmentHeader } from '../format/segment-header.js';
 import type { StoreTrace } from '../store-trace.js';
 import { describeState } from '../../../test/log-store/scripted-log.js';
 import { SimulatedDisk } from '../testing/simulated-disk.js';
+import { simulatedStore } from '../../../test/log-store/simulated-store.js';
 
 // These tests run thousands of scenarios, which takes seconds on an idle machine and much longer on a busy one.
 jest.setTimeout(120_000);
@@ -16,15 +17,7 @@ const second = join('/data/log.00000002.wal');
 const note = join('/data/log.acknowledged');
 
 function storeOn(disk: SimulatedDisk, trace: (event: StoreTrace) => void = () => undefined): FileLogStore {
-  return new FileLogStore({
-    dataDir: '/data',
-    segmentBytesMax: 4096,
-    claimBytes: 64,
-    onFailure: () => undefined,
-    processes: disk.processes,
-    files: disk,
-    trace,
-  });
+  return simulatedStore(disk, { segmentBytesMax: 4096, claimBytes: 64, trace });
 }
 
 async function recovered(disk: SimulatedDisk): Promise<string> {

@@ -3,22 +3,20 @@ import { describe, expect, it } from '@jest/globals';
 import { batch, run, snapshot, vote } from '../../testing/log-store-conformance.js';
 import { StorageDamagedError } from '../errors.js';
 import type { FileLogStoreOptions } from '../file-log-store-options.js';
-import { FileLogStore } from '../file-log-store.js';
+import type { FileLogStore } from '../file-log-store.js';
 import type { FileOps } from '../file-ops.js';
 import type { StoreTrace } from '../store-trace.js';
 import { FaultyFileOps } from '../testing/faulty-file-ops.js';
 import { keepNothing, SimulatedDisk } from '../testing/simulated-disk.js';
+import { simulatedStore } from '../../../test/log-store/simulated-store.js';
 
 const newId = 4711;
 const aside = join('/data/damaged-log-2030-01-02T03-04-05.678Z-4711');
 
 function storeOn(disk: SimulatedDisk, options: Partial<FileLogStoreOptions> = {}, files: FileOps = disk): FileLogStore {
-  return new FileLogStore({
-    dataDir: '/data',
+  return simulatedStore(disk, {
     segmentBytesMax: 4096,
     claimBytes: 64,
-    onFailure: () => undefined,
-    processes: disk.processes,
     files,
     onDamage: 'setAside',
     newStoreId: () => newId,

@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { batch, run } from '../../testing/log-store-conformance.js';
-import { FileLogStore } from '../file-log-store.js';
+import type { FileLogStore } from '../file-log-store.js';
 import { FaultDisk } from './fault-disk.js';
 import { SimulatedDisk } from './simulated-disk.js';
+import { simulatedStore } from '../../../test/log-store/simulated-store.js';
 
 const folder = '/log';
 let disk: SimulatedDisk;
@@ -22,13 +23,7 @@ beforeEach(async () => {
 afterEach(() => store.close().catch(() => undefined));
 
 async function open(): Promise<FileLogStore> {
-  const opened = new FileLogStore({
-    dataDir: folder,
-    claimBytes: 0,
-    files: faults.wrap(disk),
-    processes: disk.processes,
-    onFailure: () => undefined,
-  });
+  const opened = simulatedStore(disk, { dataDir: folder, claimBytes: 0, files: faults.wrap(disk) });
   await opened.open();
   return opened;
 }
@@ -77,7 +72,7 @@ describe('FaultDisk', () => {
     await append(2);
     await store.close();
 
-    store = new FileLogStore({ dataDir: folder, files: disk, processes: disk.processes, onFailure: () => undefined });
+    store = simulatedStore(disk, { dataDir: folder });
     expect((await store.open()).entries).toHaveLength(2);
   });
 
