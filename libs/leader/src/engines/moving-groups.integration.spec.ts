@@ -19,7 +19,7 @@ import { electionToken, replicatedLogToken } from '../nest/tokens.js';
 import { etcd } from './etcd/index.js';
 import { postgres } from './postgres/index.js';
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from './testing/server-process.js';
-import { freePort } from '../testing/free-port.js';
+import { freeUrl } from '../../test/loopback.js';
 
 @ReplicatedStateMachine('toys')
 class Toys {
@@ -76,7 +76,7 @@ async function propose(log: ReplicatedLog<string, number>, name: string, key: st
 }
 
 async function alone(engine?: GroupOptions['engine']): Promise<GroupOptions> {
-  const members = [{ id: 'a', url: `http://127.0.0.1:${await freePort()}`, priority: 1 }];
+  const members = [{ id: 'a', url: await freeUrl(), priority: 1 }];
   const dataDir = mkdtempSync(join(folder, 'member-'));
   return { name: 'toys', nodeId: 'a', members, dataDir, auth: 'none', ...(engine && { engine }) };
 }

@@ -26,8 +26,8 @@ import { ReplicatedStateMachine } from './decorators/replicated-state-machine.de
 import type { CommittedEntry, StateMachine } from '../group/replicated-log/state-machine.js';
 import { LeaderTestingModule } from '../testing/leader-testing.module.js';
 import { InjectElection, InjectReplicatedLog, electionToken, membershipToken, replicatedLogToken } from './tokens.js';
-import { freePort } from '../testing/free-port.js';
 import { until } from '../../test/until.js';
+import { loopbackMembers } from '../../test/loopback.js';
 
 interface Add {
   readonly add: number;
@@ -112,16 +112,6 @@ afterEach(async () => {
   apps.clear();
   await Promise.all(folders.splice(0).map((folder) => rm(folder, { recursive: true })));
 });
-
-async function membersOf(count: number): Promise<MemberOptions[]> {
-  return Promise.all(
-    Array.from({ length: count }, async (_, position) => ({
-      id: `n${position + 1}`,
-      url: `http://127.0.0.1:${await freePort()}`,
-      priority: position + 1,
-    })),
-  );
-}
 
 async function newFolder(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'leader-module-'));
@@ -219,7 +209,7 @@ async function add(nodes: readonly Node[], amount: number, key: string): Promise
 
 describe('three applications with a group', () => {
   it('are led by a member that passes its fit-to-lead check: an unfit leader queries the other members', async () => {
-    const members = await membersOf(3);
+    const members = await loopbackMembers(3);
     const nodes = await startNodes(members, await newFolder());
     const [first, second, third] = nodes as [Node, Node, Node];
     expect(await leaderAmong(nodes)).toBe(third);
@@ -241,7 +231,7 @@ describe('three applications with a group', () => {
   });
 
   it('elect a leader, commit, continue after one application stops, and let it catch up when it returns', async () => {
-    const members = await membersOf(3);
+    const members = await loopbackMembers(3);
     const folder = await newFolder();
     const nodes = await startNodes(members, folder);
 
@@ -261,7 +251,7 @@ describe('three applications with a group', () => {
   }, 60_000);
 
   it('keep their state when all are closed and started again', async () => {
-    const members = await membersOf(3);
+    const members = await loopbackMembers(3);
     const folder = await newFolder();
     let nodes = await startNodes(members, folder);
     for (let count = 1; count <= 20; count++) await add(nodes, 1, `k${count}`);
@@ -274,7 +264,7 @@ describe('three applications with a group', () => {
   }, 60_000);
 
   it('report their status over HTTP, and transfer leadership on request', async () => {
-    const members = await membersOf(3);
+    const members = await loopbackMembers(3);
     const folder = await newFolder();
     const nodes = await startNodes(members, folder);
     const leader = await leaderAmong(nodes);
@@ -335,7 +325,7 @@ describe('members that join, leave and lose their disks, over HTTP', () => {
   };
 
   it('a new replica joins a running group and becomes its leader, and an old replica leaves', async () => {
-    const all = await membersOf(4);
+    const all = await loopbackMembers(4);
     const members = all.slice(0, 3);
     const fourth = all[3] as MemberOptions;
     const folder = await newFolder();
@@ -388,7 +378,7 @@ describe('members that join, leave and lose their disks, over HTTP', () => {
   ])(
     'a replica that %s fetches everything again, and counts towards the quorum again',
     async (_, harm, setAside) => {
-      const members = await membersOf(3);
+      const members = await loopbackMembers(3);
       const folder = await newFolder();
       const nodes = await startNodes(members, folder);
       for (let count = 1; count <= 10; count++) await add(nodes, 1, `k${count}`);
@@ -415,7 +405,7 @@ describe('members that join, leave and lose their disks, over HTTP', () => {
   );
 
   it('a single-member group does not start with a corrupted log, and the error explains what to do', async () => {
-    const members = await membersOf(1);
+    const members = await loopbackMembers(1);
     const folder = await newFolder();
     const node = await startNode(members, 'n1', folder);
     for (let count = 1; count <= 3; count++) await add([node], 1, `k${count}`);
@@ -438,7 +428,7 @@ async function flipBit(data: string): Promise<void> {
 
 describe('a LeaderDirectory over HTTP', () => {
   it('triggers an election at startup, and redirects calls to the next leader when the first one stops', async () => {
-    const members = await membersOf(3);
+    const members = await loopbackMembers(3);
     const folder = await newFolder();
     const nodes = await Promise.all(members.map(({ id }) => startNode(members, id, folder)));
     const directory = new LeaderDirectory({ group: 'counter', members, auth: 'none' });
@@ -474,7 +464,7 @@ describe('the routes of LeaderModule', () => {
   async function startOne(
     auth: CallAuthenticator | 'none' = 'none',
   ): Promise<{ readonly url: string; readonly node: Node }> {
-    const members = await membersOf(1);
+    const members = await loopbackMembers(1);
     const node = await startNode(members, 'n1', await newFolder(), auth);
     await leaderAmong([node]);
     return { url: (members[0] as MemberOptions).url, node };
@@ -573,7 +563,7 @@ describe('the routes of LeaderModule', () => {
   });
 
   it('with @RequireFence still reject the fencing token of an older leader after a restart', async () => {
-    const members = await membersOf(1);
+    const members = await loopbackMembers(1);
     const folder = await newFolder();
     const url = (members[0] as MemberOptions).url;
     const call = async (fence: string): Promise<number> =>

@@ -12,9 +12,9 @@ import type { ReplicatedLog } from '../../src/group/replicated-log/replicated-lo
 import { SystemClock, type Timer } from '../../src/primitives/clock.js';
 import { electionToken, replicatedLogToken } from '../../src/nest/tokens.js';
 import type { PeerTransport } from '../../src/wire/transport/peer-transport.js';
-import { freePort } from '../../src/testing/free-port.js';
 import { until } from '../until.js';
 import { Counter } from '../state-machines/counters.js';
+import { loopbackMembers } from '../loopback.js';
 
 /**
  * The election timeout range exceeds the 30 s for which a test waits in `until`, so no member starts an election unless
@@ -175,9 +175,7 @@ export class NominatedGroup {
 
   static async start(settings: GroupSettings): Promise<NominatedGroup> {
     const dataDir = await mkdtemp(join(tmpdir(), 'nominations-'));
-    const options = await Promise.all(
-      [1, 2, 3].map(async (priority) => ({ id: `n${priority}`, url: await freeUrl(), priority })),
-    );
+    const options = await loopbackMembers(3);
     const silenced = new Set<string>();
     const members = options.map((member) => new NominatedMember(member, options, { ...settings, dataDir, silenced }));
     await Promise.all(members.map((member) => member.start()));
@@ -205,8 +203,4 @@ export class NominatedGroup {
       election.state().leader === leader?.id && election.state().term === term;
     return leader !== undefined && among.every(follow) ? leader : undefined;
   }
-}
-
-async function freeUrl(): Promise<string> {
-  return `http://127.0.0.1:${await freePort()}`;
 }

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { type Clock, SystemClock } from '../../primitives/clock.js';
 import { probeProcess, type ProbeResult } from '../../wire/transport/process-probe.js';
 import { LeaderContact } from './leader-contact.js';
-import { freePort } from '../../testing/free-port.js';
+import { listenOnLoopback } from '../../../test/loopback.js';
 
 const ends: (() => Promise<unknown>)[] = [];
 afterEach(() => Promise.all(ends.splice(0).map((end) => end())));
@@ -13,14 +13,13 @@ async function listen(bootId: string): Promise<{ readonly server: Server; readon
   const status = { id: 'a', term: 1, role: 'leader', leader: null, inOffice: true, bootId, history: 'some' };
   const result = { ...status, lastLogIndex: 1, lastLogTerm: 1, leaderContactAgeMs: 0, configuration: null };
   const server = createServer((_, response) => response.end(JSON.stringify(result)));
-  const port = await freePort();
-  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
+  const url = await listenOnLoopback(server);
   const kill = (): void => {
     server.close();
     server.closeAllConnections();
   };
   ends.push(async () => kill());
-  return { server, url: `http://127.0.0.1:${port}`, kill };
+  return { server, url, kill };
 }
 
 /** Creates a contact whose status requests the test triggers, and records its probe results and reports. */

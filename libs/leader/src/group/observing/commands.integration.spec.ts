@@ -31,8 +31,8 @@ import { ReplicatedStateMachine } from '../../nest/decorators/replicated-state-m
 import type { CommittedEntry } from '../replicated-log/state-machine.js';
 import { LeaderInterval } from '../../nest/schedule/leader-interval.decorator.js';
 import { electionToken, replicatedLogToken } from '../../nest/tokens.js';
-import { freePort } from '../../testing/free-port.js';
 import { until } from '../../../test/until.js';
+import { freeUrl } from '../../../test/loopback.js';
 
 @ReplicatedStateMachine()
 class Counter {
@@ -83,7 +83,7 @@ afterEach(async () => {
 });
 
 async function membersOf(...ids: string[]): Promise<MemberOptions[]> {
-  return Promise.all(ids.map(async (id) => ({ id, url: `http://127.0.0.1:${await freePort()}`, priority: 1 })));
+  return Promise.all(ids.map(async (id) => ({ id, url: await freeUrl(), priority: 1 })));
 }
 
 const silent: LoggerService = { log: () => undefined, warn: () => undefined, error: () => undefined };

@@ -14,9 +14,9 @@ import type { ReplicatedLog } from '../replicated-log/replicated-log.js';
 import { electionToken, replicatedLogToken } from '../../nest/tokens.js';
 import { partNameOf } from '../../log-store/part-name.js';
 import { Diary, notesPerPage } from '../../../test/state-machines/diary.js';
-import { freePort } from '../../testing/free-port.js';
 import { until } from '../../../test/until.js';
 import { afterTest, temporaryFolder } from '../../../test/after-test.js';
+import { loopbackMembers } from '../../../test/loopback.js';
 
 const waitMsMax = 60_000;
 
@@ -115,13 +115,8 @@ class Member {
 
 async function membersOf(count: number, options?: Partial<GroupOptions>): Promise<Member[]> {
   const folder = await temporaryFolder('snapshot-parts-');
-  const members: MemberOptions[] = [];
-  for (let place = 1; place <= count; place++) members.push({ id: `n${place}`, url: await freeUrl(), priority: place });
+  const members = await loopbackMembers(count);
   return members.map((self) => new Member(self, members, join(folder, self.id), options));
-}
-
-async function freeUrl(): Promise<string> {
-  return `http://127.0.0.1:${await freePort()}`;
 }
 
 async function lead(member: Member): Promise<void> {

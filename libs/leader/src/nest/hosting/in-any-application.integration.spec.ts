@@ -33,6 +33,7 @@ import type { CommittedEntry } from '../../group/replicated-log/state-machine.js
 import { InjectReplicatedLog, electionToken } from '../tokens.js';
 import { freePort } from '../../testing/free-port.js';
 import { until } from '../../../test/until.js';
+import { loopbackMembers } from '../../../test/loopback.js';
 
 @ReplicatedStateMachine('counter')
 class Counter {
@@ -98,16 +99,6 @@ interface Place {
   readonly errors?: string[];
 }
 
-async function membersOf(count: number, path = ''): Promise<MemberOptions[]> {
-  return Promise.all(
-    Array.from({ length: count }, async (_, position) => ({
-      id: `n${position + 1}`,
-      url: `http://127.0.0.1:${await freePort()}${path}`,
-      priority: position + 1,
-    })),
-  );
-}
-
 /** Starts the members: the first one on Express, and the others on Fastify. */
 async function start(
   members: readonly MemberOptions[],
@@ -144,7 +135,7 @@ const electionOf = (app: INestApplication): Election => app.get(electionToken('c
 
 async function startAll(place: Place, count: number): Promise<{ members: MemberOptions[]; leads: Election }> {
   folder = await mkdtemp(join(tmpdir(), 'leader-any-'));
-  const members = await membersOf(count, place.path);
+  const members = await loopbackMembers(count, place.path);
   await Promise.all(members.map((member) => start(members, member, place)));
   await until('all to take part', () => apps.every((app) => electionOf(app).state().role !== 'stopped'));
   electionOf(apps.at(-1) as INestApplication).nominate();
@@ -262,7 +253,7 @@ it('a member whose URL leads to an unrelated server is logged as an error, with 
   const stranger = createServer((_, response) => response.writeHead(404).end('<h1>No such  page</h1>.'));
   await new Promise<void>((resolve) => stranger.listen(0, '127.0.0.1', resolve));
   const url = `http://127.0.0.1:${(stranger.address() as AddressInfo).port}`;
-  const [own] = (await membersOf(1)) as [MemberOptions];
+  const [own] = (await loopbackMembers(1)) as [MemberOptions];
   const errors: string[] = [];
 
   await start([own, { id: 'n2', url, priority: 1 }], own, { errors });

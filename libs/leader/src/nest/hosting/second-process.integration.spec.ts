@@ -11,8 +11,8 @@ import type { MemberOptions } from '../../primitives/member.js';
 import { FolderOfOtherMemberError } from '../../log-store/errors.js';
 import { LeaderModule } from '../leader.module.js';
 import { encodeEnvelope } from '../../wire/transport/message-codec.js';
-import { freePort } from '../../testing/free-port.js';
 import { CommandCounter } from '../../../test/state-machines/counters.js';
+import { freeUrl } from '../../../test/loopback.js';
 
 let folder: string;
 const apps: INestApplication[] = [];
@@ -25,10 +25,6 @@ afterEach(async () => {
   await Promise.all(apps.splice(0).map((app) => app.close()));
   await rm(folder, { recursive: true });
 });
-
-async function freeUrl(): Promise<string> {
-  return `http://127.0.0.1:${await freePort()}`;
-}
 
 /** Creates member n1 of the group with its own data directory, without starting it. */
 const processOfN1 = (members: readonly MemberOptions[], dataDir: string, logged: string[]): Promise<INestApplication> =>

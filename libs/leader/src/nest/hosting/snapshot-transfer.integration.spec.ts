@@ -6,10 +6,10 @@ import type { Envelope } from '@quorumkit/raft';
 import { raft } from '../../group/options/raft-engine.js';
 import type { PeerTransport } from '../../wire/transport/peer-transport.js';
 import { HostedGroup } from './hosted-group.js';
-import { freePort } from '../../testing/free-port.js';
 import { until } from '../../../test/until.js';
 import { Notes } from '../../../test/state-machines/notes.js';
 import { afterTest, temporaryFolder } from '../../../test/after-test.js';
+import { listenOnLoopback } from '../../../test/loopback.js';
 
 const waitMsMax = 60_000;
 
@@ -30,8 +30,7 @@ class MemberProxy {
     const server = createServer();
     const proxy = new MemberProxy(server);
     server.on('connection', (socket) => proxy.connect(socket));
-    const port = await freePort();
-    await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
+    await listenOnLoopback(server);
     return proxy;
   }
 
@@ -154,8 +153,7 @@ async function listen(group: HostedGroup): Promise<HttpServer> {
         .catch((error: Error) => response.writeHead(403).end(error.message));
     });
   });
-  const port = await freePort();
-  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
+  await listenOnLoopback(server);
   return server;
 }
 

@@ -35,8 +35,8 @@ import type { MemberOptions } from '../../primitives/member.js';
 import { LeaderModule } from '../leader.module.js';
 import { InjectElection, electionToken } from '../tokens.js';
 import { ForwardToLeader } from './forward-to-leader.decorator.js';
-import { freePort } from '../../testing/free-port.js';
 import { until } from '../../../test/until.js';
+import { freeUrl } from '../../../test/loopback.js';
 
 /** The properties that Express and Fastify requests have in common. */
 interface Seen {
@@ -203,9 +203,7 @@ describe.each(adapters)('a request that a follower on %s forwards to the leader'
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'forwarded-'));
-    const members = await Promise.all(
-      ['a', 'b'].map(async (id) => ({ id, url: `http://127.0.0.1:${await freePort()}`, priority: 1 })),
-    );
+    const members = await Promise.all(['a', 'b'].map(async (id) => ({ id, url: await freeUrl(), priority: 1 })));
     await Promise.all(members.map((member) => start(member, members)));
     const elections = apps.map((app) => app.get<Election>(electionToken()));
     const states = (): ReturnType<Election['state']>[] => elections.map((election) => election.state());

@@ -8,7 +8,7 @@ import type { ElectionState } from '../../group/election/election.js';
 import { forwardToLeader } from './leader-forwarding.js';
 import { MisroutedRequests } from './misrouted-requests.js';
 import type { ForwardingMember } from './route-to-leader.js';
-import { freePort } from '../../testing/free-port.js';
+import { listenOnLoopback } from '../../../test/loopback.js';
 
 const servers: Server[] = [];
 const warnings: string[] = [];
@@ -24,9 +24,7 @@ afterEach(async () => {
 async function listen(handler: RequestListener): Promise<string> {
   const server = createServer(handler);
   servers.push(server);
-  const port = await freePort();
-  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
-  return `http://127.0.0.1:${port}`;
+  return listenOnLoopback(server);
 }
 
 function following(leaderUrl: string | undefined, id = 'a'): BehaviorSubject<ElectionState> {

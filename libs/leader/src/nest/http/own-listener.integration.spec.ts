@@ -12,8 +12,8 @@ import { LeaderModule } from '../leader.module.js';
 import type { SoleGroupOptions } from '../leader-module-options.js';
 import { LeaderInterval } from '../schedule/leader-interval.decorator.js';
 import { electionToken } from '../tokens.js';
-import { freePort } from '../../testing/free-port.js';
 import { until } from '../../../test/until.js';
+import { freeUrl } from '../../../test/loopback.js';
 
 const secret = '0123456789abcdef';
 const runs: string[] = [];
@@ -57,7 +57,7 @@ describe('three applications without an HTTP server of their own', () => {
   const electionOf = (worker: INestApplicationContext): Election => worker.get(electionToken());
 
   beforeAll(async () => {
-    urls = await Promise.all(['a', 'b', 'c'].map(async () => `http://127.0.0.1:${await freePort()}`));
+    urls = await Promise.all(['a', 'b', 'c'].map(() => freeUrl()));
     const members = ['a', 'b', 'c'].map((id, position) => `${id}=${urls[position]}/workers`).join();
     const start = (nodeId: string) => startWorker({ nodeId, members, auth: sharedSecret(secret) });
     workers.push(...(await Promise.all(['a', 'b', 'c'].map(start))));

@@ -27,8 +27,8 @@ import type { GroupSettings } from '../../group/options/group-settings.js';
 import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { LeaderModule } from '../leader.module.js';
 import { electionToken } from '../tokens.js';
-import { freePort } from '../../testing/free-port.js';
 import { until } from '../../../test/until.js';
+import { freeUrl } from '../../../test/loopback.js';
 
 const secret = '0123456789abcdef';
 const apps: INestApplication[] = [];
@@ -94,7 +94,7 @@ function nothing(): void {}
 
 async function groupOf(count: number, auth: CallAuthenticator | 'none', name = 'g'): Promise<readonly GroupSettings[]> {
   const ids = Array.from({ length: count }, (_, position) => `n${position + 1}`);
-  const members = await Promise.all(ids.map(async (id) => ({ id, url: `http://127.0.0.1:${await freePort()}` })));
+  const members = await Promise.all(ids.map(async (id) => ({ id, url: await freeUrl() })));
   return ids.map((nodeId) => ({
     name,
     nodeId,

@@ -11,12 +11,12 @@ import { context, propagation, ROOT_CONTEXT, type TextMapPropagator } from '@ope
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
 import type { GroupSettings } from '../../group/options/group-settings.js';
 import { currentStorableTrace } from '../../primitives/tracing.js';
-import { freePort } from '../../testing/free-port.js';
 import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { OnElected } from '../decorators/leadership-hooks.decorator.js';
 import { parseJobCall } from '../http/requests.js';
 import { memoryEngine } from '../../../test/http/memory-engine.js';
 import { LeaderModule } from '../leader.module.js';
+import { freeUrl } from '../../../test/loopback.js';
 
 const exporter = new InMemorySpanExporter();
 const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] });
@@ -65,9 +65,7 @@ describe('an idle group in an application with OpenTelemetry instrumentation', (
     ['Raft over streams', { auth: sharedSecret('a-secret-for-tests') }, 'connect'],
     ['a log server', { auth: 'none', engine: memoryEngine(() => instrument('query')) }, 'query'],
   ])('creates no spans when it uses %s, and its hooks start their own root traces', async (_, settings, typical) => {
-    const members = await Promise.all(
-      ['a', 'b'].map(async (id) => ({ id, url: `http://127.0.0.1:${await freePort()}` })),
-    );
+    const members = await Promise.all(['a', 'b'].map(async (id) => ({ id, url: await freeUrl() })));
     for (const [name, listener] of Object.entries(channels)) subscribe(name, listener);
 
     for (const { id, url } of members) {

@@ -13,8 +13,8 @@ import { LeaderModule } from '../leader.module.js';
 import { LeaderCron } from '../schedule/leader-cron.decorator.js';
 import { LeaderJob } from '../schedule/leader-job.decorator.js';
 import { LeaderJobs } from '../schedule/leader-jobs.js';
-import { freePort } from '../../testing/free-port.js';
 import { JobMetrics } from './job-metrics.js';
+import { freeUrl } from '../../../test/loopback.js';
 
 @Injectable()
 class Reports {
@@ -32,7 +32,7 @@ let metrics: Registry;
 
 async function start(providers: Type[]): Promise<void> {
   metrics = new Registry();
-  const members = [{ id: 'a', url: `http://127.0.0.1:${await freePort()}` }];
+  const members = [{ id: 'a', url: await freeUrl() }];
   const imports = [LeaderModule.forRoot({ members, dataDir, metrics, auth: 'none' })];
   app = await NestFactory.createApplicationContext(
     { module: class AppModule {}, imports, providers },

@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { HttpMemberCalls } from './member-calls.js';
-import { freePort } from '../../testing/free-port.js';
+import { listenOnLoopback } from '../../../test/loopback.js';
 
 const closing: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
@@ -14,10 +14,9 @@ async function startMember(result: object, statusCode = 200): Promise<string> {
     response.statusCode = statusCode;
     response.end(JSON.stringify(result));
   });
-  const port = await freePort();
-  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
+  const url = await listenOnLoopback(server);
   closing.push(() => new Promise((resolve) => server.close(resolve)));
-  return `http://127.0.0.1:${port}`;
+  return url;
 }
 
 function newCalls(): HttpMemberCalls {

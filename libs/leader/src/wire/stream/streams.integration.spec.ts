@@ -10,9 +10,9 @@ import type { HostedCall } from './hosted-stream.js';
 import { StreamCaller } from './stream-caller.js';
 import { StreamHost } from './stream-host.js';
 import { TestAuthority } from '../../engines/testing/certificates.js';
-import { freePort } from '../../testing/free-port.js';
 import { until } from '../../../test/until.js';
 import { afterTest } from '../../../test/after-test.js';
+import { listenOnLoopback } from '../../../test/loopback.js';
 
 const secret = Buffer.alloc(32, 7);
 const path = '/of/tests';
@@ -20,13 +20,12 @@ const path = '/of/tests';
 async function listen(server = createServer((_, response) => response.end('an ordinary answer'))) {
   const sockets = new Set<Socket>();
   server.on('connection', (socket: Socket) => sockets.add(socket));
-  const port = await freePort();
-  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
+  const url = await listenOnLoopback(server);
   afterTest(() => {
     for (const socket of sockets) socket.destroy();
     return new Promise((resolve) => server.close(resolve));
   });
-  return { server, baseUrl: `http://127.0.0.1:${port}` };
+  return { server, baseUrl: url };
 }
 
 function serveAt(server: Server, serve: (call: HostedCall) => void, more = {}): StreamHost {

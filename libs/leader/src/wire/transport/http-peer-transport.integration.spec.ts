@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { type Server, createServer } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { Envelope, LogIndex, Message, ReplicaId, Term } from '@quorumkit/raft';
 import { PeerIdentities, type OtherGroup } from '../group-id/peer-identities.js';
 import { GroupIdentity } from '../group-id/group-identity.js';
@@ -8,10 +8,10 @@ import { groupHeader } from '../group-id/introduction.js';
 import { SystemClock } from '../../primitives/clock.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { describePeerTransport } from '../../testing/peer-transport-conformance.js';
-import { HttpPeerTransport, WrongPeerError } from './http-peer-transport.js';
+import { HttpPeerTransport, type HttpPeerTransportOptions, WrongPeerError } from './http-peer-transport.js';
 import { decodeEnvelope, encodeEnvelope } from './message-codec.js';
 import { bootHeader, type SecondProcess } from './peer-processes.js';
-import { freePort } from '../../testing/free-port.js';
+import { listenOnLoopback } from '../../../test/loopback.js';
 
 /** Starts a plain HTTP server that passes each request body to the transport, as the Nest controller does. */
 async function listen(
@@ -27,14 +27,20 @@ async function listen(
         .catch((error: Error) => response.writeHead(403).end(error.message));
     });
   });
-  const port = await freePort();
-  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
-  return { server, url: `http://127.0.0.1:${port}` };
+  return { server, url: await listenOnLoopback(server) };
 }
 
 async function stop(server: Server): Promise<void> {
   server.closeAllConnections();
   if (server.listening) await new Promise((resolve) => server.close(resolve));
+}
+
+function transportOf(
+  self: string,
+  options: Pick<HttpPeerTransportOptions, 'members'> & Partial<HttpPeerTransportOptions>,
+): HttpPeerTransport {
+  const clock = new SystemClock();
+  return new HttpPeerTransport({ group: 'g', self, auth: 'none', clock, bootId: `boot of ${self}`, ...options });
 }
 
 async function threeMembers() {
@@ -44,18 +50,7 @@ async function threeMembers() {
     await Promise.all(ids.map(async (id) => [id, await listen(() => transports.get(id))] as const)),
   );
   const members = ids.map((id) => ({ id, url: servers.get(id)?.url ?? '', priority: 1 }));
-  for (const self of ids)
-    transports.set(
-      self,
-      new HttpPeerTransport({
-        group: 'g',
-        self,
-        members,
-        auth: 'none',
-        clock: new SystemClock(),
-        bootId: `boot of ${self}`,
-      }),
-    );
+  for (const self of ids) transports.set(self, transportOf(self, { members }));
   const kill = async (id: string): Promise<void> => {
     await stop(servers.get(id)?.server as Server);
     await transports.get(id)?.close();
@@ -150,21 +145,13 @@ describe('HttpPeerTransport', () => {
       connections.add(request.socket);
       request.on('data', (chunk: Buffer) => requests.push(chunk));
     });
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const url = await listenOnLoopback(server);
     const members = [
       { id: 'a', url: 'http://127.0.0.1:1', priority: 1 },
-      { id: 'b', url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, priority: 1 },
+      { id: 'b', url, priority: 1 },
     ];
     const clock = new ManualClock();
-    const transport = new HttpPeerTransport({
-      group: 'g',
-      self: 'a',
-      members,
-      auth: 'none',
-      clock,
-      bootId: 'boot of a',
-      controlTimeoutMs: 1000,
-    });
+    const transport = transportOf('a', { members, clock, controlTimeoutMs: 1000 });
     const beat = (requestId: number): void =>
       transport.send({
         from: 'a' as ReplicaId,
@@ -190,12 +177,8 @@ describe('HttpPeerTransport', () => {
   it('signs every request for the specific member that receives it', async () => {
     const calls: unknown[] = [];
     const { members, dispose } = await threeMembers();
-    const transport = new HttpPeerTransport({
-      group: 'g',
-      self: 'a',
+    const transport = transportOf('a', {
       members,
-      clock: new SystemClock(),
-      bootId: 'boot of a',
       auth: {
         sign: ({ method, path, receiver, body }) => ({
           'x-signed': String(calls.push({ method, path, receiver, bytes: body.length })),
@@ -228,11 +211,10 @@ describe('HttpPeerTransport', () => {
     const server = createServer((request, response) => {
       request.resume().on('end', () => response.writeHead(200).end(body));
     });
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    const urls = ['http://127.0.0.1:1', `http://127.0.0.1:${(server.address() as AddressInfo).port}`];
+    const url = await listenOnLoopback(server);
+    const urls = ['http://127.0.0.1:1', url];
     const members = ['a', 'b'].map((id, position) => ({ id, url: urls[position] as string, priority: 1 }));
-    const clock = new SystemClock();
-    const a = new HttpPeerTransport({ group: 'g', self: 'a', members, auth: 'none', clock, bootId: 'boot of a' });
+    const a = transportOf('a', { members });
     const taken: Message[] = [];
     const dropped = new Promise<string>((resolve) =>
       a.open({
@@ -268,8 +250,7 @@ describe('HttpPeerTransport', () => {
         response.writeHead(200, { [groupHeader]: 'theirs http://b.invalid' }).end(encodeEnvelope(result));
       });
     });
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const url = await listenOnLoopback(server);
     const clock = new SystemClock();
     const found: OtherGroup[] = [];
     const peerIdentities = new PeerIdentities(
@@ -279,15 +260,7 @@ describe('HttpPeerTransport', () => {
       (other) => found.push(other),
     );
     const members = [{ id: 'b', url, priority: 1 }];
-    const a = new HttpPeerTransport({
-      group: 'g',
-      self: 'a',
-      members,
-      auth: 'none',
-      clock,
-      bootId: 'a',
-      peerIdentities,
-    });
+    const a = transportOf('a', { members, clock, bootId: 'a', peerIdentities });
     const received = await new Promise<string>((resolve) => {
       a.open({ message: resolve, peerGone: resolve, dropped: ({ why }) => resolve(why) });
       a.send(decodeEnvelope(heartbeat('a', 'b')));
@@ -303,16 +276,11 @@ describe('HttpPeerTransport', () => {
     const found: SecondProcess[] = [];
     const transportOfA = (urlOfB: string): HttpPeerTransport => {
       found.length = 0;
-      return new HttpPeerTransport({
-        group: 'g',
-        self: 'a',
+      return transportOf('a', {
         members: [
           { id: 'a', url: 'http://127.0.0.1:1', priority: 1 },
           { id: 'b', url: urlOfB, priority: 1 },
         ],
-        auth: 'none',
-        clock: new SystemClock(),
-        bootId: 'boot of a',
         onSecondProcess: (second) => found.push(second),
       });
     };
@@ -334,8 +302,7 @@ describe('HttpPeerTransport', () => {
         calls.push(request.headers[bootHeader]);
         request.resume().on('end', () => response.writeHead(204, { [bootHeader]: 'P' }).end());
       });
-      await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-      const a = transportOfA(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+      const a = transportOfA(await listenOnLoopback(server));
       let responses = 0;
       a.open(receiver);
 

@@ -10,7 +10,7 @@ import { HttpPeerTransport, WrongPeerError } from './http-peer-transport.js';
 import { encodeEnvelope } from './message-codec.js';
 import { bootHeader } from './peer-processes.js';
 import { peerStreamPath, peerStreamSecret, peerStreamService } from './peer-stream.js';
-import { freePort } from '../../testing/free-port.js';
+import { listenOnLoopback } from '../../../test/loopback.js';
 
 const auth = sharedSecret('a secret of sixteen or more'.replaceAll(' ', '-'));
 const secret = peerStreamSecret(auth, 'g') as Uint8Array;
@@ -58,8 +58,7 @@ async function members(withStreams: readonly string[] = ['a', 'b', 'c']) {
       };
       StreamHost.of(server).serve(peerStreamPath('g'), { ...service, serve });
     }
-    const port = await freePort();
-    await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
+    await listenOnLoopback(server);
     servers.set(id, { server, sockets });
   }
   const urlOf = (id: string): string => `http://127.0.0.1:${(servers.get(id)?.server.address() as AddressInfo).port}`;

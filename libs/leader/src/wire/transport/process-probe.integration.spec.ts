@@ -1,15 +1,13 @@
 import { type Server, createServer } from 'node:net';
 import { describe, expect, it } from '@jest/globals';
 import { probeProcess } from './process-probe.js';
-import { freePort } from '../../testing/free-port.js';
+import { listenOnLoopback } from '../../../test/loopback.js';
 
 async function listen(
   onConnection: Parameters<typeof createServer>[1],
 ): Promise<{ readonly server: Server; readonly url: string }> {
   const server = createServer(onConnection);
-  const port = await freePort();
-  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
-  return { server, url: `http://127.0.0.1:${port}` };
+  return { server, url: await listenOnLoopback(server) };
 }
 
 const patient = { timeoutMs: 10_000, steadyMs: 20, attemptsMax: 3 };
