@@ -6,15 +6,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { batch } from '../testing/log-store-conformance.js';
 import { StoreInUseError } from './errors.js';
 import { FileLogStore } from './file-log-store.js';
 import { readAcknowledged } from './format/acknowledged.js';
 import type { StoreTrace } from './store-trace.js';
+import { nodeArguments } from '../../test/node-arguments.js';
 
-const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 /**
  * Compiling in a child process can be slow on a busy machine. The tests wait for lines of output and never for a fixed
  * time.
@@ -45,22 +44,9 @@ interface Writer {
 }
 
 function startWriter(mode: 'plain' | 'loseUnsynced', appenders = 4, entriesMax = Infinity): Writer {
-  const script = here('../../test/log-store/writer-process.ts');
-  const hooks = new URL('../../test/log-store/typescript-hooks.mjs', import.meta.url).href;
-  const nodeArguments = [
-    '-C',
-    '@quorumkit/source',
-    '--no-warnings',
-    '--import',
-    hooks,
-    script,
-    folder,
-    mode,
-    `${appenders}`,
-    `${entriesMax}`,
-  ];
+  const args = nodeArguments('log-store/writer-process.ts', folder, mode, `${appenders}`, `${entriesMax}`);
   const { NODE_OPTIONS: _, ...env } = process.env;
-  const child = spawn(process.execPath, nodeArguments, { stdio: ['ignore', 'pipe', 'inherit'], env });
+  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'], env });
   running.push(child);
   const lines: string[] = [];
   const reader = createInterface({ input: child.stdout });

@@ -8,6 +8,7 @@ import { TestAuthority } from '../testing/certificates.js';
 import { hasPostgres, startPostgres, type TestServer } from '../testing/server-process.js';
 import type { PostgresConnectionOptions } from './connection-options.js';
 import { postgres } from './index.js';
+import { openingResult } from '../../../test/postgres/opening-result.js';
 
 (hasPostgres ? describe : describe.skip)(
   'the client of a PostgreSQL server that requires TLS [needs a POSIX shell]',
@@ -36,17 +37,10 @@ import { postgres } from './index.js';
       rmSync(folder, { recursive: true });
     });
 
-    const opened = async (query: string, password = encodeURIComponent('s/c?r#t@%')): Promise<string> => {
+    const opened = (query: string, password = encodeURIComponent('s/c?r#t@%')): Promise<string> => {
       const url = server.url.replace('test@', `app:${password}@`);
       const log = postgres(`${url}?${query.replace('ROOT', authority.caFile)}`).open('encrypted');
-      try {
-        await log.open();
-        return 'opened';
-      } catch (error) {
-        return (error as Error).message;
-      } finally {
-        await log.close();
-      }
+      return openingResult(log);
     };
 
     it.each([
@@ -75,17 +69,10 @@ import { postgres } from './index.js';
 
     describe('with connection options in the format of the pg driver', () => {
       const password = 's/c?r#t@%';
-      const openedWith = async (options: PostgresConnectionOptions): Promise<string> => {
+      const openedWith = (options: PostgresConnectionOptions): Promise<string> => {
         const { hostname: host, port } = new URL(server.url);
         const log = postgres({ host, port, user: 'app', database: 'postgres', password, ...options }).open('encrypted');
-        try {
-          await log.open();
-          return 'opened';
-        } catch (error) {
-          return (error as Error).message;
-        } finally {
-          await log.close();
-        }
+        return openingResult(log);
       };
 
       it('verifies the certificate according to the ssl option', async () => {

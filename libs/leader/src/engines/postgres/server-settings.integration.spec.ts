@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { Client } from 'pg';
 import { hasPostgres, program, startPostgres, startStandby, type TestServer } from '../testing/server-process.js';
 import { postgres, type PostgresOptions } from './index.js';
+import { openingResult } from '../../../test/postgres/opening-result.js';
 
 (hasPostgres ? describe : describe.skip)(
   'the engine, under a PostgreSQL role without special privileges [needs a POSIX shell]',
@@ -22,16 +23,9 @@ import { postgres, type PostgresOptions } from './index.js';
       await server?.dispose();
     });
 
-    const opened = async (options?: PostgresOptions, query = '', group = 'jobs'): Promise<string> => {
+    const opened = (options?: PostgresOptions, query = '', group = 'jobs'): Promise<string> => {
       const log = postgres(`${server.url.replace('test@', 'app@')}${query}`, options).open(group);
-      try {
-        await log.open();
-        return 'opened';
-      } catch (error) {
-        return (error as Error).message;
-      } finally {
-        await log.close();
-      }
+      return openingResult(log);
     };
     const untilFollowedBy = async (count: number, condition = 'true'): Promise<void> => {
       const deadline = performance.now() + 45_000;

@@ -2,11 +2,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdir } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { temporaryFolder } from '../../../test/after-test.js';
+import { nodeArguments } from '../../../test/node-arguments.js';
 
-const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 /** The test waits only for output lines, never for a fixed time. On a loaded machine, they may take long to arrive. */
 const timeoutMs = 600_000;
 
@@ -18,9 +17,7 @@ beforeEach(async () => {
 
 /** Runs the process until it has acknowledged the given number of notes, kills it, and returns what it printed. */
 async function writeUntilKilled(notes: number): Promise<{ readonly found: string; readonly acknowledged: number }> {
-  const hooks = new URL('../../../test/log-store/typescript-hooks.mjs', import.meta.url).href;
-  const script = here('../../../test/state-machines/diary-process.ts');
-  const args = ['-C', '@quorumkit/source', '--no-warnings', '--import', hooks, script, folder];
+  const args = nodeArguments('state-machines/diary-process.ts', folder);
   const { NODE_OPTIONS: _, ...env } = process.env;
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'], env });
   const exited = once(child, 'exit');

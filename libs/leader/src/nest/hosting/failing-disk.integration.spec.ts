@@ -1,12 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { FileLogStore } from '../../log-store/file-log-store.js';
 import { temporaryFolder } from '../../../test/after-test.js';
+import { nodeArguments } from '../../../test/node-arguments.js';
 
-const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 /**
  * Compiling in a child process can be slow on a busy machine. The test waits only for the process to exit, never for a
  * fixed time.
@@ -22,17 +21,7 @@ beforeEach(async () => {
 async function run(
   code: string,
 ): Promise<{ readonly exitCode: number | null; readonly lines: string[]; readonly log: string }> {
-  const hooks = new URL('../../../test/log-store/typescript-hooks.mjs', import.meta.url).href;
-  const args = [
-    '-C',
-    '@quorumkit/source',
-    '--no-warnings',
-    '--import',
-    hooks,
-    here('../../../test/hosting/failing-disk-process.ts'),
-    folder,
-    code,
-  ];
+  const args = nodeArguments('hosting/failing-disk-process.ts', folder, code);
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   const [out, log] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
   return { exitCode: child.exitCode, lines: out.split('\n'), log };
