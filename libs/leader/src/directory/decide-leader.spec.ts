@@ -35,55 +35,49 @@ function replyOf(id: string, text: string): MemberReply {
 const gone: MemberReply = { kind: 'gone', why: 'refused' };
 const silent: MemberReply = { kind: 'silent', why: 'timeout' };
 
-function decide(replies: Record<string, MemberReply>, newestTerm = 0): LeaderDecision {
-  return decideLeader({ voters, replies: new Map(Object.entries(replies)), newestTerm, believedMs: 200 });
+/** The reply of each member, by id. A string is short for the status that `replyOf` builds from it. */
+type Replies = Record<string, MemberReply | string>;
+
+function decide(replies: Replies, newestTerm = 0, among = voters): LeaderDecision {
+  const built = Object.entries(replies).map(
+    ([id, reply]) => [id, typeof reply === 'string' ? replyOf(id, reply) : reply] as const,
+  );
+  return decideLeader({ voters: among, replies: new Map(built), newestTerm, believedMs: 200 });
 }
 
 describe('decideLeader', () => {
-  const adopted: [string, Record<string, MemberReply>, string, number, string[]][] = [
+  const adopted: [string, Replies, string, number, string[]][] = [
     [
       'all members follow it',
-      {
-        r1: replyOf('r1', 'follower 4 9 follows=r3'),
-        r2: replyOf('r2', 'follower 4 9 follows=r3'),
-        r3: replyOf('r3', 'leader 4 9'),
-      },
+      { r1: 'follower 4 9 follows=r3', r2: 'follower 4 9 follows=r3', r3: 'leader 4 9' },
       'r3',
       4,
       [],
     ],
     [
       'a majority follows it and one member is down',
-      { r1: gone, r2: replyOf('r2', 'follower 4 9 follows=r3'), r3: replyOf('r3', 'leader 4 9') },
+      { r1: gone, r2: 'follower 4 9 follows=r3', r3: 'leader 4 9' },
       'r3',
       4,
       [],
     ],
     [
       'a majority follows it and one member has not responded yet',
-      { r2: replyOf('r2', 'follower 4 9 follows=r3'), r3: replyOf('r3', 'leader 4 9') },
+      { r2: 'follower 4 9 follows=r3', r3: 'leader 4 9' },
       'r3',
       4,
       [],
     ],
     [
       'one member does not know the leader yet',
-      {
-        r1: replyOf('r1', 'follower 3 9'),
-        r2: replyOf('r2', 'follower 4 9 follows=r3'),
-        r3: replyOf('r3', 'leader 4 9'),
-      },
+      { r1: 'follower 3 9', r2: 'follower 4 9 follows=r3', r3: 'leader 4 9' },
       'r3',
       4,
       ['r1'],
     ],
     [
       'the previous leader still claims to lead in an older term',
-      {
-        r1: replyOf('r1', 'follower 5 9 follows=r2'),
-        r2: replyOf('r2', 'leader 5 9'),
-        r3: replyOf('r3', 'leader 4 9'),
-      },
+      { r1: 'follower 5 9 follows=r2', r2: 'leader 5 9', r3: 'leader 4 9' },
       'r2',
       5,
       ['r3'],
@@ -93,62 +87,42 @@ describe('decideLeader', () => {
     expect(decide(replies)).toEqual({ kind: 'adopt', leader, term, unaware });
   });
 
-  const nominated: [string, Record<string, MemberReply>, string[]][] = [
+  const nominated: [string, Replies, string[]][] = [
     [
       'all members have just started',
-      { r1: replyOf('r1', 'follower 0 0'), r2: replyOf('r2', 'follower 0 0'), r3: replyOf('r3', 'follower 0 0') },
+      { r1: 'follower 0 0', r2: 'follower 0 0', r3: 'follower 0 0' },
       ['r3', 'r2', 'r1'],
     ],
-    [
-      'the highest-priority member is down',
-      { r1: replyOf('r1', 'follower 4 9'), r2: replyOf('r2', 'follower 4 9'), r3: gone },
-      ['r2', 'r1'],
-    ],
+    ['the highest-priority member is down', { r1: 'follower 4 9', r2: 'follower 4 9', r3: gone }, ['r2', 'r1']],
     [
       'the highest-priority member has an empty log',
-      {
-        r1: replyOf('r1', 'follower 4 9'),
-        r2: replyOf('r2', 'follower 4 9'),
-        r3: replyOf('r3', 'follower 0 0 logTerm=0'),
-      },
+      { r1: 'follower 4 9', r2: 'follower 4 9', r3: 'follower 0 0 logTerm=0' },
       ['r2', 'r1'],
     ],
-    [
-      'one of two responding members has the longer log',
-      { r1: replyOf('r1', 'follower 4 9'), r2: replyOf('r2', 'follower 4 8'), r3: gone },
-      ['r1'],
-    ],
+    ['one of two responding members has the longer log', { r1: 'follower 4 9', r2: 'follower 4 8', r3: gone }, ['r1']],
     [
       'the second longest log can win with the vote of the shortest',
-      { r1: replyOf('r1', 'follower 4 7'), r2: replyOf('r2', 'follower 4 8'), r3: replyOf('r3', 'follower 4 9') },
+      { r1: 'follower 4 7', r2: 'follower 4 8', r3: 'follower 4 9' },
       ['r3', 'r2'],
     ],
     [
       'a later term outweighs a longer log',
-      { r1: replyOf('r1', 'follower 4 5 logTerm=4'), r2: replyOf('r2', 'follower 4 9 logTerm=3'), r3: gone },
+      { r1: 'follower 4 5 logTerm=4', r2: 'follower 4 9 logTerm=3', r3: gone },
       ['r1'],
     ],
     [
       'the leader hangs and the followers miss its heartbeats',
-      {
-        r1: replyOf('r1', 'follower 4 9 follows=r3 heard=300'),
-        r2: replyOf('r2', 'follower 4 9 follows=r3 heard=250'),
-        r3: silent,
-      },
+      { r1: 'follower 4 9 follows=r3 heard=300', r2: 'follower 4 9 follows=r3 heard=250', r3: silent },
       ['r2', 'r1'],
     ],
     [
       'the highest-priority member still considers itself a learner',
-      { r1: replyOf('r1', 'follower 4 9'), r2: replyOf('r2', 'follower 4 9'), r3: replyOf('r3', 'learner 4 9') },
+      { r1: 'follower 4 9', r2: 'follower 4 9', r3: 'learner 4 9' },
       ['r2', 'r1'],
     ],
     [
       'a leader has lost its quorum',
-      {
-        r1: replyOf('r1', 'follower 4 9'),
-        r2: replyOf('r2', 'follower 4 9'),
-        r3: replyOf('r3', 'leader 4 9 heard=700'),
-      },
+      { r1: 'follower 4 9', r2: 'follower 4 9', r3: 'leader 4 9 heard=700' },
       ['r3', 'r2', 'r1'],
     ],
   ];
@@ -159,44 +133,35 @@ describe('decideLeader', () => {
     },
   );
 
-  const waited: [string, Record<string, MemberReply>, number, RegExp][] = [
+  const waited: [string, Replies, number, RegExp][] = [
     [
       'only a minority responds',
-      { r1: replyOf('r1', 'follower 4 9'), r2: gone, r3: silent },
+      { r1: 'follower 4 9', r2: gone, r3: silent },
       0,
       /1 of the 2 required members respond/,
     ],
     [
       'a member claims to lead but no follower confirms it',
-      { r3: replyOf('r3', 'leader 4 9'), r2: silent, r1: silent },
+      { r3: 'leader 4 9', r2: silent, r1: silent },
       0,
       /1 of the 2 required members follow/,
     ],
     [
       'the followers are in contact with a leader that does not respond to the directory',
-      { r1: replyOf('r1', 'follower 4 9 follows=r3'), r2: replyOf('r2', 'follower 4 9 follows=r3'), r3: silent },
+      { r1: 'follower 4 9 follows=r3', r2: 'follower 4 9 follows=r3', r3: silent },
       0,
       /only 0 of the 2/,
     ],
-    [
-      'a member is already campaigning',
-      { r1: replyOf('r1', 'follower 4 9'), r2: replyOf('r2', 'candidate 5 9'), r3: gone },
-      0,
-      /r2 is campaigning/,
-    ],
+    ['a member is already campaigning', { r1: 'follower 4 9', r2: 'candidate 5 9', r3: gone }, 0, /r2 is campaigning/],
     [
       'the new leader does not serve yet',
-      {
-        r1: replyOf('r1', 'follower 4 9 follows=r3'),
-        r2: replyOf('r2', 'follower 4 9 follows=r3'),
-        r3: replyOf('r3', 'leader 4 9 entering'),
-      },
+      { r1: 'follower 4 9 follows=r3', r2: 'follower 4 9 follows=r3', r3: 'leader 4 9 entering' },
       0,
       /is not serving yet/,
     ],
     [
       'replicas are stopping',
-      { r1: replyOf('r1', 'stopped 0 0'), r2: replyOf('r2', 'stopped 0 0'), r3: replyOf('r3', 'follower 4 9') },
+      { r1: 'stopped 0 0', r2: 'stopped 0 0', r3: 'follower 4 9' },
       0,
       /1 of the 2 required members respond/,
     ],
@@ -207,31 +172,22 @@ describe('decideLeader', () => {
   });
 
   it('never goes back to a leader of an older term', () => {
-    const old = {
-      r1: replyOf('r1', 'follower 4 9 follows=r3'),
-      r2: replyOf('r2', 'follower 4 9 follows=r3'),
-      r3: replyOf('r3', 'leader 4 9'),
-    };
+    const old = { r1: 'follower 4 9 follows=r3', r2: 'follower 4 9 follows=r3', r3: 'leader 4 9' };
 
     expect(decide(old, 5).kind).toBe('wait');
   });
 
   describe('counts only voters towards a majority', () => {
     const five = ['r1', 'r2', 'r3', 'r4', 'r5'].map((id, position) => ({ id, priority: position + 1 }));
-    const decideFor = (ids: readonly string[], replies: Record<string, MemberReply>): LeaderDecision =>
-      decideLeader({
-        voters: five.filter(({ id }) => ids.includes(id)),
-        replies: new Map(Object.entries(replies)),
-        newestTerm: 0,
-        believedMs: 200,
-      });
+    const decideFor = (ids: readonly string[], replies: Replies): LeaderDecision =>
+      decide(
+        replies,
+        0,
+        five.filter(({ id }) => ids.includes(id)),
+      );
 
     it('when a non-voter responds with the highest priority and the longest log', () => {
-      const replies = {
-        r1: replyOf('r1', 'follower 4 9'),
-        r2: replyOf('r2', 'follower 4 9'),
-        r5: replyOf('r5', 'follower 6 12 logTerm=6'),
-      };
+      const replies = { r1: 'follower 4 9', r2: 'follower 4 9', r5: 'follower 6 12 logTerm=6' };
 
       expect(decideFor(['r1', 'r2', 'r3'], replies)).toEqual({
         kind: 'nominate',
@@ -243,10 +199,10 @@ describe('decideLeader', () => {
 
     it('when a non-voter claims to be the leader, and other former members follow it', () => {
       const replies = {
-        r1: replyOf('r1', 'leader 4 9'),
-        r2: replyOf('r2', 'follower 4 9 follows=r1'),
-        r3: replyOf('r3', 'follower 4 9 follows=r1'),
-        r4: replyOf('r4', 'follower 4 9'),
+        r1: 'leader 4 9',
+        r2: 'follower 4 9 follows=r1',
+        r3: 'follower 4 9 follows=r1',
+        r4: 'follower 4 9',
       };
 
       expect(decideFor(['r3', 'r4', 'r5'], replies)).toMatchObject({ kind: 'wait' });
@@ -261,7 +217,7 @@ describe('decideLeader', () => {
     ];
     it.each(majorities)('and %s %s voters follow it', (_, _majority, voting, responding, kind) => {
       const replies = Object.fromEntries(
-        responding.map((id) => [id, replyOf(id, id === 'r1' ? 'leader 4 9' : 'follower 4 9 follows=r1')]),
+        responding.map((id) => [id, id === 'r1' ? 'leader 4 9' : 'follower 4 9 follows=r1']),
       );
 
       expect(decideFor(voting, replies).kind).toBe(kind);
@@ -270,9 +226,9 @@ describe('decideLeader', () => {
 
   describe('when PostgreSQL or etcd stores the log', () => {
     it('requests no election while the log server is unreachable', () => {
-      const left = replyOf('r3', 'follower 4 9 server away');
+      const left = 'follower 4 9 server away';
 
-      expect(decide({ r1: gone, r2: replyOf('r2', 'follower 4 9 server'), r3: left })).toMatchObject({
+      expect(decide({ r1: gone, r2: 'follower 4 9 server', r3: left })).toMatchObject({
         kind: 'nominate',
       });
       expect(decide({ r1: gone, r2: silent, r3: left })).toMatchObject({
@@ -282,24 +238,24 @@ describe('decideLeader', () => {
     });
 
     it('accepts a leader that is the only remaining member', () => {
-      expect(decide({ r1: gone, r2: silent, r3: replyOf('r3', 'leader 4 9 server') })).toMatchObject({
+      expect(decide({ r1: gone, r2: silent, r3: 'leader 4 9 server' })).toMatchObject({
         kind: 'adopt',
         leader: 'r3',
       });
     });
 
     it('asks the only responding member to campaign, but not while another member is in contact with a leader', () => {
-      const left = replyOf('r3', 'follower 4 9 server');
+      const left = 'follower 4 9 server';
 
       expect(decide({ r1: gone, r2: gone, r3: left })).toMatchObject({ kind: 'nominate', candidates: ['r3'] });
-      expect(decide({ r1: gone, r2: replyOf('r2', 'follower 4 9 follows=r1 server'), r3: left })).toMatchObject({
+      expect(decide({ r1: gone, r2: 'follower 4 9 follows=r1 server', r3: left })).toMatchObject({
         kind: 'wait',
       });
     });
   });
 
   it('includes the newest term that any member has seen in its request to start an election', () => {
-    expect(decide({ r1: replyOf('r1', 'follower 7 9'), r2: replyOf('r2', 'follower 4 9') }, 2)).toMatchObject({
+    expect(decide({ r1: 'follower 7 9', r2: 'follower 4 9' }, 2)).toMatchObject({
       observedTerm: 7,
     });
   });
