@@ -14,29 +14,15 @@ import { LeaderModule } from '../nest/leader.module.js';
 import { foundGroup } from './moving/found-group.js';
 import { ReplicatedLog } from '../group/replicated-log/replicated-log.js';
 import { ReplicatedStateMachine } from '../nest/decorators/replicated-state-machine.decorator.js';
-import type { CommittedEntry } from '../group/replicated-log/state-machine.js';
 import { electionToken, replicatedLogToken } from '../nest/tokens.js';
 import { etcd } from './etcd/index.js';
 import { postgres } from './postgres/index.js';
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from './testing/server-process.js';
 import { freeUrl } from '../../test/loopback.js';
+import { Notes } from '../../test/state-machines/notes.js';
 
 @ReplicatedStateMachine('toys')
-class Toys {
-  names: string[] = [];
-
-  apply({ command }: CommittedEntry<string>): number {
-    return this.names.push(command);
-  }
-
-  snapshot(): readonly string[] {
-    return this.names;
-  }
-
-  restore(names: string[]): void {
-    this.names = [...names];
-  }
-}
+class Toys extends Notes {}
 
 const folder = mkdtempSync(join(tmpdir(), 'moving-'));
 const servers: TestServer[] = [];
@@ -117,7 +103,7 @@ async function alone(engine?: GroupOptions['engine']): Promise<GroupOptions> {
 
       await inApplication(places.at(-1) as GroupOptions, async (app, log) => {
         await propose(log, 'last', 'last');
-        expect(app.get(Toys).names).toEqual(['tux', 'toy-0', 'toy-1', 'toy-2', 'toy-3', 'last']);
+        expect(app.get(Toys).notes).toEqual(['tux', 'toy-0', 'toy-1', 'toy-2', 'toy-3', 'last']);
       });
       expect(terms).toEqual([...new Set(terms)].sort((a, b) => a - b));
       expect(indexes).toEqual([...new Set(indexes)].sort((a, b) => a - b));

@@ -28,25 +28,16 @@ import { LeaderTestingModule } from '../testing/leader-testing.module.js';
 import { InjectElection, InjectReplicatedLog, electionToken, membershipToken, replicatedLogToken } from './tokens.js';
 import { until } from '../../test/until.js';
 import { loopbackMembers } from '../../test/loopback.js';
+import { Total } from '../../test/state-machines/counters.js';
 
 interface Add {
   readonly add: number;
 }
 
 @ReplicatedStateMachine('counter')
-class Counter implements StateMachine<Add, number> {
-  total = 0;
-
+class Counter extends Total implements StateMachine<Add, number> {
   apply({ command }: CommittedEntry<Add>): number {
     return (this.total += command.add);
-  }
-
-  snapshot(): number {
-    return this.total;
-  }
-
-  restore(snapshot: unknown): void {
-    this.total = snapshot as number;
   }
 
   digest(): string {

@@ -1,7 +1,8 @@
 import type { CommittedEntry, StateMachine } from '../../src/group/replicated-log/state-machine.js';
 import { ReplicatedStateMachine } from '../../src/nest/decorators/replicated-state-machine.decorator.js';
 
-class Total {
+/** The state of a counter, and its snapshots. A subclass adds `apply`. */
+export class Total {
   total = 0;
 
   snapshot(): number {

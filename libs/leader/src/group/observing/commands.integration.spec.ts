@@ -33,22 +33,13 @@ import { LeaderInterval } from '../../nest/schedule/leader-interval.decorator.js
 import { electionToken, replicatedLogToken } from '../../nest/tokens.js';
 import { until } from '../../../test/until.js';
 import { freeUrl } from '../../../test/loopback.js';
+import { Total } from '../../../test/state-machines/counters.js';
 
 @ReplicatedStateMachine()
-class Counter {
-  total = 0;
-
+class Counter extends Total {
   apply({ command }: CommittedEntry<{ add: number }>): number {
     if (command.add < 0) throw new RangeError('only up');
     return (this.total += command.add);
-  }
-
-  snapshot(): number {
-    return this.total;
-  }
-
-  restore(total: number): void {
-    this.total = total;
   }
 }
 

@@ -4,26 +4,18 @@ import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import type { CommittedEntry, StateMachine } from '../replicated-log/state-machine.js';
 import { type ClusterMember, InMemoryCluster, type InMemoryClusterOptions } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
+import { Total } from '../../../test/state-machines/counters.js';
 
 const commandBytes = 1000;
 const note = 'x'.repeat(commandBytes);
 const backlogBytesMax = 20 * commandBytes;
 
-class Notes implements StateMachine<string, number> {
-  count = 0;
+class Notes extends Total implements StateMachine<string, number> {
   beforeApply = (): void => undefined;
 
   apply(entry: CommittedEntry<string>): number {
     this.beforeApply();
-    return (this.count += Math.sign(entry.index));
-  }
-
-  snapshot(): unknown {
-    return this.count;
-  }
-
-  restore(snapshot: unknown): void {
-    this.count = snapshot as number;
+    return (this.total += Math.sign(entry.index));
   }
 }
 
@@ -131,7 +123,7 @@ describe('a follower that is slow to apply entries', () => {
       most = Math.max(most, follower.replica?.applier.backlogBytes ?? 0);
       clock.jump(1);
     };
-    await clock.until(() => follower.stateMachine.count === 500, 'the follower to have everything');
+    await clock.until(() => follower.stateMachine.total === 500, 'the follower to have everything');
 
     expect(new Set(dropped)).toEqual(new Set(['r1 appendRequest']));
     expect(most).toBeLessThan(backlogBytesMax + 1.1 * maxBatchBytes);

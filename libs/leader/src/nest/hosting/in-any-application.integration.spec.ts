@@ -34,21 +34,12 @@ import { InjectReplicatedLog, electionToken } from '../tokens.js';
 import { freePort } from '../../testing/free-port.js';
 import { until } from '../../../test/until.js';
 import { loopbackMembers } from '../../../test/loopback.js';
+import { Total } from '../../../test/state-machines/counters.js';
 
 @ReplicatedStateMachine('counter')
-class Counter {
-  total = 0;
-
+class Counter extends Total {
   apply({ command }: CommittedEntry<{ add: number }>): number {
     return (this.total += command.add);
-  }
-
-  snapshot(): number {
-    return this.total;
-  }
-
-  restore(total: number): void {
-    this.total = total;
   }
 }
 

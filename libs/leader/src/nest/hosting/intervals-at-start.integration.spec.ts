@@ -4,21 +4,10 @@ import { Test } from '@nestjs/testing';
 import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
 import { LeaderInterval } from '../schedule/leader-interval.decorator.js';
 import { LeaderTestingModule } from '../../testing/leader-testing.module.js';
+import { CommandCounter } from '../../../test/state-machines/counters.js';
 
 @ReplicatedStateMachine('g')
-class Nothing {
-  apply(): void {
-    /* nothing is kept */
-  }
-
-  snapshot(): null {
-    return null;
-  }
-
-  restore(): void {
-    /* nothing was kept */
-  }
-}
+class Counter extends CommandCounter {}
 
 it('an application with an invalid @LeaderInterval does not start, and the error names the method', async () => {
   const text = '60000' as unknown as number;
@@ -31,7 +20,7 @@ it('an application with an invalid @LeaderInterval does not start, and the error
     @LeaderInterval('g', text) text(): void {}
     @LeaderInterval('g', 30 * 86_400_000) monthly(): void {}
   }
-  @Module({ imports: [LeaderTestingModule.forGroups({ groups: ['g'] })], providers: [Nothing, Jobs] })
+  @Module({ imports: [LeaderTestingModule.forGroups({ groups: ['g'] })], providers: [Counter, Jobs] })
   class App {}
   const module = await Test.createTestingModule({ imports: [App] }).compile();
 
