@@ -1,21 +1,19 @@
-import { mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { FolderOfOtherMemberError } from '../../log-store/errors.js';
 import { nodeFileOps } from '../../log-store/node-file-ops.js';
 import { IdentityFile } from './identity-file.js';
+import { temporaryFolder } from '../../../test/after-test.js';
 
 describe('the identity file of a data directory', () => {
   let folder: string;
   let file: IdentityFile;
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'identity-'));
+    folder = await temporaryFolder('identity-');
     file = new IdentityFile(nodeFileOps, folder, 'orders');
   });
-
-  afterEach(() => rm(folder, { recursive: true }));
 
   it('does not exist in a new directory, or in a directory written by a release without group ids', async () => {
     expect(await file.read('n1')).toBeUndefined();

@@ -1,10 +1,12 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { BackpressureError } from '../../primitives/errors/leader-errors.js';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import type { CommittedEntry, StateMachine } from '../replicated-log/state-machine.js';
 import { type ClusterMember, InMemoryCluster, type InMemoryClusterOptions } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { Total } from '../../../test/state-machines/counters.js';
+import { afterTest } from '../../../test/after-test.js';
+import { leaderOf, stopAfterTest } from '../../../test/manual-cluster.js';
 
 const commandBytes = 1000;
 const note = 'x'.repeat(commandBytes);
@@ -21,23 +23,15 @@ class Notes extends Total implements StateMachine<string, number> {
 
 type Member = ClusterMember<Notes>;
 let running: InMemoryCluster<Notes>;
-let release = (): void => undefined;
-
-afterEach(async () => {
-  release();
-  await running.stop();
-  expect(running.fatalErrors).toEqual([]);
-});
 
 async function setUp(options: Partial<InMemoryClusterOptions<Notes>> = {}) {
   const clock = new ManualClock(1000);
   const hung = new Set<string>();
   const dropped: string[] = [];
-  let waiting: (() => void)[] = [];
-  release = () => {
+  const waiting: (() => void)[] = [];
+  const release = (): void => {
     hung.clear();
     for (const resolve of waiting.splice(0)) resolve();
-    waiting = [];
   };
   const storage = (id: string) => {
     const store = new MemoryLogStore({
@@ -61,9 +55,11 @@ async function setUp(options: Partial<InMemoryClusterOptions<Notes>> = {}) {
     ...options,
     limits: { backlogBytesMax, ...options.limits },
   });
+  stopAfterTest(running);
+  // The cluster cannot stop while a sync hangs.
+  afterTest(release);
   await running.start();
-  await clock.until(() => running.leader !== undefined, 'a serving leader');
-  return { clock, hung, dropped, leader: running.leader as Member };
+  return { clock, hung, dropped, release, leader: await leaderOf(clock, running) };
 }
 
 /** Proposes commands continuously. Returns how many were acknowledged, and which limits caused rejections. */
@@ -93,7 +89,7 @@ const unwritten = ({ replica }: Member): number => replica?.running.unwrittenByt
 
 describe('a leader whose disk hangs while its followers commit', () => {
   it('rejects proposals with an error that names the limit, instead of accumulating unwritten entries', async () => {
-    const { clock, hung, leader } = await setUp({ tuning: { storageStallMs: 0 } });
+    const { clock, hung, release, leader } = await setUp({ tuning: { storageStallMs: 0 } });
     hung.add(leader.id);
     let most = 0;
 

@@ -1,8 +1,5 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { beforeEach, expect, it } from '@jest/globals';
 import { type INestApplicationContext, Injectable, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Registry } from 'prom-client';
@@ -15,6 +12,7 @@ import { LeaderJob } from '../schedule/leader-job.decorator.js';
 import { LeaderJobs } from '../schedule/leader-jobs.js';
 import { JobMetrics } from './job-metrics.js';
 import { freeUrl } from '../../../test/loopback.js';
+import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 
 @Injectable()
 class Reports {
@@ -56,12 +54,9 @@ async function scraped(): Promise<Record<string, number>> {
 }
 
 beforeEach(async () => {
-  dataDir = await mkdtemp(join(tmpdir(), 'job-metrics-'));
+  dataDir = await temporaryFolder('job-metrics-');
+  afterTest(() => app.close());
   await start([Reports]);
-});
-afterEach(async () => {
-  await app.close();
-  await rm(dataDir, { recursive: true });
 });
 
 it('job metrics initialize every time series of a job to 0', async () => {
