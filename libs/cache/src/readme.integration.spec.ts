@@ -2,22 +2,21 @@ import 'reflect-metadata';
 
 import { readFile } from 'node:fs/promises';
 
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import {
   Controller,
   type ExecutionContext,
   Get,
   HttpException,
   Injectable,
-  Module,
   Param,
   Req,
   UseGuards,
   UseInterceptors,
 } from '@nestjs/common';
-import { NestFactory } from '@nestjs/core';
-import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 
+import { startFastify } from '../test/fastify-application.js';
 import {
   cacheGroup,
   CacheInterceptor,
@@ -165,22 +164,13 @@ describe('the features that the cache manual describes', () => {
 
   beforeEach(async () => {
     scheduler = new ManualScheduler();
-
-    @Module({
-      imports: [CoherentCacheTestingModule.forRoot({ name: 'shop', scheduler, eviction: biggestFirst, capacity: 2 })],
-      controllers: [ExamplesController],
-      providers: [Catalog],
-    })
-    class AppModule {}
-
-    app = await NestFactory.create<NestFastifyApplication>(AppModule, new FastifyAdapter(), { logger: false });
-    await app.init();
-    await app.getHttpAdapter().getInstance().ready();
+    const imports = [
+      CoherentCacheTestingModule.forRoot({ name: 'shop', scheduler, eviction: biggestFirst, capacity: 2 }),
+    ];
+    app = await startFastify({ imports, controllers: [ExamplesController], providers: [Catalog] });
     cache = app.get(CoherentCache);
     catalog = app.get(Catalog);
   });
-
-  afterEach(() => app.close());
 
   const get = async (url: string, headers: Record<string, string> = {}) => {
     const response = await app.inject({ url, headers });

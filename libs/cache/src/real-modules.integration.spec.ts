@@ -3,7 +3,14 @@ import 'reflect-metadata';
 import { createHmac, timingSafeEqual } from 'node:crypto';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { Controller, Get, Injectable, Module, Param, UseInterceptors } from '@nestjs/common';
+import {
+  Controller,
+  Get,
+  Param,
+  UseInterceptors,
+  type ModuleMetadata,
+  type NestApplicationOptions,
+} from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { freePort } from '@quorumkit/leader/testing';
@@ -81,20 +88,15 @@ class Stock {
   }
 }
 
-@Injectable()
-class CatalogReads {
-  stock: Stock | undefined;
-}
-
 @Controller('products')
 @UseInterceptors(CacheInterceptor)
 class ProductsController {
-  constructor(private readonly catalog: CatalogReads) {}
+  constructor(private readonly stock: Stock) {}
 
   @Get(':name')
   @Cached({ key: ({ name }) => `products/${name}` })
   async product(@Param('name') name: string) {
-    const { quantity, epoch, sequence } = await (this.catalog.stock as Stock).read(name);
+    const { quantity, epoch, sequence } = await this.stock.read(name);
     const groups = name.includes('x') ? ['toys with an x'] : [];
     return quantity === undefined
       ? absent({ epoch, sequence })
@@ -129,24 +131,20 @@ async function listening(app: NestFastifyApplication, port?: number): Promise<st
   return app.getUrl();
 }
 
-async function startOwner(stock: Stock, options: Partial<CachePublisherOptions> = {}, port?: number): Promise<Owner> {
-  @Module({
-    imports: [
-      CachePublisherModule.forRoot({
-        auth: authenticator('catalog'),
-        leaseMs: 60_000,
-        heartbeatMs: 100,
-        metrics: false,
-        ...options,
-      }),
-    ],
-  })
-  class OwnerModule {}
+function createApp(metadata: ModuleMetadata, options: NestApplicationOptions = {}): Promise<NestFastifyApplication> {
+  const root = { module: class AppModule {}, ...metadata };
+  return NestFactory.create<NestFastifyApplication>(root, new FastifyAdapter(), { logger: false, ...options });
+}
 
-  const app = await NestFactory.create<NestFastifyApplication>(OwnerModule, new FastifyAdapter(), {
-    logger: false,
-    rawBody: true,
+async function startOwner(stock: Stock, options: Partial<CachePublisherOptions> = {}, port?: number): Promise<Owner> {
+  const publishing = CachePublisherModule.forRoot({
+    auth: authenticator('catalog'),
+    leaseMs: 60_000,
+    heartbeatMs: 100,
+    metrics: false,
+    ...options,
   });
+  const app = await createApp({ imports: [publishing] }, { rawBody: true });
   const owner = {
     stock,
     publisher: app.get(CachePublisher),
@@ -157,38 +155,24 @@ async function startOwner(stock: Stock, options: Partial<CachePublisherOptions> 
   return owner;
 }
 
-async function startFrontend(owner: Owner, id: string): Promise<Frontend> {
+/** Resolves when the frontend holds a lease. */
+async function startFrontend(owner: Owner, id = 'frontend-1'): Promise<Frontend> {
   let internalUrl = '';
-
-  @Module({
-    imports: [
-      CoherentCacheModule.forRoot({
-        name: 'frontend',
-        subscriberId: id,
-        origin: { url: owner.url, receiver: 'catalog' },
-        callbackUrl: () => internalUrl,
-        auth: authenticator(id),
-        heartbeatMs: 100,
-        metrics: false,
-      }),
-    ],
-    controllers: [ProductsController],
-    providers: [CatalogReads],
-  })
-  class PublicModule {}
-
-  const app = await NestFactory.create<NestFastifyApplication>(PublicModule, new FastifyAdapter(), { logger: false });
-  const cache = app.get(CoherentCache);
-
-  @Module({ imports: [CacheInvalidationModule.forRoot({ cache, auth: authenticator(id) })] })
-  class InternalModule {}
-
-  const internal = await NestFactory.create<NestFastifyApplication>(InternalModule, new FastifyAdapter(), {
-    logger: false,
-    rawBody: true,
+  const caching = CoherentCacheModule.forRoot({
+    name: 'frontend',
+    subscriberId: id,
+    origin: { url: owner.url, receiver: 'catalog' },
+    callbackUrl: () => internalUrl,
+    auth: authenticator(id),
+    heartbeatMs: 100,
+    metrics: false,
   });
+  const providers = [{ provide: Stock, useValue: owner.stock }];
+  const app = await createApp({ imports: [caching], controllers: [ProductsController], providers });
+  const cache = app.get(CoherentCache);
+  const invalidation = CacheInvalidationModule.forRoot({ cache, auth: authenticator(id) });
+  const internal = await createApp({ imports: [invalidation] }, { rawBody: true });
   internalUrl = await listening(internal);
-  app.get(CatalogReads).stock = owner.stock;
   const url = await listening(app);
   const frontend: Frontend = {
     cache,
@@ -210,7 +194,17 @@ async function startFrontend(owner: Owner, id: string): Promise<Frontend> {
     },
   };
   running.push(frontend);
+  await until(() => cache.stats().leaseInForce, 'a lease');
   return frontend;
+}
+
+function sellTux({ publisher, stock }: Owner) {
+  return publisher.mutate('products/tux', () => stock.sell('tux'));
+}
+
+function signedDelete(path: string, receiver: string): RequestInit {
+  const method = 'DELETE';
+  return { method, headers: authenticator('catalog').sign({ method, path, receiver, body: new Uint8Array() }) };
 }
 
 async function until(condition: () => boolean, what: string): Promise<void> {
@@ -221,9 +215,9 @@ async function until(condition: () => boolean, what: string): Promise<void> {
   }
 }
 
-async function withLease(...frontends: Frontend[]): Promise<void> {
-  for (const { cache } of frontends) await until(() => cache.stats().leaseInForce, 'a lease');
-}
+afterEach(async () => {
+  for (const part of running.splice(0).reverse()) await part.close();
+});
 
 describe('a data owner and frontend caches, as real Nest applications over HTTP', () => {
   let owner: Owner;
@@ -233,13 +227,8 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
     owner.publisher.open(1, { graceMs: 0 });
   });
 
-  afterEach(async () => {
-    for (const part of running.splice(0).reverse()) await part.close();
-  });
-
   it('a frontend serves the second request from its cache, and a write invalidates every frontend before it completes', async () => {
     const frontends = await Promise.all([startFrontend(owner, 'frontend-1'), startFrontend(owner, 'frontend-2')]);
-    await withLease(...frontends);
     for (const frontend of frontends)
       expect(await frontend.get('tux')).toMatchObject({ quantity: 10, cacheStatus: 'frontend; fwd=uri-miss; stored' });
     for (const frontend of frontends)
@@ -248,7 +237,7 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
         cacheStatus: expect.stringMatching(/^frontend; hit; ttl=\d+$/),
       });
 
-    const { result, waitedMs } = await owner.publisher.mutate('products/tux', () => owner.stock.sell('tux'));
+    const { result, waitedMs } = await sellTux(owner);
 
     expect(result).toBe(9);
     expect(waitedMs).toBeGreaterThanOrEqual(0);
@@ -257,14 +246,13 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
   });
 
   it('a load that is invalidated in flight stores no stale value, and its reader gets the new value', async () => {
-    const frontend = await startFrontend(owner, 'frontend-1');
-    await withLease(frontend);
+    const frontend = await startFrontend(owner);
     const gate = createGate();
     owner.stock.holdNextRead = gate;
     const early = frontend.get('tux');
     await until(() => owner.stock.reads === 1, 'the fill has read the old value');
 
-    await owner.publisher.mutate('products/tux', () => owner.stock.sell('tux'));
+    await sellTux(owner);
     gate.open();
 
     expect((await early).quantity).toBe(9);
@@ -273,13 +261,12 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
   });
 
   it('a reader that arrives after a write has completed does not share a load from before the write', async () => {
-    const frontend = await startFrontend(owner, 'frontend-1');
-    await withLease(frontend);
+    const frontend = await startFrontend(owner);
     const gate = createGate();
     owner.stock.holdNextRead = gate;
     const early = frontend.get('tux');
     await until(() => owner.stock.reads === 1, 'the fill has read the old value');
-    await owner.publisher.mutate('products/tux', () => owner.stock.sell('tux'));
+    await sellTux(owner);
 
     const late = await frontend.get('tux');
 
@@ -291,8 +278,7 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
   });
 
   it('a frontend makes one load for 100 concurrent requests for an uncached key', async () => {
-    const frontend = await startFrontend(owner, 'frontend-1');
-    await withLease(frontend);
+    const frontend = await startFrontend(owner);
     const gate = createGate();
     owner.stock.holdNextRead = gate;
     const responses = Array.from({ length: 100 }, () => frontend.get('fox'));
@@ -307,15 +293,12 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
   });
 
   it('the owner sends one DELETE, with the newest version, for writes to one key in the same event loop tick', async () => {
-    const frontend = await startFrontend(owner, 'frontend-1');
-    await withLease(frontend);
+    const frontend = await startFrontend(owner);
     const { invalidations } = frontend.cache.runtime;
     // A heartbeat response may deliver the same invalidation, before or after the DELETE.
     const deletes = () => invalidations.of('delete', 'raised') + invalidations.of('delete', 'unchanged');
 
-    await Promise.all(
-      Array.from({ length: 20 }, () => owner.publisher.mutate('products/tux', () => owner.stock.sell('tux'))),
-    );
+    await Promise.all(Array.from({ length: 20 }, () => sellTux(owner)));
 
     await until(() => deletes() > 0, 'a DELETE');
     expect(deletes()).toBe(1);
@@ -323,8 +306,7 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
   });
 
   it('a frontend caches a 404 until the product is created and its key is invalidated', async () => {
-    const frontend = await startFrontend(owner, 'frontend-1');
-    await withLease(frontend);
+    const frontend = await startFrontend(owner);
     expect((await frontend.get('owl')).status).toBe(404);
     expect(await frontend.get('owl')).toMatchObject({
       status: 404,
@@ -340,11 +322,10 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
   });
 
   it('a write does not wait for a frontend that has shut down', async () => {
-    const frontend = await startFrontend(owner, 'frontend-1');
-    await withLease(frontend);
+    const frontend = await startFrontend(owner);
     await frontend.close();
 
-    const { waitedMs } = await owner.publisher.mutate('products/tux', () => owner.stock.sell('tux'));
+    const { waitedMs } = await sellTux(owner);
 
     expect(waitedMs).toBeLessThan(30_000);
     expect(owner.publisher.stats().subscribers).toBe(0);
@@ -352,7 +333,6 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
 
   it('one mutate() call invalidates a group of entries on every frontend', async () => {
     const frontends = await Promise.all([startFrontend(owner, 'frontend-1'), startFrontend(owner, 'frontend-2')]);
-    await withLease(...frontends);
     for (const frontend of frontends) for (const name of ['tux', 'fox']) await frontend.get(name);
 
     const { version } = await owner.publisher.mutate(cacheGroup('toys with an x'), () => {
@@ -366,8 +346,7 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
   });
 
   it('a write in background mode does not wait for caches, and Min-Version still lets the writer read its write', async () => {
-    const frontend = await startFrontend(owner, 'frontend-1');
-    await withLease(frontend);
+    const frontend = await startFrontend(owner);
     await frontend.get('tux');
     // This frontend is not notified of the sale, either by a DELETE or by a heartbeat response.
     await frontend.goDeaf();
@@ -387,8 +366,7 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
   });
 
   it('a frontend serves /cache/explain on its internal port only to a caller with a valid signature', async () => {
-    const frontend = await startFrontend(owner, 'frontend-1');
-    await withLease(frontend);
+    const frontend = await startFrontend(owner);
     await frontend.get('tux');
     const { sign } = authenticator('anybody');
     const explain = async (
@@ -421,19 +399,12 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
   });
 
   it('a frontend rejects a DELETE that is unsigned or signed for another receiver, and keeps the entry', async () => {
-    const frontend = await startFrontend(owner, 'frontend-1');
-    await withLease(frontend);
+    const frontend = await startFrontend(owner);
     await frontend.get('tux');
     const path = '/cache/products/tux?epoch=1&sequence=99';
-    const forOther = authenticator('other').sign({
-      method: 'DELETE',
-      path,
-      receiver: 'frontend-2',
-      body: new Uint8Array(),
-    });
 
     const unsigned = await fetch(frontend.internalUrl + path, { method: 'DELETE' });
-    const misdirected = await fetch(frontend.internalUrl + path, { method: 'DELETE', headers: forOther });
+    const misdirected = await fetch(frontend.internalUrl + path, signedDelete(path, 'frontend-2'));
 
     expect([unsigned.status, misdirected.status]).toEqual([401, 401]);
     expect(unsigned.headers.get('content-type')).toContain('application/problem+json');
@@ -441,27 +412,19 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
   });
 
   it('a frontend responds to a late DELETE with 204 and keeps the newer entry', async () => {
-    const frontend = await startFrontend(owner, 'frontend-1');
-    await withLease(frontend);
-    for (let sale = 0; sale < 3; sale += 1) await owner.publisher.mutate('products/tux', () => owner.stock.sell('tux'));
+    const frontend = await startFrontend(owner);
+    for (let sale = 0; sale < 3; sale += 1) await sellTux(owner);
     await frontend.get('tux');
     const path = '/cache/products/tux?epoch=1&sequence=2';
-    const headers = authenticator('catalog').sign({
-      method: 'DELETE',
-      path,
-      receiver: 'frontend-1',
-      body: new Uint8Array(),
-    });
 
-    const late = await fetch(frontend.internalUrl + path, { method: 'DELETE', headers });
+    const late = await fetch(frontend.internalUrl + path, signedDelete(path, 'frontend-1'));
 
     expect([late.status, late.headers.get('cache-applied')]).toEqual([204, 'unchanged']);
     expect(await frontend.get('tux')).toMatchObject({ quantity: 7, cacheStatus: expect.stringContaining('; hit;') });
   });
 
   it('after the owner restarts, the frontend drops its entries, and no write completes during the grace period', async () => {
-    const frontend = await startFrontend(owner, 'frontend-1');
-    await withLease(frontend);
+    const frontend = await startFrontend(owner);
     await frontend.get('tux');
     const port = Number(new URL(owner.url).port);
     await owner.close();
@@ -481,19 +444,14 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
 });
 
 describe('a data owner that cannot reach a frontend cache', () => {
-  afterEach(async () => {
-    for (const part of running.splice(0).reverse()) await part.close();
-  });
-
   it('delivers the invalidation in a heartbeat response, and accepts the next heartbeat as the acknowledgement', async () => {
     const owner = await startOwner(new Stock(), { deliveryTimeoutMs: 50 });
     owner.publisher.open(1, { graceMs: 0 });
-    const frontend = await startFrontend(owner, 'frontend-1');
-    await withLease(frontend);
+    const frontend = await startFrontend(owner);
     await frontend.get('tux');
     await frontend.goDeaf();
 
-    await owner.publisher.mutate('products/tux', () => owner.stock.sell('tux'));
+    await sellTux(owner);
 
     expect((await frontend.get('tux')).quantity).toBe(9);
     expect(frontend.cache.stats().sessionVoids).toBe(0);
@@ -520,7 +478,7 @@ describe('a data owner that cannot reach a frontend cache', () => {
     const beat = { session, epoch: 1, grant: 1, acknowledged: [] };
     expect(await send('PUT', '/subscribers/frontend-9/heartbeat', beat)).toMatchObject({ status: 200 });
 
-    await owner.publisher.mutate('products/tux', () => owner.stock.sell('tux'));
+    await sellTux(owner);
 
     expect(performance.now() - leasedAt).toBeGreaterThanOrEqual(1_000);
     expect(owner.publisher.stats().subscribers).toBe(0);

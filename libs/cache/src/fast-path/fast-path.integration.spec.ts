@@ -6,7 +6,6 @@ import {
   Get,
   Injectable,
   Logger,
-  Module,
   Param,
   Scope,
   UseGuards,
@@ -18,9 +17,10 @@ import {
   type Provider,
   type Type,
 } from '@nestjs/common';
-import { APP_GUARD, APP_INTERCEPTOR, NestFactory } from '@nestjs/core';
-import { FastifyAdapter, RouteConfig, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { APP_GUARD, APP_INTERCEPTOR } from '@nestjs/core';
+import { RouteConfig, type NestFastifyApplication } from '@nestjs/platform-fastify';
 
+import { startFastify } from '../../test/fastify-application.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { Cached } from '../interceptor/cached.decorator.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
@@ -150,55 +150,30 @@ function fastify(app: NestFastifyApplication) {
 interface StartOptions {
   readonly fastPath?: boolean;
   readonly logDecisions?: boolean;
-  readonly globalGuard?: boolean;
   readonly providers?: Provider[];
   readonly prepare?: (app: NestFastifyApplication) => void;
 }
 
 describe("the fast path, which serves cache hits from a Fastify hook without running Nest's pipeline", () => {
-  const running: NestFastifyApplication[] = [];
-
   async function start(controllers: Type[], options: StartOptions = {}) {
-    @Module({
-      imports: [
-        CoherentCacheTestingModule.forRoot({
-          name: 'frontend',
-          scheduler: new ManualScheduler(),
-          fastPath: options.fastPath ?? true,
-          logDecisions: options.logDecisions ?? false,
-        }),
-      ],
-      controllers,
-      providers:
-        options.globalGuard === true ? [{ provide: APP_GUARD, useClass: DenyAllGuard }] : (options.providers ?? []),
-    })
-    class AppModule {}
-
-    const app = await NestFactory.create<NestFastifyApplication>(AppModule, new FastifyAdapter(), {
-      logger: false,
-      abortOnError: false,
-    });
-    running.push(app);
-    options.prepare?.(app);
+    const { fastPath = true, logDecisions = false, providers = [] } = options;
+    const scheduler = new ManualScheduler();
+    const imports = [CoherentCacheTestingModule.forRoot({ name: 'frontend', scheduler, fastPath, logDecisions })];
     const statuses: unknown[] = [];
-    app
-      .getHttpAdapter()
-      .getInstance()
-      .addHook('onRequest', async (_request, reply) => void reply.header('x-request-id', 'r1'));
-    app
-      .getHttpAdapter()
-      .getInstance()
-      .addHook('onResponse', async (_request, reply) => void statuses.push(reply.getHeader('cache-status')));
-    await app.init();
-    await app.getHttpAdapter().getInstance().ready();
+    const prepare = (app: NestFastifyApplication): void => {
+      options.prepare?.(app);
+      fastify(app).addHook('onRequest', async (_request, reply) => void reply.header('x-request-id', 'r1'));
+      fastify(app).addHook(
+        'onResponse',
+        async (_request, reply) => void statuses.push(reply.getHeader('cache-status')),
+      );
+    };
+    const app = await startFastify({ imports, controllers, providers }, { prepare });
     const get = (url: string, headers: Record<string, string> = {}) => app.inject({ method: 'GET', url, headers });
     return { app, get, statuses, cache: app.get(CoherentCache) };
   }
 
-  afterEach(async () => {
-    served.byHandler = 0;
-    for (const app of running.splice(0)) await app.close();
-  });
+  afterEach(() => void (served.byHandler = 0));
 
   it('sends the same response as the interceptor, and other hooks still see the request and the response', async () => {
     const { get, statuses, cache } = await start([FastController]);
@@ -300,7 +275,9 @@ describe("the fast path, which serves cache hits from a Fastify hook without run
   });
 
   it('makes startup fail if it would skip a global guard that is registered as APP_GUARD', async () => {
-    await expect(start([FastController], { globalGuard: true })).rejects.toThrow(
+    const providers = [{ provide: APP_GUARD, useClass: DenyAllGuard }];
+
+    await expect(start([FastController], { providers })).rejects.toThrow(
       /FastController\.product .* has a guard \(DenyAllGuard, global\)/,
     );
   });

@@ -8,7 +8,6 @@ import {
   Header,
   HttpCode,
   Injectable,
-  Module,
   Param,
   Scope,
   UseGuards,
@@ -20,10 +19,11 @@ import {
   type Provider,
   type Type,
 } from '@nestjs/common';
-import { APP_GUARD, APP_INTERCEPTOR, NestFactory, Reflector } from '@nestjs/core';
-import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { APP_GUARD, APP_INTERCEPTOR, Reflector } from '@nestjs/core';
+import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { map, of, type Observable } from 'rxjs';
 
+import { startFastify } from '../../test/fastify-application.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { Cached } from '../interceptor/cached.decorator.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
@@ -188,34 +188,24 @@ class LeftController extends Base {}
 class RightController extends Base {}
 
 describe('cache hits on routes with guards, served by the Fastify fast path', () => {
-  const running: NestFastifyApplication[] = [];
   const intercepted = jest.spyOn(CacheInterceptor.prototype, 'intercept');
 
   async function start(controllers: Type[], providers: Provider[] = []) {
-    @Module({
-      imports: [CoherentCacheTestingModule.forRoot({ name: 'frontend', scheduler: new ManualScheduler() })],
-      controllers,
-      providers,
-    })
-    class AppModule {}
-
-    const app = await NestFactory.create<NestFastifyApplication>(AppModule, new FastifyAdapter(), { logger: false });
-    running.push(app);
-    app
-      .getHttpAdapter()
-      .getInstance()
-      .addHook('onRequest', async (_request, reply) => {
-        void reply.header('vary', 'Origin').header('set-cookie', 'a=1').header('set-cookie', 'b=2; Path=/');
-      });
-    await app.init();
-    await app.getHttpAdapter().getInstance().ready();
+    const imports = [CoherentCacheTestingModule.forRoot({ name: 'frontend', scheduler: new ManualScheduler() })];
+    const prepare = (app: NestFastifyApplication) =>
+      app
+        .getHttpAdapter()
+        .getInstance()
+        .addHook('onRequest', async (_request, reply) => {
+          void reply.header('vary', 'Origin').header('set-cookie', 'a=1').header('set-cookie', 'b=2; Path=/');
+        });
+    const app = await startFastify({ imports, controllers, providers }, { prepare });
     const get = (url: string, token?: string) =>
       app.inject({ method: 'GET', url, headers: token === undefined ? {} : { 'x-token': token } });
     return { get, cache: app.get(CoherentCache) };
   }
 
-  afterEach(async () => {
-    for (const app of running.splice(0)) await app.close();
+  afterEach(() => {
     seen.length = 0;
     Object.assign(pace, { reached: createGate(), gate: createGate() });
     intercepted.mockClear();

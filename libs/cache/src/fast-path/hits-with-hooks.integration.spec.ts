@@ -5,16 +5,16 @@ import {
   Controller,
   Get,
   Injectable,
-  Module,
   Param,
   Res,
   UseInterceptors,
   type OnApplicationBootstrap,
   type Provider,
 } from '@nestjs/common';
-import { HttpAdapterHost, NestFactory } from '@nestjs/core';
-import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { HttpAdapterHost } from '@nestjs/core';
+import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 
+import { startFastify } from '../../test/fastify-application.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { Cached } from '../interceptor/cached.decorator.js';
 import { versioned } from '../serving/loaded.js';
@@ -57,35 +57,18 @@ class LateHook implements OnApplicationBootstrap {
 }
 
 describe('cache hits in an application with Fastify hooks', () => {
-  const running: NestFastifyApplication[] = [];
   const intercepted = jest.spyOn(CacheInterceptor.prototype, 'intercept');
 
-  async function start({
-    prepare = () => {},
-    providers = [],
-  }: {
-    prepare?: (fastify: Fastify) => void;
-    providers?: Provider[];
-  }) {
-    @Module({
-      imports: [CoherentCacheTestingModule.forRoot({ name: 'frontend', scheduler: new ManualScheduler() })],
-      controllers: [ProductsController],
-      providers,
-    })
-    class AppModule {}
-
-    const app = await NestFactory.create<NestFastifyApplication>(AppModule, new FastifyAdapter(), { logger: false });
-    running.push(app);
-    prepare(app.getHttpAdapter().getInstance());
-    await app.init();
-    await app.getHttpAdapter().getInstance().ready();
+  async function start({ prepare, providers = [] }: { prepare?: (fastify: Fastify) => void; providers?: Provider[] }) {
+    const imports = [CoherentCacheTestingModule.forRoot({ name: 'frontend', scheduler: new ManualScheduler() })];
+    const app = await startFastify(
+      { imports, controllers: [ProductsController], providers },
+      { prepare: (created) => prepare?.(created.getHttpAdapter().getInstance()) },
+    );
     return { get: (url: string) => app.inject({ method: 'GET', url }) };
   }
 
-  afterEach(async () => {
-    for (const app of running.splice(0)) await app.close();
-    intercepted.mockClear();
-  });
+  afterEach(() => void intercepted.mockClear());
 
   it.each<{ what: string; header?: string; add: (fastify: Fastify) => void }>([
     {

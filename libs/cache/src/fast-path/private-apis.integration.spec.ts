@@ -3,23 +3,19 @@ import 'reflect-metadata';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { Controller, Get, UseInterceptors } from '@nestjs/common';
 import { GUARDS_METADATA } from '@nestjs/common/constants.js';
-import { DiscoveryService, NestFactory } from '@nestjs/core';
-import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { DiscoveryService } from '@nestjs/core';
+import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 
+import { startFastify } from '../../test/fastify-application.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { Cached, type CachedOptions } from '../interceptor/cached.decorator.js';
 import { versioned } from '../serving/loaded.js';
 import { CoherentCacheTestingModule } from '../testing/coherent-cache-testing.module.js';
 import { ManualScheduler } from '../testing/manual-scheduler.js';
 
-let app: NestFastifyApplication;
+afterEach(() => void jest.restoreAllMocks());
 
-afterEach(async () => {
-  jest.restoreAllMocks();
-  await app.close();
-});
-
-async function start(options: Pick<CachedOptions, 'fastPath'>): Promise<void> {
+function start(options: Pick<CachedOptions, 'fastPath'>): Promise<NestFastifyApplication> {
   @Controller('products')
   @UseInterceptors(CacheInterceptor)
   class ProductsController {
@@ -30,16 +26,13 @@ async function start(options: Pick<CachedOptions, 'fastPath'>): Promise<void> {
     }
   }
   const imports = [CoherentCacheTestingModule.forRoot({ name: 'frontend', scheduler: new ManualScheduler() })];
-  const root = { module: class AppModule {}, imports, controllers: [ProductsController] };
-  app = await NestFactory.create<NestFastifyApplication>(root, new FastifyAdapter(), { logger: false });
-  await app.init();
-  await app.getHttpAdapter().getInstance().ready();
+  return startFastify({ imports, controllers: [ProductsController] });
 }
 
 /** Sends two requests, a miss and then a hit, and returns how many of them reach the interceptor. */
 async function interceptedRequests(): Promise<number> {
   const intercept = jest.spyOn(CacheInterceptor.prototype, 'intercept');
-  await start({});
+  const app = await start({});
   for (let count = 0; count < 2; count++) expect((await app.inject('/products/tux')).json()).toEqual({ name: 'tux' });
   return intercept.mock.calls.length;
 }

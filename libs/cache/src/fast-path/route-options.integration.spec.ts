@@ -6,16 +6,15 @@ import {
   Get,
   HttpException,
   Logger,
-  Module,
   NotFoundException,
   Param,
   Post,
   UseInterceptors,
   type LoggerService,
 } from '@nestjs/common';
-import { NestFactory } from '@nestjs/core';
-import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 
+import { startFastify } from '../../test/fastify-application.js';
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import { cacheGroup } from '../core/cache-key.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
@@ -115,20 +114,11 @@ beforeEach(async () => {
     logDecisions: true,
     leaseMs: 200_000,
   });
-
-  @Module({ imports: [caching], controllers: [ShopController] })
-  class AppModule {}
-
-  app = await NestFactory.create<NestFastifyApplication>(AppModule, new FastifyAdapter(), { logger });
-  await app.init();
-  await app.getHttpAdapter().getInstance().ready();
+  app = await startFastify({ imports: [caching], controllers: [ShopController] }, { logger });
   cache = app.get(CoherentCache);
 });
 
-afterEach(async () => {
-  await app.close();
-  Logger.overrideLogger(false);
-});
+afterEach(() => void Logger.overrideLogger(false));
 
 const get = (url: string, headers: Record<string, string> = {}) => app.inject({ method: 'GET', url, headers });
 const statusOf = async (url: string, headers: Record<string, string> = {}) =>

@@ -1,20 +1,10 @@
 import 'reflect-metadata';
 
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import {
-  Controller,
-  Get,
-  HttpException,
-  Module,
-  NotFoundException,
-  Param,
-  Query,
-  Res,
-  UseInterceptors,
-} from '@nestjs/common';
-import { NestFactory } from '@nestjs/core';
-import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { Controller, Get, HttpException, NotFoundException, Param, Query, Res, UseInterceptors } from '@nestjs/common';
+import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 
+import { startFastify } from '../../test/fastify-application.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { absent, versioned } from '../serving/loaded.js';
 import { CoherentCacheTestingModule } from '../testing/coherent-cache-testing.module.js';
@@ -115,20 +105,10 @@ describe('CacheInterceptor on Fastify', () => {
       gate: undefined,
     });
     scheduler = new ManualScheduler();
-
-    @Module({
-      imports: [CoherentCacheTestingModule.forRoot({ name: 'frontend', capacity: 7, scheduler, epoch: 3 })],
-      controllers: [ProductsController],
-    })
-    class AppModule {}
-
-    app = await NestFactory.create<NestFastifyApplication>(AppModule, new FastifyAdapter(), { logger: false });
-    await app.init();
-    await app.getHttpAdapter().getInstance().ready();
+    const imports = [CoherentCacheTestingModule.forRoot({ name: 'frontend', capacity: 7, scheduler, epoch: 3 })];
+    app = await startFastify({ imports, controllers: [ProductsController] });
     cache = app.get(CoherentCache);
   });
-
-  afterEach(() => app.close());
 
   const get = (url: string, headers: Record<string, string> = {}) => app.inject({ method: 'GET', url, headers });
 

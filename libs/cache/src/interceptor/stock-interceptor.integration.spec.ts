@@ -1,16 +1,16 @@
 import 'reflect-metadata';
 
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import {
   CACHE_MANAGER,
   CacheInterceptor as StockCacheInterceptor,
   CacheModule,
   type Cache,
 } from '@nestjs/cache-manager';
-import { Controller, Get, Module, Param, UseInterceptors, type Type } from '@nestjs/common';
-import { NestFactory } from '@nestjs/core';
-import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { Controller, Get, Param, UseInterceptors } from '@nestjs/common';
+import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 
+import { startFastify } from '../../test/fastify-application.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { versioned } from '../serving/loaded.js';
 import { CoherentCacheTestingModule } from '../testing/coherent-cache-testing.module.js';
@@ -30,6 +30,17 @@ async function read() {
   await stock.gates.shift()?.passed;
   return { quantity, sequence };
 }
+
+function sell(): void {
+  stock.quantity -= 1;
+  stock.sequence += 1;
+}
+
+async function readsStarted(count: number): Promise<void> {
+  while (stock.reads < count) await new Promise((resolve) => setImmediate(resolve));
+}
+
+beforeEach(() => void Object.assign(stock, { quantity: 10, sequence: 0, gates: [], reads: 0 }));
 
 @Controller('products')
 @UseInterceptors(StockCacheInterceptor)
@@ -58,25 +69,15 @@ interface Implementation {
   invalidate(app: NestFastifyApplication): Promise<void>;
 }
 
-async function startApp(imports: object[], controller: Type): Promise<NestFastifyApplication> {
-  @Module({ imports: imports as Type[], controllers: [controller] })
-  class AppModule {}
-
-  const app = await NestFactory.create<NestFastifyApplication>(AppModule, new FastifyAdapter(), { logger: false });
-  await app.init();
-  await app.getHttpAdapter().getInstance().ready();
-  return app;
-}
-
 const nest: Implementation = {
   name: "Nest's CacheInterceptor",
-  start: () => startApp([CacheModule.register()], StockController),
+  start: () => startFastify({ imports: [CacheModule.register()], controllers: [StockController] }),
   invalidate: async (app) => void (await app.get<Cache>(CACHE_MANAGER).del('/products/tux')),
 };
 
 const ours: Implementation = {
   name: 'this CacheInterceptor',
-  start: () => startApp([CoherentCacheTestingModule.forRoot()], CoherentController),
+  start: () => startFastify({ imports: [CoherentCacheTestingModule.forRoot()], controllers: [CoherentController] }),
   invalidate: async (app) =>
     void app.get(CoherentCache).invalidate('products/tux', { epoch: 1, sequence: stock.sequence }),
 };
@@ -88,19 +89,12 @@ describe.each([
   let app: NestFastifyApplication;
 
   beforeEach(async () => {
-    Object.assign(stock, { quantity: 10, sequence: 0, gates: [], reads: 0 });
     app = await implementation.start();
   });
 
-  afterEach(() => app.close());
-
   const quantity = async () => (await app.inject({ url: '/products/tux' })).json<{ quantity: number }>().quantity;
-  const readsStarted = async (count: number) => {
-    while (stock.reads < count) await new Promise((resolve) => setImmediate(resolve));
-  };
-  const sell = async () => {
-    stock.quantity -= 1;
-    stock.sequence += 1;
+  const sellAndInvalidate = async () => {
+    sell();
     await implementation.invalidate(app);
   };
 
@@ -109,7 +103,7 @@ describe.each([
     stock.gates = [gate];
     const early = quantity();
     await readsStarted(1);
-    await sell();
+    await sellAndInvalidate();
     gate.open();
     await early;
 
@@ -121,7 +115,7 @@ describe.each([
     stock.gates = [old, young];
     const early = quantity();
     await readsStarted(1);
-    await sell();
+    await sellAndInvalidate();
     const late = quantity();
     await readsStarted(2);
     young.open();
@@ -145,20 +139,13 @@ describe.each([
 });
 
 describe('a reader that arrives after an invalidation, while an older load is still in flight', () => {
-  beforeEach(() => void Object.assign(stock, { quantity: 10, sequence: 0, gates: [], reads: 0 }));
-
-  const sell = () => {
-    stock.quantity -= 1;
-    stock.sequence += 1;
-  };
-
   it('gets the stale result of the older load from wrap() of cache-manager', async () => {
     const app = await nest.start();
     const manager = app.get<Cache>(CACHE_MANAGER);
     const gate = createGate();
     stock.gates = [gate];
     const early = manager.wrap('tux', async () => (await read()).quantity);
-    while (stock.reads < 1) await new Promise((resolve) => setImmediate(resolve));
+    await readsStarted(1);
     sell();
     await manager.del('tux');
 
@@ -166,7 +153,6 @@ describe('a reader that arrives after an invalidation, while an older load is st
     gate.open();
 
     expect([await early, await late]).toEqual([10, 10]);
-    await app.close();
   });
 
   it('gets the new value from CoherentCache', async () => {
@@ -187,6 +173,5 @@ describe('a reader that arrives after an invalidation, while an older load is st
 
     expect(late).toBe(9);
     expect(await early).toBe(9);
-    await app.close();
   });
 });

@@ -1,5 +1,6 @@
 import 'reflect-metadata';
 
+import { once } from 'node:events';
 import {
   createServer,
   request as httpRequest,
@@ -7,6 +8,7 @@ import {
   type RequestListener,
   type ServerResponse,
 } from 'node:http';
+import { text } from 'node:stream/consumers';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { NestFactory } from '@nestjs/core';
@@ -73,28 +75,14 @@ async function open({ isRaw, isAuthenticated }: { isRaw: boolean; isAuthenticate
 }
 
 async function exchange({ port, cache }: Side, { method, path, headers, body }: Sent) {
-  return new Promise<{ status: number | undefined; headers: Record<string, unknown>; body: string }>(
-    (resolve, reject) => {
-      const request = httpRequest({ host: '127.0.0.1', port, method, path, headers, agent: false }, (response) => {
-        let text = '';
-        response.on('data', (chunk: Buffer) => (text += chunk.toString()));
-        response.on('end', () =>
-          resolve({
-            status: response.statusCode,
-            headers: {
-              ...response.headers,
-              date: '',
-              isOwnSession: response.headers['cache-session'] === cache.stats().session,
-              'cache-session': '',
-            },
-            body: text,
-          }),
-        );
-      });
-      request.on('error', reject);
-      request.end(body);
-    },
-  );
+  const request = httpRequest({ host: '127.0.0.1', port, method, path, headers, agent: false }).end(body);
+  const [response] = (await once(request, 'response')) as [IncomingMessage];
+  const isOwnSession = response.headers['cache-session'] === cache.stats().session;
+  return {
+    status: response.statusCode,
+    headers: { ...response.headers, date: '', isOwnSession, 'cache-session': '' },
+    body: await text(response),
+  };
 }
 
 const path = '/cache/products/tux?epoch=1&sequence=4';

@@ -1,19 +1,10 @@
 import 'reflect-metadata';
 
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import {
-  Controller,
-  Get,
-  Module,
-  Param,
-  Query,
-  UseInterceptors,
-  type INestApplication,
-  type Type,
-} from '@nestjs/common';
-import { APP_INTERCEPTOR, NestFactory } from '@nestjs/core';
-import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { Controller, Get, Module, Param, Query, UseInterceptors, type ModuleMetadata } from '@nestjs/common';
+import { APP_INTERCEPTOR } from '@nestjs/core';
 
+import { startFastify } from '../../test/fastify-application.js';
 import { cacheGroup, wholeCollection, type CacheKey } from '../core/cache-key.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { Cached } from '../interceptor/cached.decorator.js';
@@ -49,23 +40,9 @@ class ToysController {
 }
 
 describe('a cache of the process’s own data', () => {
-  const running: INestApplication[] = [];
-
-  async function start(imports: object[], options: { providers?: object[]; controllers?: Type[] } = {}) {
-    @Module({
-      imports: imports as Type[],
-      controllers: options.controllers ?? [ToysController],
-      providers: (options.providers ?? []) as Type[],
-    })
-    class AppModule {}
-
-    const app = await NestFactory.create<NestFastifyApplication>(AppModule, new FastifyAdapter(), {
-      logger: false,
-      abortOnError: false,
-    });
-    running.push(app);
-    await app.init();
-    await app.getHttpAdapter().getInstance().ready();
+  async function start(metadata: ModuleMetadata = {}) {
+    const imports = [CoherentCacheModule.forRoot()];
+    const app = await startFastify({ imports, controllers: [ToysController], ...metadata });
     return {
       app,
       cache: app.get(CoherentCache, { strict: false }),
@@ -86,12 +63,8 @@ describe('a cache of the process’s own data', () => {
     Object.assign(shop, { reads: 0, gate: undefined });
   });
 
-  afterEach(async () => {
-    for (const app of running.splice(0)) await app.close();
-  });
-
   it('caches from the first request on, and reloads immediately after a write', async () => {
-    const { cache, get } = await start([CoherentCacheModule.forRoot()]);
+    const { cache, get } = await start();
     const first = await get('/toys/tux');
     expect([first.how, (await get('/toys/tux')).how]).toEqual([
       'cache; fwd=uri-miss; stored',
@@ -106,7 +79,7 @@ describe('a cache of the process’s own data', () => {
   });
 
   it('prevents a load that a write invalidated from being stored or joined', async () => {
-    const { cache, get } = await start([CoherentCacheModule.forRoot()]);
+    const { cache, get } = await start();
     const gate = (shop.gate = createGate());
     const early = [get('/toys/tux'), get('/toys/tux')];
     while (cache.stats().collapsed < 1) await new Promise((resolve) => setImmediate(resolve));
@@ -136,7 +109,7 @@ describe('a cache of the process’s own data', () => {
       ended: ['/toys/tux', '/toys/tux?lang=de', '/toys', '/toys?page=2'],
     },
   ])('invalidates $what by its key', async ({ key, ended }) => {
-    const { cache, get } = await start([CoherentCacheModule.forRoot()]);
+    const { cache, get } = await start();
     const urls = ['/toys/tux', '/toys/tux?lang=de', '/toys', '/toys?page=2'];
     for (const url of urls) await get(url);
 
@@ -148,7 +121,7 @@ describe('a cache of the process’s own data', () => {
   });
 
   it('invalidates even if the write fails, because part of it may have happened', async () => {
-    const { cache, get } = await start([CoherentCacheModule.forRoot()]);
+    const { cache, get } = await start();
     await get('/toys/tux');
 
     const failing = cache.mutate('toys/tux', async () => {
@@ -161,7 +134,7 @@ describe('a cache of the process’s own data', () => {
   });
 
   it('rejects mutate() before running the write if the key is invalid or another service owns the data', async () => {
-    const { cache } = await start([CoherentCacheModule.forRoot()]);
+    const { cache } = await start();
     let ran = false;
     const change = () => void (ran = true);
 
@@ -172,7 +145,7 @@ describe('a cache of the process’s own data', () => {
   });
 
   it('keeps cached values unchanged when a reader mutates its result or the original object is mutated', async () => {
-    const { cache, get } = await start([CoherentCacheModule.forRoot()]);
+    const { cache, get } = await start();
     const first = await get('/toys');
     toys.tux.tags.push('new');
     expect((await get('/toys')).body).toBe(first.body);
@@ -201,7 +174,7 @@ describe('a cache of the process’s own data', () => {
         return { data: await this.cache.wrap(`shelves/${name}`, () => ({ name })) };
       }
     }
-    const { get } = await start([CoherentCacheModule.forRoot()], { controllers: [ShelvesController] });
+    const { get } = await start({ controllers: [ShelvesController] });
 
     expect([await get('/shelves/plush'), await get('/shelves/plush')].map(({ body }) => body)).toEqual([
       '{"data":{"name":"plush"}}',
@@ -212,7 +185,7 @@ describe('a cache of the process’s own data', () => {
   it.each([{ header: 'authorization' }, { header: 'cookie' }])(
     'does not serve a shared cached response to a request with the $header header',
     async ({ header }) => {
-      const { get } = await start([CoherentCacheModule.forRoot()]);
+      const { get } = await start();
       await get('/toys/tux');
 
       expect((await get('/toys/tux', { [header]: 'x=1' })).how).toBe(`cache; fwd=bypass; detail=${header}`);
@@ -220,21 +193,21 @@ describe('a cache of the process’s own data', () => {
   );
 
   it('does not let a client bypass the cache with Min-Version', async () => {
-    const { get } = await start([CoherentCacheModule.forRoot()]);
+    const { get } = await start();
     await get('/toys/tux');
 
     expect((await get('/toys/tux', { 'min-version': '9;9' })).how).toContain('; hit;');
   });
 
   it("reports a route's entry in explain() under the key derived from its URL path", async () => {
-    const { cache, get } = await start([CoherentCacheModule.forRoot()]);
+    const { cache, get } = await start();
     await get('/toys/tux');
 
     expect(cache.explain('toys/tux')).toMatchObject({ held: 'value', wouldServe: 'hit' });
   });
 
   it('runs the handler for every request if capacity is 0', async () => {
-    const { cache, get } = await start([CoherentCacheModule.forRoot({ capacity: 0 })]);
+    const { cache, get } = await start({ imports: [CoherentCacheModule.forRoot({ capacity: 0 })] });
 
     expect([(await get('/toys/tux')).how, (await get('/toys/tux')).how, shop.reads]).toEqual([
       expect.stringContaining('cache; fwd=uri-miss'),
@@ -245,7 +218,7 @@ describe('a cache of the process’s own data', () => {
   });
 
   it('handles a request once if the interceptor is bound both globally and on a controller', async () => {
-    const { get } = await start([CoherentCacheModule.forRoot()], {
+    const { get } = await start({
       providers: [{ provide: APP_INTERCEPTOR, useExisting: CacheInterceptor }],
     });
 
@@ -269,10 +242,10 @@ describe('a cache of the process’s own data', () => {
     @Module({ imports: [CoherentCacheModule.forRoot({ capacity: 5 })], controllers: [] })
     class OtherModule {}
 
-    const { app, cache } = await start([CoherentCacheModule.forRoot(), ShelvesModule]);
+    const { app, cache } = await start({ imports: [CoherentCacheModule.forRoot(), ShelvesModule] });
 
     expect(app.get(ShelvesController, { strict: false }).cache).toBe(cache);
-    await expect(start([CoherentCacheModule.forRoot(), OtherModule])).rejects.toThrow(
+    await expect(start({ imports: [CoherentCacheModule.forRoot(), OtherModule] })).rejects.toThrow(
       "CoherentCacheModule is registered twice in this application for the application's own data (name cache)",
     );
   });
@@ -300,7 +273,7 @@ describe('a cache of the process’s own data', () => {
     class PricesModule {}
     @Module({ imports: [CoherentCacheModule.forRoot({ name: 'shelves' })], controllers: [ShelvesController] })
     class ShelvesModule {}
-    const { get } = await start([PricesModule, ShelvesModule], { controllers: [] });
+    const { get } = await start({ imports: [PricesModule, ShelvesModule], controllers: [] });
 
     const responses = [];
     for (const url of ['/toys/tux/price', '/shelves/tux', '/toys/tux/price', '/shelves/tux'])

@@ -1,11 +1,10 @@
 import 'reflect-metadata';
 
 import { describe, expect, it } from '@jest/globals';
-import { Controller, Get, Header, Module, Next, Param, Res, Sse } from '@nestjs/common';
-import { NestFactory } from '@nestjs/core';
-import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { Controller, Get, Header, Next, Param, Res, Sse } from '@nestjs/common';
 import { EMPTY } from 'rxjs';
 
+import { startFastify } from '../../test/fastify-application.js';
 import { Cached } from '../interceptor/cached.decorator.js';
 import { CoherentCacheModule } from './coherent-cache.module.js';
 
@@ -61,14 +60,9 @@ class PlushController extends ToysController {}
 
 describe('@Cached routes that cannot be cached, such as @Sse routes or routes without a key', () => {
   it('are rejected at startup, with an error that names all of them', async () => {
-    @Module({
-      imports: [CoherentCacheModule.forRoot({ metrics: false })],
-      controllers: [ToysController, PlushController],
-    })
-    class AppModule {}
-    const app = await NestFactory.create(AppModule, new FastifyAdapter(), { logger: false, abortOnError: false });
+    const imports = [CoherentCacheModule.forRoot({ metrics: false })];
 
-    const rejection = await app.init().then(
+    const rejection = await startFastify({ imports, controllers: [ToysController, PlushController] }).then(
       () => undefined,
       (error: { readonly problems: readonly string[] }) => error.problems,
     );
@@ -85,6 +79,5 @@ describe('@Cached routes that cannot be cached, such as @Sse routes or routes wi
       'PlushController.passed has no key,',
       'PlushController.toy has no key,',
     ]);
-    await app.close();
   });
 });

@@ -16,41 +16,13 @@ describeLeaseRecord(
 
 describe("planLeases, which derives a starting data owner's grace period from the recorded lease duration", () => {
   it.each([
-    { run: 'the first run', recordedMs: undefined, unrecordedMs: 0, graceMs: 0, longestMs: 2_000, shrinks: false },
-    {
-      run: 'the first run with a record',
-      recordedMs: undefined,
-      unrecordedMs: 2_000,
-      graceMs: 2_000,
-      longestMs: 2_000,
-      shrinks: false,
-    },
-    {
-      run: 'a run with the same lease',
-      recordedMs: 2_000,
-      unrecordedMs: 0,
-      graceMs: 2_000,
-      longestMs: 2_000,
-      shrinks: false,
-    },
-    {
-      run: 'a run with a shorter lease',
-      recordedMs: 10_000,
-      unrecordedMs: 0,
-      graceMs: 10_000,
-      longestMs: 10_000,
-      shrinks: true,
-    },
-    {
-      run: 'a run with a longer lease',
-      recordedMs: 500,
-      unrecordedMs: 0,
-      graceMs: 500,
-      longestMs: 2_000,
-      shrinks: false,
-    },
-  ])('returns the grace period and the duration to record for $run', ({ recordedMs, unrecordedMs, ...plan }) => {
-    expect(plan).toMatchObject(planLeases(2_000, { recordedMs, unrecordedMs }));
+    ['the first run', undefined, 0, { graceMs: 0, longestMs: 2_000, shrinks: false }],
+    ['the first run with a record', undefined, 2_000, { graceMs: 2_000, longestMs: 2_000, shrinks: false }],
+    ['a run with the same lease', 2_000, 0, { graceMs: 2_000, longestMs: 2_000, shrinks: false }],
+    ['a run with a shorter lease', 10_000, 0, { graceMs: 10_000, longestMs: 10_000, shrinks: true }],
+    ['a run with a longer lease', 500, 0, { graceMs: 500, longestMs: 2_000, shrinks: false }],
+  ])('returns the grace period and the duration to record for %s', (_run, recordedMs, unrecordedMs, plan) => {
+    expect(planLeases(2_000, { recordedMs, unrecordedMs })).toEqual(plan);
   });
 });
 

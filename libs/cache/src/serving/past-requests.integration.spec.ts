@@ -1,10 +1,10 @@
 import 'reflect-metadata';
 
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { All, Controller, Get, Module, UseInterceptors } from '@nestjs/common';
-import { NestFactory } from '@nestjs/core';
-import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { All, Controller, Get, UseInterceptors } from '@nestjs/common';
+import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 
+import { startFastify } from '../../test/fastify-application.js';
 import { cacheKeyLengthMax, type CacheKey } from '../core/cache-key.js';
 import { createRawFastPath } from '../fast-path/raw-fast-path.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
@@ -202,18 +202,10 @@ describe('the request history in CoherentCache.explain(), for HTTP requests', ()
   let cache: CoherentCache;
 
   beforeEach(async () => {
-    @Module({
-      imports: [CoherentCacheTestingModule.forRoot({ name: 'frontend', scheduler: new ManualScheduler() })],
-      controllers: [ToysController],
-    })
-    class AppModule {}
-    app = await NestFactory.create<NestFastifyApplication>(AppModule, new FastifyAdapter(), { logger: false });
-    await app.init();
-    await app.getHttpAdapter().getInstance().ready();
+    const imports = [CoherentCacheTestingModule.forRoot({ name: 'frontend', scheduler: new ManualScheduler() })];
+    app = await startFastify({ imports, controllers: [ToysController] });
     cache = app.get(CoherentCache);
   });
-
-  afterEach(() => app.close());
 
   const send = (url: string, headers: Record<string, string> = {}, method: 'GET' | 'POST' = 'GET') =>
     app.inject({ method, url, headers });
