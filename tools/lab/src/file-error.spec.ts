@@ -1,17 +1,16 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { temporaryFolder } from '../test/temporary-folder.js';
 import { asFileError } from './file-error.js';
 import { startStore } from './store/start-store.js';
 
 describe('a data folder that cannot be used', () => {
   let folder: string;
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'lab-refusal-'));
+    folder = temporaryFolder();
     writeFileSync(join(folder, 'file'), '');
   });
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
   it.each([
     ['file', /file cannot be created or written: a file with that name already exists\./],

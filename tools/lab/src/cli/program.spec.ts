@@ -1,8 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { devNull, tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { devNull } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { temporaryFolder } from '../../test/temporary-folder.js';
 import { type LabCommand, parseLabCommand } from '../control/lab-command.js';
 import { shellWord } from '../hints/shell-word.js';
 import { unobserved } from '../observation/status-report.js';
@@ -139,7 +140,7 @@ describe('the command line of the lab, the tool that runs and controls a local t
   });
 
   it("sends the CSV file's bytes for toys import, and prints the added and repriced toys", async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'lab-toys-'));
+    const folder = temporaryFolder();
     const file = join(folder, 'toys.csv');
     writeFileSync(file, 'name,quantity,price\n');
     const changes = {
@@ -151,7 +152,6 @@ describe('the command line of the lab, the tool that runs and controls a local t
     };
 
     const { sent, out } = await run(['toys', 'import', file, '--encoding', 'windows-1252'], changes);
-    rmSync(folder, { recursive: true });
 
     const list = Buffer.from('name,quantity,price\n').toString('base64');
     expect(sent.map(({ command }) => command)).toEqual([
@@ -180,12 +180,11 @@ describe('the command line of the lab, the tool that runs and controls a local t
   });
 
   it('writes the output of toys export to the file, even with --json', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'lab-toys-'));
+    const folder = temporaryFolder();
     const file = join(folder, 'toys.csv');
 
     const { out } = await run(['toys', 'export', file, '--json'], { list: 'name,quantity,price\n' });
     const written = readFileSync(file, 'utf8');
-    rmSync(folder, { recursive: true });
 
     expect(out).toEqual([JSON.stringify({ file })]);
     expect(written).toBe('name,quantity,price\n');
@@ -322,13 +321,12 @@ describe('the command line of the lab, the tool that runs and controls a local t
   });
 
   it('sends the acknowledged orders from every file in verify --orders to the lab process', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'lab-orders-'));
+    const folder = temporaryFolder();
     const files = ['client-1.csv', 'client-2.csv'].map((name) => join(folder, name));
     files.forEach((file, number) => writeFileSync(file, `number,name,quantity,key\n${number},tux,1,k${number}\n`));
 
     const { sent, exitCode } = await run(['verify', '--orders', ...files, '--wait', '500'], report);
 
-    rmSync(folder, { recursive: true });
     expect(sent[0]?.command).toMatchObject({
       kind: 'verify',
       restWaitMs: 500,

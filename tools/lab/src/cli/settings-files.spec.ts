@@ -1,14 +1,13 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { temporaryFolder } from '../../test/temporary-folder.js';
 import { loadLabSettings } from './settings-files.js';
 
 describe('loadLabSettings, which reads .env.local', () => {
   let checkout: string;
-  beforeEach(() => void (checkout = mkdtempSync(join(tmpdir(), 'lab-settings-'))));
-  afterEach(() => rmSync(checkout, { recursive: true }));
+  beforeEach(() => void (checkout = temporaryFolder()));
 
   function load(content: string, env: NodeJS.ProcessEnv = {}) {
     writeFileSync(join(checkout, '.env.local'), content);

@@ -1,9 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, renameSync, rmSync, statSync } from 'node:fs';
+import { cpSync, renameSync, rmSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { temporaryFolder } from '../../test/temporary-folder.js';
 import { LabError } from '../lab-error.js';
 import { shellWord } from '../hints/shell-word.js';
 import { processStart } from '../supervision/process-start.js';
@@ -16,14 +15,9 @@ import { claimLabFile, discardLabFile, labFilePath, readLabFile, type LabFile } 
 let dataDir: string;
 const open: ControlServer[] = [];
 
-beforeEach(() => {
-  dataDir = mkdtempSync(join(tmpdir(), 'lab-control-'));
-});
+beforeEach(() => void (dataDir = temporaryFolder()));
 
-afterEach(async () => {
-  await Promise.all(open.splice(0).map((server) => server.close()));
-  rmSync(dataDir, { recursive: true, force: true });
-});
+afterEach(() => Promise.all(open.splice(0).map((server) => server.close())));
 
 async function runLab(handler: CommandHandler, pageOrigins: readonly string[] = []): Promise<LabFile> {
   const server = new ControlServer(handler, { pageOrigins });

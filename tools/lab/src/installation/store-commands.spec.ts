@@ -1,7 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { hostname, tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { temporaryFolder } from '../../test/temporary-folder.js';
 import { installedIn } from './installed-in.js';
 import { asTypedHere, commandsIn } from './store-commands.js';
 
@@ -23,10 +24,7 @@ describe('the CLI commands suggested in a message', () => {
   const message =
     'Start it: npm run lab -- start order-1. Or npm start -- --faults, npm start, npm run client -- --clients 5';
   let folder: string;
-  beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'store-commands-'));
-  });
-  afterEach(() => rmSync(folder, { recursive: true }));
+  beforeEach(() => void (folder = temporaryFolder()));
 
   it('use the .cmd files on Windows, which work in both PowerShell and cmd.exe', () => {
     expect(asTypedHere(message, commandsIn(undefined, {}, 'win32'))).toBe(

@@ -1,16 +1,15 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { temporaryFolder } from '../../test/temporary-folder.js';
 import { type MovedGroup, readExportedCurrency, readStoreFile, writeStoreFile } from './store-file.js';
 
 let folder: string;
 let file: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'lab-export-'));
+  folder = temporaryFolder();
   file = join(folder, 'shop.toystore');
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 const head = {
   format: 'toystore-export',

@@ -38,6 +38,11 @@ async function listen(port?: number): Promise<number> {
   return (echoServer.address() as AddressInfo).port;
 }
 
+function stopTarget(): Promise<unknown> {
+  for (const socket of atTarget) socket.destroy();
+  return new Promise((resolve) => echoServer.close(resolve));
+}
+
 /** Opens a client connection to the proxy, and records everything that it receives. */
 async function call(): Promise<{
   socket: Socket;
@@ -100,8 +105,8 @@ beforeEach(async () => {
 afterEach(async () => {
   target.close();
   await proxy.close();
-  for (const socket of [...opened.splice(0), ...atTarget]) socket.destroy();
-  await new Promise((resolve) => echoServer.close(resolve));
+  for (const socket of opened.splice(0)) socket.destroy();
+  await stopTarget();
 });
 
 describe('the fault-injecting TCP proxy without a fault', () => {
@@ -131,10 +136,7 @@ describe('the fault-injecting TCP proxy without a fault', () => {
 
   it('refuses connections while the target is down, and accepts them when it is back', async () => {
     const { port } = echoServer.address() as AddressInfo;
-    await new Promise((resolve) => {
-      echoServer.close(resolve);
-      for (const socket of atTarget) socket.destroy();
-    });
+    await stopTarget();
 
     await until('callers are refused', refused);
     expect(await isPortFree(proxy.link.port)).toBe(true);
@@ -161,10 +163,7 @@ describe('the fault-injecting TCP proxy during a partition', () => {
   });
 
   it('accepts a new connection and never responds, even when the target is down', async () => {
-    await new Promise((resolve) => {
-      echoServer.close(resolve);
-      for (const socket of atTarget) socket.destroy();
-    });
+    await stopTarget();
     await until('callers are refused', refused);
 
     await proxy.apply(partitioned);

@@ -1,14 +1,13 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { temporaryFolder } from '../../test/temporary-folder.js';
 import { storeNameOf } from '../store/store-name.js';
 import { unloadNxSettings } from './nx-environment.js';
 import { servedStore } from './served-store.js';
 
 let checkout: string;
-beforeEach(() => void (checkout = mkdtempSync(join(tmpdir(), 'lab-serve-'))));
-afterEach(() => rmSync(checkout, { recursive: true }));
+beforeEach(() => void (checkout = temporaryFolder()));
 
 describe("servedStore, which configures the store's processes for nx serve", () => {
   it.each([

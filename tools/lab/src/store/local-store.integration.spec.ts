@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { OrderAudit } from '@toystore/contracts';
 import { MemoryTransport, type PeerAnswer } from '@toystore/contracts/testing';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { temporaryFolder } from '../../test/temporary-folder.js';
 import { ServicePeers } from '../observation/service-peers.js';
 import { Supervisor } from '../supervision/supervisor.js';
 import { storeTopology, type ServiceSpec } from '../topology/store-topology.js';
@@ -54,7 +54,7 @@ function respondAs(name: string, path: string): PeerAnswer {
 }
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'lab-store-'));
+  folder = temporaryFolder();
   const script = join(folder, 'service.mjs');
   writeFileSync(script, 'setInterval(() => {}, 1000);');
   const specs = storeTopology({ basePort: 8080, dataDir: folder, repoRoot: folder }).map((spec): ServiceSpec => ({
@@ -81,10 +81,7 @@ beforeEach(() => {
   supervisor.startAll();
 });
 
-afterEach(async () => {
-  await store.stop();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterEach(() => store.stop());
 
 const stateOf = (name: string) => store.services.find((service) => service.name === name)?.state;
 

@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '@quorumkit/leader/testing';
 import { HmacAuthenticator, type UnauthenticatedCallError } from '@toystore/service';
+import { temporaryFolder } from '../../test/temporary-folder.js';
 import { statusTable } from '../cli/tables.js';
 import type { LabCommand } from '../control/lab-command.js';
 import type { StatusReport } from '../observation/status-report.js';
@@ -17,8 +17,7 @@ const secret = 'a'.repeat(32);
 
 describe('runOnMembers, which runs a CLI command against a store that was deployed separately', () => {
   let folder: string;
-  beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'lab-members-'))));
-  afterEach(() => rmSync(folder, { recursive: true }));
+  beforeEach(() => void (folder = temporaryFolder()));
 
   const verify = { kind: 'verify', restWaitMs: 0, acknowledged: [] } as const;
 

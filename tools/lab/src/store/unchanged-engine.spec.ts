@@ -1,15 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { temporaryFolder } from '../../test/temporary-folder.js';
 import { requireUnchangedEngine } from './unchanged-engine.js';
 
 const server = 'etcd://127.0.0.1:2379';
 let folder: string;
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'lab-engine-'));
-});
-afterEach(() => rmSync(folder, { recursive: true }));
+beforeEach(() => void (folder = temporaryFolder()));
 
 function storeWith({ log, name }: { log: boolean; name: boolean }): void {
   mkdirSync(join(folder, 'order-1'));

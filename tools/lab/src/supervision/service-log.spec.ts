@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import { closeSync, mkdtempSync, readFileSync, rmSync, writeSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { temporaryFolder } from '../../test/temporary-folder.js';
 import { lastLogLines, openServiceLog, plainLine, rotateServiceLog } from './service-log.js';
 
 describe('the log file of a running process', () => {
   it('is rotated when it is too long, and the process keeps writing to the same file', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'lab-log-'));
+    const folder = temporaryFolder();
     const log = openServiceLog(folder);
     const read = (name: string) => readFileSync(join(folder, name), 'utf8');
 
@@ -20,7 +20,6 @@ describe('the log file of a running process', () => {
     expect([read('service.log.1'), read('service.log')]).toEqual(['one\ntwo and three\n', 'four\n']);
     expect(lastLogLines(folder, 9, 5)).toEqual(['four']);
     closeSync(log.fd);
-    rmSync(folder, { recursive: true });
   });
 });
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { temporaryFolder } from '../../test/temporary-folder.js';
 import type { ServiceSpec } from '../topology/store-topology.js';
 import type { Readiness } from './readiness.js';
 import { Supervisor } from './supervisor.js';
@@ -16,11 +16,8 @@ const refused: Readiness = { ready: false, reason: 'the connection was refused' 
 describe('Supervisor.startAndWait', () => {
   let folder: string;
   let supervisor: Supervisor;
-  beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'lab-start-'))));
-  afterEach(async () => {
-    await supervisor.killAll();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  beforeEach(() => void (folder = temporaryFolder()));
+  afterEach(() => supervisor.killAll());
 
   const isRunning = (name: string): boolean =>
     supervisor.services().some((service) => service.name === name && service.state === 'running');

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { temporaryFolder } from '../../test/temporary-folder.js';
 import { probeReadiness } from '../observation/observe-service.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
 import { continueAtEndOfInput } from './pause-watch.js';
@@ -18,14 +18,9 @@ jest.setTimeout(120_000);
 let folder: string;
 const started: Supervisor[] = [];
 
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'lab-supervisor-'));
-});
+beforeEach(() => void (folder = temporaryFolder()));
 
-afterEach(async () => {
-  await Promise.all(started.splice(0).map((supervisor) => supervisor.killAll()));
-  rmSync(folder, { recursive: true, force: true });
-});
+afterEach(() => Promise.all(started.splice(0).map((supervisor) => supervisor.killAll())));
 
 const staysUp = `console.log('ready'); setInterval(() => {}, 1000);`;
 const endsOnTerm = `process.on('SIGTERM', () => { console.log('stopping'); process.exit(0); }); ${staysUp}`;
@@ -44,8 +39,11 @@ const probeLog: ReadinessProbe = (spec) => {
   return Promise.resolve(ready ? { ready } : { ready, reason: 'no ready line yet' });
 };
 
-function supervise(specs: readonly ServiceSpec[], onUnexpectedExit?: (name: string) => void): Supervisor {
-  const supervisor = new Supervisor({ specs, probe: probeLog, ...(onUnexpectedExit && { onUnexpectedExit }) });
+function supervise(
+  specs: readonly ServiceSpec[],
+  options: Partial<ConstructorParameters<typeof Supervisor>[0]> = {},
+): Supervisor {
+  const supervisor = new Supervisor({ specs, probe: probeLog, ...options });
   started.push(supervisor);
   return supervisor;
 }
@@ -198,8 +196,7 @@ describe('Supervisor', () => {
   it('fails immediately when a Nest guard rejects the readiness check with 401', async () => {
     const transport = { request: async () => ({ status: 401, headers: {}, body: Buffer.from('No API key') }) };
     const probe = () => probeReadiness({ transport } as unknown as Parameters<typeof probeReadiness>[0]);
-    const supervisor = new Supervisor({ specs: [fakeService('frontend', staysUp, 'frontend')], probe });
-    started.push(supervisor);
+    const supervisor = supervise([fakeService('frontend', staysUp, 'frontend')], { probe });
     supervisor.start('frontend');
 
     await expect(supervisor.waitUntilReady({ limitMs: 3_600_000 })).rejects.toThrow(/401 No API key\. A global guard/);
@@ -207,9 +204,9 @@ describe('Supervisor', () => {
 
   it('reports an unexpected exit, but not a requested kill', async () => {
     const reported: string[] = [];
-    const supervisor = supervise([fakeService('order-1', staysUp), fakeService('order-2', staysUp)], (name) =>
-      reported.push(name),
-    );
+    const supervisor = supervise([fakeService('order-1', staysUp), fakeService('order-2', staysUp)], {
+      onUnexpectedExit: (name) => reported.push(name),
+    });
     supervisor.startAll();
     await supervisor.waitUntilReady({ limitMs: 60_000 });
 
@@ -287,8 +284,7 @@ describe('a store with a process that cannot start', () => {
       if (kind === 'order') await sleep(1000);
       return kind === 'catalog' ? { ready: true } : { ready: false, reason: 'no leader' };
     };
-    const supervisor = new Supervisor({ specs, probe });
-    started.push(supervisor);
+    const supervisor = supervise(specs, { probe });
     supervisor.startAll();
 
     await expect(supervisor.waitUntilOpen({ limitMs: 200 })).rejects.toThrow(/order-1 was not ready/);
@@ -339,11 +335,12 @@ describe('a store whose leading order replica started before the catalog service
     'is not reported as ready by %s until the leader has reached the catalog',
     async (wait) => {
       let polls = 0;
-      const supervisor = new Supervisor({
-        specs: (['catalog', 'order', 'frontend'] as const).map((kind) => fakeService(kind, staysUp, kind)),
-        probe: async ({ kind }) => ({ ready: true, awaitsCatalog: kind === 'order' && ++polls < 3 }),
+      const specs = (['catalog', 'order', 'frontend'] as const).map((kind) => fakeService(kind, staysUp, kind));
+      const probe: ReadinessProbe = async ({ kind }) => ({
+        ready: true,
+        awaitsCatalog: kind === 'order' && ++polls < 3,
       });
-      started.push(supervisor);
+      const supervisor = supervise(specs, { probe });
       supervisor.startAll();
 
       await supervisor[wait]({ limitMs: 60_000 });

@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
+import { temporaryFolder } from '../../test/temporary-folder.js';
 import { portBlock, portOwners } from './port-block.js';
 import { storeTopology } from './store-topology.js';
 
@@ -28,12 +28,11 @@ describe('storeTopology', () => {
     ['', 'bundle'],
     ['--import ./tracing.mjs', 'dist'],
   ])("with NODE_OPTIONS=%p, runs a service's main.js from the build folder %s", (NODE_OPTIONS, folder) => {
-    const repoRoot = mkdtempSync(join(tmpdir(), 'topology-'));
+    const repoRoot = temporaryFolder();
     mkdirSync(join(repoRoot, 'apps/catalog/bundle'), { recursive: true });
     writeFileSync(join(repoRoot, 'apps/catalog/bundle/main.js'), '');
 
     const [catalog] = storeTopology({ basePort: 9000, dataDir: '/var/store', repoRoot, env: { NODE_OPTIONS } });
-    rmSync(repoRoot, { recursive: true });
 
     expect(catalog?.entry).toBe(join(repoRoot, 'apps/catalog', folder, 'main.js'));
   });

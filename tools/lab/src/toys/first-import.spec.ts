@@ -1,19 +1,18 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { firstImportFile } from '@toystore/contracts';
+import { temporaryFolder } from '../../test/temporary-folder.js';
 import { watchFirstImport } from './first-import.js';
 
 it("watchFirstImport finds the initial toy import's report in any catalog's folder at the first start, but not later", () => {
-  const dataDir = mkdtempSync(join(tmpdir(), 'lab-first-import-'));
+  const dataDir = temporaryFolder();
   const report = { usable: true, text: 'Read 1 toy.' };
 
   const atFirstStart = watchFirstImport(dataDir);
   for (const name of ['catalog', 'catalog-2']) mkdirSync(join(dataDir, name));
   writeFileSync(join(dataDir, 'catalog-2', firstImportFile), JSON.stringify(report));
   const reports = [atFirstStart(), watchFirstImport(dataDir)()];
-  rmSync(dataDir, { recursive: true });
 
   expect(reports).toEqual([report, undefined]);
 });
