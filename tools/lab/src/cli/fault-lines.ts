@@ -1,6 +1,5 @@
+import { counted } from '../counted.js';
 import type { FaultedProcess } from '../faults/process-faults.js';
-
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 export function faultLines({ name, pid, faults }: FaultedProcess): string {
   const armed = faults.armed.map((fault) => `  ${Object.values(fault).join(' ')}`);

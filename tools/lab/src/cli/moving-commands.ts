@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import { counted } from '../counted.js';
 import { shellWord } from '../hints/shell-word.js';
 import type { ExportReport } from '../moving/export-store.js';
 import { defaultDataDir } from '../store/defaults.js';
@@ -83,7 +84,7 @@ export function addMovingCommands(program: Command, ports: MovingPorts): void {
 }
 
 function contents(orders: number, products: number): string {
-  return `${orders} ${orders === 1 ? 'order' : 'orders'} and ${products} ${products === 1 ? 'product' : 'products'}`;
+  return `${counted(orders, 'order')} and ${counted(products, 'product')}`;
 }
 
 /** Order numbers start at 0 and have no gaps, so the count of orders is the next number. */

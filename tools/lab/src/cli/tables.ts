@@ -1,5 +1,6 @@
 import { logVersionMin } from '@toystore/contracts';
 import Table from 'cli-table3';
+import { counted } from '../counted.js';
 import type { CutReport } from '../network/fault-network.js';
 import { rejectionLines, unreachableLines } from '../observation/rejection.js';
 import { entriesBehind, type StatusReport } from '../observation/status-report.js';
@@ -123,7 +124,7 @@ export function verifyTables(report: VerifyReport): string {
     1,
   );
   const rest = products.length - shown.length;
-  const more = rest === 0 ? '' : `… and ${rest} more ${rest === 1 ? 'product' : 'products'}; --json lists them all\n`;
+  const more = rest === 0 ? '' : `… and ${counted(rest, 'more product')}; --json lists them all\n`;
   return `${stock}\n${more}${copies}\n${verdictLines(report)}`;
 }
 
@@ -132,8 +133,8 @@ function verdictLines({ ok, orders, replicas, unchecked = [], violations }: Veri
   const where = unchecked.length === 0 ? '' : ' on what was checked';
   const found =
     broken.length === 0
-      ? `Every invariant holds${where}: ${orders} ${orders === 1 ? 'order' : 'orders'} on ${replicas.length} ${replicas.length === 1 ? 'replica' : 'replicas'}.`
-      : `${broken.length} ${broken.length === 1 ? 'violation' : 'violations'}:\n${broken.map(({ invariant, subject, detail }) => `  ${invariant}, ${subject}: ${detail}`).join('\n')}`;
+      ? `Every invariant holds${where}: ${counted(orders, 'order')} on ${counted(replicas.length, 'replica')}.`
+      : `${counted(broken.length, 'violation')}:\n${broken.map(({ invariant, subject, detail }) => `  ${invariant}, ${subject}: ${detail}`).join('\n')}`;
   if (unchecked.length === 0) return found;
   const missing = `Not checked: ${unchecked.map(({ name, state }) => `${name} (${state})`).join(', ')}.`;
   const advice = ok

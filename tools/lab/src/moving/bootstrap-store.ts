@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { counted } from '../counted.js';
 import { LabError, messageOf } from '../lab-error.js';
 import { logServer } from '../store/log-server.js';
 import type { ServiceSpec } from '../topology/store-topology.js';
@@ -91,7 +92,7 @@ export function finishImport(
   if (!ok || others.length > 0 || orders !== expected.orders)
     throw new LabError(
       'data-folder',
-      `The store in ${dataDir} has ${orders} ${orders === 1 ? 'order' : 'orders'}, and the file has ${expected.orders}; ${
+      `The store in ${dataDir} has ${counted(orders, 'order')}, and the file has ${expected.orders}; ${
         violations[0]?.detail ?? 'their contents differ.'
       } The imported store cannot be used. Remove the folder and import again.`,
     );

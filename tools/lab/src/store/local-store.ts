@@ -106,7 +106,7 @@ export class LocalStore {
 
   /** Whether there are several catalogs, of which another one takes over when the leader dies. */
   get hasStandByCatalogs(): boolean {
-    return this.services.filter(({ spec }) => spec.kind === 'catalog').length > 1;
+    return this.catalogs.length > 1;
   }
 
   /** Every process with its pid and state, according to the supervisor. No process is queried. */
@@ -120,11 +120,7 @@ export class LocalStore {
    */
   async kill(name: string, signal: NodeJS.Signals = 'SIGKILL'): Promise<NamedProcess> {
     const victim = await this.resolve(name);
-    return this.traffic.noted(
-      'kill',
-      () => this.supervisor.kill(victim, signal),
-      () => `${victim} killed`,
-    );
+    return this.traffic.noted('kill', `${victim} killed`, () => this.supervisor.kill(victim, signal));
   }
 
   /** Spawns a dead process and returns immediately. Use {@link startAndWait} to learn whether it starts successfully. */
@@ -149,11 +145,7 @@ export class LocalStore {
   /** Pauses a process with SIGSTOP. Its connections stay open, but it does not respond. */
   async pause(name: string): Promise<NamedProcess> {
     const victim = await this.resolve(name);
-    return this.traffic.noted(
-      'pause',
-      () => this.supervisor.pause(victim),
-      () => `${victim} paused`,
-    );
+    return this.traffic.noted('pause', `${victim} paused`, () => this.supervisor.pause(victim));
   }
 
   resume(name: string): NamedProcess {
@@ -176,22 +168,18 @@ export class LocalStore {
     const others = b === 'replicas' ? this.replicasBut(from) : [await this.resolve(b)];
     return this.traffic.noted(
       'cut',
+      `${from} partitioned${others.length > 1 ? '' : ` from ${others[0]}`}`,
       async () => {
         for (const other of others)
           await network.cut({ a: from, b: other, oneWay: how.oneWay ?? false, refuse: how.refuse ?? false });
         return { cut: network.cuts };
       },
-      () => `${from} partitioned${others.length > 1 ? '' : ` from ${others[0]}`}`,
     );
   }
 
   /** Removes the cuts between the pair, or all cuts. Data that was held back on open connections is then delivered. */
   async heal(pair?: ProcessPair): Promise<CutReport> {
-    return this.traffic.noted(
-      'mend',
-      () => this.faulty().heal(pair),
-      () => 'network healed',
-    );
+    return this.traffic.noted('mend', 'network healed', () => this.faulty().heal(pair));
   }
 
   /** The active partitions, oldest first. */
@@ -311,7 +299,7 @@ export class LocalStore {
    * not respond.
    */
   async cacheWaits(): Promise<CacheWaits | undefined> {
-    const catalogs = this.supervisor.services().filter(({ spec }) => spec.kind === 'catalog');
+    const { catalogs } = this;
     const leader = catalogs.length > 1 ? (await this.status()).catalogLeader : catalogs[0]?.name;
     const catalog = catalogs.find(({ name }) => name === leader);
     return catalog && cacheWaitsOf(catalog, this.peers.peer(catalog.name));
@@ -404,14 +392,18 @@ export class LocalStore {
    * calling it is more informative than "no leader".
    */
   private async leadingCatalog(): Promise<string> {
-    const [sole, ...others] = this.supervisor.services().filter(({ spec }) => spec.kind === 'catalog');
+    const [sole, ...others] = this.catalogs;
     return sole !== undefined && others.length === 0 ? sole.name : this.resolve('catalog-leader');
+  }
+
+  private get catalogs(): readonly SupervisedService[] {
+    return this.services.filter(({ spec }) => spec.kind === 'catalog');
   }
 
   private members(): StoreMembers {
     const services = this.supervisor.services();
     const running = services.filter(({ state }) => state === 'running');
-    const catalogCount = services.filter(({ spec }) => spec.kind === 'catalog').length;
+    const catalogCount = this.catalogs.length;
     const isCopy = (kind: string): boolean => kind === 'order' || (kind === 'catalog' && catalogCount > 1);
     const unchecked = services.flatMap(({ name, state, spec }) =>
       isCopy(spec.kind) && state !== 'running' ? [{ name, state }] : [],

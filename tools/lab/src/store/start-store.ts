@@ -117,11 +117,12 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
   const dataDir = resolve(options.dataDir);
   const imported = options.importFrom === undefined ? undefined : await readStoreFile(options.importFrom);
   mkdirSync(dataDir, { recursive: true });
+  const settings = { ...process.env, ...options.env };
   if (imported === undefined) requireNoHalfImport(dataDir);
-  else requireNewStore(dataDir, { ...process.env, ...options.env }['STORE_NAME']);
+  else requireNewStore(dataDir, settings['STORE_NAME']);
   const catalogs = options.catalogs ?? catalogsIn(dataDir) ?? 1;
-  requireUnchangedEngine(dataDir, { ...process.env, ...options.env });
-  requireCatalogs(catalogs, { dataDir, engine: { ...process.env, ...options.env }['ENGINE'] });
+  requireUnchangedEngine(dataDir, settings);
+  requireCatalogs(catalogs, { dataDir, engine: settings['ENGINE'] });
   const extent = { frontends, catalogs, faults, hosts };
   const leftover = await requireNoOtherLab(dataDir, options.onNotice);
   const basePort =
@@ -129,7 +130,7 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
   const env = {
     ...(faults && { FAULT_INJECTION: '1' }),
     ...options.env,
-    ...engineEnvironment({ ...process.env, ...options.env }, dataDir),
+    ...engineEnvironment(settings, dataDir),
   };
   const links = faults ? storeLinks(basePort, { frontends, catalogs }) : [];
   const specs = storeTopology({ basePort, frontends, catalogs, dataDir, repoRoot, env, links });

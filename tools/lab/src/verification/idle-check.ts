@@ -1,4 +1,7 @@
 import type { OrderAudit } from '@toystore/contracts';
+import { counted } from '../counted.js';
+
+const entries = (count: number, kind: string): string => counted(count, `${kind} entry`, `${kind} entries`);
 
 /** Returns the reasons why the replicas are not idle, or an empty list if they are. */
 export function whyNotIdle(audits: readonly OrderAudit[]): readonly string[] {
@@ -6,18 +9,14 @@ export function whyNotIdle(audits: readonly OrderAudit[]): readonly string[] {
   const reasons = audits.flatMap((audit) => {
     const { replica, openIntents, appliedIndex, commitIndex, lastLogIndex } = audit;
     return [
-      ...(openIntents > 0 ? [`${replica} has ${openIntents} open ${openIntents === 1 ? 'intent' : 'intents'}`] : []),
+      ...(openIntents > 0 ? [`${replica} has ${counted(openIntents, 'open intent')}`] : []),
       ...(appliedIndex < commitIndex
-        ? [
-            `${replica} has applied ${appliedIndex} of ${commitIndex} committed ${commitIndex === 1 ? 'entry' : 'entries'}`,
-          ]
+        ? [`${replica} has applied ${appliedIndex} of ${entries(commitIndex, 'committed')}`]
         : []),
       // A leader's uncommitted entries are still being replicated. A follower's are ignored, because they may be
       // truncated instead.
       ...(audit.role === 'leader' && lastLogIndex > commitIndex
-        ? [
-            `${replica} is the leader and has ${lastLogIndex - commitIndex} uncommitted ${lastLogIndex - commitIndex === 1 ? 'entry' : 'entries'}`,
-          ]
+        ? [`${replica} is the leader and has ${entries(lastLogIndex - commitIndex, 'uncommitted')}`]
         : []),
     ];
   });
