@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startStore, type LocalStore } from '@toystore/lab';
+import { newFolder } from './scratch-folder.js';
 
 export const benchProducts = [
   'tux',
@@ -35,7 +35,7 @@ export async function withStore<T>(
   measure: (store: LocalStore) => Promise<T>,
   { env = {}, products = benchProducts, start = startStore }: BenchStoreOptions = {},
 ): Promise<T> {
-  const dataDir = await mkdtemp(join(tmpdir(), 'toystore-bench-'));
+  const dataDir = await newFolder('toystore-bench-');
   const csv = join(dataDir, 'toys.csv');
   await writeFile(csv, ['name,quantity,price', ...products.map((name) => `${name},100000000,9.99`)].join('\n') + '\n');
   try {

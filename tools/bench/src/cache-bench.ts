@@ -65,16 +65,17 @@ async function measureGeneration(
   const enter = (name: string, { url, pid }: { readonly url: string; readonly pid: number }): void => {
     contestants.push({ name, url: `${url}${path}`, pid, rounds: [] });
   };
+  const start = async (script: string, env: Record<string, string>): Promise<ServerProcess> => {
+    const server = await startBenchServer(script, env);
+    started.push(server);
+    return server;
+  };
   try {
-    const bare = await startBenchServer('bare-fastify.js', { BODY: body });
-    started.push(bare);
+    const bare = await start('bare-fastify.js', { BODY: body });
     enter(titles.bare, bare);
     enter(titles.store, { url: store.url, pid: await pidOf(store, 'frontend') });
-    for (const contestant of cacheContestants) {
-      const server = await startBenchServer('cache-server.js', { BODY: body, CONTESTANT: contestant });
-      started.push(server);
-      enter(contestantTitles[contestant], server);
-    }
+    for (const contestant of cacheContestants)
+      enter(contestantTitles[contestant], await start('cache-server.js', { BODY: body, CONTESTANT: contestant }));
     const nginx = await startNginxCache(bare.url, path);
     if (nginx !== undefined) {
       started.push(nginx);
@@ -83,16 +84,9 @@ async function measureGeneration(
     for (const { name, url } of contestants) await requireSameBody(name, url, body);
     await runRounds(contestants, { rounds, seconds });
     const receiver = 'cache';
-    const cacheAlone = async (mode: 'framework' | 'raw'): Promise<string> => {
-      const server = await startBenchServer('invalidation-server.js', {
-        CLUSTER_SECRET: secret,
-        RECEIVER: receiver,
-        WAY: mode,
-        ENTRIES: String(warmUpCount + deleteRounds * deletes),
-      });
-      started.push(server);
-      return server.url;
-    };
+    const env = { CLUSTER_SECRET: secret, RECEIVER: receiver, ENTRIES: String(warmUpCount + deleteRounds * deletes) };
+    const cacheAlone = async (mode: 'framework' | 'raw'): Promise<string> =>
+      (await start('invalidation-server.js', { ...env, WAY: mode })).url;
     const held = (number: number): string => `products/p${number}`;
     const deletesMs = await measureDeletes(
       [

@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '@quorumkit/leader/testing';
+import { newFolder } from './scratch-folder.js';
 import type { ServerProcess } from './server-process.js';
 
 const startAttempts = 50;
@@ -13,7 +13,7 @@ const startPollMs = 100;
 /** Starts nginx in front of `upstream`, with `path` cached. Resolves to undefined if nginx is not installed. */
 export async function startNginxCache(upstream: string, path: string): Promise<ServerProcess | undefined> {
   if (spawnSync('nginx', ['-v']).error !== undefined) return undefined;
-  const folder = await mkdtemp(join(tmpdir(), 'toystore-nginx-'));
+  const folder = await newFolder('toystore-nginx-');
   const port = await freePort();
   const configuration = join(folder, 'nginx.conf');
   await writeFile(configuration, nginxConfiguration({ folder, port, upstream }));

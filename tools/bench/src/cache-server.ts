@@ -120,41 +120,33 @@ class HookController {
   }
 }
 
+const controllers: Readonly<Record<CacheContestant, Type>> = {
+  plain: PlainController,
+  plainWithHeaders: PlainWithHeadersController,
+  floor: FloorController,
+  stock: StockController,
+  interceptor: InterceptorController,
+  pipeline: PipelineController,
+  hook: HookController,
+  raw: OpenController,
+};
+
 @Module({})
-class ContestantModule {
-  static of(controller: Type, imports: (DynamicModule | Promise<DynamicModule>)[] = []): DynamicModule {
-    return { module: ContestantModule, controllers: [controller], imports };
-  }
-}
+class ContestantModule {}
 
 async function start(contestant: CacheContestant): Promise<NestFastifyApplication> {
-  const ours = (): DynamicModule => CoherentCacheTestingModule.forRoot({ name: 'frontend', capacity });
-  switch (contestant) {
-    case 'plain':
-      return open(ContestantModule.of(PlainController));
-    case 'plainWithHeaders':
-      return open(ContestantModule.of(PlainWithHeadersController));
-    case 'floor':
-      return open(ContestantModule.of(FloorController));
-    case 'stock':
-      return open(
-        ContestantModule.of(StockController, [CacheModule.register({ stores: [createKeyv({ lruSize: capacity })] })]),
-      );
-    case 'interceptor':
-      return open(ContestantModule.of(InterceptorController, [ours()]));
-    case 'pipeline':
-      return open(ContestantModule.of(PipelineController, [ours()]));
-    case 'hook':
-      return open(ContestantModule.of(HookController, [ours()]));
-    case 'raw': {
-      let serveHit: (request: IncomingMessage, response: ServerResponse) => boolean = () => false;
-      const app = await open(ContestantModule.of(OpenController, [ours()]), (request, response) =>
-        serveHit(request, response),
-      );
-      serveHit = createRawFastPath(app.get(CoherentCache), { prefix: '/products/', key: keyOf, before: app });
-      return app;
-    }
-  }
+  const module = { module: ContestantModule, controllers: [controllers[contestant]], imports: cacheOf(contestant) };
+  if (contestant !== 'raw') return open(module);
+  let serveHit: (request: IncomingMessage, response: ServerResponse) => boolean = () => false;
+  const app = await open(module, (request, response) => serveHit(request, response));
+  serveHit = createRawFastPath(app.get(CoherentCache), { prefix: '/products/', key: keyOf, before: app });
+  return app;
+}
+
+function cacheOf(contestant: CacheContestant): DynamicModule[] {
+  if (contestant === 'plain' || contestant === 'plainWithHeaders' || contestant === 'floor') return [];
+  if (contestant === 'stock') return [CacheModule.register({ stores: [createKeyv({ lruSize: capacity })] })];
+  return [CoherentCacheTestingModule.forRoot({ name: 'frontend', capacity })];
 }
 
 async function open(

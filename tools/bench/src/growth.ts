@@ -1,5 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type LocalStore, startStore } from '@toystore/lab';
@@ -10,6 +9,7 @@ import { quantile, round } from './figures.js';
 import { writeGrownStore } from './grown-store.js';
 import type { Measurement } from './measurement.js';
 import { type OrderSample, whileOrdering } from './order-load.js';
+import { withFolder } from './scratch-folder.js';
 
 const days = 10;
 const shoppers = 64;
@@ -30,55 +30,43 @@ interface Figures {
 
 /** Compares load, restart and replica catch-up on an empty store and on one with ten million orders. */
 export async function benchGrowth({ orders = 10_000_000, seconds = 60 } = {}): Promise<Measurement> {
-  const folder = await mkdtemp(join(tmpdir(), 'toystore-growth-'));
-  try {
-    const rows: Figures[] = [];
+  const rows: Figures[] = [];
+  await withFolder('toystore-growth-', async (folder) => {
     for (const count of [shoppers, orders]) {
       const file = join(folder, `${count}.toystore`);
       await writeGrownStore(file, { orders: count, days });
       rows.push(await measure(join(folder, `${count}`), file, seconds));
       await rm(file);
     }
-    const [few, many] = rows as [Figures, Figures];
-    const largestMb = Math.max(many.replicaMb, many.catalogMb);
-    return {
-      title: 'A store that has grown',
-      conditions: `orders of ${days} days; ${shoppers} shoppers for ${seconds} s, snapshots included, with NODE_OPTIONS='${memoryCap}'; then a replica misses the orders of 5 s`,
-      columns: [
-        'orders before',
-        'orders/s',
-        'p50 ms',
-        'p99 ms',
-        'replica MB',
-        'catalog MB',
-        'restart ms',
-        'catch-up ms',
-      ],
-      rows: [shoppers, orders].map((count, place) => [
-        count.toLocaleString('en-US'),
-        ...Object.values(rows[place] as Figures).map(round),
-      ]),
-      goals: [
-        {
-          goal: `at most ${processMbMax} MB per process`,
-          measured: `${round(largestMb)} MB`,
-          met: largestMb <= processMbMax,
-        },
-        {
-          goal: 'p99 within twice that of an empty store',
-          measured: `${round(many.p99 / few.p99)} times`,
-          met: many.p99 <= 2 * few.p99,
-        },
-        {
-          goal: 'catch-up takes at most a second longer than in an empty store',
-          measured: `${round(many.catchUpMs - few.catchUpMs)} ms more`,
-          met: many.catchUpMs <= few.catchUpMs + 1000,
-        },
-      ],
-    };
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  });
+  const [few, many] = rows as [Figures, Figures];
+  const largestMb = Math.max(many.replicaMb, many.catalogMb);
+  return {
+    title: 'A store that has grown',
+    conditions: `orders of ${days} days; ${shoppers} shoppers for ${seconds} s, snapshots included, with NODE_OPTIONS='${memoryCap}'; then a replica misses the orders of 5 s`,
+    columns: ['orders before', 'orders/s', 'p50 ms', 'p99 ms', 'replica MB', 'catalog MB', 'restart ms', 'catch-up ms'],
+    rows: [shoppers, orders].map((count, place) => [
+      count.toLocaleString('en-US'),
+      ...Object.values(rows[place] as Figures).map(round),
+    ]),
+    goals: [
+      {
+        goal: `at most ${processMbMax} MB per process`,
+        measured: `${round(largestMb)} MB`,
+        met: largestMb <= processMbMax,
+      },
+      {
+        goal: 'p99 within twice that of an empty store',
+        measured: `${round(many.p99 / few.p99)} times`,
+        met: many.p99 <= 2 * few.p99,
+      },
+      {
+        goal: 'catch-up takes at most a second longer than in an empty store',
+        measured: `${round(many.catchUpMs - few.catchUpMs)} ms more`,
+        met: many.catchUpMs <= few.catchUpMs + 1000,
+      },
+    ],
+  };
 }
 
 async function measure(dataDir: string, importFrom: string, seconds: number): Promise<Figures> {

@@ -1,10 +1,10 @@
-import { mkdtemp, open, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { FileLogStore } from '@quorumkit/leader/internal';
 import { toLogIndex, toTerm } from '@quorumkit/raft';
 import type { PersistBatch } from '@quorumkit/raft';
 import { type Measurement } from './measurement.js';
+import { withFolder } from './scratch-folder.js';
 
 const entryBytes = 256;
 const appenderCounts = [1, 32, 256] as const;
@@ -23,18 +23,15 @@ interface Sample {
  * folder must be on the disk to be measured, not on a memory file system.
  */
 export async function benchLogStore({ roundMs = 1000, rounds = 5 } = {}): Promise<Measurement> {
-  const folder = await mkdtemp(join(tmpdir(), 'bench-log-'));
   const raw: Sample[] = [];
   const byCount = new Map<number, Sample[]>(appenderCounts.map((count) => [count, []]));
-  try {
+  await withFolder('bench-log-', async (folder) => {
     for (let round = 0; round < rounds; round++) {
       raw.push(await rawRound(join(folder, `raw-${round}`), roundMs));
       for (const count of appenderCounts)
         byCount.get(count)?.push(await storeRound(join(folder, `log-${round}-${count}`), count, roundMs));
     }
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+  });
   return toMeasurement(
     median(raw),
     [...byCount].map(([count, samples]) => ({ count, sample: median(samples) })),

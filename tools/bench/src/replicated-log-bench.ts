@@ -1,10 +1,10 @@
-import { mkdtemp, open, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { median, round, spread } from './figures.js';
+import { median, ratiosByRound, round, spread } from './figures.js';
 import { LogGroup, payloadBytes, type Proposed } from './log-group.js';
 import { type LogEngine, startLogEngines } from './log-engines.js';
 import type { Measurement } from './measurement.js';
+import { newFolder } from './scratch-folder.js';
 
 const proposerCounts = [1, 64, 256] as const;
 
@@ -22,7 +22,7 @@ interface Contestant {
  */
 export async function benchReplicatedLog({ roundMs = 1000, rounds = 5 } = {}): Promise<Measurement> {
   // The folder must be on the disk to be measured, not on a memory file system.
-  const folder = await mkdtemp(join(tmpdir(), 'bench-replicated-'));
+  const folder = await newFolder('bench-replicated-');
   const engines = await startLogEngines();
   const contestants: Contestant[] = [];
   const syncs: number[] = [];
@@ -81,7 +81,7 @@ function toMeasurement(
         count,
         contestant.engine.name,
         Math.round(median(rates)),
-        spread(rates.map((rate, number) => rate / (baseline[number] as number))),
+        spread(ratiosByRound(rates, { to: baseline })),
         median(done.map(({ p50Ms }) => p50Ms)).toFixed(2),
         median(done.map(({ p99Ms }) => p99Ms)).toFixed(2),
         Math.round(median(done.map(({ cpuMs, commits }) => (cpuMs * 1000) / commits))),

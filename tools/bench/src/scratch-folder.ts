@@ -1,4 +1,5 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -11,4 +12,14 @@ export function useScratchFolder(): void {
   process.on('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 10 }));
   for (const [signal, number] of [['SIGINT', 2] as const, ['SIGTERM', 15] as const])
     process.once(signal, () => process.exit(128 + number));
+}
+
+export function newFolder(prefix: string): Promise<string> {
+  return mkdtemp(join(tmpdir(), prefix));
+}
+
+/** Creates a temporary folder, and removes it when `use` has settled. */
+export async function withFolder<T>(prefix: string, use: (folder: string) => Promise<T>): Promise<T> {
+  const folder = await newFolder(prefix);
+  return use(folder).finally(() => rm(folder, { recursive: true, force: true }));
 }

@@ -1,11 +1,10 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { findFreeBasePort } from '@toystore/lab';
 import { childrenOf, residentMegabytesOf } from './cpu-time.js';
+import { newFolder } from './scratch-folder.js';
 import { thisCheckout } from './this-checkout.js';
 import { whileOpen } from './while-open.js';
 
@@ -32,7 +31,7 @@ export async function loadingCpuSeconds(rounds: number): Promise<Readonly<Record
 export async function measureStarts(
   rounds: number,
 ): Promise<{ opening: readonly number[]; idleMegabytes: readonly number[]; idleSeconds: number }> {
-  const dataDir = mkdtempSync(join(tmpdir(), 'toystore-bench-'));
+  const dataDir = await newFolder('toystore-bench-');
   const port = String(await findFreeBasePort());
   const opening: number[] = [];
   let idleMegabytes: readonly number[] = [];

@@ -1,8 +1,8 @@
-import { copyFile, mkdtemp, symlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { copyFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { interleavedRounds, type Schedule } from '../interleaved-rounds.js';
 import { lightGetLoad } from '../light-get-load.js';
+import { newFolder } from '../scratch-folder.js';
 import { startServer, type ServerProcess } from '../server-process.js';
 import type { Pair } from './checkout.js';
 import { budgets, type Compared, type Comparison } from './comparison.js';
@@ -45,7 +45,7 @@ export async function hits([current, baseline]: Pair<string>, schedule: Schedule
 
 /** Copies the server to a scratch folder in which imports resolve to the packages of the checkout. */
 async function serverEntryFor(checkout: string): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'hit-server-'));
+  const folder = await newFolder('hit-server-');
   await symlink(join(checkout, 'node_modules'), join(folder, 'node_modules'));
   const entry = join(folder, 'hit-server.mjs');
   await copyFile(join(import.meta.dirname, 'hit-server.js'), entry);

@@ -1,6 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findFreeBasePort, type LocalStore } from '@toystore/lab';
 import { pidOf } from '../bench-store.js';
@@ -11,6 +9,7 @@ import { whileOrdering } from '../order-load.js';
 import { measureOrderSeries, orderConditions } from '../order-rounds.js';
 import { storeService } from '../order-services.js';
 import { outageSeconds } from '../restart.js';
+import { newFolder } from '../scratch-folder.js';
 import { whileOpen } from '../while-open.js';
 import { labMainOf, type Pair, withStorePair } from './checkout.js';
 import { budgets, type Compared, type Comparison } from './comparison.js';
@@ -116,7 +115,7 @@ async function afterWarmUpRound<T>(
 
 /** Runs the lab directly. `npm start` would build first, which may write to the baseline's checkout. */
 async function secondsUntilOpen(checkout: string): Promise<number> {
-  const dataDir = await mkdtemp(join(tmpdir(), 'toystore-bench-'));
+  const dataDir = await newFolder('toystore-bench-');
   const args = [labMainOf(checkout), 'up', '--port', String(await findFreeBasePort()), '--data-dir', dataDir];
   const startedAtMs = performance.now();
   const openAtMs = await whileOpen({ command: process.execPath, args, cwd: checkout }, async () => performance.now());

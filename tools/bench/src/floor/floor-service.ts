@@ -1,10 +1,10 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cpuMicrosOf } from '../cpu-time.js';
 import { sum } from '../figures.js';
 import { orderServiceNames } from '../order-service-names.js';
 import type { OrderService } from '../order-services.js';
+import { newFolder } from '../scratch-folder.js';
 import { startBenchServer, type ServerProcess } from '../server-process.js';
 
 /**
@@ -13,7 +13,7 @@ import { startBenchServer, type ServerProcess } from '../server-process.js';
  * framework, validation, authentication, stock, idempotency or recovery.
  */
 export async function floorService(): Promise<OrderService & { readonly logDir: string }> {
-  const logDir = await mkdtemp(join(tmpdir(), 'toystore-floor-'));
+  const logDir = await newFolder('toystore-floor-');
   const started: ServerProcess[] = [];
   const start = async (role: string, env: Record<string, string> = {}): Promise<ServerProcess> => {
     const logFile = join(logDir, `${role}-${started.length}.log`);

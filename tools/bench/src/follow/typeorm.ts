@@ -1,9 +1,8 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp } from 'node:fs/promises';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { newFolder } from '../scratch-folder.js';
 
 export const typeormVersion = '1.1.4';
 
@@ -30,7 +29,7 @@ interface QueryBuilder {
 
 /** Installs TypeORM into a scratch folder, so that `npm ci` of the repository does not have to. Returns the folder. */
 export async function installTypeorm(): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'typeorm-'));
+  const folder = await newFolder('typeorm-');
   const flags = ['--prefix', folder, '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund'];
   await promisify(execFile)('npm', ['install', ...flags, `typeorm@${typeormVersion}`], { cwd: folder });
   return folder;

@@ -1,11 +1,12 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JobRow } from '@quorumkit/leader';
 import type { Measurement } from '../measurement.js';
+import { withFolder } from '../scratch-folder.js';
 import { onEachEngine } from './job-engines.js';
 import { JobGroup, type JobMember, until } from './job-group.js';
+import { faultlessGoal, outcomeColumns, outcomeCounts } from './job-outcomes.js';
 import type { CallEvent } from './job-protocol.js';
 
 const schedules = 1000;
@@ -28,11 +29,12 @@ interface Kill {
  * Restarts and kills members under a realistic load of jobs, and compares the job history with the actual job calls.
  */
 export async function benchJobDeployments({ restarts }: { readonly restarts: number }): Promise<Measurement> {
-  const folder = await mkdtemp(join(tmpdir(), 'job-calls-'));
-  const findings = await onEachEngine(
-    (engine) => ({ jobCount: 0, workload: 'deployments', callLog: join(folder, engine) }),
-    (group, engine) => deploy(group, restarts, join(folder, engine)),
-  ).finally(() => rm(folder, { recursive: true }));
+  const findings = await withFolder('job-calls-', (folder) =>
+    onEachEngine(
+      (engine) => ({ jobCount: 0, workload: 'deployments', callLog: join(folder, engine) }),
+      (group, engine) => deploy(group, restarts, join(folder, engine)),
+    ),
+  );
   return report(findings, restarts);
 }
 
@@ -124,17 +126,16 @@ function report(engines: readonly Findings[], restarts: number): Measurement {
     conditions:
       `${restarts} restarts of three members, on each engine side by side; at least half stop the leader, and 3 of 8 are kill -9. ` +
       `A 10 s job every 15 s, a job that blocks for 1.5 s every 20 s, and ${schedules} schedules that are due every minute; each has one retry.`,
-    columns: ['log engine', 'rows', 'done', 'of them retried', 'interrupted', 'missed'],
+    columns: ['log engine', 'rows', ...outcomeColumns],
     rows: engines.map(({ name, rows }) => {
       const counted = rows.filter(({ reason }) => reason !== 'paused');
-      const count = (outcome: string, attemptMin = 0): number =>
-        counted.filter((row) => row.outcome === outcome && row.attempt >= attemptMin).length;
-      return [name, counted.length, count('done'), count('done', 2), count('interrupted'), count('missed')];
+      return [name, counted.length, ...outcomeCounts(counted)];
     }),
-    goals: engines.map(({ name, faults }) => ({
-      goal: `${name}: each due time has one true outcome, no runs overlap, and only a kill interrupts an attempt`,
-      measured: [`${faults.length} faults`, ...faults.slice(0, 3)].join('; '),
-      met: faults.length === 0,
-    })),
+    goals: engines.map(({ name, faults }) =>
+      faultlessGoal(
+        `${name}: each due time has one true outcome, no runs overlap, and only a kill interrupts an attempt`,
+        faults,
+      ),
+    ),
   };
 }

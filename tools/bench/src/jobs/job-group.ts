@@ -1,11 +1,10 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtemp } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findFreeBasePort, portBlock } from '@toystore/lab';
+import { newFolder } from '../scratch-folder.js';
 import type { Call, MemberRequests, MemberMessage, MemberSetup } from './job-protocol.js';
 
 const waitLimitMs = 120_000;
@@ -79,7 +78,7 @@ export class JobGroup {
   ) {}
 
   static async start(setup: GroupSetup, size = 3): Promise<JobGroup> {
-    const folder = await mkdtemp(join(tmpdir(), 'jobs-'));
+    const folder = await newFolder('jobs-');
     const { orders: ports } = portBlock(await findFreeBasePort(), {});
     const members = ports
       .slice(0, size)
@@ -89,6 +88,12 @@ export class JobGroup {
     const all = members.map(({ id }) => new JobMember({ ...common, nodeId: id, dataDir: join(folder, id) }, calls));
     await Promise.all(all.map((member) => member.start()));
     return new JobGroup(all, calls);
+  }
+
+  /** Starts a group, and kills it when `use` has settled. */
+  static async during<T>(setup: GroupSetup, use: (group: JobGroup) => Promise<T>): Promise<T> {
+    const group = await JobGroup.start(setup);
+    return use(group).finally(() => group.kill());
   }
 
   /** Resolves to the leader once every running member follows it. */

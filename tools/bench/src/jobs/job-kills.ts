@@ -5,6 +5,7 @@ import { quantile } from '../figures.js';
 import type { Measurement } from '../measurement.js';
 import { onEachEngine } from './job-engines.js';
 import { JobGroup, until } from './job-group.js';
+import { faultlessGoal, outcomeColumns, outcomeCounts } from './job-outcomes.js';
 import type { Call } from './job-protocol.js';
 
 const secondMs = 1000;
@@ -68,29 +69,13 @@ function report(engines: readonly (Findings & { readonly name: string })[], kill
   return {
     title: 'A job that is due every second, while leaders are killed',
     conditions: `${kills} × kill -9 at a random moment, on each engine side by side; three members; a run takes 100 ms and has one retry.`,
-    columns: [
-      'log engine',
-      'due times',
-      'done',
-      'of them retried',
-      'interrupted',
-      'missed',
-      'next run late, ms: p50',
-      'p99',
-      'max',
-    ],
+    columns: ['log engine', 'due times', ...outcomeColumns, 'next run late, ms: p50', 'p99', 'max'],
     rows: engines.map(({ name, rows, lateMs }) => {
-      const count = (outcome: string, attemptMin = 0): number =>
-        [...rows.values()].filter((row) => row.outcome === outcome && row.attempt >= attemptMin).length;
       const late = [0.5, 0.99, 1].map((q) => quantile(lateMs, q));
-      return [name, rows.size, count('done'), count('done', 2), count('interrupted'), count('missed'), ...late];
+      return [name, rows.size, ...outcomeCounts([...rows.values()]), ...late];
     }),
     goals: engines.flatMap(({ name, faults, lateMs }) => [
-      {
-        goal: `${name}: each due time has one outcome, and each call is recorded`,
-        measured: [`${faults.length} faults`, ...faults.slice(0, 3)].join('; '),
-        met: faults.length === 0,
-      },
+      faultlessGoal(`${name}: each due time has one outcome, and each call is recorded`, faults),
       {
         goal: `${name}: the next run starts within 1 s of its time (p99)`,
         measured: `${quantile(lateMs, 0.99)} ms`,

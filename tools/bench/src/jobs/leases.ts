@@ -18,20 +18,13 @@ export async function benchLeases({ rounds = 3 }: { readonly rounds?: number }):
   const database = new Client(server.url);
   const rows: (string | number)[][] = [];
   let byDefault: string;
-  const within = async <T>(
-    leaseMs: number,
-    workload: 'schedules' | 'cache',
-    measure: (group: JobGroup) => Promise<T>,
-  ): Promise<T> => {
-    const group = await JobGroup.start({ server: server.url, jobCount: 0, workload, leaseMs });
-    return measure(group).finally(() => group.kill());
-  };
   try {
     await database.connect();
     byDefault = await defaultCost(server.url, database);
     for (const leaseMs of leasesMs) {
-      const idle = await within(leaseMs, 'schedules', (group) => idleCost(group, database));
-      const cached = await within(leaseMs, 'cache', async (group) => [
+      const setup = { server: server.url, jobCount: 0, leaseMs };
+      const idle = await JobGroup.during({ ...setup, workload: 'schedules' }, (group) => idleCost(group, database));
+      const cached = await JobGroup.during({ ...setup, workload: 'cache' }, async (group) => [
         ...(await idleCost(group, database)),
         await firstWrite(group, rounds, (leader) => leader.kill()),
         await firstWrite(group, rounds, (leader) => leader.freeze()),

@@ -11,10 +11,8 @@ export function benchManyJobs(): Promise<Measurement> {
   return withEngines(async (engines) => {
     const rows: (string | number)[][] = [];
     for (const { name, server } of engines)
-      for (const jobCount of [100, 1000]) {
-        const group = await JobGroup.start({ server, jobCount });
-        rows.push([name, jobCount, ...(await measure(group).finally(() => group.kill()))]);
-      }
+      for (const jobCount of [100, 1000])
+        rows.push([name, jobCount, ...(await JobGroup.during({ server, jobCount }, measure))]);
     return {
       title: 'Many jobs',
       conditions:

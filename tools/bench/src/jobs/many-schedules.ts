@@ -27,10 +27,12 @@ export function benchSchedules({ rounds = 3 }: { readonly rounds?: number }): Pr
     const rows: (string | number)[][] = [];
     const goals: Measurement['goals'][number][] = [];
     for (const { name, server } of engines) {
+      const setup = { server, jobCount: 0, workload: 'schedules' } as const;
       const samples = loads.map((): Sample[] => []);
       for (let turn = 0; turn < rounds; turn++)
         for (const [offset, load] of loads.entries())
-          if (turn === 0 || load.count <= 10_000) samples[offset]?.push(await measure(server, load));
+          if (turn === 0 || load.count <= 10_000)
+            samples[offset]?.push(await JobGroup.during(setup, (group) => measure(group, load)));
       const cpu = samples.map((own) => own.map(({ cpuMsPerRun }) => cpuMsPerRun));
       for (const [offset, own] of samples.entries()) {
         const ratios = ratiosByRound(cpu[offset] ?? [], { to: (cpu[0] ?? []).slice(0, own.length) });
@@ -58,29 +60,21 @@ export function benchSchedules({ rounds = 3 }: { readonly rounds?: number }): Pr
   });
 }
 
-async function measure(
-  server: string | undefined,
-  { count, everySecond, minutely }: (typeof loads)[number],
-): Promise<Sample> {
-  const group = await JobGroup.start({ server, jobCount: 0, workload: 'schedules' });
-  try {
-    const first = await group.leader();
-    const createdMs =
-      (await first.request('addYearly', count - everySecond - minutely)) +
-      (await first.request('addMinutely', minutely)) +
-      (await first.request('addEverySecond', everySecond));
-    await sleep(warmUpMs);
-    const leader = await group.leader();
-    const before = await leader.request('usage');
-    await sleep(windowMs);
-    const after = await leader.request('usage');
-    return {
-      cpuMsPerRun: (after.cpuMs - before.cpuMs) / (after.runs - before.runs),
-      createdPerSecond: (1000 * count) / createdMs,
-      listMs: await leader.request('listMs'),
-      heapMb: (await leader.request('weigh')).heapBytes / 1e6,
-    };
-  } finally {
-    await group.kill();
-  }
+async function measure(group: JobGroup, { count, everySecond, minutely }: (typeof loads)[number]): Promise<Sample> {
+  const first = await group.leader();
+  const createdMs =
+    (await first.request('addYearly', count - everySecond - minutely)) +
+    (await first.request('addMinutely', minutely)) +
+    (await first.request('addEverySecond', everySecond));
+  await sleep(warmUpMs);
+  const leader = await group.leader();
+  const before = await leader.request('usage');
+  await sleep(windowMs);
+  const after = await leader.request('usage');
+  return {
+    cpuMsPerRun: (after.cpuMs - before.cpuMs) / (after.runs - before.runs),
+    createdPerSecond: (1000 * count) / createdMs,
+    listMs: await leader.request('listMs'),
+    heapMb: (await leader.request('weigh')).heapBytes / 1e6,
+  };
 }
