@@ -36,6 +36,14 @@ function expectFirstHeartbeats(group: Group): void {
   }
 }
 
+function expectFollowerInTerm(group: Group, term: number, cause: string): void {
+  const { role, currentTerm } = group.node('r1');
+  group.expect(
+    role === 'follower' && currentTerm === term,
+    `r1 is ${role} in term ${currentTerm} after ${cause} of term ${term}`,
+  );
+}
+
 export const elections: readonly Scenario[] = [
   {
     name: 'follower-starts-election',
@@ -255,20 +263,12 @@ export const elections: readonly Scenario[] = [
       elect(group, 'r1', 'r3');
       elect(group, 'r2', 'r3');
       group.request(appendRequest(group, 'r2', 'r1'));
-      const { role, currentTerm } = group.node('r1');
-      group.expect(
-        role === 'follower' && currentTerm === 2,
-        `r1 is ${role} in term ${currentTerm} after AppendEntries of term 2`,
-      );
+      expectFollowerInTerm(group, 2, 'AppendEntries');
 
       group.start([1], [], []);
       for (const id of ['r1', 'r2', 'r2']) campaign(group, id);
       requestVote(group, 'r2', 'r1');
-      const node = group.node('r1');
-      group.expect(
-        node.role === 'follower' && node.currentTerm === 3,
-        `r1 is ${node.role} in term ${node.currentTerm} after RequestVote of term 3`,
-      );
+      expectFollowerInTerm(group, 3, 'RequestVote');
     },
   },
   {
@@ -318,11 +318,7 @@ export const elections: readonly Scenario[] = [
             : group.request(appendRequest(group, 'r1', 'r2'));
         if (reply?.message.term !== 2) return group.blocked(`r2 sends no ${kind} with its term 2`);
         group.deliver(reply);
-        const { role, currentTerm } = group.node('r1');
-        group.expect(
-          role === 'follower' && currentTerm === 2,
-          `r1 is ${role} in term ${currentTerm} after receiving ${kind} of term 2`,
-        );
+        expectFollowerInTerm(group, 2, `receiving ${kind}`);
       }
     },
   },
