@@ -57,10 +57,8 @@ ${widths.map((frame) => render(shown, frame))}</figure>
 `;
 }
 
-function render(
-  { title, seconds, rows, marks = [], parts = [] }: Timeline,
-  { className, width, left, nameLengthMax }: (typeof widths)[number],
-): Markup {
+function render({ title, seconds, rows, marks = [], parts = [] }: Timeline, frame: (typeof widths)[number]): Markup {
+  const { className, width, left } = frame;
   const x = scaleLinear()
     .domain([0, Math.max(seconds, 1)])
     .clamp(true)
@@ -72,7 +70,7 @@ function render(
     const height = row.kind === 'bars' ? barsHeight : row.lanes.length * laneHeight;
     top = at + height;
     const label = markup`<text class="name" x="${left}" y="${at - 8}">${row.label}</text>`;
-    return markup`${label}${row.kind === 'bars' ? bars(row, { x, at, left, width }) : lanes(row, { x, at, left, nameLengthMax })}\n`;
+    return markup`${label}${row.kind === 'bars' ? bars(row, { ...frame, x, at }) : lanes(row, { ...frame, x, at })}\n`;
   });
   const markTop = parts.length > 0 ? 28 : 12;
   return markup`<svg class="${className}" viewBox="0 0 ${width} ${top + 26}" role="img" aria-label="${title}">
@@ -92,12 +90,10 @@ ${x.ticks((width - left) / secondsPerTickMin).map((tick) => markup`<text x="${ro
 `;
 }
 
-type Scale = ScaleLinear<number, number>;
+/** The time scale, the top of a row, and the sizes of the SVG that contains it. */
+type Place = { readonly x: ScaleLinear<number, number>; readonly at: number } & (typeof widths)[number];
 
-function bars(
-  { bars, tone }: Extract<TimelineRow, { readonly kind: 'bars' }>,
-  { x, at, left, width }: { readonly x: Scale; readonly at: number; readonly left: number; readonly width: number },
-): Markup {
+function bars({ bars, tone }: Extract<TimelineRow, { readonly kind: 'bars' }>, { x, at, left, width }: Place): Markup {
   const y = scaleLinear()
     .domain([0, Math.max(1, ...bars.map(({ value }) => value))])
     .nice(3)
@@ -118,12 +114,7 @@ function bars(
 
 function lanes(
   { lanes }: Extract<TimelineRow, { readonly kind: 'lanes' }>,
-  {
-    x,
-    at,
-    left,
-    nameLengthMax,
-  }: { readonly x: Scale; readonly at: number; readonly left: number; readonly nameLengthMax: number },
+  { x, at, left, nameLengthMax }: Place,
 ): Markup {
   return markup`${lanes.map(({ name, spans }, lane) => {
     const top = at + lane * laneHeight;

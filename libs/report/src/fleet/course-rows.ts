@@ -24,18 +24,8 @@ export function courseRows(runs: readonly RunReport[]): readonly TimelineRow[] {
       tone: 'bar',
       bars: bars(({ orders }, sliceMs) => (orders * secondMs) / sliceMs),
     },
-    {
-      kind: 'bars',
-      label: 'slowest order, ms',
-      tone: 'peak',
-      bars: bars(({ slowestOrderMs }) => slowestOrderMs),
-    },
-    {
-      kind: 'bars',
-      label: 'slowest query, ms',
-      tone: 'peak',
-      bars: bars(({ slowestQueryMs }) => slowestQueryMs),
-    },
+    { kind: 'bars', label: 'slowest order, ms', tone: 'peak', bars: bars(({ slowestOrderMs }) => slowestOrderMs) },
+    { kind: 'bars', label: 'slowest query, ms', tone: 'peak', bars: bars(({ slowestQueryMs }) => slowestQueryMs) },
   ];
 }
 
