@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { bundleTestProgram } from '@toystore/packing/test-program';
 
-const hook = new URL('run-earlier.mjs', import.meta.url).href;
+const preload = fileURLToPath(new URL('select-release.cjs', import.meta.url));
 /** The earlier release resolves its third-party packages from this folder. */
 const packages = fileURLToPath(new URL('../../../../node_modules', import.meta.url));
 
@@ -49,7 +49,7 @@ export class EarlierRelease {
 
   /** The environment variables that make a service of the store load the earlier release if it is selected for it. */
   get env(): Record<string, string> {
-    return { EARLIER_RELEASE: this.folder, NODE_OPTIONS: `--import=${hook}` };
+    return { EARLIER_RELEASE: this.folder, NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
   }
 
   /** Builds a compiled test program with both releases. The result selects one of them when a process starts. */
