@@ -2,13 +2,13 @@ const { join, relative } = require('node:path');
 const { default: TestRunner } = require('jest-runner');
 
 /**
- * The test files that run two at a time. Each leaves a core idle while it waits for a process to start, or for npm. A
- * file belongs here only if it waits for conditions, and asserts nothing about durations or failed requests.
+ * The test files that run two at a time. A file belongs here only if it waits for conditions, and asserts nothing about
+ * failed requests, or about a duration that depends on the machine's load.
  */
 const paired = new Set(
-  `upgrade stored-data earlier-release/group-upgrade nightly/older-releases nightly/containers nightly/nx-serve
-  bundles monitoring/alerts npm-scripts nx-targets operation order-cost order-history pages public-api released/released
-  starting`
+  `upgrade earlier-release/group-upgrade earlier-release/jobs-upgrade stored-data stored-jobs kills engines
+  stand-by-catalogs bundles monitoring/alerts npm-scripts nx-targets operation order-cost order-history pages public-api
+  released/released starting nightly/older-releases nightly/containers nightly/nx-serve`
     .split(/\s+/)
     .map((name) => join('src', `${name}.e2e-spec.ts`)),
 );

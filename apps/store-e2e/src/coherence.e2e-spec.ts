@@ -8,6 +8,30 @@ import { findFreeBasePort, portBlock } from '@toystore/lab';
 import { CatalogGate } from './catalog-gate.js';
 import { startStoreUnderTest, until, type StoreUnderTest } from './store-under-test.js';
 
+/** Reads the stock 20,000 times while faults are injected, and expects no read to be stale. */
+async function readUnderFaults(store: { frontends: number; catalogs?: number; seed: number }) {
+  const dataDir = await mkdtemp(join(tmpdir(), 'toystore-coherence-'));
+
+  const report = await runCoherence({
+    ...store,
+    readers: 6,
+    reads: 20_000,
+    // Faults are frequent, so that a short run has several. Each one ends before the next begins.
+    meanGapMs: 1000,
+    secondsMax: 300,
+    // An order may take this much longer than a lease, because the test machine may stall for seconds. The catalog
+    // measures the exact wait for caches separately.
+    saleSlackMs: 5000,
+    dataDir,
+  });
+
+  expect(report.violations).toEqual([]);
+  expect(report).toMatchObject({ ok: true, stale: 0 });
+  expect(report.faults.length).toBeGreaterThan(0);
+  await rm(dataDir, { recursive: true, force: true });
+  return report;
+}
+
 describe('the stock that shoppers see', () => {
   let sut: StoreUnderTest | undefined;
   let gate: CatalogGate | undefined;
@@ -63,32 +87,18 @@ describe('the stock that shoppers see', () => {
   }, 240_000);
 
   it('is never stale at any of three frontends while frontends and the catalog are killed, paused and partitioned', async () => {
-    const dataDir = await mkdtemp(join(tmpdir(), 'toystore-coherence-'));
+    const report = await readUnderFaults({ frontends: 3, seed: 41 });
 
-    const report = await runCoherence({
-      readers: 6,
-      frontends: 3,
-      reads: 20_000,
-      // Faults are frequent, so that a short run has several. Each one ends before the next begins.
-      meanGapMs: 1000,
-      secondsMax: 300,
-      // An order may take this much longer than a lease, because the test machine may stall for seconds. The catalog
-      // measures the exact wait for caches separately.
-      saleSlackMs: 5000,
-      seed: 41,
-      dataDir,
-    });
-
-    expect(report.violations).toEqual([]);
-    expect(report).toMatchObject({ ok: true, stale: 0 });
     expect(report.checked).toBeGreaterThanOrEqual(20_000);
-    expect(report.faults.length).toBeGreaterThan(0);
     expect(report.cacheWaits.waits).toBeGreaterThan(0);
     expect(report.cacheWaits.longestRunningMs).toBeLessThanOrEqual(2_000 + 250 + 50);
     const frontends = Object.values(report.byFrontend);
     expect(frontends).toHaveLength(3);
     expect(frontends.reduce((hits, reads) => hits + reads.hits, 0)).toBeGreaterThan(1000);
-    await rm(dataDir, { recursive: true, force: true });
+  }, 600_000);
+
+  it('is never stale at any frontend while three catalogs and the frontends are killed, paused and partitioned', async () => {
+    await readUnderFaults({ frontends: 2, catalogs: 3, seed: 42 });
   }, 600_000);
 
   it('is current immediately after the frontend or the catalog is killed and restarted', async () => {

@@ -1,9 +1,5 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
-import { runCoherence } from '@toystore/chaos';
 import { type ChaosCase, chaosRun } from './chaos-run.js';
 import { Shoppers } from './shoppers.js';
 import { startStoreUnderTest, type StoreUnderTest, toys, until } from './store-under-test.js';
@@ -57,29 +53,6 @@ describe('a store with three catalog replicas', () => {
     },
     300_000,
   );
-
-  it('shows no stale stock at any frontend while catalogs and frontends are killed, paused and partitioned', async () => {
-    const dataDir = await mkdtemp(join(tmpdir(), 'toystore-stand-bys-'));
-
-    const report = await runCoherence({
-      readers: 6,
-      frontends: 2,
-      catalogs: 3,
-      reads: 20_000,
-      meanGapMs: 1000,
-      secondsMax: 300,
-      // An order may take this much longer than a lease, because the test machine may stall for seconds. The catalog
-      // measures the exact wait for caches separately.
-      saleSlackMs: 5000,
-      seed: 42,
-      dataDir,
-    });
-
-    expect(report.violations).toEqual([]);
-    expect(report).toMatchObject({ ok: true, stale: 0 });
-    expect(report.faults.length).toBeGreaterThan(0);
-    await rm(dataDir, { recursive: true, force: true });
-  }, 600_000);
 });
 
 const engines: readonly [string, boolean, () => Promise<TestServer>][] = [
