@@ -61,10 +61,10 @@ export class Traffic {
   }
 
   /** Performs an action on the store, and marks it in the record of the running shoppers. */
-  async noted<T>(kind: TrafficMark['kind'], text: string, action: () => T | Promise<T>): Promise<T> {
+  async noted<T>(kind: TrafficMark['kind'], action: () => T | Promise<T>, text: (result: T) => string): Promise<T> {
     const fromMs = performance.now();
     const result = await action();
-    this.shopping?.record.note({ kind, text, fromMs, doneMs: performance.now() });
+    this.shopping?.record.note({ kind, text: text(result), fromMs, doneMs: performance.now() });
     return result;
   }
 

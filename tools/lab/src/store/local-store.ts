@@ -120,7 +120,11 @@ export class LocalStore {
    */
   async kill(name: string, signal: NodeJS.Signals = 'SIGKILL'): Promise<NamedProcess> {
     const victim = await this.resolve(name);
-    return this.traffic.noted('kill', `${victim} killed`, () => this.supervisor.kill(victim, signal));
+    return this.traffic.noted(
+      'kill',
+      () => this.supervisor.kill(victim, signal),
+      () => `${victim} killed`,
+    );
   }
 
   /** Spawns a dead process and returns immediately. Use {@link startAndWait} to learn whether it starts successfully. */
@@ -145,7 +149,11 @@ export class LocalStore {
   /** Pauses a process with SIGSTOP. Its connections stay open, but it does not respond. */
   async pause(name: string): Promise<NamedProcess> {
     const victim = await this.resolve(name);
-    return this.traffic.noted('pause', `${victim} paused`, () => this.supervisor.pause(victim));
+    return this.traffic.noted(
+      'pause',
+      () => this.supervisor.pause(victim),
+      () => `${victim} paused`,
+    );
   }
 
   resume(name: string): NamedProcess {
@@ -168,18 +176,22 @@ export class LocalStore {
     const others = b === 'replicas' ? this.replicasBut(from) : [await this.resolve(b)];
     return this.traffic.noted(
       'cut',
-      `${from} partitioned${others.length > 1 ? '' : ` from ${others[0]}`}`,
       async () => {
         for (const other of others)
           await network.cut({ a: from, b: other, oneWay: how.oneWay ?? false, refuse: how.refuse ?? false });
         return { cut: network.cuts };
       },
+      () => `${from} partitioned${others.length > 1 ? '' : ` from ${others[0]}`}`,
     );
   }
 
   /** Removes the cuts between the pair, or all cuts. Data that was held back on open connections is then delivered. */
   async heal(pair?: ProcessPair): Promise<CutReport> {
-    return this.traffic.noted('mend', 'network healed', () => this.faulty().heal(pair));
+    return this.traffic.noted(
+      'mend',
+      () => this.faulty().heal(pair),
+      () => 'network healed',
+    );
   }
 
   /** The active partitions, oldest first. */
