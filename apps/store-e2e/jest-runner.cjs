@@ -6,9 +6,10 @@ const { default: TestRunner } = require('jest-runner');
  * failed requests, or about a duration that depends on the machine's load.
  */
 const paired = new Set(
-  `upgrade earlier-release/group-upgrade earlier-release/jobs-upgrade stored-data stored-jobs kills engines
-  stand-by-catalogs bundles monitoring/alerts npm-scripts nx-targets operation order-cost order-history pages public-api
-  released/released starting nightly/older-releases nightly/containers nightly/nx-serve`
+  `upgrade earlier-release/group-upgrade earlier-release/jobs-upgrade stored-data stored-jobs engines
+  stand-by-catalogs operation order-cost order-history pages public-api released/released starting
+  nightly/bundles nightly/containers nightly/monitoring nightly/npm-scripts nightly/nx-serve nightly/nx-targets
+  nightly/older-releases nightly/single-faults`
     .split(/\s+/)
     .map((name) => join('src', `${name}.e2e-spec.ts`)),
 );

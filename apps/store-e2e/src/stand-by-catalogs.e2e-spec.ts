@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
-import { type ChaosCase, chaosRun } from './chaos-run.js';
+import { type ChaosCase, expectToSurvive } from './chaos-run.js';
 import { Shoppers } from './shoppers.js';
 import { startStoreUnderTest, type StoreUnderTest, toys, until } from './store-under-test.js';
 
@@ -35,8 +35,6 @@ describe('a store with three catalog replicas', () => {
   }, 240_000);
 
   const cases: ChaosCase[] = [
-    { title: 'killed', victims: ['catalog'], pauseShare: 0, seed: 31 },
-    { title: 'paused', victims: ['catalog'], pauseShare: 1, seed: 32 },
     { title: 'partitioned from the others', victims: ['catalog'], pauseShare: 0, cutShare: 1, seed: 33 },
     { title: 'killed, along with the order leader', victims: ['catalog', 'leader'], pauseShare: 0.3, seed: 34 },
   ];
@@ -44,12 +42,7 @@ describe('a store with three catalog replicas', () => {
   it.each(cases)(
     'neither loses nor duplicates orders, and shows no stale stock, while the catalog leader is $title',
     async (each) => {
-      const report = await chaosRun({ ...each, catalogs: 3 });
-
-      expect(report.violations).toEqual([]);
-      expect(report.verify.ok).toBe(true);
-      expect(report.acknowledged).toBeGreaterThan(0);
-      expect(report.faults.length).toBeGreaterThan(0);
+      await expectToSurvive({ ...each, catalogs: 3 });
     },
     300_000,
   );
@@ -65,19 +58,13 @@ for (const [name, isInstalled, start] of engines) {
     it('neither lose nor duplicate orders, and show no stale stock, while their leader is killed or paused', async () => {
       const server = await start();
       try {
-        const report = await chaosRun({
-          title: name,
+        await expectToSurvive({
           victims: ['catalog'],
           pauseShare: 0.4,
           seed: 51,
           catalogs: 2,
           env: { ENGINE: server.url },
         });
-
-        expect(report.violations).toEqual([]);
-        expect(report.verify.ok).toBe(true);
-        expect(report.acknowledged).toBeGreaterThan(0);
-        expect(report.faults.length).toBeGreaterThan(0);
       } finally {
         await server.dispose();
       }

@@ -17,7 +17,7 @@ export interface Installed {
   readonly orms: string;
 }
 
-/** Tests the application of `fixtures/blog` with `followPostgres`, on `pg`, TypeORM and MikroORM 7. */
+/** Tests the application of `fixtures/blog` with `followPostgres`, on `pg` and TypeORM. */
 export function describeFollowingPostgres(installed: () => Installed): void {
   describe('the test blog application in NestJS 12 with ES modules', () => {
     const application = (): string => join(installed().orms, 'blog');
@@ -48,40 +48,12 @@ export function describeFollowingPostgres(installed: () => Installed): void {
     });
   });
 
-  describe('an application in NestJS 11 with CommonJS, without @quorumkit/leader', () => {
-    const application = (): string => join(installed().folder, 'cache-alone');
-    beforeAll(() => installNest11(application(), installed().libraries));
-    const has = (path: string): boolean => existsSync(join(application(), 'node_modules', path));
-    /** Prints `typeof` of a package's export twice: as loaded with `require`, and as loaded with `import`. */
-    const typesOf = (entry: string, name: string): Promise<string> => {
-      const script = `import('${entry}').then((esm) => console.log(typeof require('${entry}').${name}, typeof esm.${name}))`;
-      return run(application(), process.execPath, '-e', script);
-    };
+  it('an application in NestJS 11 with CommonJS loads @quorumkit/cache although pg is not installed', async () => {
+    const application = join(installed().folder, 'cache-alone');
+    await installNest11(application, installed().libraries);
 
-    it('loads @quorumkit/cache although pg is not installed', async () => {
-      expect(has('pg')).toBe(false);
-      expect(await typesOf('@quorumkit/cache', 'CoherentCacheModule')).toBe('function function\n');
-    });
-
-    describe('with ORMs installed', () => {
-      beforeAll(() => buildOnNest11(application()));
-
-      it.each(['followPostgres', 'installSql', 'uninstallSql'])(
-        'can load %s from @quorumkit/cache/postgres with both require and import',
-        async (name) => {
-          expect(has('@quorumkit/leader')).toBe(false);
-          expect(await typesOf('@quorumkit/cache/postgres', name)).toBe('function function\n');
-        },
-      );
-
-      it('has a second copy of pg nested under MikroORM 7, as the tests with MikroORM 7 require', () => {
-        expect([has('pg'), has('@mikro-orm/postgresql/node_modules/pg')]).toEqual([true, true]);
-      });
-
-      describeStacks(application, {
-        'MikroORM 7': { store: 'mikro-orm', platform: 'Express', role: 'an ordinary role', ttlMs: 600_000 },
-      });
-    });
+    expect(has(application, 'pg')).toBe(false);
+    expect(await typesOf(application, '@quorumkit/cache', 'CoherentCacheModule')).toBe('function function\n');
   });
 }
 
@@ -98,18 +70,42 @@ export function describeOtherOrms(installed: () => Installed): void {
     });
   });
 
-  describe('in NestJS 11 with CommonJS', () => {
+  describe('in NestJS 11 with CommonJS, without @quorumkit/leader', () => {
     const application = (): string => join(installed().folder, 'cache-alone');
     beforeAll(async () => {
       await installNest11(application(), installed().libraries);
       await buildOnNest11(application());
     });
 
+    it.each(['followPostgres', 'installSql', 'uninstallSql'])(
+      'can load %s from @quorumkit/cache/postgres with both require and import',
+      async (name) => {
+        expect(has(application(), '@quorumkit/leader')).toBe(false);
+        expect(await typesOf(application(), '@quorumkit/cache/postgres', name)).toBe('function function\n');
+      },
+    );
+
+    it('has a second copy of pg nested under MikroORM 7, as the tests with MikroORM 7 require', () => {
+      expect(has(application(), 'pg')).toBe(true);
+      expect(has(application(), '@mikro-orm/postgresql/node_modules/pg')).toBe(true);
+    });
+
     describeStacks(application, {
+      'MikroORM 7': { store: 'mikro-orm', platform: 'Express', role: 'an ordinary role', ttlMs: 600_000 },
       Knex: { store: 'knex', platform: 'Express', role: 'an ordinary role', pooler: 'pgbouncer' },
       Kysely: { store: 'kysely', platform: 'Fastify', role: 'an ordinary role' },
     });
   });
+}
+
+function has(application: string, path: string): boolean {
+  return existsSync(join(application, 'node_modules', path));
+}
+
+/** Prints `typeof` of a package's export twice: as loaded with `require`, and as loaded with `import`. */
+function typesOf(application: string, entry: string, name: string): Promise<string> {
+  const script = `import('${entry}').then((esm) => console.log(typeof require('${entry}').${name}, typeof esm.${name}))`;
+  return run(application, process.execPath, '-e', script);
 }
 
 async function buildOnNest12(application: string): Promise<void> {

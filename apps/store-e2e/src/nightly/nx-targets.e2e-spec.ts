@@ -1,5 +1,5 @@
 import { describe, expect, it, jest } from '@jest/globals';
-import { taskGraph } from './task-graph.js';
+import { taskGraph } from '../task-graph.js';
 
 jest.setTimeout(400_000);
 

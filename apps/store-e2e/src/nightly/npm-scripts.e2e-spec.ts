@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
 
-const workspace = fileURLToPath(new URL('../../../', import.meta.url));
+const workspace = fileURLToPath(new URL('../../../../', import.meta.url));
 const readJson = <T>(...path: string[]) => JSON.parse(readFileSync(join(workspace, ...path), 'utf8')) as T;
 
 describe('the npm scripts', () => {

@@ -6,8 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startStoreUnderTest, type StoreUnderTest } from '../store-under-test.js';
-import { hasPrometheus, monitoringFolder, movedTo } from './prometheus.js';
-import { paste, Runbook } from './runbook.js';
+import { hasPrometheus, monitoringFolder, movedTo } from '../monitoring/prometheus.js';
+import { paste, Runbook } from '../monitoring/runbook.js';
 
 const run = promisify(execFile);
 const runbook = new Runbook();
@@ -39,13 +39,13 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
   );
 
   it('the alert rules fire only when an operator has to act, as the cases in alerts.test.yml specify', async () => {
-    const tests = fileURLToPath(new URL('./alerts.test.yml', import.meta.url));
+    const tests = fileURLToPath(new URL('../monitoring/alerts.test.yml', import.meta.url));
 
     await expect(run('promtool', ['test', 'rules', tests])).resolves.toMatchObject({ stderr: '' });
   });
 
   it('alert on jobs with the rules of job-alerts.yml', async () => {
-    const tests = fileURLToPath(new URL('./job-alerts.test.yml', import.meta.url));
+    const tests = fileURLToPath(new URL('../monitoring/job-alerts.test.yml', import.meta.url));
 
     await expect(run('promtool', ['test', 'rules', tests])).resolves.toMatchObject({ stderr: '' });
   });

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findFreeBasePort } from '@toystore/lab';
 
 describe.each(['catalog', 'order', 'frontend'])('the %s service', (service) => {
-  const project = join(import.meta.dirname, '../..', service);
+  const project = join(import.meta.dirname, '../../..', service);
   let folder: string;
   let env: NodeJS.ProcessEnv;
   let url: string;
@@ -35,7 +35,7 @@ describe.each(['catalog', 'order', 'frontend'])('the %s service', (service) => {
     let seen: { readonly modules: readonly string[]; readonly stack: string };
 
     beforeAll(async () => {
-      const probe = [join(import.meta.dirname, 'probe-bundle.mjs'), project];
+      const probe = [join(import.meta.dirname, '../probe-bundle.mjs'), project];
       const { stdout } = await promisify(execFile)(process.execPath, probe, { env });
       seen = JSON.parse(/^\{"isCurrent".*$/m.exec(stdout)?.[0] ?? stdout) as typeof seen;
     });
