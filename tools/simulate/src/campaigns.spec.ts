@@ -16,7 +16,7 @@ it('every leader mutant names spec files that exist, and a test title that they 
 
 it('npm run prove names every campaign that has mutants', () => {
   const names = readFileSync(inWorkspace('.ci/prove'), 'utf8')
-    .match(/(?<=(?:^|&& )mutants )[\w -]+/gm)
+    .match(/(?<=(?:^|')mutants )[\w -]+/gm)
     ?.join(' ');
 
   for (const { name, mutants } of campaigns) if (mutants.length > 0) expect(names?.split(' ')).toContain(name);
