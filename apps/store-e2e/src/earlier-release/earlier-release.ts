@@ -52,7 +52,7 @@ export class EarlierRelease {
     return { EARLIER_RELEASE: this.folder, NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
   }
 
-  /** Builds a compiled test program with both releases. The result selects one of them when a process starts. */
+  /** Bundles a test program with each release. The returned function gives the bundle that a process must start now. */
   async build(program: URL): Promise<(name: string) => string> {
     const tested = await bundleTestProgram(program);
     const earlier = await bundleTestProgram(program, join(this.folder, 'release'));

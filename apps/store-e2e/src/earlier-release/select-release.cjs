@@ -11,6 +11,8 @@ const { runMain } = Module;
 // The tested release would skip its bundle if it saw this file among the options.
 delete process.env.NODE_OPTIONS;
 
+// A resolve hook would slow down every import. `runMain` is undocumented, but if Node.js stops calling it, the marker
+// file stays empty and `EarlierRelease.upgrade` fails the test.
 Module.runMain = (main) => {
   const [, app] = /\/apps\/(\w+)\/dist\/main\.js$/.exec(main) ?? [];
   if (app === undefined) return runMain(main);
