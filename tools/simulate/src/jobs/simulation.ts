@@ -1,33 +1,11 @@
-import { pathToFileURL } from 'node:url';
 import type { Outcome, RunOptions, Simulation } from '../campaign/campaign.js';
 import { digestOf } from '../campaign/digest.js';
 import { shrinkList } from '../campaign/shrink-list.js';
-import { inWorkspace } from '../workspace.js';
 import { Prng } from '../world/prng.js';
+import { generateJobPlan, type JobPlan } from './model/job-plan.js';
+import { runJobPlan, type Witness } from './model/job-world.js';
 
-interface Plan {
-  readonly seed: number;
-  readonly faults: readonly object[];
-}
-
-interface Witness {
-  begin(now: () => number): void;
-  trace(line: string): void;
-  sent(member: string, text: string): (() => void) | undefined;
-}
-
-interface Model {
-  generateJobPlan(seed: number, random: Prng): Plan;
-  runJobPlan(plan: Plan, random: Prng, witness?: Witness): Pick<Outcome, 'breach' | 'counts'>;
-}
-
-// Imported by path, because the package exports neither its scheduler nor the model around it.
-const model = (file: string) =>
-  import(pathToFileURL(inWorkspace(`libs/leader/dist/group/jobs/testing/${file}`)).href) as Promise<Model>;
-const { generateJobPlan } = await model('job-plan.js');
-const { runJobPlan } = await model('job-world.js');
-
-function run(plan: Plan, { record = false, recorder }: RunOptions = {}): Outcome {
+function run(plan: JobPlan, { record = false, recorder }: RunOptions = {}): Outcome {
   const sequence: string[] = [];
   const clock = recorder ?? { now: () => 0 };
   const witness: Witness = {
@@ -42,12 +20,12 @@ function run(plan: Plan, { record = false, recorder }: RunOptions = {}): Outcome
   return { ...outcome, digest: digestOf(outcome), sequence };
 }
 
-export const simulation: Simulation<Plan> = {
+export const simulation: Simulation<JobPlan> = {
   generate: (seed) => generateJobPlan(seed, new Prng(seed)),
   run,
   async shrink(plan) {
     const broken = run(plan).breach?.promise;
-    const fails = (faults: Plan['faults']) => Promise.resolve(run({ ...plan, faults }).breach?.promise === broken);
+    const fails = (faults: JobPlan['faults']) => Promise.resolve(run({ ...plan, faults }).breach?.promise === broken);
     return { ...plan, faults: await shrinkList(plan.faults, fails) };
   },
   describe: ({ faults }) => faults.map((fault) => JSON.stringify(fault)),

@@ -1,4 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
+import { VirtualClock } from '@quorumkit/raft/internal/testing';
+import type { Clock } from '../../../primitives/clock.js';
 import { type Schedule, neverDue } from '../calendar/schedule.js';
 import { JobLedger } from '../core/job-ledger.js';
 import type { JobState } from '../core/job-record.js';
@@ -6,9 +8,8 @@ import type { JobResponse, JobRequest } from '../core/job-request.js';
 import { recordName } from '../core/record-name.js';
 import { JobRuntime } from '../job-runtime.js';
 import type { RunnableJob } from '../ownership/own-attempts.js';
-import { origin } from '../testing/job-plan.js';
-import { SimulatedMember, Timeline } from '../testing/simulated-member.js';
 
+const origin = Date.parse('2030-10-27T00:59:50Z');
 const target = { job: 'mail', id: 'a' };
 const name = recordName(target);
 const everySecond: Schedule = { kind: 'cron', expression: '* * * * * *', zone: 'UTC' };
@@ -24,8 +25,17 @@ const policy = {
 
 /** A group of one member whose entries are applied immediately. Each call of `lead` begins a term. */
 function group(stored?: object) {
-  const time = new Timeline();
-  const clock = new SimulatedMember('A', time, []);
+  const time = new VirtualClock();
+  const clock: Clock = {
+    now: () => time.now,
+    epochMs: () => origin + time.now,
+    defer: (run) => time.after(0, run),
+    setTimer(at, fire) {
+      let isCancelled = false;
+      time.schedule(at, () => isCancelled || fire());
+      return { cancel: () => (isCancelled = true) };
+    },
+  };
   const ledger = new JobLedger();
   const calls: (string | undefined)[] = [];
   const warnings: string[] = [];

@@ -1,13 +1,19 @@
+import {
+  type AttemptReport,
+  type JobRequest,
+  type JobsEntry,
+  recordName,
+  targetOf,
+} from '@quorumkit/leader/internal/testing';
+import { VirtualClock } from '@quorumkit/raft/internal/testing';
 import { unreachable } from '@quorumkit/raft/internal';
-import type { JobsEntry } from '../core/job-record.js';
-import type { JobRequest } from '../core/job-request.js';
-import { recordName, targetOf } from '../core/record-name.js';
-import type { AttemptReport } from '../ownership/attempt-report.js';
+import type { Outcome } from '../../campaign/campaign.js';
+import type { Prng } from '../../world/prng.js';
 import { GuaranteeViolation } from './guarantee-violation.js';
 import { JobChecks } from './job-checks.js';
-import { type Fault, type JobPlan, type Random, faultsEndMs, origin } from './job-plan.js';
+import { type Fault, type JobPlan, faultsEndMs, origin } from './job-plan.js';
 import { RequestWorld } from './request-world.js';
-import { type CommittedLog, SimulatedMember, Timeline } from './simulated-member.js';
+import { type CommittedLog, SimulatedMember } from './simulated-member.js';
 import { SimulatedProcess, type SimulatedEnvironment } from './simulated-process.js';
 import { SimulatedTerm } from './simulated-term.js';
 
@@ -15,14 +21,14 @@ const leaseMs = 500;
 const handOverMsMax = 2000;
 
 /** Observes the simulation without affecting it. */
-interface Witness {
+export interface Witness {
   begin(now: () => number): void;
   readonly trace: (line: string) => void;
   sent(member: string, text: string): (() => void) | undefined;
 }
 
-export function runJobPlan(plan: JobPlan, random: Random, witness?: Witness) {
-  const time = new Timeline();
+export function runJobPlan(plan: JobPlan, random: Prng, witness?: Witness): Pick<Outcome, 'breach' | 'counts'> {
+  const time = new VirtualClock();
   witness?.begin(() => time.now);
   try {
     const world = new JobWorld(plan, random, time, witness);
@@ -51,8 +57,8 @@ class JobWorld implements SimulatedEnvironment {
 
   constructor(
     readonly plan: JobPlan,
-    readonly random: Random,
-    readonly time: Timeline,
+    readonly random: Prng,
+    readonly time: VirtualClock,
     private readonly witness: Witness | undefined,
   ) {
     this.trace = witness?.trace;
@@ -71,12 +77,12 @@ class JobWorld implements SimulatedEnvironment {
     this.elect();
     for (const fault of plan.faults) {
       time.runUntil(fault.atMs);
-      this.strike(fault);
+      this.inject(fault);
     }
     time.runUntil(faultsEndMs);
     for (const member of this.processes.keys()) {
       member.skewMs = 0;
-      if (member.version !== 0) this.strike({ atMs: time.now, kind: 'deploy', version: 0 }, member);
+      if (member.version !== 0) this.inject({ atMs: time.now, kind: 'deploy', version: 0 }, member);
     }
     time.runUntil(calmFromMs - 1000);
     this.setAll('resume');
@@ -108,7 +114,7 @@ class JobWorld implements SimulatedEnvironment {
     this.disrupt(process, 'freeze', forMs);
   }
 
-  private strike(
+  private inject(
     fault: Fault,
     member = this.leader?.process.member ?? this.random.pick([...this.processes.keys()]),
   ): void {
@@ -180,15 +186,15 @@ class JobWorld implements SimulatedEnvironment {
     if (how === 'freeze') member.frozenUntil = Math.max(member.frozenUntil, until);
     else if (how === 'cut') member.cutUntil = Math.max(member.cutUntil, until);
     else if (leader !== undefined) leader.fullUntil = until;
-    if (forMs > leaseMs) time.at(time.now + leaseMs, () => this.depose(leader));
+    if (forMs > leaseMs) time.after(leaseMs, () => this.depose(leader));
   }
 
   /** Simulates a leadership transfer, which does not wait for running methods. */
   private handOver(): void {
     const { leader, time } = this;
     leader?.process.stopServing();
-    time.at(time.now + handOverMsMax, () => this.depose(leader));
-    leader?.process.runtime.scheduler?.flush(() => time.at(time.now, () => this.depose(leader)));
+    time.after(handOverMsMax, () => this.depose(leader));
+    leader?.process.runtime.scheduler?.flush(() => time.schedule(time.now, () => this.depose(leader)));
   }
 
   /**
@@ -206,7 +212,7 @@ class JobWorld implements SimulatedEnvironment {
     if (leader?.leads !== true) return;
     leader.depose();
     this.leader = undefined;
-    this.time.at(this.time.now + this.random.integer(5, 900), () => this.elect());
+    this.time.after(this.random.integer(5, 900), () => this.elect());
   }
 
   private elect(): void {
@@ -223,7 +229,7 @@ class JobWorld implements SimulatedEnvironment {
       for (const process of this.processes.values())
         if (process.isStopping && process.member.awayUntil <= time.now && process.member.hasHistory)
           return this.begin(process, () => this.handOver());
-    if (candidates.length === 0) return time.at(time.now + 200, () => this.elect());
+    if (candidates.length === 0) return time.after(200, () => this.elect());
     this.begin(random.pick(candidates));
   }
 

@@ -1,15 +1,22 @@
-import { neverDue } from '../calendar/schedule.js';
-import { JobLedger } from '../core/job-ledger.js';
-import type { JobsEntry } from '../core/job-record.js';
-import type { JobResponse, JobRequest } from '../core/job-request.js';
-import { targetOf } from '../core/record-name.js';
-import { JobRuntime } from '../job-runtime.js';
-import type { RunnableJob, StartedAttempt } from '../ownership/own-attempts.js';
-import { type StoredBatch, batchLength } from '../requests/request-batch.js';
-import type { RequestSource } from '../requests/request-feed.js';
+import {
+  batchLength,
+  JobLedger,
+  type JobRequest,
+  type JobResponse,
+  JobRuntime,
+  type JobsEntry,
+  neverDue,
+  type RequestSource,
+  type RunnableJob,
+  type StartedAttempt,
+  type StoredBatch,
+  targetOf,
+} from '@quorumkit/leader/internal/testing';
+import { VirtualClock } from '@quorumkit/raft/internal/testing';
+import type { Prng } from '../../world/prng.js';
 import { GuaranteeViolation } from './guarantee-violation.js';
-import { type Random, origin } from './job-plan.js';
-import { type CommittedLog, SimulatedMember, Timeline } from './simulated-member.js';
+import { origin } from './job-plan.js';
+import { type CommittedLog, SimulatedMember } from './simulated-member.js';
 
 const faultsEndMs = 6000;
 const policy = { catchUpMs: 0, lateMsMax: 1000, retries: 0, retryDelayMs: 0, timeoutMs: undefined, historyMax: 5 };
@@ -19,7 +26,7 @@ const policy = { catchUpMs: 0, lateMsMax: 1000, retries: 0, retryDelayMs: 0, tim
  * killed and restarted from snapshots. The results are compared with a model that applies one request after the other.
  */
 export class RequestWorld {
-  private readonly time = new Timeline();
+  private readonly time = new VirtualClock();
   private readonly log: CommittedLog = [];
   private readonly member = new SimulatedMember('A', this.time, this.log);
   /** The ledger of an ideal member that applies every entry immediately. */
@@ -32,7 +39,7 @@ export class RequestWorld {
   private backlog = 0;
   private readonly model = { slot: 0, isPaused: false, data: new Map<string | undefined, string | undefined>() };
 
-  constructor(private readonly random: Random) {}
+  constructor(private readonly random: Prng) {}
 
   /**
    * Runs the simulation.
@@ -42,7 +49,7 @@ export class RequestWorld {
   run(): void {
     const { time, random, member, stored, model } = this;
     this.lead();
-    for (let count = 0; count < 25; count++) time.at(random.integer(500, faultsEndMs), () => this.store());
+    for (let count = 0; count < 25; count++) time.schedule(random.integer(500, faultsEndMs), () => this.store());
     for (time.runUntil(500); time.now < faultsEndMs; this.lead()) {
       time.runUntil(time.now + random.integer(1, 900));
       if (random.chance(0.5)) member.takeSnapshot();

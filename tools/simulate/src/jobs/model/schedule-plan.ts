@@ -1,5 +1,5 @@
-import type { JobRequest } from '../core/job-request.js';
-import type { Random } from './job-plan.js';
+import type { JobRequest } from '@quorumkit/leader/internal/testing';
+import type { Prng } from '../../world/prng.js';
 
 /** The data of a simulated schedule. It identifies the request that stored it. */
 export interface Payload {
@@ -32,7 +32,7 @@ export function oneOff(id: string, payload: Payload & { readonly at: number }): 
 /** Generates a request for the handler `h`, which is made at the time `now`. */
 export function generateScheduling(
   { origin, now, serial }: { readonly origin: number; readonly now: number; readonly serial: number },
-  random: Random,
+  random: Prng,
 ): JobRequest {
   const number = random.integer(1, 3);
   const cron = (id: string, zone: string | number): JobRequest => {

@@ -1,4 +1,4 @@
-import type { JobsEntry } from '../core/job-record.js';
+import type { JobsEntry } from '@quorumkit/leader/internal/testing';
 import type { SimulatedProcess, SimulatedEnvironment } from './simulated-process.js';
 
 /**
@@ -46,14 +46,14 @@ export class SimulatedTerm {
       over: isGivenUp ? () => undefined : over,
       arrived: this.world.sent(member.id, entry),
     });
-    time.at(time.now + random.integer(1, plan.commitMsMax), () => this.commitNext());
+    time.after(random.integer(1, plan.commitMsMax), () => this.commitNext());
   }
 
   private commitNext(): void {
     const { time } = this.world;
     const { process } = this;
     if (!this.leads) return;
-    if (time.now < process.member.cutUntil) return time.at(process.member.cutUntil, () => this.commitNext());
+    if (time.now < process.member.cutUntil) return time.schedule(process.member.cutUntil, () => this.commitNext());
     for (const { entry, over, arrived } of this.uncommitted.splice(0, 1)) {
       arrived?.();
       const length = this.world.commit(this.term, entry);

@@ -1,8 +1,5 @@
+import { JobLedger, type JobsEntry, type Schedule, type StoredRow, targetOf } from '@quorumkit/leader/internal/testing';
 import { isDeepStrictEqual } from 'node:util';
-import type { Schedule } from '../calendar/schedule.js';
-import { JobLedger } from '../core/job-ledger.js';
-import type { JobsEntry, StoredRow } from '../core/job-record.js';
-import { targetOf } from '../core/record-name.js';
 import { GuaranteeViolation, assertionsOn } from './guarantee-violation.js';
 import { type JobPlan, type PlannedJob, clocksGoBackAt } from './job-plan.js';
 import { type Boot, OwnershipChecks } from './ownership-checks.js';

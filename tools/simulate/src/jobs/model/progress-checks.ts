@@ -1,8 +1,13 @@
-import type { Schedule } from '../calendar/schedule.js';
-import type { JobLedger } from '../core/job-ledger.js';
-import type { JobChange, JobsEntry, StoredRow } from '../core/job-record.js';
-import type { JobRequest } from '../core/job-request.js';
-import { recordName, targetOf } from '../core/record-name.js';
+import {
+  type JobChange,
+  type JobLedger,
+  type JobRequest,
+  type JobsEntry,
+  recordName,
+  type Schedule,
+  type StoredRow,
+  targetOf,
+} from '@quorumkit/leader/internal/testing';
 import { assertionsOn } from './guarantee-violation.js';
 import type { JobPlan, PlannedJob } from './job-plan.js';
 import { hungId, isOneOffId } from './schedule-plan.js';

@@ -1,22 +1,27 @@
-import type { Schedule } from '../calendar/schedule.js';
-import type { AttemptOwner, JobsEntry } from '../core/job-record.js';
-import type { JobRequest } from '../core/job-request.js';
-import { targetOf } from '../core/record-name.js';
-import { JobRuntime } from '../job-runtime.js';
-import type { AttemptReport } from '../ownership/attempt-report.js';
-import type { OwnerState } from '../ownership/other-owners.js';
-import type { RunnableJob } from '../ownership/own-attempts.js';
+import {
+  type AttemptOwner,
+  type AttemptReport,
+  type JobRequest,
+  JobRuntime,
+  type JobsEntry,
+  type OwnerState,
+  type RunnableJob,
+  type Schedule,
+  targetOf,
+} from '@quorumkit/leader/internal/testing';
+import type { VirtualClock } from '@quorumkit/raft/internal/testing';
+import type { Prng } from '../../world/prng.js';
 import type { Call, JobChecks } from './job-checks.js';
-import { type JobPlan, type PlannedJob, type Random, faultsEndMs, origin } from './job-plan.js';
+import { type JobPlan, type PlannedJob, faultsEndMs, origin } from './job-plan.js';
 import type { Boot } from './ownership-checks.js';
 import { hungId, oneOff, payloadOf } from './schedule-plan.js';
-import type { SimulatedMember, Timeline } from './simulated-member.js';
+import type { SimulatedMember } from './simulated-member.js';
 import type { SimulatedTerm } from './simulated-term.js';
 
 export interface SimulatedEnvironment {
   readonly plan: JobPlan;
-  readonly random: Random;
-  readonly time: Timeline;
+  readonly random: Prng;
+  readonly time: VirtualClock;
   readonly checks: JobChecks;
   readonly leader: SimulatedTerm | undefined;
   /** The reports that the server has stored. */
@@ -134,7 +139,7 @@ export class SimulatedProcess {
     const { world } = this;
     const { time, random, plan, mailbox } = world;
     const isSent = this.isConnected && !random.chance(0.05);
-    time.at(time.now + random.integer(1, 30), () => {
+    time.after(random.integer(1, 30), () => {
       const receiver = world.leader?.process;
       const isDelivered = isSent && (plan.reports === 'stored' || receiver?.isConnected === true);
       if (isDelivered && plan.reports === 'stored') mailbox.push(report);
@@ -167,7 +172,7 @@ export class SimulatedProcess {
       isOwn: true,
     });
     const caller = { declaresHandler: true, isRunning: true } as const;
-    time.at(time.now + random.integer(0, runMs + 400), () => this.world.request({ ...request, caller }));
+    time.after(random.integer(0, runMs + 400), () => this.world.request({ ...request, caller }));
   }
 
   private runnable(job: PlannedJob, schedule: Schedule): RunnableJob {

@@ -1,14 +1,12 @@
-import { type Schedule, neverDue } from '../calendar/schedule.js';
-import type { HandlerPolicy, JobPolicy } from '../core/decide-job.js';
-import type { JobRequest } from '../core/job-request.js';
+import {
+  type HandlerPolicy,
+  type JobPolicy,
+  type JobRequest,
+  neverDue,
+  type Schedule,
+} from '@quorumkit/leader/internal/testing';
+import type { Prng } from '../../world/prng.js';
 import { generateScheduling } from './schedule-plan.js';
-
-/** A source of random values. The simulator provides a seeded implementation. */
-export interface Random {
-  integer(min: number, max: number): number;
-  chance(probability: number): boolean;
-  pick<T>(choices: readonly T[]): T;
-}
 
 /** Ten seconds into each simulation, the clocks in Berlin go back from 03:00 to 02:00. */
 export const clocksGoBackAt = Date.UTC(2030, 9, 27, 1);
@@ -60,7 +58,7 @@ export interface JobPlan {
   readonly faults: readonly Fault[];
 }
 
-export function generateJobPlan(seed: number, random: Random): JobPlan {
+export function generateJobPlan(seed: number, random: Prng): JobPlan {
   const clocks = random.pick(['exact', 'exact', 'seconds off', 'years off'] as const);
   const isSlow = random.chance(0.25);
   const jobs = ['a', 'b', 'c'].slice(random.integer(0, 2)).map((name) => generateJob(name, { clocks, isSlow }, random));
@@ -82,12 +80,12 @@ export function generateJobPlan(seed: number, random: Random): JobPlan {
   return { seed, clocks, isSlow, reports, firstVersion, commitMsMax: random.pick([5, 50, 300]), jobs, faults };
 }
 
-function generateScheduleFault(serial: number, random: Random): Fault {
+function generateScheduleFault(serial: number, random: Prng): Fault {
   const atMs = random.integer(1000, faultsEndMs - 1);
   return { atMs, kind: 'request', request: generateScheduling({ origin, now: origin + atMs, serial }, random) };
 }
 
-function generateJob(name: string, { clocks, isSlow }: Pick<JobPlan, 'clocks' | 'isSlow'>, random: Random): PlannedJob {
+function generateJob(name: string, { clocks, isSlow }: Pick<JobPlan, 'clocks' | 'isSlow'>, random: Prng): PlannedJob {
   const schedule = (): Schedule => {
     if (random.chance(0.3)) return { kind: 'interval', everyMs: random.integer(700, 5000) };
     const hours = clocks === 'exact' && random.chance(0.1) ? '2' : '*';
@@ -115,7 +113,7 @@ function generateJob(name: string, { clocks, isSlow }: Pick<JobPlan, 'clocks' | 
   };
 }
 
-function generateFault({ clocks, jobs, isSlow }: Pick<JobPlan, 'clocks' | 'jobs' | 'isSlow'>, random: Random): Fault {
+function generateFault({ clocks, jobs, isSlow }: Pick<JobPlan, 'clocks' | 'jobs' | 'isSlow'>, random: Prng): Fault {
   const atMs = random.integer(2000, faultsEndMs - 1);
   if (random.chance(0.05)) return { atMs, kind: 'cancel' };
   if (random.chance(0.4)) {

@@ -1,8 +1,14 @@
+import {
+  type JobChange,
+  type JobLedger,
+  type JobRequest,
+  type JobResponse,
+  recordName,
+  runningRowOf,
+  type StoredRow,
+  targetOf,
+} from '@quorumkit/leader/internal/testing';
 import { isDeepStrictEqual } from 'node:util';
-import type { JobLedger } from '../core/job-ledger.js';
-import { type JobChange, type StoredRow, runningRowOf } from '../core/job-record.js';
-import type { JobResponse, JobRequest } from '../core/job-request.js';
-import { recordName, targetOf } from '../core/record-name.js';
 import { GuaranteeViolation, assertionsOn } from './guarantee-violation.js';
 import type { Call } from './job-checks.js';
 import { isOneOffId, payloadOf } from './schedule-plan.js';

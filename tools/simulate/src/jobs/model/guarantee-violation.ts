@@ -1,4 +1,4 @@
-import type { StoredRow } from '../core/job-record.js';
+import type { StoredRow } from '@quorumkit/leader/internal/testing';
 
 export class GuaranteeViolation extends Error {
   constructor(

@@ -1,6 +1,4 @@
-import type { JobLedger } from '../core/job-ledger.js';
-import { type JobChange, runningRowOf } from '../core/job-record.js';
-import { targetOf } from '../core/record-name.js';
+import { type JobChange, type JobLedger, runningRowOf, targetOf } from '@quorumkit/leader/internal/testing';
 import { assertionsOn } from './guarantee-violation.js';
 import type { Call } from './job-checks.js';
 import { type JobPlan, origin } from './job-plan.js';

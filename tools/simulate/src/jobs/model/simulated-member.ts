@@ -1,30 +1,9 @@
-import type { Clock, Timer } from '../../../primitives/clock.js';
-import { JobLedger, type JobsSnapshot } from '../core/job-ledger.js';
-import type { JobsEntry } from '../core/job-record.js';
+import type { Clock, Timer } from '@quorumkit/leader/internal';
+import { JobLedger, type JobsEntry, type JobsSnapshot } from '@quorumkit/leader/internal/testing';
+import type { VirtualClock } from '@quorumkit/raft/internal/testing';
 import { origin } from './job-plan.js';
 
 export type CommittedLog = { readonly term: number; readonly entry?: JobsEntry }[];
-
-/** An event queue in virtual time. It uses no promises, so that one simulation takes only a millisecond or two. */
-export class Timeline {
-  now = 0;
-  /** The pending events in reverse order, so the next one is at the end. */
-  private readonly events: { readonly at: number; readonly run: () => void }[] = [];
-
-  at(dueAt: number, run: () => void): void {
-    const at = Math.max(dueAt, this.now);
-    this.events.splice(this.events.findLastIndex((event) => event.at > at) + 1, 0, { at, run });
-  }
-
-  runUntil(end: number): void {
-    for (let event = this.events.at(-1); event !== undefined && event.at <= end; event = this.events.at(-1)) {
-      this.events.pop();
-      this.now = event.at;
-      event.run();
-    }
-    this.now = end;
-  }
-}
 
 /** One member with its clocks, and the snapshot that outlives its processes. */
 export class SimulatedMember implements Clock {
@@ -44,7 +23,7 @@ export class SimulatedMember implements Clock {
 
   constructor(
     readonly id: string,
-    private readonly time: Timeline,
+    private readonly time: VirtualClock,
     private readonly log: CommittedLog,
   ) {}
 
@@ -60,10 +39,10 @@ export class SimulatedMember implements Clock {
     let { boot } = this;
     const run = (): void => {
       if (boot !== this.boot) return;
-      if (this.time.now < this.frozenUntil) this.time.at(this.frozenUntil, run);
+      if (this.time.now < this.frozenUntil) this.time.schedule(this.frozenUntil, run);
       else fire();
     };
-    this.time.at(at, run);
+    this.time.schedule(at, run);
     return { cancel: () => (boot = -1) };
   }
 
