@@ -1,6 +1,7 @@
 // `@quorumkit/raft/internal/testing`: test support for the other projects of this repository. Any release may change it.
 
 export type { Checker } from './checkers/checker.js';
+export { EventQueue, type Scheduled } from './event-queue.js';
 export { describeFault, type Direction, type Fault, type FaultKind, type TimedFault } from './schedule/fault.js';
 export type { ScheduleOutcome } from './schedule/outcome.js';
 export { OutsideFaults } from './schedule/outside-faults.js';

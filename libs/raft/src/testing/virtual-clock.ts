@@ -1,6 +1,6 @@
-interface ScheduledEvent {
-  readonly at: number;
-  readonly order: number;
+import { EventQueue, type Scheduled } from './event-queue.js';
+
+interface ScheduledEvent extends Scheduled {
   readonly run: () => void;
 }
 
@@ -14,7 +14,7 @@ export class VirtualClock {
   private time = 0;
   private scheduled = 0;
   private executed = 0;
-  private readonly heap: ScheduledEvent[] = [];
+  private readonly queue = new EventQueue<ScheduledEvent>();
 
   get now(): number {
     return this.time;
@@ -26,7 +26,7 @@ export class VirtualClock {
 
   schedule(at: number, run: () => void): void {
     this.scheduled += 1;
-    this.insert({ at: Math.max(at, this.time), order: this.scheduled, run });
+    this.queue.push({ at: Math.max(at, this.time), sequence: this.scheduled, run });
   }
 
   after(delayMs: number, run: () => void): void {
@@ -45,50 +45,13 @@ export class VirtualClock {
    * @returns Whether an event ran.
    */
   step(latest: number): boolean {
-    const next = this.heap[0];
+    const next = this.queue.peek();
     if (next === undefined || next.at > latest) return false;
-    this.removeFirst();
+    this.queue.pop();
     this.time = next.at;
     this.executed += 1;
     next.run();
     this.afterEvent?.();
     return true;
   }
-
-  private insert(moving: ScheduledEvent): void {
-    const { heap } = this;
-    let place = heap.length;
-    while (place > 0) {
-      const above = (place - 1) >> 1;
-      const parent = heap[above];
-      if (parent === undefined || !isEarlier(moving, parent)) break;
-      heap[place] = parent;
-      place = above;
-    }
-    heap[place] = moving;
-  }
-
-  private removeFirst(): void {
-    const { heap } = this;
-    const moving = heap.pop();
-    if (moving === undefined || heap.length === 0) return;
-    let place = 0;
-    for (;;) {
-      let below = 2 * place + 1;
-      let child = heap[below];
-      const right = heap[below + 1];
-      if (child !== undefined && right !== undefined && isEarlier(right, child)) {
-        child = right;
-        below += 1;
-      }
-      if (child === undefined || !isEarlier(child, moving)) break;
-      heap[place] = child;
-      place = below;
-    }
-    heap[place] = moving;
-  }
-}
-
-function isEarlier(left: ScheduledEvent, right: ScheduledEvent): boolean {
-  return left.at < right.at || (left.at === right.at && left.order < right.order);
 }

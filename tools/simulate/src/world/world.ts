@@ -1,6 +1,6 @@
+import { EventQueue, type Scheduled } from '@quorumkit/raft/internal/testing';
 import type { Recorder } from '../recording/recorder.js';
 import { Prng } from './prng.js';
-import { EventQueue, type Scheduled } from './event-queue.js';
 import { realTime } from './virtual-globals.js';
 import { type Cancel, VirtualProcess } from './virtual-process.js';
 

@@ -1,18 +1,8 @@
+import type { NetworkConditions } from '@quorumkit/raft/internal/testing';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { World } from '../../world/world.js';
 
-/** The fault rates of every link, as probabilities from 0 to 1. */
-export interface LinkConditions {
-  readonly delayMinMs: number;
-  readonly delayMaxMs: number;
-  readonly loss: number;
-  readonly duplication: number;
-  /** The share of messages that are delayed by up to `lateMs`, which reorders them. */
-  readonly late: number;
-  readonly lateMs: number;
-}
-
-export const calmLinks: LinkConditions = {
+export const calmLinks: NetworkConditions = {
   delayMinMs: 0.2,
   delayMaxMs: 1.5,
   loss: 0,
@@ -35,7 +25,7 @@ export interface Link {
  * in one direction or both.
  */
 export class Network {
-  conditions: LinkConditions = calmLinks;
+  conditions: NetworkConditions = calmLinks;
   private readonly cuts = new Map<string, number>();
   private readonly refusals = new Map<string, number>();
   private readonly resets = new Set<(link: Link) => void>();

@@ -1,4 +1,4 @@
-import type { LinkConditions } from '../network/network.js';
+import type { NetworkConditions } from '@quorumkit/raft/internal/testing';
 
 /**
  * A process name, `leader` or `serving catalog` (`catalog in office` in older replay files). `leader` is the replica
@@ -29,9 +29,9 @@ export type OrderFault =
     }
   | { readonly kind: 'isolate'; readonly victim: Victim; readonly forMs: number }
   /** Loss, delay, repetition and reordering on every link, until the next change or the end. */
-  | { readonly kind: 'bad links'; readonly conditions: LinkConditions }
+  | { readonly kind: 'bad links'; readonly conditions: NetworkConditions }
   /** No message is lost, but many are duplicated and delayed. */
-  | { readonly kind: 'echoes'; readonly conditions: LinkConditions }
+  | { readonly kind: 'echoes'; readonly conditions: NetworkConditions }
   /** Delivers an earlier debit request again. `which`, from 0 to 1, selects among those sent so far. */
   | { readonly kind: 'old debits'; readonly which: number }
   /** Sets the wall clock to the true time plus `hours`. */

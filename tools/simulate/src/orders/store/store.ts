@@ -1,6 +1,7 @@
+import type { NetworkConditions } from '@quorumkit/raft/internal/testing';
 import { logVersionMax, logVersionMin, type OrderContent, versionNeededBy } from '@toystore/contracts';
 import type { Recorder } from '../../recording/recorder.js';
-import { type LinkConditions, Network } from '../network/network.js';
+import { Network } from '../network/network.js';
 import { PeerLinks } from '../network/peer-links.js';
 import type { OrderPlan } from '../schedule/order-plan.js';
 import { KeyWatch } from '../checks/key-watch.js';
@@ -22,7 +23,7 @@ export interface StoreOptions extends Omit<OrderPlan, 'shoppers' | 'faultsMs' | 
   readonly keepTrace: boolean;
   readonly recorder?: Recorder | undefined;
   /** The initial link conditions. Faults change them. */
-  readonly links?: LinkConditions;
+  readonly links?: NetworkConditions;
 }
 
 /** A request that an order leader has sent to the catalog. */

@@ -26,10 +26,10 @@ export class EventQueue<E extends Scheduled> {
   }
 
   /** Removes and returns all matching events, in order. */
-  remove(isOne: (event: E) => boolean): readonly E[] {
+  remove(matches: (event: E) => boolean): readonly E[] {
     const events = this.heap.splice(0);
-    for (const event of events) if (!isOne(event)) this.push(event);
-    return events.filter(isOne).sort((left, right) => (isBefore(left, right) ? -1 : 1));
+    for (const event of events) if (!matches(event)) this.push(event);
+    return events.filter(matches).sort((left, right) => (isBefore(left, right) ? -1 : 1));
   }
 
   pop(): E | undefined {
