@@ -1,13 +1,7 @@
-/**
- * Returns a deterministic generator of numbers in [0, 1). It uses mulberry32, whose 32 bits of state are enough for
- * choosing faults.
- */
+import { Prng } from '@quorumkit/raft/testing';
+
+/** Returns a seeded replacement for `Math.random`. */
 export function seededRandom(seed: number): () => number {
-  let state = seed >>> 0;
-  return () => {
-    state = (state + 0x6d2b79f5) >>> 0;
-    let mixed = Math.imul(state ^ (state >>> 15), state | 1);
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
-  };
+  const prng = new Prng(seed);
+  return () => prng.next();
 }
