@@ -43,9 +43,12 @@ describe(`the cache's core state machine compared with a naive reference model, 
     try {
       fc.assert(satisfiesGuarantees(coherenceRules), { numRuns: 400, seed });
     } catch (error) {
-      throw new Error(`Replay: CACHE_PROPERTY_SEED=${seed} npx nx test cache -- cache-properties\n${String(error)}`, {
-        cause: error,
-      });
+      throw new Error(
+        `Replay: CACHE_PROPERTY_SEED=${seed} npx jest libs/cache/src/core/cache-properties.spec.ts\n${String(error)}`,
+        {
+          cause: error,
+        },
+      );
     }
   }, 120_000);
 

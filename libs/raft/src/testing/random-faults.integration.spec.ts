@@ -4,7 +4,7 @@ import { runSchedule } from './run-schedule.js';
 /**
  * This is a quick check, whereas `npm run simulate -- run` runs thousands of schedules. To replay one seed, run:
  *
- * `RAFT_SEED=4711 npx nx test raft --testPathPatterns random-faults`
+ * `RAFT_SEED=4711 npx jest libs/raft/src/testing/random-faults.integration.spec.ts`
  *
  * To run more schedules, set `RAFT_SCHEDULES=500` for the same command.
  */
@@ -19,7 +19,9 @@ describe('random schedules of crashes, pauses, partitions, slow disks and bad ne
       try {
         runSchedule({ seed });
       } catch (error) {
-        failures.push(`${String(error)}\nReplay: RAFT_SEED=${seed} npx nx test raft --testPathPatterns random-faults`);
+        failures.push(
+          `${String(error)}\nReplay: RAFT_SEED=${seed} npx jest libs/raft/src/testing/random-faults.integration.spec.ts`,
+        );
       }
     }
 

@@ -105,9 +105,12 @@ describe(`eviction policies compared with naive models, seed ${seed}`, () => {
     try {
       fc.assert(equalsModel(policy, model), { numRuns: 500, seed });
     } catch (error) {
-      throw new Error(`Replay: CACHE_PROPERTY_SEED=${seed} npx nx test cache -- slots\n${String(error)}`, {
-        cause: error,
-      });
+      throw new Error(
+        `Replay: CACHE_PROPERTY_SEED=${seed} npx jest libs/cache/src/core/slots/slots.spec.ts\n${String(error)}`,
+        {
+          cause: error,
+        },
+      );
     }
   });
 

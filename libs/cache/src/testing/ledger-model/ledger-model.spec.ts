@@ -15,7 +15,7 @@ describe("the data owner's subscriber ledger, model-checked with random walks ag
       const broken = walkLedger(seed, ownerRules);
       if (broken !== undefined)
         throw new Error(
-          `${broken.promise}, ${broken.detail}\nReplay: CACHE_LEDGER_SEED=${seed} npx nx test cache -- ledger-model`,
+          `${broken.promise}, ${broken.detail}\nReplay: CACHE_LEDGER_SEED=${seed} npx jest libs/cache/src/testing/ledger-model/ledger-model.spec.ts`,
         );
     }
   }, 300_000);

@@ -20,9 +20,11 @@ function* upTo(count: number): Generator<number> {
 
 function describeFailure({ seed, violations }: SimulationReport): string {
   const lines = violations.slice(0, 5).map(({ at, promise, detail }) => `  at ${at} ms, ${promise}: ${detail}`);
-  return [`Seed ${seed}:`, ...lines, `Replay: CACHE_SIMULATION_SEED=${seed} npx nx test cache -- simulation`].join(
-    '\n',
-  );
+  return [
+    `Seed ${seed}:`,
+    ...lines,
+    `Replay: CACHE_SIMULATION_SEED=${seed} npx jest libs/cache/src/testing/simulation/simulation.integration.spec.ts`,
+  ].join('\n');
 }
 
 describe('the simulation of frontend caches, a data owner and an unreliable network in virtual time', () => {

@@ -15,7 +15,7 @@ describe('a simulated group on a shared log', () => {
       const report = play(seed);
       if (report.violations.length > 0)
         throw new Error(
-          `Seed ${seed}: ${report.violations.join('; ')}\nReplay: SHARED_LOG_SEED=${seed} SHARED_LOG_SEEDS=1 npx nx test leader -- shared-log-member`,
+          `Seed ${seed}: ${report.violations.join('; ')}\nReplay: SHARED_LOG_SEED=${seed} SHARED_LOG_SEEDS=1 npx jest libs/leader/src/engines/shared-log/shared-log-member.integration.spec.ts`,
         );
       for (const key of Object.keys(totals) as (keyof typeof totals)[]) totals[key] += report[key];
     }
