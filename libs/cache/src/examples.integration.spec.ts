@@ -1,18 +1,7 @@
-import { readdir, readFile } from 'node:fs/promises';
-
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { INestApplication } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { freePort } from '@quorumkit/leader/testing';
-
-/** An example between `// example: name` and `// end`, or in a code block with `[name]` after its language. */
-const inCode = /^ *\/\/ example: ([\w-]+)\n([^]*?)^ *\/\/ end$/gm;
-const inText = /^```ts \[([\w-]+)\]\n([^]*?)^```/gm;
-
-async function examplesIn(file: URL, pattern: RegExp): Promise<readonly (readonly [string, string])[]> {
-  const text = await readFile(file, 'utf8');
-  return [...text.matchAll(pattern)].map(([, name = '', code = '']) => [name, code.replaceAll(/\s+/g, ' ').trim()]);
-}
 
 describe('the examples in the cache manual', () => {
   const apps: INestApplication[] = [];
@@ -45,25 +34,6 @@ describe('the examples in the cache manual', () => {
     const text = await response.text();
     return { how: String(response.headers.get('cache-status')), price: text && JSON.parse(text).price };
   };
-
-  it('match the tested code exactly, and include every tested example', async () => {
-    const folder = new URL('../test/examples/', import.meta.url);
-    const programs = (await readdir(folder)).map((name) => new URL(name, folder));
-    const specs = [new URL('readme.integration.spec.ts', import.meta.url), ...programs];
-    const run = (await Promise.all(specs.map((file) => examplesIn(file, inCode)))).flat();
-    const manual = new URL('../../../docs/cache/', import.meta.url);
-    const pages = [
-      new URL('../README.md', import.meta.url),
-      ...(await readdir(manual)).map((page) => new URL(page, manual)),
-    ];
-    const named = (await Promise.all(pages.map((page) => examplesIn(page, inText)))).flat();
-
-    const programOf = new Map(run);
-    // Compare only the examples that run here. The others need PostgreSQL, and `apps/packages-e2e` runs them.
-    const written = named.filter(([name]) => programOf.has(name));
-    expect(written).toEqual(written.map(([name]) => [name, programOf.get(name)]));
-    expect(new Set(written.map(([name]) => name))).toEqual(new Set(programOf.keys()));
-  });
 
   it('the single-process example serves a toy from the cache until its price is changed', async () => {
     await run('own-data');

@@ -277,8 +277,7 @@ describe('the features that the cache manual describes', () => {
 
     const explanation = cache.explain('products/tux');
 
-    const page = await readFile(new URL('../../../docs/cache/debugging.md', import.meta.url), 'utf8');
-    const [, shown = ''] = /^```json \[explain\]\n([^]*?)^```/m.exec(page) ?? [];
+    const shown = await readFile(new URL('../test/examples/explain.json', import.meta.url), 'utf8');
     expect(explanation).toMatchObject(JSON.parse(shown));
   });
 });

@@ -22,6 +22,7 @@ const pages = sources.filter((path) => path.endsWith('.md'));
  * the reader's own application.
  */
 const sourcePath = /`(?!test\/|[^`]*\bdist\b)((?:apps|libs|tools|docs|src)(?:\/[\w.-]+)+|\w[\w./-]*\.ts)\/?`/g;
+const manualLink = /(?<!tools\/)\bdocs\/[\w/-]+\.md(#[\w-]+)?/g;
 
 describe('the documentation', () => {
   it.each(pages)('has no broken relative link in %s', (page) => {
@@ -36,6 +37,15 @@ describe('the documentation', () => {
     const paths = [...text.matchAll(sourcePath)].map(([, path = '']) => path);
 
     expect(paths.filter((path) => !sources.some((source) => `/${source}`.endsWith(`/${path}`)))).toEqual([]);
+  });
+
+  it('has every page and heading that a message, comment or mutant refers to', () => {
+    const links = sources
+      .filter((path) => /(?<!spec)\.ts$/.test(path))
+      .flatMap((path) => readFileSync(join(workspace, path), 'utf8').match(manualLink) ?? []);
+
+    expect(links).not.toEqual([]);
+    expect([...new Set(links)].filter((link) => !leadsSomewhere(join(workspace, 'README.md'), link))).toEqual([]);
   });
 });
 

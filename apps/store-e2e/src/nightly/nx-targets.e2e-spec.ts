@@ -30,6 +30,14 @@ describe('the task graph of Nx', () => {
     expect(tasks.filter((task) => /^(raft|leader|cache)(-e2e)?:(test|integration|e2e)$/.test(task))).toEqual([]);
   });
 
+  it.each([
+    ['docs:integration', 'libs/leader/src/index.ts'],
+    ['lab:test', 'docs/reference/settings.md'],
+    ['simulate:test', '.ci/prove'],
+  ])('selects %s, which reads %s, for an edit of that file', async (task, file) => {
+    expect(await tasksOf(`affected -t test integration --files=${file}`)).toContain(task);
+  });
+
   it('selects only the documentation checks for a Markdown edit', async () => {
     const tasks = await tasksOf(
       'affected -t test integration e2e --files=README.md,docs/cache/README.md,libs/leader/README.md',

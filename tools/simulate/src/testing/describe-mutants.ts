@@ -1,8 +1,6 @@
-import { existsSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import type { Campaign } from '../campaign/campaign.js';
 import { plant } from '../mutants/plant.js';
-import { inWorkspace } from '../workspace.js';
 
 /** Defines the tests that check, without running a mutant, that its edits still apply to the built code. */
 export function describeMutants(campaigns: readonly Campaign[]): void {
@@ -12,11 +10,9 @@ export function describeMutants(campaigns: readonly Campaign[]): void {
       it.each(mutants)(
         '$name still applies to the built code, and names the guarantee that it violates and where it is documented',
         (mutant) => {
-          const page = /^docs\/[\w/-]+\.md/.exec(mutant.source)?.[0];
-
           expect(() => plant(mutant)).not.toThrow();
           expect(Object.keys(guarantees)).toContain(mutant.breaks);
-          expect(page === undefined ? mutant.source !== '' : existsSync(inWorkspace(page))).toBe(true);
+          expect(mutant.source).not.toBe('');
         },
       );
 

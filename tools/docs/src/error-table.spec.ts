@@ -7,7 +7,7 @@ const internal = ['unauthenticated', 'forbidden', 'conflict', 'stale-fence', 'no
 
 describe('the list of errors in docs/store/api.md', () => {
   it('lists every error type that a client can receive, with its HTTP status', () => {
-    const page = readFileSync(new URL('../../../../docs/store/api.md', import.meta.url), 'utf8');
+    const page = readFileSync(new URL('../../../docs/store/api.md', import.meta.url), 'utf8');
     const rows = [...page.matchAll(/^- (\d{3}) `([a-z-]+)`/gm)].map(([, status, type]) => [type, Number(status)]);
 
     const known = Object.entries(problemTypes).filter(([type]) => !internal.includes(type));
