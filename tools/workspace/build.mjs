@@ -12,7 +12,7 @@ const compile = spawn(process.execPath, [compiler, '-b', '--verbose', '--pretty'
 const { stderr } = process;
 let total = 0;
 let done = 0;
-let isSaid = false;
+let isAnnounced = false;
 
 for await (const line of createInterface({ input: compile.stdout })) {
   if (/^ {4}\* \S+\.json$/.test(line)) total++;
@@ -20,14 +20,14 @@ for await (const line of createInterface({ input: compile.stdout })) {
     if (/ - Project '/.test(line)) done++;
     if (!/ - Building project '/.test(line)) continue;
     if (stderr.isTTY) stderr.write(`\rBuilding the store: part ${done} of ${total} …`);
-    else if (!isSaid) stderr.write('Building the store …\n');
-    isSaid = true;
+    else if (!isAnnounced) stderr.write('Building the store …\n');
+    isAnnounced = true;
   } else if (line !== '') {
-    if (stderr.isTTY && isSaid) stderr.write('\n');
+    if (stderr.isTTY && isAnnounced) stderr.write('\n');
     console.log(line);
   }
 }
-if (stderr.isTTY && isSaid) stderr.write(`\r${' '.repeat(50)}\r`);
+if (stderr.isTTY && isAnnounced) stderr.write(`\r${' '.repeat(50)}\r`);
 process.exitCode = compile.exitCode ?? (await new Promise((resolve) => compile.once('exit', resolve))) ?? 1;
 if (process.exitCode === 0) {
   // eslint-disable-next-line @nx/enforce-module-boundaries -- the build runs what it has just compiled

@@ -14,7 +14,7 @@ import {
 } from '@quorumkit/leader/internal/testing';
 import { postgres } from '@quorumkit/leader/postgres';
 import { describeSharedLog } from '@quorumkit/leader/testing';
-import { slowLineTo } from './slow-line.js';
+import { startThrottlingProxy } from './throttling-proxy.js';
 
 if (!hasPostgres || !hasEtcd)
   console.warn(
@@ -65,8 +65,8 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       for (let slot = 1, after = 'genesis'; slot <= slots; after = `s${slot++}`)
         await log.append(slot, after, `s${slot}`, Buffer.alloc(100_000));
       const { port } = new URL(server.url);
-      const line = await slowLineTo(Number(port), 1_500_000);
-      const address = server.url.replace(port, String(line.port));
+      const proxy = await startThrottlingProxy(Number(port), 1_500_000);
+      const address = server.url.replace(port, String(proxy.port));
       const far = (name === 'etcd' ? etcd : postgres)(address, { callMs: 700 }).open('slow');
 
       let next = 1;
@@ -75,7 +75,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
 
       expect(next).toBe(slots + 1);
       await Promise.all([log.close(), far.close()]);
-      await line.dispose();
+      await proxy.dispose();
     });
 
     it('a shared log rejects a snapshot whose state is too large, before anything is written', async () => {

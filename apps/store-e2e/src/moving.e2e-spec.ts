@@ -6,7 +6,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { UndiciTransport } from '@toystore/contracts';
 import { type LocalStore, startStore } from '@toystore/lab';
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
-import { PatientShop } from './patient-shop.js';
+import { StallTolerantClient } from './stall-tolerant-client.js';
 import { Shoppers } from './shoppers.js';
 import { until } from './store-under-test.js';
 
@@ -26,7 +26,7 @@ function ends<T extends TestServer>(server: T): T {
 async function placeOrder(store: LocalStore, key: string) {
   const transport = new UndiciTransport({ baseUrl: store.url, receiver: 'store', connections: 1 });
   const order = { name: 'tux', quantity: 1, key, include: 'cost', deadlineMs: 60_000 } as const;
-  return new PatientShop(transport).placeOrder(order).finally(() => transport.close());
+  return new StallTolerantClient(transport).placeOrder(order).finally(() => transport.close());
 }
 
 const engines = [

@@ -8,7 +8,7 @@ import { UndiciTransport } from '@toystore/contracts';
 import { findFreeBasePort } from '@toystore/lab';
 import { isAlive, labMain, startLab } from './lab-up.js';
 import { startStoreUnderTest, until, type StoreUnderTest } from './store-under-test.js';
-import { PatientShop } from './patient-shop.js';
+import { StallTolerantClient } from './stall-tolerant-client.js';
 
 const pathOf = (path: string): string => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 
@@ -163,7 +163,7 @@ describe('a running store', () => {
       // Without a terminal, as under nohup, every process survives SIGHUP. Windows cannot send that signal.
       if (process.platform !== 'win32') for (const pid of [up.pid, ...up.pids]) process.kill(pid, 'SIGHUP');
       const transport = new UndiciTransport({ baseUrl: up.url, receiver: 'store' });
-      const shop = new PatientShop(transport, { sessionId: 'e2e' });
+      const shop = new StallTolerantClient(transport, { sessionId: 'e2e' });
       const placed = await shop.placeOrder({ ...order, key: 'after-the-restore' });
       const repeated = await shop.placeOrder({ ...order, key: 'before-the-backup' });
       await transport.close();

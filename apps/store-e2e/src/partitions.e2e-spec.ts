@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { UndiciTransport } from '@toystore/contracts';
 import { type AcknowledgedOrder, type CacheWaits, type ServiceStatus, timerAllowanceMs } from '@toystore/lab';
 import { startStoreUnderTest, until, type StoreUnderTest } from './store-under-test.js';
-import { PatientShop } from './patient-shop.js';
+import { StallTolerantClient } from './stall-tolerant-client.js';
 import { metStall } from './stalls.js';
 
 /** The longest that caches may delay a sale: the default `leaseMs` and `renewGuardMs`, plus an allowance for timers. */
@@ -167,7 +167,7 @@ describe('a store during a network partition', () => {
     const [, other] = sut.store.urls;
     if (other === undefined) throw new Error('There is one frontend only.');
     const transport = new UndiciTransport({ baseUrl: other, receiver: 'store', connections: 1 });
-    const otherShop = new PatientShop(transport, { sessionId: 'e2e-2' });
+    const otherShop = new StallTolerantClient(transport, { sessionId: 'e2e-2' });
     try {
       await sut.store.cut('frontend', leader, { refuse: true });
       const failed = await sut.rawShop.placeOrder(order);

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type OrderRequest, StoreClient, UndiciTransport } from '@toystore/contracts';
 import type { AcknowledgedOrder } from '@toystore/lab';
-import { passing } from './patient-shop.js';
+import { retryableKinds } from './stall-tolerant-client.js';
 import { metStall } from './stalls.js';
 
 const retryAfterMs = 50;
@@ -31,7 +31,7 @@ export class Shoppers {
     url: string,
     private readonly toys: readonly string[],
     count: number,
-    private readonly habits: {
+    private readonly options: {
       /** Whether a shopper reads the product and the order after placing each order. */
       readonly look: boolean;
     } = { look: false },
@@ -58,7 +58,7 @@ export class Shoppers {
     for (let turn = offset; this.open; turn++) {
       const name = this.toys[turn % this.toys.length] as string;
       const number = await this.order({ name, quantity: 1 + (turn % 3), key: randomUUID() });
-      if (this.habits.look) await this.readBack(name, number);
+      if (this.options.look) await this.readBack(name, number);
       await sleep(thinkMs);
     }
   }
@@ -72,7 +72,8 @@ export class Shoppers {
         return result.orderNumber;
       }
       this.fail(sentAtMs, `POST of order ${request.key}: ${JSON.stringify(result)}`);
-      if (!passing.has(result.kind)) throw new Error(`The order ${request.key} returned ${JSON.stringify(result)}.`);
+      if (!retryableKinds.has(result.kind))
+        throw new Error(`The order ${request.key} returned ${JSON.stringify(result)}.`);
       await sleep(retryAfterMs);
     }
   }

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StoreClient, UndiciTransport } from '@toystore/contracts';
 import { type LocalStore, type ProcessExit, startStore } from '@toystore/lab';
-import { PatientShop } from './patient-shop.js';
+import { StallTolerantClient } from './stall-tolerant-client.js';
 
 export interface StoreUnderTest {
   readonly store: LocalStore;
   readonly dataDir: string;
-  readonly shop: PatientShop;
+  readonly shop: StallTolerantClient;
   /** A client that never retries, for tests that expect failures. */
   readonly rawShop: StoreClient;
   /** Every unexpected process exit, in order. */
@@ -59,7 +59,7 @@ export async function startStoreUnderTest({
     store,
     dataDir,
     exits,
-    shop: new PatientShop(transport, { sessionId: 'e2e' }),
+    shop: new StallTolerantClient(transport, { sessionId: 'e2e' }),
     rawShop: new StoreClient(transport, { sessionId: 'e2e' }),
     async stop() {
       await transport.close();

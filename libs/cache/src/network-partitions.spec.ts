@@ -12,7 +12,7 @@ Logger.overrideLogger(false);
 /** Carries the requests from one process to another, and their responses. Either direction can lose messages. */
 class Link implements HttpCaller {
   requests: 'arrive' | 'lost' = 'arrive';
-  answers: 'arrive' | 'lost' = 'arrive';
+  responses: 'arrive' | 'lost' = 'arrive';
   readonly arrived: string[] = [];
   /** The requests that have arrived, so that a test can deliver a duplicate. */
   readonly copies: HttpCall[] = [];
@@ -28,7 +28,7 @@ class Link implements HttpCaller {
     this.arrived.push(`${call.method} ${call.path}`);
     this.copies.push(call);
     const response = this.serve(JSON.parse(JSON.stringify(call)) as HttpCall);
-    return this.answers === 'lost' ? this.timeOut(call) : response;
+    return this.responses === 'lost' ? this.timeOut(call) : response;
   }
 
   /** Delivers a duplicate of the first request with this method, and discards the response. */
@@ -179,7 +179,7 @@ describe('a data owner and a frontend cache under network faults', () => {
   });
 
   it('if the responses to invalidation requests are lost, a heartbeat acknowledges them and the write completes', async () => {
-    toFrontend.answers = 'lost';
+    toFrontend.responses = 'lost';
 
     const waited = await waitOf(owner.sell());
 
@@ -188,7 +188,7 @@ describe('a data owner and a frontend cache under network faults', () => {
   });
 
   it('if heartbeat responses and invalidations are lost, a write waits at most renewGuardMs plus one lease', async () => {
-    toOwner.answers = 'lost';
+    toOwner.responses = 'lost';
     toFrontend.requests = 'lost';
 
     const waited = await waitOf(owner.sell());
@@ -199,7 +199,7 @@ describe('a data owner and a frontend cache under network faults', () => {
   });
 
   it('if the frontend stays unreachable, all writes together wait at most one lease plus renewGuardMs', async () => {
-    toOwner.answers = 'lost';
+    toOwner.responses = 'lost';
     toFrontend.requests = 'lost';
 
     expect(await waitsOfSales(20)).toBeLessThanOrEqual(2_000 + 250 + 10);
@@ -208,12 +208,12 @@ describe('a data owner and a frontend cache under network faults', () => {
   it('if the frontend is unreachable from its start, no write waits, however often the frontend registers', async () => {
     await frontend.lease.stop();
     startFrontend();
-    toOwner.answers = 'lost';
+    toOwner.responses = 'lost';
     toFrontend.requests = 'lost';
     await advance(1_000);
 
     expect(await waitsOfSales(20)).toBe(0);
-    toOwner.answers = 'arrive';
+    toOwner.responses = 'arrive';
     toFrontend.requests = 'arrive';
     await advance(2_000);
     expect(frontend.cache.stats()).toMatchObject({ leaseInForce: true });

@@ -18,8 +18,8 @@ import { type OrderService, plainService } from './order-services.js';
         headers: { 'content-type': 'application/json', 'idempotency-key': key },
         body: JSON.stringify(body),
       });
-      const answer = (await response.json()) as { data?: { order_number: number } };
-      return { status: response.status, number: answer.data?.order_number };
+      const result = (await response.json()) as { data?: { order_number: number } };
+      return { status: response.status, number: result.data?.order_number };
     }
 
     it('places an order once, even if it is sent repeatedly and concurrently', async () => {

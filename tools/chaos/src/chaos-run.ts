@@ -26,7 +26,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
     faults: { ...options, cutShare: options.cutShare ?? 0 },
     shoppers: (shopping, random) =>
       Array.from({ length: options.shoppers }, (_, id) =>
-        shop({ ...shopping, id, random: random.split(), habit: { kind: 'browses', products } }),
+        shop({ ...shopping, id, random: random.split(), behaviour: { kind: 'browses', products } }),
       ),
     isDone(seconds, { sales }) {
       options.onProgress?.({ seconds: Math.round(seconds), acknowledged: sales.length });

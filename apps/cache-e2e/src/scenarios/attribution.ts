@@ -2,7 +2,7 @@ import { deepStrictEqual } from 'node:assert';
 import { AsyncResource } from 'node:async_hooks';
 
 import { createGate } from '@quorumkit/cache/testing';
-import { startLine } from '../held-line.js';
+import { startHoldingProxy } from '../holding-proxy.js';
 import { until, type Request, type TestBed } from '../test-bed.js';
 import { expectFreshAfter, expectUncached, type Scenario } from './scenario.js';
 
@@ -291,7 +291,7 @@ export const attributionScenarios: readonly Scenario[] = [
   {
     title: 'the application reads from another address, which may be a replica',
     async run(bed) {
-      const pool = bed.newPool({ connectionString: (await startLine(bed)).url });
+      const pool = bed.newPool({ connectionString: (await startHoldingProxy(bed)).url });
       const instance = await bed.start({ routes: { price: () => bed.read(price, pool) } });
       await expectUncached(bed, instance, 'price', /reads from localhost:\d+\/\w+, but the cache follows/);
     },

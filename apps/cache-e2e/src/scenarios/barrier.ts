@@ -1,7 +1,7 @@
 import { deepStrictEqual } from 'node:assert';
 
 import { createGate } from '@quorumkit/cache/testing';
-import { startLine } from '../held-line.js';
+import { startHoldingProxy } from '../holding-proxy.js';
 import { runOnce, until } from '../test-bed.js';
 import { expectFreshAfter, type Scenario } from './scenario.js';
 
@@ -62,13 +62,13 @@ export const barrierScenarios: readonly Scenario[] = [
   {
     title: 'a request arrives while an older poll is in flight',
     async run(bed) {
-      const line = await startLine(bed);
-      const pool = bed.newPool({ connectionString: line.url });
-      const { cache } = await bed.start({ url: line.url });
+      const proxy = await startHoldingProxy(bed);
+      const pool = bed.newPool({ connectionString: proxy.url });
+      const { cache } = await bed.start({ url: proxy.url });
       const wrap = (): Promise<unknown> => cache.wrap('toys/1', () => bed.read(price, pool));
       await wrap();
 
-      const held = line.holdResponseTo('quorumkit_cache.poll');
+      const held = proxy.holdResponseTo('quorumkit_cache.poll');
       const first = wrap();
       const release = await held;
       await bed.sql(setPrice);
@@ -108,11 +108,11 @@ export const barrierScenarios: readonly Scenario[] = [
   {
     title: 'the log is trimmed twice while an instance is paused',
     async run(bed) {
-      const line = await startLine(bed);
-      const pool = bed.newPool({ connectionString: line.url });
-      const instance = await bed.start({ url: line.url, routes: { price: () => bed.read(price, pool) } });
+      const proxy = await startHoldingProxy(bed);
+      const pool = bed.newPool({ connectionString: proxy.url });
+      const instance = await bed.start({ url: proxy.url, routes: { price: () => bed.read(price, pool) } });
       const writeDuringPause = async (): Promise<void> => {
-        const release = await line.holdResponseTo('quorumkit_cache.poll');
+        const release = await proxy.holdResponseTo('quorumkit_cache.poll');
         for (const sql of [setPrice, trimNow, trimNow]) await bed.sql(sql);
         release();
       };
@@ -123,11 +123,11 @@ export const barrierScenarios: readonly Scenario[] = [
   {
     title: 'the log is trimmed right after a write',
     async run(bed) {
-      const line = await startLine(bed);
-      const pool = bed.newPool({ connectionString: line.url });
-      const instance = await bed.start({ url: line.url, routes: { price: () => bed.read(price, pool) } });
+      const proxy = await startHoldingProxy(bed);
+      const pool = bed.newPool({ connectionString: proxy.url });
+      const instance = await bed.start({ url: proxy.url, routes: { price: () => bed.read(price, pool) } });
       const writeBetweenPolls = async (): Promise<void> => {
-        const release = await line.holdResponseTo('quorumkit_cache.poll');
+        const release = await proxy.holdResponseTo('quorumkit_cache.poll');
         for (const sql of [setPrice, trimNow]) await bed.sql(sql);
         release();
       };

@@ -282,7 +282,7 @@ describe('runFleet (the load-testing client) against this project’s store', ()
     const own = new FakeStore();
     own.faults.push({ kind: 'break_connection' });
     respond = () => {
-      respond = own.answer;
+      respond = own.respond;
       return { kind: 'answer', status: 502 };
     };
 

@@ -22,7 +22,7 @@ beforeEach(async () => {
     store.sessions.add(String(call.headers['session-id']));
     if (store.isForeign) return { kind: 'answer', status: 404 };
     if (call.path === '/products' && (store.faultyLists -= 1) >= 0) return problem(503, 'unavailable');
-    return store.fake.answer(call);
+    return store.fake.respond(call);
   });
   url = await peer.start();
 });
@@ -69,7 +69,7 @@ describe('runFleet (the load-testing client)', () => {
   });
 
   it('assigns the clients to the frontend URLs round-robin', async () => {
-    const second = new LoopbackPeer((call) => store.fake.answer(call));
+    const second = new LoopbackPeer((call) => store.fake.respond(call));
     try {
       const report = await runFleet({
         url: [url, await second.start()],

@@ -33,7 +33,7 @@ async function shop(
   let keys = 0;
   const report = await runSession(
     {
-      store: new StoreClient(new MemoryTransport(store.answer)),
+      store: new StoreClient(new MemoryTransport(store.respond)),
       records,
       clock,
       observer: {
@@ -86,13 +86,13 @@ describe('runSession (one simulated shopper)', () => {
     async (stored, details) => {
       const store = new FakeStore();
       store.priceCents = 2_599;
-      const respond: FakeStore['answer'] = (call) => {
+      const respond: FakeStore['respond'] = (call) => {
         if (stored === undefined) store.costs.delete(0);
         else store.costs.set(0, stored);
-        return store.answer(call);
+        return store.respond(call);
       };
 
-      const { report, records } = await shop({ answer: respond }, [buy('tux', 3)]);
+      const { report, records } = await shop({ respond }, [buy('tux', 3)]);
 
       expect(records.acknowledged()).toMatchObject([{ number: 0, cost: 77.97 }]);
       expect(report.mismatches.map(({ detail }) => detail)).toEqual(details);
@@ -249,16 +249,16 @@ describe('runSession (one simulated shopper)', () => {
   it('leaves the order in flight pending and reports unverified orders after the giveUp signal', async () => {
     const [stop, giveUp] = [new AbortController(), new AbortController()];
     const store = new FakeStore();
-    const respond: FakeStore['answer'] = (call) => {
+    const respond: FakeStore['respond'] = (call) => {
       if (store.orders.length === 1 && call.method === 'POST') {
         stop.abort();
         giveUp.abort();
       }
-      return store.answer(call);
+      return store.respond(call);
     };
 
     const { report, records, clock } = await shop(
-      { answer: respond },
+      { respond },
       [buy('tux'), buy('lego'), buy('barbie')],
       new MemoryOrderRecords(),
       { stop: stop.signal, giveUp: giveUp.signal },
@@ -271,7 +271,7 @@ describe('runSession (one simulated shopper)', () => {
 
   it('pauses for pauseMs after each product visit', async () => {
     const clock = new FakeClock();
-    const store = new StoreClient(new MemoryTransport(new FakeStore().answer));
+    const store = new StoreClient(new MemoryTransport(new FakeStore().respond));
     const observer = { queried: () => undefined, ordered: () => undefined, visited: () => undefined };
 
     await runSession(

@@ -106,8 +106,8 @@ export class StoreConnector {
       });
       if (!(found instanceof Error)) return found;
       if (stop.aborted) return undefined;
-      const isNobodyThere = (found instanceof ConnectionFailedError && found.definite) || isAnotherServer(found);
-      if (retries >= retry.retriesMax || (isNobodyThere && failFast))
+      const isStoreAbsent = (found instanceof ConnectionFailedError && found.definite) || isAnotherServer(found);
+      if (retries >= retry.retriesMax || (isStoreAbsent && failFast))
         throw new StoreUnreachableError(link.url, this.reasonOf(found), {
           cause: found,
           failure: found instanceof UnavailableError ? found.failure : link.transport.lastFailure(),

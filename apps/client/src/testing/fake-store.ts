@@ -25,7 +25,7 @@ export class FakeStore {
   priceCents: number | undefined;
   private readonly byKey = new Map<string, PeerAnswer>();
 
-  readonly answer: ScriptedPeer = ({ method, path: url, headers, body }) => {
+  readonly respond: ScriptedPeer = ({ method, path: url, headers, body }) => {
     const [path = '', query] = url.split('?');
     const withCost = query === 'include=cost';
     if (method === 'POST')

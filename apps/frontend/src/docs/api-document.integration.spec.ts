@@ -142,7 +142,7 @@ describe('the frontend’s OpenAPI document', () => {
   });
 
   it('documents no response that these tests do not cover', () => {
-    expect(new Set(exchanges.map(({ response: answer }) => answer))).toEqual(new Set(api.answers()));
+    expect(new Set(exchanges.map(({ response }) => response))).toEqual(new Set(api.responses()));
   });
 
   it('still has every route, parameter and field of the released API', () => {

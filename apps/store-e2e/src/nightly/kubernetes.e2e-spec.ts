@@ -9,7 +9,7 @@ import { checkout, LoopbackCluster } from '../kubernetes/loopback-cluster.js';
 import type { KubernetesObject, Workload } from '../kubernetes/manifest.js';
 import { SimulatedNode } from '../kubernetes/simulated-node.js';
 import { namedBlock } from '../named-block.js';
-import { PatientShop } from '../patient-shop.js';
+import { StallTolerantClient } from '../stall-tolerant-client.js';
 import { until } from '../store-under-test.js';
 
 /** Matches commands that need only the API server. The other commands on the page need nodes or Docker. */
@@ -56,7 +56,7 @@ if (!isPossible)
       const orders: unknown[] = [];
       for (const baseUrl of cluster.endpointsOf('frontend')) {
         const transport = new UndiciTransport({ baseUrl, receiver: 'store', connections: 1 });
-        const shop = new PatientShop(transport, { sessionId: 'kubernetes' });
+        const shop = new StallTolerantClient(transport, { sessionId: 'kubernetes' });
         orders.push(await shop.placeOrder({ name: 'tux', quantity: 1, key: baseUrl, deadlineMs: 20_000 }));
         await transport.close();
       }

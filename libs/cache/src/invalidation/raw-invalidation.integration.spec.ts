@@ -22,12 +22,12 @@ import { createRawInvalidation } from './raw-invalidation.js';
 
 /** Accepts each ticket only once, like a verifier that remembers nonces. */
 class Tickets {
-  readonly asked: string[] = [];
+  readonly requests: string[] = [];
   private readonly used = new Set<string>();
 
   readonly verify = ({ method, path, headers, body }: IncomingCall): void => {
     const ticket = headers['x-ticket'];
-    this.asked.push(`${method} ${path}`);
+    this.requests.push(`${method} ${path}`);
     if (typeof ticket !== 'string' || body.length > 0) throw new Error('there is no ticket for this');
     if (this.used.has(ticket)) throw new Error('the ticket was used');
     this.used.add(ticket);
@@ -124,7 +124,7 @@ describe('the raw HTTP handler that applies invalidation requests (DELETE) befor
       expect(held()).toEqual([left, left]);
       expect(raw.cache.stats()).toMatchObject({ invalidations: 1 });
       expect(raw.inFront).toEqual([`${sent.path} 204`]);
-      expect(raw.tickets.asked).toEqual(plain.tickets.asked);
+      expect(raw.tickets.requests).toEqual(plain.tickets.requests);
     });
 
     it.each<{ what: string; sent: Sent; status: number }>([
@@ -202,7 +202,7 @@ describe('the raw HTTP handler that applies invalidation requests (DELETE) befor
       await exchange(raw, good);
       await exchange(raw, { ...good, headers: { 'x-ticket': 'b' }, path: '/cache/products/%74ux?epoch=1&sequence=5' });
 
-      expect(raw.tickets.asked).toHaveLength(2);
+      expect(raw.tickets.requests).toHaveLength(2);
     });
   });
 

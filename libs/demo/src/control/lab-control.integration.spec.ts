@@ -22,7 +22,7 @@ const token = 'a-token_of-24-bytes-in-base64url';
 
 async function lab(
   status: number,
-  answer: string,
+  responseBody: string,
 ): Promise<{ url: string; heard: { token: unknown; body: string }[] }> {
   const received: { token: unknown; body: string }[] = [];
   const server = createServer((request, response) => {
@@ -30,7 +30,7 @@ async function lab(
     request.on('data', (chunk: Buffer) => (body += chunk.toString()));
     request.on('end', () => {
       received.push({ token: request.headers.authorization, body });
-      response.writeHead(status).end(answer);
+      response.writeHead(status).end(responseBody);
     });
   });
   servers.push(server);

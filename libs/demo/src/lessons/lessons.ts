@@ -1,5 +1,5 @@
 import type { Lesson, Rule } from '@toystore/contracts/recording';
-import type { LessonsResponse } from '../control/lessons-answer.js';
+import type { LessonsResponse } from '../control/lessons-response.js';
 
 /**
  * Lists the safety rules and simulates a run with one disabled. If a method rejects, the page shows the error message.

@@ -1,6 +1,6 @@
 import { findLabAccess } from '../control/lab-access.js';
 import { sendCommand } from '../control/lab-control.js';
-import type { LessonsResponse } from '../control/lessons-answer.js';
+import type { LessonsResponse } from '../control/lessons-response.js';
 import { serverGone } from './notices.js';
 
 /** Requests the lesson for a rule, or the list of rules if `name` is undefined. Never rejects. */

@@ -1,5 +1,5 @@
 import type { Lesson, Rule } from '@toystore/contracts/recording';
-import type { LessonsResponse } from '../control/lessons-answer.js';
+import type { LessonsResponse } from '../control/lessons-response.js';
 import { byId, element, showText } from '../picture/page-elements.js';
 import { readRecording } from '../recording/index.js';
 import type { LessonSource } from './lesson-source.js';

@@ -162,12 +162,12 @@ describe('FileLogStore, with an I/O fault injected at each file operation of a s
     ['a torn write', (bytes) => ({ kind: 'torn', bytes: Math.floor(bytes / 3), code: 'EIO' })],
   ];
 
-  const eachWay = faults.flatMap(([name, faultFor]) => [
+  const cases = faults.flatMap(([name, faultFor]) => [
     [name, faultFor, false] as const,
     [`${name} (written through)`, faultFor, true] as const,
   ]);
 
-  it.each(eachWay)(
+  it.each(cases)(
     'stops immediately on %s, and never acknowledges data that is not on disk',
     async (_, faultFor, canWriteThrough) => {
       const batches = scriptedBatches(seededRandom(5), historyBatches);

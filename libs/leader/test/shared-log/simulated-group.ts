@@ -96,7 +96,7 @@ export class SimulatedGroup {
   play(): RunReport {
     for (const name of names) this.start(name);
     this.after(200, () => this.shop());
-    this.after(1500, () => this.strike());
+    this.after(1500, () => this.injectFault());
     this.after(2000, () => this.loseStandby());
     this.after(2500, () => this.closeSessions());
     while (this.now < faultsEndAt + 6000 && this.violations.size === 0) {
@@ -159,7 +159,7 @@ export class SimulatedGroup {
 
   // --- Faults and work ---
 
-  private strike(): void {
+  private injectFault(): void {
     if (this.now > faultsEndAt - 1000) return;
     const name = names[Math.floor(this.random() * names.length)] as string;
     const process = this.processes.get(name) as Process;
@@ -174,7 +174,7 @@ export class SimulatedGroup {
     } else if (kind < 0.8) this.outage = { from: this.now, until: this.now + 3000 * this.random() };
     else if (kind < 0.9) this.input(process, { kind: 'transferLeadership', target: undefined });
     else this.input(process, { kind: 'stepDown', reason: 'drawn' });
-    this.after(100 + 1200 * this.random(), () => this.strike());
+    this.after(100 + 1200 * this.random(), () => this.injectFault());
   }
 
   /**

@@ -13,7 +13,7 @@ export interface Decimal {
  * An ambiguous number such as `1.000`, which is either a thousand or one with three decimals. Other numbers in the list
  * may decide which.
  */
-export interface EitherWay {
+export interface AmbiguousNumber {
   readonly mark: DecimalMark;
 }
 
@@ -24,7 +24,7 @@ export type NumberReading =
       /** The decimal mark of the list, if this number's notation reveals it. */
       readonly proves?: DecimalMark;
     }
-  | ({ readonly kind: 'either' } & EitherWay)
+  | ({ readonly kind: 'either' } & AmbiguousNumber)
   | { readonly kind: 'none' };
 
 const none = { kind: 'none' } as const;
@@ -59,7 +59,7 @@ export function readNumber(raw: string): NumberReading {
 }
 
 /** Resolves an ambiguous number, given the list's decimal mark. */
-export function settle(raw: string, { mark }: EitherWay, decimalMark: DecimalMark): Decimal {
+export function settle(raw: string, { mark }: AmbiguousNumber, decimalMark: DecimalMark): Decimal {
   const text = raw.normalize('NFKC').trim();
   const [whole = '', fraction = ''] = text.split(mark);
   return mark === decimalMark ? decimal(whole, fraction) : decimal(whole + fraction, '');

@@ -56,7 +56,7 @@ export async function runCoherence(options: CoherenceOptions): Promise<Coherence
       const shared = { ...shopping, products, tally, changeClock };
       const buying = products.map((product, id) => {
         const onSale = (): void => changeClock.noteChange(product, performance.now());
-        return shop({ ...shopping, id, random: random.split(), habit: { kind: 'buys', product, onSale } });
+        return shop({ ...shopping, id, random: random.split(), behaviour: { kind: 'buys', product, onSale } });
       });
       const reading = Array.from({ length: readers }, (_, id) => {
         const frontend = shopping.frontends[id % shopping.frontends.length];

@@ -15,7 +15,7 @@ export type LiveReport = PriceTraffic['counts'] & {
   readonly faults: Readonly<Record<string, number>>;
 };
 
-interface Strike {
+interface FaultContext {
   readonly fleet: PriceFleet;
   readonly victim: PriceInstance;
   readonly random: Prng;
@@ -24,7 +24,7 @@ interface Strike {
 /** Sleeps for a random time, which may be shorter or longer than a lease. */
 const aWhile = (random: Prng) => sleep(random.integer(500, 4_500));
 
-const faults: Readonly<Record<string, (strike: Strike) => Promise<void>>> = {
+const faults: Readonly<Record<string, (context: FaultContext) => Promise<void>>> = {
   async killed({ fleet, victim }) {
     await fleet.kill(victim);
     await fleet.start(victim);
@@ -35,15 +35,15 @@ const faults: Readonly<Record<string, (strike: Strike) => Promise<void>>> = {
     victim.process?.kill('SIGCONT');
   },
   async 'cut off'({ victim: { fromPeers, toLog }, random }) {
-    for (const relay of [fromPeers, toLog]) relay?.cut();
+    for (const relay of [fromPeers, toLog]) relay?.partition();
     await aWhile(random);
-    for (const relay of [fromPeers, toLog]) relay?.mend();
+    for (const relay of [fromPeers, toLog]) relay?.heal();
   },
   /** Some instances can no longer reach the leader, while others still can. */
   async 'half of all links cut'({ fleet, random }) {
-    for (const { fromPeers } of fleet.instances) fromPeers?.cut(() => random.chance(0.5));
+    for (const { fromPeers } of fleet.instances) fromPeers?.partition(() => random.chance(0.5));
     await aWhile(random);
-    for (const { fromPeers } of fleet.instances) fromPeers?.mend();
+    for (const { fromPeers } of fleet.instances) fromPeers?.heal();
   },
 };
 

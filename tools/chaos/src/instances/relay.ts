@@ -5,7 +5,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 export class Relay {
   private readonly pairs = new Set<readonly [Socket, Socket]>();
   private readonly server = createServer({ noDelay: true }, (socket) => this.accept(socket));
-  private isCut: () => boolean = () => false;
+  private isPartitioned: () => boolean = () => false;
 
   constructor(private readonly targetPort: number) {}
 
@@ -14,14 +14,14 @@ export class Relay {
     return (this.server.address() as AddressInfo).port;
   }
 
-  /** @param isCut evaluated for each connection, including those that are opened later */
-  cut(isCut: () => boolean = () => true): void {
-    this.isCut = isCut;
+  /** @param isPartitioned evaluated for each connection, including those that are opened later */
+  partition(isPartitioned: () => boolean = () => true): void {
+    this.isPartitioned = isPartitioned;
     for (const pair of this.pairs) this.regulate(pair);
   }
 
-  mend(): void {
-    this.cut(() => false);
+  heal(): void {
+    this.partition(() => false);
   }
 
   close(): void {
@@ -45,7 +45,7 @@ export class Relay {
   }
 
   private regulate(pair: readonly Socket[]): void {
-    const action = this.isCut() ? 'pause' : 'resume';
+    const action = this.isPartitioned() ? 'pause' : 'resume';
     for (const socket of pair) socket[action]();
   }
 }

@@ -5,7 +5,7 @@ import type { Shopping } from '../live-run.js';
 import { type FrontendClient, FrontendClients } from './frontend-clients.js';
 import { callDeadlineMs, placeOrder, retryDelayMs } from './place-order.js';
 
-export type Habit =
+export type Behaviour =
   /** Reads a random product at the next frontend and at its own, and then orders it. */
   | { readonly kind: 'browses'; readonly products: readonly string[] }
   /**
@@ -17,7 +17,7 @@ export type Habit =
 export interface ShopperOptions extends Shopping {
   readonly id: number;
   readonly random: Prng;
-  readonly habit: Habit;
+  readonly behaviour: Behaviour;
 }
 
 /** The read at another frontend is optional, so it must not delay the shopper for long. */
@@ -33,15 +33,16 @@ const meanSoldOutPauseMs = 1_000;
  * Orders one or two units at a time until it is stopped. A shopper that gets no response switches to the next frontend.
  */
 export async function shop(options: ShopperOptions): Promise<void> {
-  const { random, habit, bound, journal, stop, id } = options;
+  const { random, behaviour, bound, journal, stop, id } = options;
   const frontends = new FrontendClients(options.frontends, { first: id, sessionId: `chaos-${id}` });
   try {
     while (!stop.aborted) {
-      const name = habit.kind === 'buys' ? habit.product : await poll(random.pick(habit.products), frontends, options);
+      const name =
+        behaviour.kind === 'buys' ? behaviour.product : await poll(random.pick(behaviour.products), frontends, options);
       const salesBefore = journal.sales.length;
       await placeOrder({ name, quantity: random.integer(1, 2), key: randomUUID() }, { ...options, frontends });
-      if (habit.kind === 'browses') continue;
-      if (journal.sales.length > salesBefore) habit.onSale();
+      if (behaviour.kind === 'browses') continue;
+      if (journal.sales.length > salesBefore) behaviour.onSale();
       frontends.moveOn();
       await sleep(random.between(0, 2 * (bound.mayBeSoldOut(name) ? meanSoldOutPauseMs : meanPauseMs)));
     }

@@ -2,7 +2,7 @@ import type { OrderRequest } from '@toystore/contracts';
 import type { MessageDescription } from './recorder.js';
 
 /** The response fields that a recording shows, for all calls between the simulated processes. */
-interface Answer {
+interface CallResponse {
   readonly kind?: string;
   readonly status?: number;
   readonly orderNumber?: number;
@@ -33,7 +33,7 @@ function topicOf(what: string): MessageDescription['topic'] {
   return /\/orders|\/sales|\/tills|\/debits/.test(what) ? 'order' : 'other';
 }
 
-function describeResponse({ kind, status, orderNumber, results, till, seen, stock = seen }: Answer): string {
+function describeResponse({ kind, status, orderNumber, results, till, seen, stock = seen }: CallResponse): string {
   if (status === 201 || status === 204) return 'Done';
   if (orderNumber !== undefined) return `Placed as order ${orderNumber}`;
   if (stock !== undefined) return `${stock.quantity} in stock`;

@@ -1,7 +1,7 @@
 import { checkLinearizable } from '@quorumkit/raft/testing';
 import type { Breach } from '@toystore/simulate/campaign/campaign';
 import type { Body } from './packet.js';
-import { keyMissing, preconditionFailed, refusals, register } from './register.js';
+import { keyMissing, preconditionFailed, rejectionCodes, register } from './register.js';
 import { explainStaleRead, labelsOf, describeStaleRead, type StaleRead } from './stale-read.js';
 
 export interface Call {
@@ -29,7 +29,7 @@ export function outcomeOf({ request: { type }, response }: Call): 'answered' | '
   const { code } = response.body;
   if (code === keyMissing) return type === 'write' ? 'refused' : 'answered';
   if (code === preconditionFailed) return type === 'cas' ? 'answered' : 'refused';
-  return refusals.includes(code) ? 'refused' : 'unknown';
+  return rejectionCodes.includes(code) ? 'refused' : 'unknown';
 }
 
 export function checkHistory(calls: readonly Call[]): HistoryBreach | undefined {

@@ -29,7 +29,7 @@ const allFamilies = Object.keys(faultFamilies) as FaultFamily[];
 const seeds = Array.from({ length: 30 }, (_unused, seed) => seed);
 
 /** Injects the faults of one schedule into a group that n0 leads. */
-function strike(seed: number, count: number, faults = allFamilies): { fault: Fault; hasEffect: boolean }[] {
+function injectFaults(seed: number, count: number, faults = allFamilies): { fault: Fault; hasEffect: boolean }[] {
   const nodes = Array.from({ length: count }, (_unused, offset) => `n${offset}`);
   const replicas = nodes.map((id) => new FakeProcess(id));
   const replica = (id: string): FakeProcess => replicas[nodes.indexOf(id)] as FakeProcess;
@@ -59,16 +59,16 @@ describe('the faults planned for a Maelstrom run', () => {
   it.each([1, 2, 3, 4, 5, 7])(
     'each have an effect on a process or a network link in a cluster of %i nodes',
     (count) => {
-      const struck = seeds.flatMap((seed) => strike(seed, count));
+      const injected = seeds.flatMap((seed) => injectFaults(seed, count));
 
-      expect(struck.length).toBeGreaterThan(5 * seeds.length);
-      expect(struck.filter(({ hasEffect }) => !hasEffect)).toEqual([]);
+      expect(injected.length).toBeGreaterThan(5 * seeds.length);
+      expect(injected.filter(({ hasEffect }) => !hasEffect)).toEqual([]);
     },
   );
 
   it('begin by isolating the leader for longer than an election', () => {
     for (const seed of seeds) {
-      const first = strike(seed, 5)[0]?.fault;
+      const first = injectFaults(seed, 5)[0]?.fault;
 
       expect(first).toMatchObject({ kind: 'isolate', victim: 'n0', direction: 'both' });
       expect(first && 'forMs' in first && first.forMs).toBeGreaterThanOrEqual(4000);
@@ -77,7 +77,7 @@ describe('the faults planned for a Maelstrom run', () => {
 
   it('target the leader more often than all followers together, but not only the leader', () => {
     const victims = seeds
-      .flatMap((seed) => strike(seed, 5, ['pause', 'kill']))
+      .flatMap((seed) => injectFaults(seed, 5, ['pause', 'kill']))
       .flatMap(({ fault }) => ('victim' in fault ? [fault.victim] : []));
 
     expect(victims.filter((victim) => victim === 'n0').length).toBeGreaterThan(victims.length / 2);
@@ -85,8 +85,8 @@ describe('the faults planned for a Maelstrom run', () => {
   });
 
   it('do not duplicate messages or kill processes unless requested', () => {
-    const struck = seeds.flatMap((seed) => strike(seed, 3, ['partition', 'pause', 'network']));
+    const injected = seeds.flatMap((seed) => injectFaults(seed, 3, ['partition', 'pause', 'network']));
 
-    expect(JSON.stringify(struck)).not.toMatch(/kill|"duplication":0\./);
+    expect(JSON.stringify(injected)).not.toMatch(/kill|"duplication":0\./);
   });
 });

@@ -96,7 +96,7 @@ export class LiveSchedule {
     for (const signal of signals) process.once(signal, leave);
     try {
       await this.begin();
-      if (this.breach === undefined) await this.strike();
+      if (this.breach === undefined) await this.injectFault();
       if (this.breach === undefined) await this.recover();
     } finally {
       close();
@@ -140,7 +140,7 @@ export class LiveSchedule {
     if (probe.isContradicted) this.fail('Linearizability', `${when}, a client did not find its own write`);
   }
 
-  private async strike(): Promise<void> {
+  private async injectFault(): Promise<void> {
     const { group, options } = this;
     const outside = new OutsideFaults(group, calmNetwork);
     this.clients.phase = 'mixed';

@@ -130,11 +130,11 @@ async function run(executable: string, args: readonly string[], options: Options
 }
 
 function untriedText(untried: readonly FaultFamily[], chosen: readonly FaultFamily[]): string {
-  const sentence = (names: readonly string[], remedy: string): string =>
+  const describeMissing = (names: readonly string[], remedy: string): string =>
     names.length === 0 ? '' : ` Not tried: ${names.join(', ')} (${remedy}).`;
   const omitted = untried.filter((family) => !chosen.includes(family));
   const unreached = untried.filter((family) => chosen.includes(family));
-  return sentence(omitted, '--faults all') + sentence(unreached, 'more --seconds or --nodes');
+  return describeMissing(omitted, '--faults all') + describeMissing(unreached, 'more --seconds or --nodes');
 }
 
 function warningLines(schedules: readonly Pick<LiveOutcome, 'warnings'>[]): readonly string[] {

@@ -7,7 +7,7 @@ export const keyMissing = 20;
 export const preconditionFailed = 22;
 export const notSupported = 10;
 /** The other error codes that guarantee that the request had no effect. */
-export const refusals: readonly unknown[] = [1, 10, 11, 12, 14, 21, 30];
+export const rejectionCodes: readonly unknown[] = [1, 10, 11, 12, 14, 21, 30];
 
 /** What a request of the workload `lin-kv` does to one key. @param value undefined while the key does not exist. */
 export function applyRequest(value: unknown, request: Body): { readonly next: unknown; readonly answer: Body } {

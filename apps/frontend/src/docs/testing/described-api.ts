@@ -42,7 +42,7 @@ export class DescribedApi {
   }
 
   /** Lists every explicitly documented response, in the form `GET /products/{name} 404`. */
-  answers(): string[] {
+  responses(): string[] {
     return this.operations().flatMap(({ name, operation }) =>
       Object.keys(operation.responses)
         .filter((status) => status !== 'default')

@@ -110,9 +110,9 @@ describe('LeaderContact', () => {
   });
 
   it('does not report the leader as gone if its port refuses connections but no process ever responded there', async () => {
-    const nobody = await listen('boot-1');
-    nobody.kill();
-    const contact = contactWith(nobody.url);
+    const deadLeader = await listen('boot-1');
+    deadLeader.kill();
+    const contact = contactWith(deadLeader.url);
 
     await contact.request();
     await contact.request();

@@ -114,7 +114,7 @@ export class LogMemory {
    * Records the server's latest snapshot or a failed upload, so that a state that the server already has is not stored
    * again.
    */
-  serverSaid(unseen: SnapshotEvent): void {
+  receiveSnapshotEvent(unseen: SnapshotEvent): void {
     switch (unseen.kind) {
       case 'snapshotSaved':
         return this.saved(unseen.mark, unseen.bytes);

@@ -159,7 +159,7 @@ export class SharedLogMember {
       case 'snapshotSaved':
       case 'snapshotNotSaved':
       case 'snapshotFound':
-        return this.log.serverSaid(input);
+        return this.log.receiveSnapshotEvent(input);
       case 'woken':
         this.wokenAt = now;
         this.readAt = now;

@@ -35,7 +35,7 @@ export class GroupCalls extends HttpMemberCalls {
   }
 
   /** Resolves to true if any HTTP server responds at the member's URL. Never rejects. */
-  async isAnswered(member: MemberOptions, timeoutMs: number): Promise<boolean> {
+  async responds(member: MemberOptions, timeoutMs: number): Promise<boolean> {
     const responded = this.call(member, 'GET', `/leader/status?group=${this.name}`, undefined, timeoutMs);
     return responded.then(
       () => true,

@@ -47,7 +47,7 @@ export class Neighbour implements FitnessCheck {
   private async wouldLead(replica: GroupReplica): Promise<boolean> {
     const { self } = replica.config;
     const anyone = { ...self, id: anyMember };
-    if (!(await this.calls.isAnswered(anyone, requestTimeoutMs))) return false;
+    if (!(await this.calls.responds(anyone, requestTimeoutMs))) return false;
     const deadline = replica.ports.clock.now() + leaderKnownMs;
     await Promise.allSettled([replica.changes.until(() => replica.leaderRef() !== undefined, deadline, 'a leader')]);
     const leader = replica.leaderRef();

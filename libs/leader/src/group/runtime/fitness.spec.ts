@@ -11,7 +11,7 @@ type Fitness = boolean | (() => Promise<boolean>);
 async function setUp({ stableMs = 0 } = {}) {
   const clock = new ManualClock(1000);
   const fitnessById = new Map<string, Fitness>();
-  const objections: string[] = [];
+  const unfitReasons: string[] = [];
   const handOvers: string[] = [];
   const problems: string[] = [];
   const cluster = new InMemoryCluster<Notes>({
@@ -29,7 +29,7 @@ async function setUp({ stableMs = 0 } = {}) {
     ],
     hooks: (id) => ({ deposed: async () => void handOvers.push(id) }),
     observer: (id) => ({
-      fitness: (unfitReason) => void objections.push(`${id}: ${unfitReason ?? 'fit'}`),
+      fitness: (unfitReason) => void unfitReasons.push(`${id}: ${unfitReason ?? 'fit'}`),
       problem: (what) => void problems.push(`${id}: ${what}`),
     }),
   });
@@ -37,17 +37,17 @@ async function setUp({ stableMs = 0 } = {}) {
   await cluster.start();
   const leaderIs = (id: string): Promise<void> => clock.until(() => cluster.leader?.id === id, `${id} to lead`);
   await leaderIs('r3');
-  return { clock, cluster, fitnessById, objections, handOvers, problems, leaderIs };
+  return { clock, cluster, fitnessById, unfitReasons, handOvers, problems, leaderIs };
 }
 
 describe('a leader whose application fails its fit-to-lead check', () => {
   it('transfers leadership to the fit member with the highest priority', async () => {
-    const { cluster, clock, fitnessById, objections, leaderIs } = await setUp();
+    const { cluster, clock, fitnessById, unfitReasons, leaderIs } = await setUp();
     fitnessById.set('r3', false).set('r2', false);
 
     await leaderIs('r1');
 
-    expect(objections).toEqual(['r3: Database.isReachable of r3 returned false']);
+    expect(unfitReasons).toEqual(['r3: Database.isReachable of r3 returned false']);
     const written = cluster.member('r1').log.propose('note');
     await clock.until(() => cluster.member('r2').stateMachine.notes.length === 1, 'the note to arrive');
     await written;
@@ -107,13 +107,13 @@ describe('while the leader waits for the results of fit-to-lead checks', () => {
   }
 
   it('a leader that is stopped does not transfer leadership afterwards', async () => {
-    const { cluster, clock, answer: response, objections, problems } = await checkedSuccessors();
+    const { cluster, clock, answer: response, unfitReasons, problems } = await checkedSuccessors();
 
     await cluster.stopMember('r3');
     await response(true);
     await clock.advance(3000);
 
-    expect([objections, problems]).toEqual([['r3: Database.isReachable of r3 returned false'], []]);
+    expect([unfitReasons, problems]).toEqual([['r3: Database.isReachable of r3 returned false'], []]);
   });
 
   it('a leader that is deposed does not transfer leadership afterwards, even in its next term', async () => {
@@ -145,7 +145,7 @@ describe('while the leader waits for the results of fit-to-lead checks', () => {
   });
 
   it('a late result does not override the result of a newer check', async () => {
-    const { clock, cluster, fitnessById, objections, handOvers } = await setUp();
+    const { clock, cluster, fitnessById, unfitReasons, handOvers } = await setUp();
     for (const id of cluster.ids) fitnessById.set(id, false);
     await clock.advance(2500);
     let late: ((isFit: boolean) => void) | undefined;
@@ -155,12 +155,12 @@ describe('while the leader waits for the results of fit-to-lead checks', () => {
       return new Promise((resolve) => (late = resolve));
     });
     fitnessById.set('r2', true);
-    await clock.until(() => objections.at(-1) === 'r3: fit', 'r3 to be fit again');
+    await clock.until(() => unfitReasons.at(-1) === 'r3: fit', 'r3 to be fit again');
 
     late?.(false);
     await clock.advance(5000);
 
-    expect(objections).toEqual(['r3: Database.isReachable of r3 returned false', 'r3: fit']);
+    expect(unfitReasons).toEqual(['r3: Database.isReachable of r3 returned false', 'r3: fit']);
     expect([cluster.leader?.id, handOvers]).toEqual(['r3', []]);
   });
 });

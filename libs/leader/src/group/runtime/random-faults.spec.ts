@@ -30,7 +30,7 @@ interface Reported {
 
 class Run {
   readonly clock = new ManualClock(1000);
-  readonly told = new Map<string, Reported>();
+  readonly reported = new Map<string, Reported>();
   /** The group id that each member has stored in its data directory. */
   readonly groupIds = new Map<string, string>();
   readonly otherGroups: object[] = [];
@@ -86,7 +86,7 @@ class Run {
     await this.cluster.startMember('r1');
     await this.clock.until(() => this.cluster.leader !== undefined, 'a leader after the faults', 60_000);
     await this.clock.until(
-      () => [...this.told.values()].every(({ open }) => !open),
+      () => [...this.reported.values()].every(({ open }) => !open),
       'every caller to have a result',
       60_000,
     );
@@ -95,7 +95,7 @@ class Run {
     await this.clock.until(
       () =>
         new Set(this.cluster.members.map(({ log }) => log.appliedIndex)).size === 1 &&
-        this.told.get('last')?.open === false,
+        this.reported.get('last')?.open === false,
       'all replicas to have applied everything',
       60_000,
     );
@@ -132,7 +132,7 @@ class Run {
         void cluster.leader?.election.transferLeadership().catch(() => undefined);
         return;
       case 7: {
-        const unsure = [...this.told]
+        const unsure = [...this.reported]
           .filter(([, { maybe, open, acknowledged }]) => maybe && !open && acknowledged === undefined)
           .map(([key]) => key);
         if (unsure.length > 0) this.propose(dice.oneOf(unsure), cluster.leader?.id ?? id);
@@ -145,8 +145,8 @@ class Run {
   }
 
   private propose(key: string, ...at: readonly string[]): void {
-    const reported: Reported = this.told.get(key) ?? { maybe: false, open: false };
-    this.told.set(key, reported);
+    const reported: Reported = this.reported.get(key) ?? { maybe: false, open: false };
+    this.reported.set(key, reported);
     const target = at.find((id) => this.cluster.member(id).election.state().role === 'leader') ?? (at[0] as string);
     reported.open = true;
     this.cluster
@@ -178,12 +178,12 @@ describe('a group under random crashes, partitions and leadership transfers', ()
       ];
       for (const other of others) expect(other).toEqual(ledger);
       expect(new Set(ledger).size).toBe(ledger.length);
-      for (const [key, { acknowledged, maybe }] of run.told) {
+      for (const [key, { acknowledged, maybe }] of run.reported) {
         const place = ledger.indexOf(key) + 1;
         if (acknowledged !== undefined) expect([key, place]).toEqual([key, acknowledged]);
         else if (!maybe) expect([key, place]).toEqual([key, 0]);
       }
-      expect([...run.told.values()].some(({ acknowledged }) => acknowledged !== undefined)).toBe(true);
+      expect([...run.reported.values()].some(({ acknowledged }) => acknowledged !== undefined)).toBe(true);
       expect(new Set(run.groupIds.values()).size).toBe(1);
       expect(run.otherGroups).toEqual([]);
       expect(run.cluster.fatalErrors).toEqual([]);

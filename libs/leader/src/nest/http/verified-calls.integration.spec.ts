@@ -152,7 +152,7 @@ const everything: readonly (readonly [string, Bound])[] = [
 ];
 
 /** Calls a route as an operator or a member without a stream would. Returns the status and content of the response. */
-async function ask(
+async function sendRequest(
   group: GroupSettings,
   [method, path]: readonly [string, string],
   { headers = { 'x-leader-secret': secret }, body }: { readonly headers?: object; readonly body?: string } = {},
@@ -175,9 +175,9 @@ describe.each(['Express', 'Fastify'] as const)('an authenticated request from an
     const body = JSON.stringify({ term: 0, leader: 'n1' });
 
     const responses = [
-      await ask(group, ['GET', '/leader/status?group=g']),
-      await ask(group, ['POST', '/leader/hints'], { body }),
-      await ask(group, ['POST', '/raft/g/messages'], { body: 'no message, but a long one' }),
+      await sendRequest(group, ['GET', '/leader/status?group=g']),
+      await sendRequest(group, ['POST', '/leader/hints'], { body }),
+      await sendRequest(group, ['POST', '/raft/g/messages'], { body: 'no message, but a long one' }),
     ];
 
     expect(responses).toMatchObject([
@@ -239,7 +239,7 @@ describe.each(['Express', 'Fastify'] as const)("a request that fails the group's
 
     const responses = [];
     for (const body of bodies)
-      responses.push(await ask(group, ['POST', '/leader/hints'], { body: JSON.stringify(body) }));
+      responses.push(await sendRequest(group, ['POST', '/leader/hints'], { body: JSON.stringify(body) }));
 
     expect(responses.map(([status]) => status)).toEqual([403, 403, 403]);
     expect(seen).toEqual(bodies);
@@ -277,7 +277,7 @@ describe.each(['Express', 'Fastify'] as const)("a request that fails the group's
     const [group] = (await groupOf(1, auth)) as [GroupSettings];
     await start(kind, [group]);
 
-    expect(await ask(group, ['GET', '/leader/status?group=g'])).toMatchObject([401, { title: 'Unauthorized' }]);
+    expect(await sendRequest(group, ['GET', '/leader/status?group=g'])).toMatchObject([401, { title: 'Unauthorized' }]);
     expect(shown).toEqual(['/leader/status?group=g']);
   });
 });

@@ -17,7 +17,7 @@ function member(groupId: string | undefined) {
     () => now,
     (found) => reported.push(found),
   );
-  return { peerIdentities, told: reported, pass: (ms: number) => void (now += ms) };
+  return { peerIdentities, reported, pass: (ms: number) => void (now += ms) };
 }
 
 describe('a member that knows its group id', () => {
@@ -31,10 +31,10 @@ describe('a member that knows its group id', () => {
     ['rejects a caller of another group even if it reports the expected address', `b ${peerUrl}`, false],
     ['rejects a caller without a group id at an unexpected address', `- ${otherUrl}`, false],
   ];
-  it.each(callers)("%s (by the caller's group id header)", (_, header, isHeard) => {
+  it.each(callers)("%s (by the caller's group id header)", (_, header, isAccepted) => {
     const { peerIdentities } = member('a');
 
-    expect(peerIdentities.called('n2', header, peerUrl) === undefined).toBe(isHeard);
+    expect(peerIdentities.called('n2', header, peerUrl) === undefined).toBe(isAccepted);
   });
 
   it('accepts responses from members that have no group id yet, at any address, but not from another group', () => {
@@ -46,7 +46,7 @@ describe('a member that knows its group id', () => {
   });
 
   it('reports contact with another group immediately, and then once a minute', () => {
-    const { peerIdentities, told: reported, pass } = member('a');
+    const { peerIdentities, reported, pass } = member('a');
 
     for (let second = 0; second < 120; second++) {
       peerIdentities.called('n2', `b ${otherUrl}`, peerUrl);
@@ -63,7 +63,7 @@ describe('a member that knows its group id', () => {
   });
 
   it('reports a caller without a group id at an unexpected address only after a grace period of 10 s', () => {
-    const { peerIdentities, told: reported, pass } = member('a');
+    const { peerIdentities, reported, pass } = member('a');
 
     peerIdentities.called('n2', `- ${otherUrl}`, peerUrl);
     pass(9000);

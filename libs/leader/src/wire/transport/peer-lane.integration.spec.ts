@@ -49,10 +49,10 @@ describe('PeerLane', () => {
   });
 
   /**
-   * Sends a request, and resolves with the response's status code or the error message. If `anew` is given, it is the
-   * `authorization` header with which the request is resent after a 401.
+   * Sends a request, and resolves with the response's status code or the error message.
+   * If the request is rejected, it is retried with `retryAuthorization` as its authorization header.
    */
-  const post = (body: string, anew?: string): Promise<number | string> =>
+  const post = (body: string, retryAuthorization?: string): Promise<number | string> =>
     new Promise((resolve) =>
       lane.post(
         Buffer.from(body),
@@ -60,7 +60,7 @@ describe('PeerLane', () => {
         {
           answered: (status) => resolve(status),
           failed: (error) => resolve(error.message),
-          refused: () => (anew === undefined ? undefined : { authorization: anew }),
+          refused: () => (retryAuthorization === undefined ? undefined : { authorization: retryAuthorization }),
         },
       ),
     );

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { PeerProcesses } from './peer-processes.js';
 
-function hear(boots: string, processes = new PeerProcesses(() => 0)): number {
+function countConflicts(boots: string, processes = new PeerProcesses(() => 0)): number {
   return [...boots].filter((boot) => processes.received('b', boot) !== undefined).length;
 }
 
@@ -12,24 +12,24 @@ describe('PeerProcesses, which detects two processes that use the same member id
     ['a late message from the old process that arrives after a restart', 'PPPPQPQQQQ'],
     ['late messages from the old process at each of many restarts', 'PPQPQQRQRRSRSSTSTT'],
   ])('reports no duplicate for %s', (_, boots) => {
-    expect(hear(boots)).toBe(0);
+    expect(countConflicts(boots)).toBe(0);
   });
 
   it('reports two processes that alternate under one id, even if one of them rarely sends', () => {
-    expect(hear('PQPQPQ')).toBe(1);
-    expect(hear('PPPPPQPPPPPPPQPPPPPPQ')).toBe(1);
+    expect(countConflicts('PQPQPQ')).toBe(1);
+    expect(countConflicts('PPPPPQPPPPPPPQPPPPPPQ')).toBe(1);
     expect(new PeerProcesses(() => 0).received('b', 'P')).toBeUndefined();
   });
 
   it('reports both boot ids, and repeats the report once a minute', () => {
     let now = 0;
     const processes = new PeerProcesses(() => now);
-    hear('PQPQP', processes);
+    countConflicts('PQPQP', processes);
 
     expect(processes.received('b', 'Q')).toEqual({ peer: 'b', boots: ['Q', 'P'] });
-    expect(hear('PQPQPQPQ', processes)).toBe(0);
+    expect(countConflicts('PQPQPQPQ', processes)).toBe(0);
     now = 60_000;
-    expect(hear('PQPQPQPQ', processes)).toBe(1);
+    expect(countConflicts('PQPQPQPQ', processes)).toBe(1);
   });
 
   it('tracks each member separately', () => {

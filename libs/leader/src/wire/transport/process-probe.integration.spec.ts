@@ -10,13 +10,13 @@ async function listen(
   return { server, url: await listenOnLoopback(server) };
 }
 
-const patient = { timeoutMs: 10_000, steadyMs: 20, attemptsMax: 3 };
+const longTimeout = { timeoutMs: 10_000, steadyMs: 20, attemptsMax: 3 };
 
 describe('probeProcess', () => {
   it('reports a process as alive if it keeps the connection open', async () => {
     const { server, url } = await listen((socket) => socket.on('error', () => socket.destroy()));
 
-    expect(await probeProcess(url, patient)).toBe('alive');
+    expect(await probeProcess(url, longTimeout)).toBe('alive');
     server.close();
   });
 
@@ -24,7 +24,7 @@ describe('probeProcess', () => {
     const { server, url } = await listen(() => undefined);
     await new Promise((resolve) => server.close(resolve));
 
-    expect(await probeProcess(url, patient)).toBe('gone');
+    expect(await probeProcess(url, longTimeout)).toBe('gone');
   });
 
   it('treats repeatedly dropped connections as a sign that the process behind a proxy is gone', async () => {
@@ -34,7 +34,7 @@ describe('probeProcess', () => {
       socket.destroy();
     });
 
-    expect(await probeProcess(url, { ...patient, steadyMs: 5000 })).toBe('gone');
+    expect(await probeProcess(url, { ...longTimeout, steadyMs: 5000 })).toBe('gone');
     expect(accepted).toBe(3);
     server.close();
   });
@@ -46,11 +46,11 @@ describe('probeProcess', () => {
       if (accepted === 1) socket.destroy();
     });
 
-    expect(await probeProcess(url, { ...patient, steadyMs: 200 })).toBe('alive');
+    expect(await probeProcess(url, { ...longTimeout, steadyMs: 200 })).toBe('alive');
     server.close();
   });
 
   it('reports an unknown state for an unreachable address', async () => {
-    expect(await probeProcess('http://name.invalid:80', patient)).toBe('unknown');
+    expect(await probeProcess('http://name.invalid:80', longTimeout)).toBe('unknown');
   });
 });

@@ -145,7 +145,7 @@ ${killTable(kills, startMs)}
 }
 
 function killTable(kills: readonly Kill[], startMs: number): Markup {
-  const orNobody = (ms: number | null): string => (ms === null ? 'no orders' : Math.round(ms).toLocaleString('en'));
+  const formatMs = (ms: number | null): string => (ms === null ? 'no orders' : Math.round(ms).toLocaleString('en'));
   return table(
     [
       'killed',
@@ -161,8 +161,8 @@ function killTable(kills: readonly Kill[], startMs: number): Markup {
       kill.name,
       seconds(kill.killedAtMs - startMs),
       kill.wasLeader ? 'the leader' : 'a follower',
-      orNobody(kill.withoutOrdersMs),
-      orNobody(kill.slowestOrderMs),
+      formatMs(kill.withoutOrdersMs),
+      formatMs(kill.slowestOrderMs),
       seconds(kill.startedAtMs - kill.killedAtMs),
       seconds(kill.backAtMs - kill.startedAtMs),
       kill.missedEntries === null ? '–' : kill.missedEntries.toLocaleString('en'),

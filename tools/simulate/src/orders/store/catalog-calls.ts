@@ -23,7 +23,7 @@ interface CallOptions {
 
 /** The order replica's catalog client, on the simulated network. */
 export class CatalogCalls extends CatalogClient {
-  private readonly way: CatalogRoute;
+  private readonly route: CatalogRoute;
 
   constructor(
     private readonly store: Store,
@@ -33,7 +33,7 @@ export class CatalogCalls extends CatalogClient {
       request: () => Promise.reject(new Error('there is no HTTP here')),
       close: () => Promise.resolve(),
     } as unknown as ConstructorParameters<typeof CatalogClient>[0]);
-    this.way = new CatalogRoute(store, from, timing.toCatalogOfReplicas);
+    this.route = new CatalogRoute(store, from, timing.toCatalogOfReplicas);
   }
 
   override debit(batch: DebitBatch, options: CallOptions = {}): Promise<DebitBatchResult> {
@@ -70,17 +70,17 @@ export class CatalogCalls extends CatalogClient {
     const { what, summary, serve } = sent;
     store.points.reach(before, from.name);
     store.sentToCatalog.push(sent);
-    const reply = await this.way.send<T>({ what, summary, deadlineMs, signal, serve });
+    const reply = await this.route.send<T>({ what, summary, deadlineMs, signal, serve });
     if (after !== undefined) store.points.reach(after, from.name);
     return reply;
   }
 
   override raiseLogVersion(version: number): Promise<LogVersionResult> {
     const serve = (catalog: Catalog) => catalog.raiseLogVersion(version);
-    return this.way.send({ what: 'POST /log-version', deadlineMs: timing.debitTimeoutMs, serve });
+    return this.route.send({ what: 'POST /log-version', deadlineMs: timing.debitTimeoutMs, serve });
   }
 
   override audit({ deadlineMs = 5_000, signal }: CallOptions = {}): Promise<CatalogAuditResult> {
-    return this.way.send({ what: 'GET /audit', deadlineMs, signal, serve: (catalog) => catalog.audit() });
+    return this.route.send({ what: 'GET /audit', deadlineMs, signal, serve: (catalog) => catalog.audit() });
   }
 }

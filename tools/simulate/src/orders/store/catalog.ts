@@ -190,8 +190,8 @@ export class Catalog extends GroupMember<Run> {
     const { run, store, process } = this;
     if (store.isEarlier(process)) return { kind: 'refused', detail: 'no such route' };
     if (run === undefined || !run.leadership.isServing) return this.notOpen;
-    const obstacle = await run.logVersion.obstacleTo(version);
-    if (obstacle !== undefined) return { kind: 'refused', detail: obstacle };
+    const blocker = await run.logVersion.obstacleTo(version);
+    if (blocker !== undefined) return { kind: 'refused', detail: blocker };
     return this.orLater(() => run.logVersion.raiseTo(version).then(() => ({ kind: 'raised' })));
   }
 

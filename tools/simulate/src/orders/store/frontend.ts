@@ -152,8 +152,8 @@ export class Frontend implements Service {
     return (await run.findOrder.execute(number as OrderNumber)).found;
   }
 
-  private async load(way: CatalogRoute, product: string): ReturnType<Load<ProductSeen>> {
-    const response = await way.send({
+  private async load(route: CatalogRoute, product: string): ReturnType<Load<ProductSeen>> {
+    const response = await route.send({
       what: `GET /products/${product}`,
       deadlineMs: 400,
       serve: (catalog) => catalog.product(product),

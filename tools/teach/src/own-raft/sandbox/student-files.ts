@@ -105,7 +105,7 @@ function requirePackage(name: string, importer: string): unknown {
 /** Deterministic replacements for the globals that students commonly use, so that a seed still reproduces its run. */
 function virtualGlobals({ now, random }: Host, print: (line: string) => void): Record<string, unknown> {
   const log = (...values: unknown[]): void => print(format(...values));
-  const refuse = (name: string) => () =>
+  const forbidden = (name: string) => () =>
     broken('Interface', `${name} does not exist in virtual time; compare host.now() with a deadline in tick()`);
   return {
     console: { ...console, log, info: log, debug: log, warn: log, error: log },
@@ -115,6 +115,6 @@ function virtualGlobals({ now, random }: Host, print: (line: string) => void): R
       construct: (target, values) => Reflect.construct(target, values.length === 0 ? [now()] : values),
     }),
     performance: { now },
-    ...Object.fromEntries(timers.map((name) => [name, refuse(name)])),
+    ...Object.fromEntries(timers.map((name) => [name, forbidden(name)])),
   };
 }

@@ -1,7 +1,7 @@
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-export interface SlowLine {
+export interface ThrottlingProxy {
   readonly port: number;
   dispose(): Promise<void>;
 }
@@ -9,7 +9,7 @@ export interface SlowLine {
 const stepMs = 10;
 
 /** Starts a TCP proxy to a local server. It throttles the server's responses to `bytesPerSecond` on each connection. */
-export async function slowLineTo(port: number, bytesPerSecond: number): Promise<SlowLine> {
+export async function startThrottlingProxy(port: number, bytesPerSecond: number): Promise<ThrottlingProxy> {
   const sockets = new Set<Socket>();
   const server = createServer((near) => {
     const far = connect(port, '127.0.0.1');

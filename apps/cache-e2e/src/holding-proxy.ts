@@ -4,7 +4,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import type { TestBed } from './test-bed.js';
 
 /** A TCP relay to the test database that can delay one response. */
-export interface HeldLine {
+export interface HoldingProxy {
   readonly url: string;
   /**
    * Resolves when the server has responded to the next query that contains the text. The response is held back until
@@ -13,7 +13,7 @@ export interface HeldLine {
   holdResponseTo(text: string): Promise<() => void>;
 }
 
-export async function startLine(bed: TestBed): Promise<HeldLine> {
+export async function startHoldingProxy(bed: TestBed): Promise<HoldingProxy> {
   const sockets = new Set<Socket>();
   let awaited: { readonly text: string; readonly hold: (release: () => void) => void } | undefined;
   const relay = createServer((client) => {

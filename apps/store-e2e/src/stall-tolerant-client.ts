@@ -3,11 +3,16 @@ import { ConnectionFailedError, DeadlineExceededError, StoreClient } from '@toys
 import { metStall } from './stalls.js';
 
 /** The kinds of response after which the same request may be retried. */
-export const passing: ReadonlySet<string> = new Set(['unavailable', 'no_leader', 'overloaded', 'outcome_unknown']);
+export const retryableKinds: ReadonlySet<string> = new Set([
+  'unavailable',
+  'no_leader',
+  'overloaded',
+  'outcome_unknown',
+]);
 const timeoutMs = 60_000;
 
 /** A client that retries a request, with the same key, only if it failed during a stall of the test machine. */
-export class PatientShop extends StoreClient {
+export class StallTolerantClient extends StoreClient {
   override product(...args: Parameters<StoreClient['product']>): ReturnType<StoreClient['product']> {
     return retryAfterStall(() => super.product(...args));
   }
@@ -27,7 +32,7 @@ async function retryAfterStall<T extends { readonly kind: string }>(send: () => 
     const isFinal = (): boolean => sentAtMs > deadlineMs || !metStall(sentAtMs);
     try {
       const result = await send();
-      if (!passing.has(result.kind) || isFinal()) return result;
+      if (!retryableKinds.has(result.kind) || isFinal()) return result;
     } catch (error) {
       const isRetryable = error instanceof DeadlineExceededError || error instanceof ConnectionFailedError;
       if (!isRetryable || isFinal()) throw error;
