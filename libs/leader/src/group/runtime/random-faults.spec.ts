@@ -1,25 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
+import { Prng } from '@quorumkit/raft/testing';
 import { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import { GroupIdentity } from '../../wire/group-id/group-identity.js';
 import { InMemoryCluster } from '../../testing/in-memory-cluster.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { Notes } from '../../../test/state-machines/notes.js';
-
-/** A seeded pseudorandom number generator (Lehmer's), which is good enough to choose among faults. */
-class Dice {
-  constructor(private state: number) {
-    this.state = (state % 2_147_483_646) + 1;
-  }
-
-  below(limit: number): number {
-    this.state = (this.state * 48_271) % 2_147_483_647;
-    return this.state % limit;
-  }
-
-  oneOf<T>(values: readonly T[]): T {
-    return values[this.below(values.length)] as T;
-  }
-}
 
 /** The outcomes that were reported for the proposals with one idempotency key, over all attempts. */
 interface Reported {
@@ -38,23 +23,23 @@ class Run {
   private readonly upgraded = new Set<string>();
   /** The member whose disk fails to store the group's id. */
   private forgetful: string | undefined = 'r1';
-  private readonly dice: Dice;
+  private readonly prng: Prng;
 
   constructor(seed: number) {
-    this.dice = new Dice(seed);
+    this.prng = new Prng(seed);
     this.cluster = new InMemoryCluster({
       stateMachine: () => new Notes(),
       clock: this.clock,
-      syncMs: 1 + this.dice.below(4),
-      limits: { snapshotEveryEntries: 10 + this.dice.below(30) },
-      tuning: { trailingEntries: this.dice.below(20) },
+      syncMs: this.prng.integer(1, 4),
+      limits: { snapshotEveryEntries: this.prng.integer(10, 39) },
+      tuning: { trailingEntries: this.prng.integer(0, 19) },
       peerIdentities: (id, url) => this.peerIdentities(id, url),
     });
   }
 
   /** Members are upgraded one at a time to a release with group ids, and are never downgraded. */
   private peerIdentities(id: string, url: string): PeerIdentities | undefined {
-    if (!this.upgraded.has(id) && this.dice.below(3) > 0) return undefined;
+    if (!this.upgraded.has(id) && this.prng.integer(0, 2) > 0) return undefined;
     this.upgraded.add(id);
     const isNoteLost = this.forgetful === id;
     const identity = new GroupIdentity(this.groupIds.get(id), (groupId) => {
@@ -72,7 +57,7 @@ class Run {
     await this.cluster.start();
     for (let step = 0; step < steps; step++) {
       await this.oneStep(step);
-      await this.clock.advance(this.dice.below(60));
+      await this.clock.advance(this.prng.integer(0, 59));
     }
     this.cluster.network.heal();
     this.forgetful = undefined;
@@ -109,9 +94,10 @@ class Run {
   }
 
   private async oneStep(step: number): Promise<void> {
-    const { cluster, dice } = this;
-    const id = dice.oneOf(cluster.ids);
-    switch (dice.below(12)) {
+    const { cluster, prng } = this;
+    const pick = <T>(values: readonly T[]) => values[prng.integer(0, values.length - 1)] as T;
+    const id = pick(cluster.ids);
+    switch (prng.integer(0, 11)) {
       case 0:
         if (cluster.member(id).isRunning) await cluster.crash(id);
         return;
@@ -120,7 +106,7 @@ class Run {
         if (!cluster.member(id).isRunning) await cluster.startMember(id);
         return;
       case 3:
-        cluster.network.cut(id, dice.oneOf(cluster.ids));
+        cluster.network.cut(id, pick(cluster.ids));
         return;
       case 4:
         cluster.network.isolate(id, cluster.ids);
@@ -135,11 +121,11 @@ class Run {
         const unsure = [...this.reported]
           .filter(([, { maybe, open, acknowledged }]) => maybe && !open && acknowledged === undefined)
           .map(([key]) => key);
-        if (unsure.length > 0) this.propose(dice.oneOf(unsure), cluster.leader?.id ?? id);
+        if (unsure.length > 0) this.propose(pick(unsure), cluster.leader?.id ?? id);
         return;
       }
       default:
-        for (let count = dice.below(4); count >= 0; count--)
+        for (let count = prng.integer(0, 3); count >= 0; count--)
           this.propose(`k${step}-${count}`, cluster.leader?.id ?? id);
     }
   }
