@@ -33,7 +33,7 @@ it.each([
         },
         faultsMs: 4_000,
         faults: [
-          // order-1 runs the previous release, so orders with notes are rejected while it belongs to the group.
+          // order-1 runs an earlier release, so orders with notes are rejected while it belongs to the group.
           { atMs: 500, fault: { kind: 'remove', member: 'order-1' } },
           { atMs: 3_000, fault: { kind: 'add learner', member: 'order-1' } },
         ],

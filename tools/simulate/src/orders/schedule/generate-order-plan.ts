@@ -73,7 +73,7 @@ function generateShoppers(random: Prng): OrderPlan['shoppers'] {
   };
 }
 
-/** In half of the schedules, some orders have a field that the previous release does not know. */
+/** In half of the schedules, some orders have a field that an earlier release does not know. */
 function withNotes(shoppers: OrderPlan['shoppers'], random: Prng): OrderPlan['shoppers'] {
   const share = random.pick([0, 0.3]);
   const wishes = shoppers.wishes.map((ofOne) =>

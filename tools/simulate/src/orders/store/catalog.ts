@@ -14,7 +14,7 @@ import type {
   LogVersionResult,
   SalesBatch,
   SalesBatchResult,
-  StockResult as StockAnswer,
+  StockResult as StockResponse,
   SessionResult,
   Unavailable,
 } from '@toystore/contracts';
@@ -237,12 +237,12 @@ export class Catalog extends GroupMember<Run> {
   }
 
   /** `GET /products/:name`. */
-  product(name: string): StockAnswer | Promise<StockAnswer | Misdirected> {
+  product(name: string): StockResponse | Promise<StockResponse | Misdirected> {
     if (!this.store.hasStandBys) return this.read(name);
     return this.isConfirmed().then((isLeader) => (isLeader ? this.read(name) : misdirected));
   }
 
-  private read(name: string): StockAnswer {
+  private read(name: string): StockResponse {
     const read = this.run?.readStock.product(name) ?? { kind: 'starting' };
     switch (read.kind) {
       case 'stock':

@@ -92,7 +92,7 @@ interface Run {
   readonly machine: OrderStateMachine;
   readonly service: OrderService;
   readonly beginTwoRounds: (term: number) => TwoRounds;
-  /** Places orders instead of `service` while this replica leads on the previous release and the log has no sales. */
+  /** Places orders instead of `service` while this replica leads on an earlier release and the log has no sales. */
   twoRounds?: TwoRounds | undefined;
 }
 

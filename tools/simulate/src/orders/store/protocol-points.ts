@@ -2,7 +2,7 @@
  * Every point on an order's request path at which a fault can be injected, in order. `where` is the process that
  * reaches the point.
  *
- * There are two paths. `sales` takes one round. `intents` takes two, and is used by the previous release while the log
+ * There are two paths. `sales` takes one round. `intents` takes two, and is used by an earlier release while the log
  * has no sales (see `TwoRounds`).
  */
 export const protocolPoints = [

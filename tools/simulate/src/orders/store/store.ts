@@ -117,7 +117,7 @@ export class Store {
     return replicaNames.map((id, position) => ({ id, priority: this.options.group.priorities[position] ?? 1 }));
   }
 
-  /** Whether a process runs the previous release. */
+  /** Whether a process runs an earlier release. */
   isEarlier({ name, incarnation }: VirtualProcess): boolean {
     const { earlier, upgradedByRestart } = this.options.releases ?? { earlier: [], upgradedByRestart: false };
     return earlier.includes(name) && !(upgradedByRestart && incarnation > 1) && !this.upgraded.has(name);

@@ -11,7 +11,7 @@ import {
 } from '@toystore/domain/order';
 
 /**
- * Models one term of a leader on the previous release, in a log without sales. It commits each order as an intent and
+ * Models one term of a leader on an earlier release, in a log without sales. It commits each order as an intent and
  * settles it in a second round. This tests the current release against everything that such a log can contain.
  */
 export class TwoRounds {
