@@ -1,7 +1,6 @@
 require('./tools/workspace/jest/enable-modules.js');
 const { readFileSync } = require('node:fs');
 const { join } = require('node:path');
-const testPackages = require('./tools/workspace/jest/bundled-packages.js');
 
 const swc = JSON.parse(readFileSync(join(__dirname, '.swcrc'), 'utf8'));
 delete swc.$schema;
@@ -13,8 +12,7 @@ module.exports = {
   moduleFileExtensions: ['ts', 'js', 'mjs', 'json'],
   extensionsToTreatAsEsm: ['.ts'],
   testEnvironmentOptions: { customExportConditions: ['@quorumkit/source', 'node', 'node-addons'] },
-  globalSetup: join(__dirname, 'tools/workspace/jest/bundled-packages.js'),
-  moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1', ...testPackages.moduleNameMapper },
+  moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1' },
   transform: { '^.+\\.ts$': ['@swc/jest', swc] },
   // Tests wait for conditions. The timeout is long, so that a machine that stalls for seconds does not fail them.
   testTimeout: 60_000,
