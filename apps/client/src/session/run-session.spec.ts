@@ -23,7 +23,7 @@ class FakeClock implements SessionClock {
 }
 
 async function shop(
-  store: Pick<FakeStore, 'answer'>,
+  store: Pick<FakeStore, 'respond'>,
   visits: readonly Visit[],
   records = new MemoryOrderRecords(),
   interruption?: Interruption,

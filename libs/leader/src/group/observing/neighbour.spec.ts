@@ -20,7 +20,7 @@ function command({ isFit = true, leader = 'web' } = {}) {
     return { kind: 'status', status: { id: 'other', leader, standalone: false } as MemberStatus };
   };
   const calls = {
-    isAnswered: () => Promise.resolve(application.answers),
+    responds: () => Promise.resolve(application.answers),
     status: (member: { readonly url: string }) => Promise.resolve(status(member)),
     isFit: () => Promise.resolve(isFit),
   };

@@ -24,7 +24,7 @@ export class Neighbour implements FitnessCheck {
 
   constructor(
     private readonly replica: () => GroupReplica | undefined,
-    private readonly calls: Pick<GroupCalls, 'isAnswered' | 'status' | 'isFit'>,
+    private readonly calls: Pick<GroupCalls, 'responds' | 'status' | 'isFit'>,
   ) {}
 
   get leadsInstead(): boolean {

@@ -41,7 +41,7 @@ export class Callers {
 
   /** Rejects proposals that the Raft core did not append. They certainly have no effect. */
   rejected(proposals: readonly RejectedProposal[]): void {
-    for (const proposal of proposals) this.flights.reject(proposal.id, rejectionError(proposal, this.settings));
+    for (const proposal of proposals) this.flights.rejectProposal(proposal.id, rejectionError(proposal, this.settings));
   }
 
   /** Settles the read rounds for which the Raft core has confirmed leadership, or has failed to confirm it. */

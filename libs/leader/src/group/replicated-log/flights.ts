@@ -82,7 +82,7 @@ export class Flights {
   }
 
   /** Rejects a proposal that was certainly not appended. */
-  reject(id: number, error: LeaderError): void {
+  rejectProposal(id: number, error: LeaderError): void {
     const flight = this.byId.get(id);
     if (flight !== undefined) this.settle(flight, (waiter) => this.reject(waiter, error));
   }
