@@ -153,7 +153,7 @@ describe('the catalog’s POST /debits (deducts ordered quantities from the stoc
 });
 
 describe('the catalog after a restart', () => {
-  it('still has its stock, its debit results and the highest leader term seen, and starts a higher epoch', async () => {
+  it('still has its stock, its debit results and the highest leader term seen, and increases its restart counter (epoch)', async () => {
     const first = await start();
     const epoch = Number((await first.get('/products/tux')).body['epoch']);
     await first.debit([sale], { term: 4 });

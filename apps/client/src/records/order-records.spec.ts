@@ -95,7 +95,7 @@ describe('FileOrderRecords', () => {
     await records.close();
   });
 
-  it('adds a byte-order mark once, and quotes semicolons in old and new rows', async () => {
+  it('adds a byte-order mark once, and quotes semicolons in existing and appended rows', async () => {
     writeFileSync(join(folder, 'client-1.csv'), 'number,name,quantity,key,cost\n0,Bär; groß,1,k0,2.50\n');
     const upgraded = await openFiles();
     await upgraded.acknowledge({ ...first, name: 'a;b', number: 1 });

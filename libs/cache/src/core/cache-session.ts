@@ -14,8 +14,8 @@ export interface PendingInvalidation {
 }
 
 /**
- * Removes all entries and absences, and prevents loads in flight from being joined or stored. The minimum versions that
- * invalidations have set (`floors`) remain.
+ * Removes all entries and cached "not found" results, and prevents loads in flight from being joined or stored. The
+ * minimum versions that invalidations have set (`floors`) remain.
  */
 export function flush<V>(cache: CoherentCacheState<V>): void {
   removeAll(cache);

@@ -9,8 +9,8 @@ import { invalidationHeaders, parseInvalidation, type InvalidationRequest } from
 export interface RawInvalidationOptions {
   /**
    * Throws if a call is not authentic. Pass the function that verifies every call on this listener: `auth.verify`, or
-   * the check that the application's own guard uses. With `'none'`, the capability is the only protection, so the
-   * request must carry it.
+   * the check that the application's own guard uses. With `'none'`, the request must carry the capability: the
+   * secret token that this cache shares with the owner of its data.
    *
    * A call that this function accepts is not verified again. A call that it rejects goes to the framework, which
    * verifies it a second time.

@@ -179,8 +179,8 @@ export class Shoppers {
   private commitUnseen({ cache, member, step, beganAt }: Attempt, afterMs: number): void {
     const { world } = this.fleet;
     const { leaseInForce, leaseRemainingMs } = cache.stats();
-    // A lower bound on the last contact with a leader: the write's registration, or the heartbeat that renewed the
-    // lease.
+    // A lower bound on the last contact with a leader: the message that announced the write, which is at most
+    // `trustedMs` older than the write, or the heartbeat that renewed the lease.
     const contactAt = Math.max(beganAt - trustedMs, leaseInForce ? world.now + leaseRemainingMs - leaseMs : 0);
     // A running instance lists the write in its heartbeats for as long as it retries the invalidation.
     const silentAfterMs = step.manner.includes('dies') ? 0 : 5_000;
