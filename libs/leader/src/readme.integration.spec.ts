@@ -21,7 +21,6 @@ class AppModule {}
 
 // end
 import { runProgram } from '../test/hosting/example-program.js';
-import { documentedExamples, examplesIn } from '../test/hosting/documented-examples.js';
 import { type Election, electionToken } from './index.js';
 import { until } from '../test/until.js';
 
@@ -49,20 +48,4 @@ it('the program of the README becomes the leader with only its members set in th
   expect(election.state()).toMatchObject({ group: 'main', id: 'a', serving: true, inOffice: true });
   await app.close();
   await rm(folder, { recursive: true });
-});
-
-it('every example of the README and the manual matches the code that a spec runs', async () => {
-  const specs = [
-    'readme.integration.spec.ts',
-    'manual.integration.spec.ts',
-    'quick-start.integration.spec.ts',
-    'nest/fencing/readme-fences.integration.spec.ts',
-    '../../../apps/leader-e2e/src/engines.e2e-spec.ts',
-  ];
-  // apps/packages-e2e reads these programs from the manual, and compiles them against the packed package.
-  const compiledElsewhere = ['nightly-report', 'digests'];
-
-  const documented = [...(await documentedExamples())].filter(([name]) => !compiledElsewhere.includes(name));
-
-  expect(new Map(documented)).toEqual(await examplesIn(specs));
 });

@@ -1,13 +1,14 @@
 import { readdir, readFile } from 'node:fs/promises';
+import { expect, it } from '@jest/globals';
 
-const source = new URL('../../src/', import.meta.url);
+const source = new URL('../../../libs/leader/src/', import.meta.url);
 const docs = new URL('../../../docs/leader/', source);
 
 /**
  * Returns the examples in the README and the manual, keyed by the name in each block's info string, as in
  * `ts [counter]`. A code block without a name is an example that no spec runs.
  */
-export async function documentedExamples(): Promise<ReadonlyMap<string, string>> {
+async function documentedExamples(): Promise<ReadonlyMap<string, string>> {
   const manual = (await readdir(docs)).filter((page) => page.endsWith('.md')).map((page) => new URL(page, docs));
   const pages = await Promise.all([new URL('../README.md', source), ...manual].map((page) => readFile(page, 'utf8')));
   const blocks = pages.flatMap((page) => [...page.matchAll(/```ts(?: \[([\w-]+)\])?\n([^]*?)```/g)]);
@@ -34,7 +35,7 @@ function withoutFileHeader(code: string): string {
  * Returns the examples that the specs run, keyed by name. An example is the code between `// example: NAME` and `//
  * end`. If a name occurs several times, its parts are concatenated.
  */
-export async function examplesIn(specs: readonly string[]): Promise<ReadonlyMap<string, string>> {
+async function examplesIn(specs: readonly string[]): Promise<ReadonlyMap<string, string>> {
   const examples = new Map<string, string>();
   for (const spec of specs) {
     const text = await readFile(new URL(spec, source), 'utf8');
@@ -54,3 +55,19 @@ function squeezed(code: string): string {
     .replaceAll(/\s+/g, '')
     .replaceAll(/,([)\]}])/g, '$1');
 }
+
+it('every example in the README and the manual of @quorumkit/leader matches the code that a spec runs', async () => {
+  const specs = [
+    'readme.integration.spec.ts',
+    'manual.integration.spec.ts',
+    'quick-start.integration.spec.ts',
+    'nest/fencing/readme-fences.integration.spec.ts',
+    '../../../apps/leader-e2e/src/engines.e2e-spec.ts',
+  ];
+  // apps/packages-e2e reads these programs from the manual, and compiles them against the packed package.
+  const compiledElsewhere = ['nightly-report', 'digests'];
+
+  const documented = [...(await documentedExamples())].filter(([name]) => !compiledElsewhere.includes(name));
+
+  expect(new Map(documented)).toEqual(await examplesIn(specs));
+});
