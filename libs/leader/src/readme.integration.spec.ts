@@ -32,7 +32,7 @@ async function program(): Promise<void> {
   // end
 }
 
-it('the program of the README becomes the leader with only its members set in the environment', async () => {
+it("the README's example program becomes the leader when the environment sets only the member list", async () => {
   const folder = await mkdtemp(join(tmpdir(), 'leader-readme-'));
   const port = await freePort();
   Object.assign(process.env, {

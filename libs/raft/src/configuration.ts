@@ -17,7 +17,7 @@ export interface Member {
   readonly kind: MemberKind;
   /** The member's election priority, from 0 to 1000. See `VoterOptions`. */
   readonly priority: number;
-  /** The id of the log store with which this replica is a member. See `StoredState.storeId`. */
+  /** The id of the member's log store. It changes if the member loses its data. See `StoredState.storeId`. */
   readonly storeId: number;
   /**
    * Data that the driver attaches to the member, such as its address. It is opaque to the core and has at most 1024

@@ -118,7 +118,7 @@ export interface ReadAnswer {
 
 /**
  * The role of a replica. A replica is a `learner` if the current configuration does not list it as a voter, or lists it
- * with a different store.
+ * with a different `storeId`, which means that the replica has lost its data.
  */
 export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader' | 'learner';
 

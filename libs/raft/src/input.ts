@@ -56,8 +56,8 @@ export type Input =
       readonly reason?: HandOverReason | undefined;
     }
   /**
-   * On a leader, restarts the stable period of every follower. A driver passes it to decline a transfer that
-   * `handOverDue` reported.
+   * On a leader, restarts the `priorityTakeoverStableMs` for which each follower must be in contact before it can take
+   * over. A driver passes this input to decline a leadership transfer that `handOverDue` reported.
    */
   | { readonly kind: 'postponeTakeover' }
   /**
@@ -94,8 +94,8 @@ export interface Proposal {
   readonly id: number;
   readonly data: Uint8Array;
   /**
-   * The kind of entry to append. A `noop` is a note for the driver's own use, which the state machine does not see. The
-   * default is `command`.
+   * The kind of entry to append. A `noop` carries data for the driver's own use, which the state machine does not see.
+   * The default is `command`.
    */
   readonly kind?: 'command' | 'noop';
 }

@@ -98,8 +98,8 @@ export interface HeartbeatRequest extends Addressed {
   readonly kind: 'heartbeatRequest';
   readonly commitIndex: LogIndex;
   /**
-   * The store whose log is known to match up to `commitIndex`. A follower that now runs on a different store ignores
-   * `commitIndex`.
+   * The id of the follower's log store that is known to match the leader's log up to `commitIndex`. A follower that has
+   * since lost that store, and so has another id, ignores `commitIndex`.
    */
   readonly storeId?: number | undefined;
 }

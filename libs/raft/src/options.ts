@@ -156,8 +156,8 @@ export interface RaftOptions {
    */
   readonly trailingEntries: number;
   /**
-   * The maximum number of bytes of data in the trailing entries. The oldest entries are discarded first. The default is
-   * 32 MiB, and the minimum is 0.
+   * The maximum number of bytes of data in the entries that `trailingEntries` keeps in memory. The oldest entries are
+   * discarded first. The default is 32 MiB, and the minimum is 0.
    */
   readonly trailingBytes: number;
   /**

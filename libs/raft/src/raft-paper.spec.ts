@@ -521,7 +521,7 @@ describe('Raft §5.4, safety', () => {
 });
 
 describe('Raft §5.5, lost and duplicated messages', () => {
-  it('an AppendEntries request without a response is followed by a probe, and is resent if it was lost', () => {
+  it("an AppendEntries request without a response is followed by a check of the follower's log, and is resent if it was lost", () => {
     const a = electedLeader({ raft: { retransmitAfterMs: 250 } });
     const lost = a.latest('appendRequest', 'b');
 

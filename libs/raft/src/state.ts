@@ -33,7 +33,7 @@ export class RaftState {
   voterPeers: readonly ReplicaId[] = [];
   /** The size of a majority of the voters in the current configuration. */
   majority = 1;
-  /** True if the current configuration lists this replica as a voter, with the store on which it runs. */
+  /** True if the current configuration lists this replica as a voter, with its current `storeId`. */
   isVoter = false;
   /**
    * True if this replica may start an election. A voter that is being removed or demoted may still do so until the
@@ -115,8 +115,8 @@ export class RaftState {
   }
 
   /**
-   * True if the configuration lists a different store for this replica. The current store then lacks the votes and
-   * acknowledgements of the listed one.
+   * True if this replica has lost its data, so that the configuration lists a different `storeId` for it. The current
+   * log store then lacks the votes and acknowledgements of the listed one.
    */
   get hasLostStore(): boolean {
     const own = memberOf(this.configuration, this.id);
@@ -133,8 +133,8 @@ export class RaftState {
   }
 
   /**
-   * Returns whether the response comes from a voter, and from the store that the current configuration lists for that
-   * voter.
+   * Returns whether the response comes from a voter, and has the `storeId` that the current configuration lists for
+   * that voter. Another id means that the voter has lost its data.
    */
   speaksForVoter(from: ReplicaId, response: ResponseMessage): boolean {
     const member = memberOf(this.configuration, from);

@@ -2,15 +2,15 @@ import { SleptTime } from './slept-time.js';
 import { outsideTrace } from './tracing.js';
 
 /**
- * The driver's source of time and timers. `SystemClock` uses real time, and tests advance `ManualClock` (from
+ * A replica's source of time and timers. `SystemClock` uses real time, and tests advance `ManualClock` (from
  * `@quorumkit/leader/testing`) explicitly.
  */
 export interface Clock {
   /** Returns the monotonic time in ms. It never decreases, and changes of the wall clock do not affect it. */
   now(): number;
   /**
-   * Returns the wall-clock time in ms since 1970. This time may jump, so it is used only as data. Log time converges
-   * towards it by at most one hour per day.
+   * Returns the wall-clock time in ms since 1970. This time may jump, so it is used only as data. The timestamps in the
+   * replicated log converge towards it by at most one hour per day.
    */
   epochMs(): number;
   /**
@@ -37,8 +37,8 @@ export interface Timer {
 const longestTimerMs = 2 ** 31 - 1;
 
 /**
- * The real clock. Its callbacks run outside any trace, because a timer that reschedules itself would otherwise extend
- * one trace forever.
+ * The real clock. Its callbacks run outside any OpenTelemetry trace, because a timer that reschedules itself would
+ * otherwise extend one trace forever.
  */
 export class SystemClock implements Clock {
   private readonly slept = new SleptTime(

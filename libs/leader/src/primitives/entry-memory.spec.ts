@@ -36,7 +36,7 @@ describe('the buffer allocator for log entry data', () => {
     ['proposed locally', command],
     ['received from the leader', received],
     ['read from a server', readFromServer],
-  ])('keeps little memory alive beyond the size of the entries that were %s', (_, make) => {
+  ])('retains little more memory than the data itself needs, for entries that were %s', (_, make) => {
     const kept = Array.from({ length: 1000 }, () => {
       const data = make();
       // Simulate the short-lived buffers that a process sends and receives between two entries.

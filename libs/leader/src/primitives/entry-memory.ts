@@ -24,7 +24,6 @@ export function entryMemory(bytes: number): Buffer {
   return slab.subarray(used, (used += bytes));
 }
 
-/** Copies `data` into memory allocated by `entryMemory`. */
 export function retainedEntryData(data: Uint8Array): Buffer {
   const kept = entryMemory(data.length);
   kept.set(data);

@@ -1,6 +1,6 @@
-/** Smaller differences between the two clocks are caused by rounding or by a gradual adjustment of the wall clock. */
+/** If the wall clock gains less than this on the monotonic clock, the cause is rounding or a gradual adjustment. */
 const noticeableMs = 20;
-/** How long a suspension is remembered. This is longer than any lease. */
+/** How long a suspension of the machine is remembered. This is longer than any lease. */
 const rememberedMs = 600_000;
 
 /**
@@ -46,7 +46,7 @@ export class SleptTime {
   }
 
   private note(now: number, seenMs: number): void {
-    // Read both clocks again. If the process was preempted between the first two readings, they show a false gain.
+    // Read both clocks again. A preemption between the first two readings would look like a suspension of the machine.
     const gainedMs = Math.min(seenMs, -this.monotonicMs() + this.epochMs() - this.ahead);
     this.ahead += gainedMs;
     if (gainedMs < noticeableMs) return;

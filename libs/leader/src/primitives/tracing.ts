@@ -106,7 +106,7 @@ export function inBackground<T>(work: () => T): T {
 
 /**
  * Runs work that outlives its trigger, and may call the application's code. It inherits neither the span of the request
- * that happened to trigger it, nor the suppression of a background call.
+ * that happened to trigger it, nor the suppression of tracing that `inBackground` sets.
  */
 export function outsideTrace<T>(work: () => T): T {
   return within(rootContext, work);

@@ -4,7 +4,7 @@ export interface TestRunner {
   it(name: string, body: () => Promise<void>): void;
 }
 
-/** Registers one test for each behaviour. Each test gets a new subject, and disposes of it even if the test fails. */
+/** Registers one test for each behaviour. Each test gets a new object under test, and always disposes of it. */
 export function describeBehaviours<Subject extends { dispose(): Promise<void> }>(
   runner: TestRunner,
   title: string,

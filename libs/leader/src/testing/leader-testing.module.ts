@@ -18,7 +18,7 @@ export interface LeaderTestingOptions {
    */
   readonly clock?: Clock;
   readonly limits?: Partial<GroupLimits>;
-  /** The module's `jobs` option. `replaceIn` discards the application's own. */
+  /** The `jobs` option of `LeaderModule`. `replaceIn` discards the value that the application has configured. */
   readonly jobs?: LeaderModuleOptions['jobs'];
   /** Whether the module is global. The default is true. */
   readonly isGlobal?: boolean;

@@ -4,7 +4,7 @@ import type { InMemoryCluster } from '../../src/testing/in-memory-cluster.js';
 import type { ManualClock } from '../../src/testing/manual-clock.js';
 import type { MemberCalls } from '../../src/wire/calls/member-calls.js';
 
-/** Serves a directory's calls from the replicas of an in-memory cluster. */
+/** Serves the calls of a `LeaderDirectory` from the replicas of an in-memory cluster. */
 export class ClusterCalls implements MemberCalls {
   /** The ids of the members whose process hangs. They accept calls but never respond. */
   readonly hanging = new Set<string>();

@@ -61,7 +61,7 @@ async function main([dataDir = '', code = 'EIO']: readonly string[]): Promise<vo
     try {
       await log.propose(count);
     } catch (error) {
-      // Exit code 1 is reserved for the group itself, which must end the process before it rejects any proposal.
+      // Exit with 3, so that the test can tell this from the expected fatal exit (code 1) before any rejection.
       print(`refused ${String(error)}`);
       process.exit(3);
     }

@@ -17,8 +17,8 @@ import { Counter } from '../state-machines/counters.js';
 import { loopbackMembers } from '../loopback.js';
 
 /**
- * The election timeout range exceeds the 30 s for which a test waits in `until`, so no member starts an election unless
- * it is nominated.
+ * The election timeout range exceeds the 30 s for which a test waits in `until`, so a member starts an election only
+ * when the test requests one (a nomination).
  */
 const electionTimeoutMs = [60_000, 90_000] as const;
 
@@ -46,7 +46,7 @@ export interface GroupSettings {
   readonly adapter: () => AbstractHttpAdapter;
 }
 
-/** A member's response to a nomination. */
+/** A member's response to a nomination, which is a request that it start an election. */
 export interface NominationResponse {
   readonly id: string;
   readonly accepted: boolean;
@@ -111,7 +111,7 @@ export class NominatedMember {
       electionTimeoutMs,
       heartbeatIntervalMs,
       clock: this.clock,
-      // Disable priority takeover, which would change the leader in the middle of a test.
+      // Disable automatic transfers to a higher-priority member, which would change the leader mid-test.
       engine: raft({ priorityTakeoverStableMs: 0, retransmitAfterMs: 2 * heartbeatIntervalMs }),
       decorate: { transport: (real: PeerTransport) => this.watched(real) },
     } as const;

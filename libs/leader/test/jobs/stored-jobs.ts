@@ -5,8 +5,8 @@ import { JobLists } from '../../src/group/jobs/job-lists.js';
 export type StoredJob = Partial<JobState> & { readonly history?: readonly StoredRow[] };
 
 /**
- * Returns a `JobLists` that queries a job ledger filled with `records`. Each key of `records` is a job name, or
- * `handler/id` for a schedule.
+ * Returns a `JobLists` that queries a group's stored jobs, which are given in `records`. Each key of `records` is a job
+ * name, or `handler/id` for a schedule.
  */
 export function listsWith(records: Readonly<Record<string, StoredJob>>, now: number, group = 'main'): JobLists {
   const blank: JobState = {

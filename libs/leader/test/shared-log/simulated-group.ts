@@ -37,7 +37,7 @@ interface Process {
   readonly rate: number;
   applied: readonly AppliedCommand[];
   presence: Presence | undefined;
-  /** The process is not paused before this time, because it must notice that its session on the server has ended. */
+  /** No pause is injected before this time, so that the process can notice that its log server session has ended. */
   runsUntil: number;
   pausedUntil: number;
   dead: boolean;
@@ -130,7 +130,7 @@ export class SimulatedGroup {
       rate: this.run.flaws?.impatient === true && this.boots % 2 === 0 ? 2.5 : 0.99 + 0.02 * this.random(),
       member: new SharedLogMember({
         self,
-        // Members may have different leases, as they do while a rolling deployment changes the setting.
+        // Members may have different lease durations, as they do while a rolling deployment changes the setting.
         leaseMs: holdsPresence || this.random() < 0.2 ? 2 * leaseMs : leaseMs,
         batchBytesMax: 200,
         queueBytesMax: 10_000,
@@ -157,7 +157,7 @@ export class SimulatedGroup {
     this.input(process, { kind: 'presenceChanged', presence: process.presence });
   }
 
-  // --- Faults and work ---
+  // --- Fault injection and client requests ---
 
   private injectFault(): void {
     if (this.now > faultsEndAt - 1000) return;
@@ -208,9 +208,7 @@ export class SimulatedGroup {
     });
   }
 
-  /**
-   * Notifies some members of a crash, as a closed connection would. A paused member has to rely on the lease instead.
-   */
+  /** Notifies some members of a crash, as a closed connection would. Paused members must wait for lease expiry. */
   private noticeEnd(name: string): void {
     for (const other of this.processes.values()) {
       if (other.name === name || other.pausedUntil > this.now || this.random() < 0.5) continue;

@@ -18,7 +18,7 @@ export interface ServerFlaws {
 export class SimulatedLog {
   private slots: Slot[] = [{ ...genesis, record: new Uint8Array() }];
   private snapshot: StoredSnapshot | undefined;
-  /** The last slot that the standby has while it is disconnected, and otherwise `Infinity`. */
+  /** The last log position that the standby has while it is disconnected, and otherwise `Infinity`. */
   private keptSlot = Infinity;
   private readonly presences = new Map<Presence, 'held' | 'ended' | 'unknown'>();
 
@@ -86,7 +86,7 @@ export class SimulatedLog {
     id,
     record,
   }: Extract<LogCall, { kind: 'append' }>): 'appended' | 'refused' | 'unknown' {
-    // The slot has been trimmed, so the outcome can no longer be determined.
+    // The log has been trimmed past this position, so it is unknown whether an earlier try of this append succeeded.
     if (slot < (this.slots[0] as Slot).slot) return 'unknown';
     const at = (place: number): Slot | undefined => this.slots.find((each) => each.slot === place);
     if (at(slot)?.id === id) return 'appended';

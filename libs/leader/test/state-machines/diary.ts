@@ -3,7 +3,7 @@ import type { CommittedEntry, SnapshotParts, StateMachine } from '../../src/grou
 
 export const notesPerPage = 20;
 
-/** A state machine for tests. Its full pages never change, so it stores them as snapshot parts. */
+/** A test state machine that groups texts into pages. Full pages never change, so each is its own snapshot part. */
 @ReplicatedStateMachine('diary')
 export class Diary implements StateMachine<string, number> {
   pages: Buffer[] = [];

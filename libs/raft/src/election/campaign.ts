@@ -43,7 +43,7 @@ export function tickCampaign(raft: RaftState): void {
   }
   if (raft.now < election.dueAt) return;
   if (campaign?.kind === 'vote' && !isOwnVoteDurable(raft)) {
-    // The RequestVote messages are still waiting for the disk. A new election would have to wait for the same disk.
+    // RequestVote is unsent until the candidate's own vote is durable. A new election would wait for the same disk.
     election.restart(raft.now);
     return;
   }

@@ -34,7 +34,7 @@ function storm(seed: number, conditions: NetworkConditions): Storm {
 
 describe('four surviving replicas of five, with equal priority, whose first election ends in a split vote', () => {
   it.each([
-    // The second election succeeds, and is delayed only by the retry delays of 30 ms.
+    // On this network, the election after the split vote succeeds, delayed only by `campaignRetryMs` (30 ms).
     { network: 'a reliable network', conditions: calmNetwork, withinMs: 100, termsMax: 2, electionsMax: 8 },
     // Responses take up to 250 ms, so later elections can be split as well.
     {
@@ -44,7 +44,7 @@ describe('four surviving replicas of five, with equal priority, whose first elec
       termsMax: 6,
       electionsMax: 20,
     },
-  ])('elect a leader on $network within the p99 time bound, with few elections in total', (about) => {
+  ])('elect a leader on $network, with bounded p99 time and few elections in total', (about) => {
     const storms = Array.from({ length: runs }, (_unused, run) => storm(run + 1, about.conditions));
     const times = storms.map(({ tookMs }) => tookMs).sort((left, right) => left - right);
 

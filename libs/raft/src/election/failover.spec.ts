@@ -147,7 +147,7 @@ describe('failover', () => {
 });
 
 /**
- * The moment at which the leader dies determines whether the entry survives, and all replicas agree on the outcome.
+ * The moment at which the leader dies determines whether its last entry survives. All replicas agree on the outcome.
  */
 describe('when the leader is killed', () => {
   /**

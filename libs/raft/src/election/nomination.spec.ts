@@ -200,7 +200,7 @@ describe('the peerGone input (a hint that the process of a peer has exited)', ()
     expect(delays[2]).toBeLessThanOrEqual(130);
   });
 
-  it('about the candidate that the replica voted for moves its own election earlier only once, even if repeated', () => {
+  it("about the candidate that a replica voted for brings that replica's election forward once, and repeats have no effect", () => {
     const a = new DrivenReplica({ term: 3 });
     a.vote('c', { term: 4, last: [0, 0] });
     a.give({ kind: 'peerGone', peer: toReplicaId('c') });

@@ -49,8 +49,8 @@ export function peerGone(raft: RaftState, peer: ReplicaId): void {
   const isLeaderElect = raft.leader === undefined && raft.votedFor === peer;
   if (raft.leader !== undefined && raft.leader !== peer) return;
   const isNew = raft.election.peerGone(raft.now, { peer, term: raft.term });
-  // React only to the first hint about the candidate that this replica voted for. A campaign sends requests to every
-  // voter, and each refused connection would otherwise restart the campaign.
+  // If the peer is not the leader but the candidate that this replica voted for, react only to the first hint. A
+  // campaign sends requests to that peer too, and each refused connection would otherwise restart the campaign.
   if (raft.leader !== peer && !(isLeaderElect && isNew)) return;
   forget(raft);
   raft.election.campaignByRank(raft.now, peer);

@@ -141,7 +141,7 @@ describe('a replica that receives a RequestVote request while in contact with a 
     expect(a.status).toMatchObject({ term: 1, leader: 'b' });
   });
 
-  it('grants the vote when the leader itself requested the election', () => {
+  it('grants the vote if the election is part of a leadership transfer', () => {
     const a = new DrivenReplica({ term: 1 });
     a.heartbeat('b', { term: 1 });
 

@@ -9,8 +9,8 @@ function clusterOf(seed: number, priorityWaitMs = waitMs): SimulatedCluster {
 }
 
 /**
- * Starts each replica at a random time within 4 s, and nominates r2 and r3 at random times, as a client would. Returns
- * the id of the first leader.
+ * Starts each replica at a random time within 4 s, and at random times requests that r2 and r3 start an election, as a
+ * client would. Returns the id of the first leader.
  */
 function startSlowly(cluster: SimulatedCluster, ids = ['r1', 'r2', 'r3']): string {
   for (const id of ids) cluster.clock.after(cluster.prng.between(0, 4000), () => cluster.replica(id).start());
@@ -28,7 +28,7 @@ function settleAndKill(cluster: SimulatedCluster, ...ids: string[]): void {
   for (const id of ids) cluster.kill(id);
 }
 
-describe('replicas with priorityWaitMs', () => {
+describe('replicas that wait at startup for higher-priority replicas (priorityWaitMs)', () => {
   it('first elect the highest-priority replica, however their starts are staggered', () => {
     expect(new Set(seeds.map((seed) => startSlowly(clusterOf(seed))))).toEqual(new Set(['r1']));
     expect(seeds.map((seed) => startSlowly(clusterOf(seed, 0)))).toContain('r2');

@@ -33,9 +33,9 @@ function isHoldingBackFor(raft: RaftState, request: PreVoteRequest): boolean {
 }
 
 /**
- * Stops waiting for a higher-ranked candidate that lacks entries. If this replica is still in its `priorityWaitMs`
- * after a start, the candidate has only missed the end of the log before the group stopped, so it may take over as soon
- * as it has caught up.
+ * Stops delaying this replica's campaign for a higher-priority candidate that lacks entries. During the startup delay
+ * (`priorityWaitMs`), the candidate has only missed the last entries before the group stopped. It may then receive
+ * leadership as soon as it has caught up, without waiting for `priorityTakeoverStableMs`.
  */
 function campaignInsteadOf({ election, takeoverPatience, now }: RaftState, candidate: ReplicaId): void {
   if (election.isInStartWait(now)) takeoverPatience.waive(candidate, now);
@@ -59,7 +59,7 @@ function preVoteRejection(raft: RaftState, request: PreVoteRequest): string | un
  * without its vote.
  */
 export function handleVote(raft: RaftState, from: ReplicaId, request: VoteRequest): void {
-  // Leader stickiness also applies to the term, because adopting the newer term would depose the live leader.
+  // While a leader is live, ignore the candidate's newer term too, because adopting it would depose that leader.
   const sticks = !request.leadershipTransfer && hasLiveLeader(raft);
   if (request.leadershipTransfer && request.term > raft.term) raft.election.releaseLeader();
   if (request.term > raft.term && !sticks) {
@@ -107,7 +107,7 @@ function logRejection(raft: RaftState, request: PreVoteRequest | VoteRequest): s
   return `its log ends at ${request.lastLogIndex} (term ${request.lastLogTerm}), this one at ${raft.log.lastIndex} (term ${raft.log.lastTerm})`;
 }
 
-/** Returns the reason for rejecting a vote or a hint while a leader is live. */
+/** Returns the reason for rejecting a vote request, or a report that the leader is dead, while a leader is live. */
 export function leaderContactReason(raft: RaftState): string {
   return raft.leader === undefined
     ? 'a message arrived from the leader of an earlier term'

@@ -110,7 +110,7 @@ describe('CheckQuorum', () => {
 
     cluster.runUntil(() => cluster.leader !== undefined && cluster.leader !== old, { withinMs: 3000 });
     cluster.runFor(100);
-    // The followers received the entries, so the next leader may commit them even though they were never acknowledged.
+    // The old leader's 5 entries reached the followers, so the next leader commits them although the acks were lost.
     expect(cluster.committed.commands).toHaveLength(5);
   });
 

@@ -2,7 +2,7 @@ import type { RaftState } from '../state.js';
 import type { Follower } from '../state/follower.js';
 import type { Leadership } from '../state/leadership.js';
 
-// This file defines when a disk counts as slow or fast.
+// This file defines when a disk counts as slow or fast for the purpose of leadership transfers.
 //
 // By default:
 // - The leader's disk is slow if a batch has stalled and the followers have committed entries beyond it.
@@ -13,7 +13,7 @@ import type { Leadership } from '../state/leadership.js';
 // With `slowFsyncMs`:
 // - The leader's disk is slow if a batch has stalled, or if the median write takes at least `slowFsyncMs`.
 // - A follower's disk is fast if its last write took less than half of the time that is slow for a leader.
-// - A slow write restarts the follower's stable period.
+// - A slow write restarts the follower's wait for leadership (`priorityTakeoverStableMs`).
 // - Only a follower with a fast disk can replace a slow leader.
 
 const windowBatches = 8;
@@ -78,14 +78,14 @@ export function keepsUp(follower: Follower): boolean {
  */
 export function diskTrustedSince(raft: RaftState, follower: Follower): number {
   if (!hasFsyncLimit(raft)) return isQuickToElect(raft, follower) ? -Infinity : Infinity;
-  // Each slow write restarts the stable period only once. While nothing more is written, a slow disk does no harm, and
-  // it may have been fixed.
+  // A slow write restarts the follower's wait for leadership (`priorityTakeoverStableMs`), but need not be followed by
+  // a fast one. While nothing more is written, a slow disk does no harm, and it may have been fixed.
   return keepsUp(follower) ? lastSlowWriteAt(raft, follower) : Infinity;
 }
 
 /**
- * Samples the followers' last writes. It runs once per heartbeat instead of on every response, so that one slow write
- * among thousands does not delay a takeover.
+ * Records which followers' last writes were slow. It runs once per heartbeat instead of on every response, so that one
+ * slow write among thousands does not delay a leadership transfer to a higher-priority follower.
  */
 export function noteSlowWrites(raft: RaftState, leadership: Leadership): void {
   for (const follower of leadership.voters) follower.slowWriteAt = lastSlowWriteAt(raft, follower);

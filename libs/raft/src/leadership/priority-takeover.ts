@@ -8,9 +8,9 @@ import { comparePriorities, possibleSuccessors } from './successors.js';
  * Returns the higher-priority follower that is ready to take over, if there is one.
  *
  * Priority is a preference for which replica leads while the group is healthy. It takes effect through an ordinary
- * leadership transfer to a follower that has all committed entries and has been in uninterrupted contact for its stable
- * period. A flapping replica therefore does not attract leadership, and replicas of equal priority never pass it back
- * and forth. Each failed transfer lengthens the follower's stable period.
+ * leadership transfer to a follower that has all committed entries and has been in uninterrupted contact for
+ * `priorityTakeoverStableMs`. A flapping replica therefore does not attract leadership, and replicas of equal priority
+ * never pass it back and forth. Each failed transfer lengthens the contact time that the follower needs.
  */
 export function prioritySuccessor(raft: RaftState, leadership: Leadership): Follower | undefined {
   if (raft.options.priorityTakeoverStableMs === 0 || !leadership.committedInTerm) return undefined;

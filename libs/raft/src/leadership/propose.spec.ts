@@ -35,7 +35,7 @@ describe('a proposal', () => {
     expect(a.give({ kind: 'propose', proposals: [proposal(4)] }).accepted).toHaveLength(1);
   });
 
-  it('with one command larger than the limit is accepted when nothing else is uncommitted', () => {
+  it('with one command larger than maxUncommittedBytes is accepted when nothing else is uncommitted', () => {
     const a = electedLeader({ raft: { maxUncommittedBytes: 1024 } });
     const proposals = [
       { id: 1, data: new Uint8Array(5000) },

@@ -28,8 +28,8 @@ function rejectionOf(raft: RaftState, proposal: Proposal): RejectionReason | und
   const { leadership } = raft;
   if (leadership === undefined) return 'notLeader';
   if (leadership.transfer !== undefined) return 'transferring';
-  // A proposal that exceeds the limit is accepted when no other data is uncommitted. Otherwise, it could never be
-  // accepted.
+  // A proposal that exceeds `maxUncommittedBytes` is accepted when no other data is uncommitted. Otherwise, it could
+  // never be accepted.
   const bytes = leadership.uncommittedBytes;
   const fits = bytes === 0 || bytes + proposal.data.byteLength <= raft.options.maxUncommittedBytes;
   return fits ? undefined : 'backpressure';

@@ -2,9 +2,7 @@ import { broadcastHeartbeats } from '../replication/heartbeat.js';
 import type { RaftState } from '../state.js';
 import type { Leadership } from '../state/leadership.js';
 
-/**
- * Queues a ReadIndex request (dissertation §6.4). Reads that arrive during a confirmation round share the next round.
- */
+/** Queues a ReadIndex request (dissertation §6.4). Reads that arrive during a heartbeat round share the next round. */
 export function readIndex(raft: RaftState, id: number): void {
   const { leadership } = raft;
   if (leadership === undefined || leadership.reads.size >= raft.options.maxPendingReads) {
@@ -15,9 +13,9 @@ export function readIndex(raft: RaftState, id: number): void {
 }
 
 /**
- * Completes the current confirmation round and starts the next one, if possible. A response to a *later* request also
- * confirms the earlier ones. A round therefore survives lost heartbeats, because the next periodic heartbeat replaces
- * them.
+ * Completes the heartbeat round that confirms leadership for pending reads, and starts the next one, if possible. A
+ * response to a *later* request also confirms the earlier ones. A round therefore survives lost heartbeats, because the
+ * next periodic heartbeat replaces them.
  */
 export function advanceReads(raft: RaftState, leadership: Leadership): void {
   if (!leadership.committedInTerm) return;

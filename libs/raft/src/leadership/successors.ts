@@ -7,7 +7,7 @@ export function isInContact(raft: RaftState, follower: Follower): boolean {
   return follower.hasResponded && raft.now - follower.lastContactAt < raft.options.electionTimeoutMinMs;
 }
 
-/** Returns the voters that are in contact and have not lost their store. Every successor is chosen from these. */
+/** Returns the voters that are in contact and have not lost their data. Leadership is transferred only to these. */
 export function possibleSuccessors(raft: RaftState, leadership: Leadership): Follower[] {
   return leadership.voters.filter((follower) => isInContact(raft, follower) && !follower.hasLostStore);
 }
@@ -36,9 +36,8 @@ export function rankedSuccessors(raft: RaftState, leadership: Leadership): Follo
 }
 
 /**
- * Returns the successors for a leader that could also remain the leader, best first. With `slowFsyncMs`, the result is
- * empty if all disks exceed the limit, for example with three replicas on one machine, because a transfer would not
- * help.
+ * Returns the targets for an optional leadership transfer, best first. With `slowFsyncMs`, the result is empty if all
+ * disks are slow, for example with three replicas on one machine, because a transfer would not help.
  */
 export function healthySuccessors(raft: RaftState, leadership: Leadership): Follower[] {
   if (!hasFsyncLimit(raft)) return rankedSuccessors(raft, leadership);

@@ -11,7 +11,7 @@ describe('Durability, which tracks which log entries are on disk,', () => {
     expect([2, 3, 5, 6, 9].map((index) => durability.sequenceFor(index))).toEqual([0, 1, 1, 3, 3]);
   });
 
-  it('assigns an index that is in no issued write batch to the next batch', () => {
+  it('reports that the next write batch will make an index durable if no batch issued so far contains it', () => {
     const durability = new Durability(2);
     durability.issue(5, 0);
 

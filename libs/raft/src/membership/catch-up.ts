@@ -26,8 +26,8 @@ function noteRound(raft: RaftState, follower: Follower): void {
 }
 
 /**
- * Returns whether the learner is in contact, and both its last round and its current round are shorter than the minimum
- * election timeout.
+ * Returns whether the learner is in contact, and both its last and its current catch-up round (dissertation §4.2.1) are
+ * shorter than the minimum election timeout.
  */
 export function isCaughtUp(raft: RaftState, follower: Follower | undefined): boolean {
   if (follower?.round === undefined || follower.hasLostStore || !isInContact(raft, follower)) return false;

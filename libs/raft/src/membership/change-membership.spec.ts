@@ -157,7 +157,7 @@ describe('a membership change that the resulting group could not commit', () => 
    * 2. r1 restarts without the entry and needs r2's vote, but r2's log is longer. r2 has the entry, according to which
    *    it is not a voter.
    */
-  it('is completed by the removed replica if no other has the entry: that replica is elected, commits and steps down', () => {
+  it('that only the removed replica has in its log is completed by that replica, which is elected, commits and steps down', () => {
     const cluster = new SimulatedCluster({ seed: 1, priorities: [2, 1] });
     cluster.elect();
     cluster.runFor(50);

@@ -11,7 +11,7 @@ const member = (id: string, about: Partial<Member> = {}): Pick<Member, 'id'> & P
   ...about,
 });
 
-/** Whether every replica is a voter with the store on which it currently runs. */
+/** Whether every replica is a voter, and the configuration lists its current `storeId`. */
 function isWhole(cluster: SimulatedCluster): boolean {
   const status = cluster.leader?.status;
   return (
@@ -54,7 +54,7 @@ describe('a replica that has lost its log store', () => {
     expect(b.status).toMatchObject({ role: 'learner', term: 3, votedFor: undefined });
   });
 
-  it('includes its store id in every response', () => {
+  it('includes the id of its new log store in every response', () => {
     const b = new DrivenReplica({ voters: ['b', 'a', 'c'], storeId: 5 });
 
     expect(b.append('a', { term: 1, prev: [0, 0], entries: [1] })).toMatchObject({ matchIndex: 1, storeId: 5 });
@@ -62,7 +62,7 @@ describe('a replica that has lost its log store', () => {
     expect(b.heartbeat('a', { term: 1 })).toMatchObject({ storeId: 5 });
   });
 
-  it('is traced by the leader once as a lost store, and not as a disk that was rolled back', () => {
+  it('causes one memberLostStore trace event on the leader, and no followerRegressed event', () => {
     const a = drivenLeader();
     a.propose('p');
     const { requestId, term } = a.latest('appendRequest', 'b');
@@ -79,8 +79,8 @@ describe('a replica that has lost its log store', () => {
   });
 
   /**
-   * The old store of b had acknowledged 4 entries to a. The new store then received different entries at the same
-   * indexes from a deposed leader.
+   * Before replica b lost its log store, it had acknowledged 4 entries to leader a. Its new store then received
+   * different entries at the same indexes from a deposed leader.
    */
   it('does not advance its commit index on a heartbeat that relies on acknowledgements from before the loss', () => {
     const b = new DrivenReplica({ voters: ['b', 'a', 'c'], storeId: 1 });
@@ -120,7 +120,7 @@ describe('a replica that has lost its log store', () => {
 });
 
 describe('when a replica has lost its log store', () => {
-  /** Replica a leads term 1. b responds from store 1, which is not the store in the configuration. */
+  /** Replica a leads term 1. Tests simulate b's data loss by responding with a `storeId` that a does not expect. */
   function leader(): DrivenReplica {
     const a = electedLeader();
     a.confirmAppend('c');
@@ -143,7 +143,7 @@ describe('when a replica has lost its log store', () => {
     expect(a.status.role).toBe('leader');
   });
 
-  it("the leader does not count that replica's acknowledgements, because it may have seen a later term before", () => {
+  it("the leader does not count that replica's acknowledgements, because the replica may have forgotten a later term", () => {
     const a = leader();
     a.confirmAppend('b');
     a.propose('x');
@@ -233,7 +233,7 @@ describe('when a replica has lost its log store', () => {
     expect(a.status.learners).toEqual(['b']);
   });
 
-  it('the leader identifies the newest store by the order of responses, not by store id, as clocks can go backwards', () => {
+  it("the leader identifies that replica's newest store by response order, because ids taken from a clock can decrease", () => {
     const a = leader();
     a.confirmHeartbeat('b', 7);
     a.confirmAppend('c');
@@ -247,7 +247,7 @@ describe('when a replica has lost its log store', () => {
     expect(a.status.members[1]).toMatchObject({ kind: 'returning', storeId: 3 });
   });
 
-  it("the leader drops a response with another store id if its request predates the known store's first response", () => {
+  it('the leader drops a response from an unknown store if the request was sent before the known store first responded', () => {
     const a = leader();
     const early = a.latest('heartbeatRequest', 'b');
     a.confirmAppend('b');
@@ -310,7 +310,7 @@ describe('a group in which a member loses its log store', () => {
     expect(cluster.leader?.status.voters).toEqual(['r1', 'r2', 'r3']);
   });
 
-  it('is led by another replica, if that member was the leader, until the member has caught up and takes over', () => {
+  it('elects another leader if that member was the leader, and returns leadership once the member has caught up', () => {
     const cluster = new SimulatedCluster({ seed: 3, raft: { priorityTakeoverStableMs: 1000 } });
     cluster.elect();
     cluster.proposeMany('r1', 200);

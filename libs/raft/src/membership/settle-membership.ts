@@ -6,7 +6,7 @@ import type { Leadership } from '../state/leadership.js';
 import { noteCatchUp } from './catch-up.js';
 import { bringBackLostStores } from './returning.js';
 
-/** Advances catch-up rounds, removals and the recovery of lost stores. It runs at the end of each step of a leader. */
+/** Advances learner catch-up, removals and the recovery of members that lost their data, after each leader step. */
 export function settleMembership(raft: RaftState, leadership: Leadership): void {
   noteCatchUp(raft, leadership);
   if (raft.pendingChange === undefined) finishRemovals(raft, leadership);

@@ -32,8 +32,8 @@ export function receiveAppend(raft: RaftState, from: ReplicaId, response: Append
       response.matchIndex <= raft.log.lastIndex,
       () => `${from} cannot match entry ${response.matchIndex} of a log that ends at ${raft.log.lastIndex}`,
     );
-    // A match counts even if its request was presumed lost, because a follower never removes matched entries within a
-    // term.
+    // The response's `matchIndex` counts even if its request has timed out, because a follower never removes matched
+    // entries within a term.
     follower.matched(response.matchIndex, raft.now);
   } else if (request === undefined || response.conflict === undefined) {
     raft.drop(from, response, 'no append is waiting for this response');
@@ -45,8 +45,8 @@ export function receiveAppend(raft: RaftState, from: ReplicaId, response: Append
 interface Conflict {
   readonly request: InflightRequest;
   /**
-   * False if the response comes from a new store. A new store is expected to lack the entries that the previous one
-   * acknowledged, and its id already reveals the loss.
+   * False if the response has a new `storeId`, which means that the follower has lost its log store. The follower is
+   * then expected to lack entries that it acknowledged, and the new id already reveals the loss.
    */
   readonly isKnownStore: boolean;
   readonly conflict: NonNullable<AppendResponse['conflict']>;
@@ -64,8 +64,8 @@ function resolveConflict(raft: RaftState, follower: Follower, { request, conflic
   }
   const hasEarlierInFlight = follower.inflight.some((other) => other.requestId < request.requestId);
   if (hasEarlierInFlight && follower.state === 'replicate') {
-    // Two requests used different connections, and this one arrived before the earlier one. Resend it after the
-    // response to the earlier one has arrived.
+    // The rejected request overtook an earlier AppendEntries request, because they used different connections. Resend
+    // it after the response to the earlier request has arrived.
     follower.nextIndex = Math.min(follower.nextIndex, request.prevIndex + 1) as LogIndex;
     follower.isPaused = true;
   } else {

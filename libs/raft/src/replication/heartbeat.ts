@@ -28,8 +28,8 @@ export function sendCommitNotices(raft: RaftState, leadership: Leadership): void
 }
 
 /**
- * A follower with this many heartbeats in flight gets no extra commit notices. They would not help a slow follower, and
- * the periodic heartbeats also carry the commit index.
+ * A follower with this many heartbeats in flight gets no extra heartbeat to announce a new commit index. It would not
+ * help a slow follower, and the periodic heartbeats also carry the commit index.
  */
 const noticesInFlightMax = 4;
 
@@ -57,8 +57,8 @@ export function handleHeartbeat(raft: RaftState, from: ReplicaId, request: Heart
     return;
   }
   followLeader(raft, from, request.term);
-  // Ignore a commit index that is based on the acknowledgements of an earlier store of this replica. The current store
-  // may have received different entries at the same indexes from a deposed leader.
+  // Ignore a commit index that is based on what this replica acknowledged before it lost its log store. The current
+  // store may have received different entries at the same indexes from a deposed leader.
   if ((request.storeId ?? 0) === raft.storeId)
     raft.commitThrough(Math.min(request.commitIndex, raft.log.lastIndex) as LogIndex);
   raft.sendImmediately(from, { kind: 'heartbeatResponse', requestId, term: raft.term });

@@ -2,8 +2,8 @@ import type { RaftState } from '../state.js';
 import type { Follower, FromStore } from '../state/follower.js';
 
 /**
- * Records the store from which a response came. The caller has checked that the response is not from a replaced store.
- * If the configuration lists a different store, the function traces `memberLostStore` once.
+ * Records the `storeId` of a response, which changes when the follower loses its data. The caller has ruled out a late
+ * response from a replaced store. If the configuration lists another id, the function traces `memberLostStore` once.
  *
  * @returns Whether the response comes from the previously known store. If it does not, the acknowledgements of the
  * previous store no longer count.

@@ -211,8 +211,8 @@ describe('the conflict hint in a rejected AppendEntries response', () => {
       .map((list) => [...list].sort((left, right) => left - right));
     fc.assert(
       fc.property(terms, terms, (leaderTerms, followerTerms) => {
-        // Log Matching requires entries with the same index and term to be equal, so cut the log where the histories
-        // diverge.
+        // Log Matching requires entries with the same index and term to be equal. After the common prefix, the
+        // generated logs therefore use distinct terms: even ones on the leader, and odd ones on the follower.
         const common = leaderTerms.findIndex((term, offset) => followerTerms[offset] !== term);
         const shared = common === -1 ? leaderTerms.length : common;
         const ownTerms = followerTerms.slice(shared).map((term) => 2 * term + 1);

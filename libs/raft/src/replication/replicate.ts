@@ -24,8 +24,8 @@ function mayAppend(raft: RaftState, follower: Follower): boolean {
   if (follower.nextIndex < firstIndex) return false;
   switch (follower.state) {
     case 'probe':
-      // Probe even if there are no new entries, with an empty request, because a follower in the `probe` state is not
-      // offered leadership.
+      // Send a request even if there are no new entries. A follower leaves the `probe` state only after a successful
+      // response, and it is not offered leadership until then.
       return follower.inflight.length === 0;
     case 'replicate':
       return (

@@ -66,8 +66,8 @@ export function receiveSnapshotResponse(raft: RaftState, from: ReplicaId, respon
     return;
   }
   recordStore(raft, follower, response);
-  // `recordStore` cancels the transfer if the response comes from a new store. The leader then first probes what that
-  // store needs.
+  // `recordStore` clears `outgoingSnapshot` if the response shows that the follower has replaced its log store. The
+  // leader then first probes which entries the new store needs.
   const sending = follower.outgoingSnapshot;
   if (sending === undefined) return;
   if (response.nextOffset < sending.snapshot.data.byteLength) {

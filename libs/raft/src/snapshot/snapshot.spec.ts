@@ -292,7 +292,7 @@ describe('a simulated Raft group', () => {
     cluster.network.conditions = { ...cluster.network.conditions, loss: 0.1, duplication: 0.3 };
     cluster.runUntil(() => cluster.replica('r3').applied.count === 500, { withinMs: 20_000 });
 
-    // The chunks that the first process received were lost in its crash.
+    // The chunks that r3 received before its crash were lost, so the transfer restarts at offset 0.
     expect(chunks.slice(sentBefore).map(({ offset }) => offset)).toContain(0);
     expect(cluster.replica('r3').applied.digest).toBe(cluster.committed.digest);
     expect(cluster.events.filter(({ event }) => event.kind === 'snapshotInstalled')).toHaveLength(1);

@@ -91,7 +91,7 @@ describe('ElectionClock', () => {
     expect(middle - low).toBeGreaterThan(40);
   });
 
-  it('postpones an election for a higher-ranked replica in short steps, by at most one election timeout in total', () => {
+  it('postpones an election in short steps while a higher-priority replica campaigns, by at most one election timeout in total', () => {
     const clock = clockOf('low');
     clock.lostLeader(0);
     clock.campaignAt = 5;
@@ -101,7 +101,7 @@ describe('ElectionClock', () => {
     expect(clock.campaignAt).toBe(1000);
   });
 
-  it('does not postpone an election for a lower-ranked replica', () => {
+  it('does not postpone an election while a lower-priority replica campaigns', () => {
     const clock = clockOf('high');
     clock.campaignAt = 5;
 
@@ -110,7 +110,7 @@ describe('ElectionClock', () => {
     expect(clock.campaignAt).toBe(5);
   });
 
-  it('treats an exited peer as gone for one heartbeat interval, and not in terms later than its exit', () => {
+  it('treats a peer whose process exited as gone for one heartbeat interval, but not for messages of a later term', () => {
     const clock = clockOf('low');
     const peer = toReplicaId('high');
     clock.peerGone(0, { peer, term: toTerm(3) });

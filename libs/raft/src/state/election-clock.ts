@@ -31,7 +31,7 @@ export class ElectionClock {
   private lastLeaderContact: ReplicaId | undefined;
   /** When this replica lost its leader. It is undefined while the replica has a leader. */
   leaderlessSince: number | undefined;
-  /** This replica does not start an election before this time, so that a better-ranked candidate can finish its own. */
+  /** This replica does not start an election before this time, so that a candidate earlier in `ranking` can win. */
   deferUntil = Number.NEGATIVE_INFINITY;
   /**
    * A peer whose process has exited. Until the time `until`, its delayed messages from that term do not count as
@@ -40,7 +40,7 @@ export class ElectionClock {
   private gone: { readonly peer: ReplicaId; readonly term: Term; readonly until: number } | undefined;
   nominatedAt = Number.NEGATIVE_INFINITY;
   private attempts = 0;
-  /** The voters, best rank first. The list is empty if this replica may not campaign. */
+  /** The voters, by descending priority and then by id. The list is empty if this replica may not campaign. */
   private ranking: readonly ReplicaId[] = [];
   private ownPriority = 0;
   /** The number of voters with a higher priority. */
@@ -84,7 +84,6 @@ export class ElectionClock {
     if (this.campaignAt === Number.POSITIVE_INFINITY) this.restart(now);
   }
 
-  /** Restarts the election timer with a new random timeout. */
   restart(now: number): void {
     if (this.ranking.length > 0) this.campaignAt = now + this.randomTimeout();
   }
@@ -113,7 +112,7 @@ export class ElectionClock {
     this.attempts = 0;
   }
 
-  /** Ends leader stickiness, because the last known leader has exited or has given up leadership. */
+  /** Lets this replica vote again immediately, because the last known leader has exited or has given up leadership. */
   releaseLeader(): void {
     this.leaderContactAt = Number.NEGATIVE_INFINITY;
     this.lastLeaderContact = undefined;
@@ -146,7 +145,7 @@ export class ElectionClock {
 
   /**
    * Schedules a campaign after the leader's process has exited. The replica does not wait for the election timeout, but
-   * only long enough for better-ranked replicas to go first.
+   * only long enough for the replicas ahead of it in priority order to go first.
    */
   campaignByRank(now: number, leader: ReplicaId): void {
     this.lostLeader(now);
@@ -160,8 +159,8 @@ export class ElectionClock {
   }
 
   /**
-   * Starts the campaign early because the better-ranked candidate that this replica was waiting for lacks entries. This
-   * brings forward at most one campaign, so it cannot cause an election storm.
+   * Starts this replica's campaign early, because `candidate`, which is ahead of it in priority order, lacks entries.
+   * This brings forward at most one campaign, so it cannot cause an election storm.
    */
   waitNoLonger(now: number, candidate: ReplicaId): void {
     const rank = this.ranking.indexOf(candidate);
@@ -183,9 +182,9 @@ export class ElectionClock {
   }
 
   /**
-   * Briefly delays this replica's campaign after it has granted a pre-vote to a better-ranked candidate, because two
-   * candidates that both win their pre-votes split the votes. The total delay is limited to one election timeout, in
-   * case that candidate cannot win.
+   * Briefly delays this replica's campaign after it has granted a pre-vote to a candidate ahead of it in priority
+   * order, because two candidates that both win their pre-votes split the votes. The total delay is limited to one
+   * election timeout, in case that candidate cannot win.
    */
   deferTo(now: number, candidate: ReplicaId): void {
     const rank = this.ranking.indexOf(candidate);

@@ -16,7 +16,7 @@ export interface InflightRequest {
   readonly followsMatch: boolean;
 }
 
-/** The fields of a response that identify the responding store and the request. */
+/** The fields of a response that identify the request and the follower's log store (`StoredState.storeId`). */
 export interface FromStore {
   readonly storeId?: number | undefined;
   readonly requestId: number;
@@ -90,11 +90,11 @@ export class Follower {
    */
   member: Member | undefined;
   /**
-   * The store from which the follower responds. It is undefined until the follower first responds to this leader in
-   * this term.
+   * The id of the follower's log store, which changes if it loses its data. It is undefined until the follower first
+   * responds to this leader in this term.
    */
   storeId: number | undefined;
-  /** The id of the last request that was sent to any peer before the first response from `storeId` arrived. */
+  /** The leader's latest request id when the follower first responded with its current `storeId`. */
   private sentBeforeStore = 0;
   /** The current catch-up round of a learner. See `catch-up.ts`. */
   round: CatchUpRound | undefined;
@@ -129,13 +129,13 @@ export class Follower {
     this.lastContactAt = from.now;
   }
 
-  /** True if the follower responds from a different store than the configuration lists. See `returning.ts`. */
+  /** True if the follower has lost its data: its `storeId` is not the one in the configuration. See `returning.ts`. */
   get hasLostStore(): boolean {
     return this.member !== undefined && this.storeId !== undefined && this.storeId !== this.member.storeId;
   }
 
   /**
-   * Returns whether the response may be a delayed one from a store that the known store has replaced.
+   * Returns whether the response may be a delayed one from a log store that the follower has since lost and replaced.
    *
    * A member has one store at a time. Once a store has responded, only that store or a later one can respond to
    * subsequent requests. If a different store responds to an earlier request, the leader cannot determine which of the
@@ -148,8 +148,8 @@ export class Follower {
   }
 
   /**
-   * Records the store of a response that passed the `mayBeReplaced` check. If the store has changed, the follower's
-   * progress is reset, because the new store may lack the entries of the previous one.
+   * Records the `storeId` of a response that passed the `mayBeReplaced` check. If the id has changed, the follower's
+   * progress is reset, because its new log store may lack the entries of the previous one.
    */
   respondedFromStore({ storeId = 0 }: FromStore, lastRequestId: number): void {
     if (storeId === this.storeId) return;
@@ -240,8 +240,8 @@ export class Follower {
     if (this.state === 'probe') this.state = 'replicate';
   }
 
-  // Writes are matched by index instead of by request. If a disk is slower than the retransmission timeout, the
-  // responses belong to the retransmitted requests.
+  // Measures how long the follower took to write up to `index`. Writes are matched by index, not by request id, because
+  // the responses of a disk that is slower than the retransmission timeout belong to retransmitted requests.
   private noteWritten(index: LogIndex, now: number): void {
     const pending = this.writing.findIndex((sent) => sent.lastIndex > index);
     const done = this.writing.splice(0, pending === -1 ? this.writing.length : pending);

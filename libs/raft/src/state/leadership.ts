@@ -37,8 +37,8 @@ export class Leadership {
   commitNoticeAt = Number.POSITIVE_INFINITY;
   transfer: Transfer | undefined;
   /**
-   * When priority takeovers were last postponed. A follower's period of uninterrupted contact
-   * (`priorityTakeoverStableMs`) is measured from no earlier than this time.
+   * When leadership transfers to higher-priority followers were last postponed. A follower's period of uninterrupted
+   * contact (`priorityTakeoverStableMs`) is measured from no earlier than this time.
    */
   takeoverPostponedAt = Number.NEGATIVE_INFINITY;
   /** The durations of the most recent batches on the leader's own disk, oldest first. */

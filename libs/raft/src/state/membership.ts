@@ -86,7 +86,7 @@ export class Membership {
   }
 
   private get last(): Recorded {
-    // The history is never empty, because it always contains the base record.
+    // The history is never empty, because it always starts with the snapshot's or the initial configuration.
     return this.history[this.history.length - 1] as Recorded;
   }
 }

@@ -2,7 +2,7 @@ import type { LogIndex } from '../ids.js';
 
 interface ReadRound {
   readonly ids: readonly number[];
-  /** The commit index when the round began. The driver must apply the entries up to this index before it reads. */
+  /** The commit index when the heartbeat round began. The driver must apply entries up to it before it reads. */
   readonly index: LogIndex;
   /**
    * Requests with this id or a higher one were sent after the reads arrived. A response to an older request does not
@@ -12,8 +12,8 @@ interface ReadRound {
 }
 
 /**
- * The reads that are waiting for a quorum to confirm leadership. At most one round is in progress, and the other reads
- * are queued for the next round.
+ * The reads that are waiting for a quorum to confirm leadership. At most one round of heartbeats is in progress, and
+ * the other reads are queued for the next round.
  */
 export class ReadQueue {
   private waiting: number[] = [];
@@ -23,7 +23,7 @@ export class ReadQueue {
     return this.waiting.length + (this.round?.ids.length ?? 0);
   }
 
-  /** True if reads are queued and no round is in progress. */
+  /** True if reads are queued and no heartbeat round to confirm leadership is in progress. */
   get wantsRound(): boolean {
     return this.round === undefined && this.waiting.length > 0;
   }
@@ -38,8 +38,8 @@ export class ReadQueue {
   }
 
   /**
-   * Ends and returns the current round if it is confirmed. `requestId` is the highest request that a quorum has
-   * confirmed, and it must have been sent after the round began.
+   * Ends and returns the current round of reads if a quorum has confirmed leadership for it. `requestId` is the highest
+   * request that a quorum has responded to, and it must have been sent after the round began.
    */
   takeConfirmed(requestId: number): ReadRound | undefined {
     const { round } = this;

@@ -21,7 +21,7 @@ describe('the time for which a higher-priority follower must be stable before it
     expect(patience.neededMs(c, 6)).toBe(stableMs);
   });
 
-  it('is reset when the follower becomes the leader, by that transfer or otherwise', () => {
+  it('is reset when the follower becomes the leader, whether by a leadership transfer or an ordinary election', () => {
     const patience = new TakeoverPatience(stableMs);
     patience.refused(b, 0);
     patience.refused(c, 0);
@@ -43,7 +43,7 @@ describe('the time for which a higher-priority follower must be stable before it
     expect(patience.neededMs(b, 0)).toBe(2 * stableMs);
   });
 
-  it('ignores failed transfers that are older than twice the maximum of that time', () => {
+  it('returns to its base value when the last failed transfer is 64 times that value in the past', () => {
     const patience = new TakeoverPatience(stableMs);
     patience.refused(b, 0);
 

@@ -1,9 +1,9 @@
 import type { ReplicaId } from '../ids.js';
 
 /**
- * The maximum number of times that a follower's stable period doubles after failed takeovers. A follower that can never
- * take over then costs the group one election timeout every 32 × `stableMs` (5 min 20 s by default). A follower that
- * has been fixed waits no longer than that.
+ * How often failed leadership transfers can double the time that a follower must stay in contact before the next one. A
+ * follower that can never take over then costs the group one election timeout every 32 × `stableMs` (5 min 20 s by
+ * default). A follower that has been fixed waits no longer than that.
  */
 const doublingsMax = 5;
 
@@ -22,7 +22,7 @@ export class TakeoverPatience {
   private offeredTo: ReplicaId | undefined;
   private waived: { readonly peer: ReplicaId; readonly until: number } | undefined;
 
-  /** @param stableMs The stable period of a follower that has never failed to take over. */
+  /** @param stableMs How long a follower with no failed transfer must be in contact to be offered leadership. */
   constructor(private readonly stableMs: number) {}
 
   /**
@@ -34,7 +34,7 @@ export class TakeoverPatience {
     this.waived = undefined;
   }
 
-  /** Lets the peer take over without a stable period, once and only during the next `stableMs`. */
+  /** Lets the peer receive leadership without the usual wait, once and only during the next `stableMs`. */
   waive(peer: ReplicaId, now: number): void {
     this.waived = { peer, until: now + this.stableMs };
   }

@@ -16,10 +16,10 @@ export interface ScheduleOptions {
 }
 
 /**
- * Runs one random schedule. The group, clients and faults are generated from the seed, and a phase without faults
+ * Runs one randomized simulation. The group, clients and faults are generated from the seed, and a phase without faults
  * follows. Safety is checked at every step. Liveness and the clients' history are checked at the end.
  *
- * @throws Error if the schedule fails. The message contains the seed and the last messages between the replicas.
+ * @throws Error if a check fails. The message contains the seed and the last messages between the replicas.
  */
 export function runSchedule(options: ScheduleOptions): ScheduleReport {
   const plan = drawPlan(options.seed, options);

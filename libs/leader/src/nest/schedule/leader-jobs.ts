@@ -65,7 +65,7 @@ const clockSkewMsMax = 60_000;
  */
 @Injectable()
 export class LeaderJobs {
-  /** The lookups in flight, by group and job. Concurrent calls share a lookup, so that the calls stay in order. */
+  /** The `lookUp` calls in flight, by group and job. Concurrent requests share one, so that they stay in order. */
   private readonly lookups = new Map<string, Promise<void>>();
 
   constructor(private readonly groups: LeaderGroups) {}
@@ -253,7 +253,7 @@ function isKnown(job: string, groups: readonly HostedGroup[]): boolean {
 }
 
 /**
- * Catches up in order to find a job, because a process that has just started may not have read its record yet.
+ * Catches up with the groups' logs, because a process that has just started may not have read the job's record yet.
  *
  * @throws NoLeaderError if it remains unknown whether the job exists.
  */

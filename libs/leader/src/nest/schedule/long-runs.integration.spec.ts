@@ -144,7 +144,7 @@ describe('LeaderJobs.cancel', () => {
 describe('catching up on missed job runs', () => {
   const cron = (expression: string) => provider(LeaderCron(expression, { name: 'report', utcOffset: 0 }));
 
-  it('still runs a missed run after an intermediate leader that did not declare the job', async () => {
+  it('still runs a missed run if a leader in the meantime did not have the job in its code', async () => {
     await start([everyTenSeconds()]);
     await stop();
     clock.jump(12_000);
@@ -156,7 +156,7 @@ describe('catching up on missed job runs', () => {
     expect(await history()).toEqual(['00:00:10 done #1']);
   });
 
-  it('skips a due time that an intermediate leader may have run with record: false', async () => {
+  it('skips a due time at which the previous leader may have run the job without recording it (record: false)', async () => {
     await start([everyTenSeconds()]);
     await stop();
     await start([everyTenSeconds({ record: false })]);

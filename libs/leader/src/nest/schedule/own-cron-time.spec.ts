@@ -6,7 +6,7 @@ import { UnrecordedCronJob } from './unrecorded-cron-job.js';
 /** Has the fields of a `CronTime` but not its class, like one from another copy of `cron`. */
 const foreign = (time: CronTime): CronTime => ({ ...time }) as CronTime;
 
-describe.each([RecordedCronJob, UnrecordedCronJob])('setTime() of %p', (Job) => {
+describe.each([RecordedCronJob, UnrecordedCronJob])('setTime() of the CronJob subclass %p', (Job) => {
   const job = (): CronJob => new Job(new CronJob('0 0 * * *', () => undefined), () => Promise.resolve());
 
   it.each([

@@ -5,8 +5,8 @@ import { scheduleOf } from './cron-schedule.js';
 type DateTime = ReturnType<CronTime['getNextDateFrom']>;
 
 /**
- * A `CronTime` with the due times of the group's calendar. Those of the `cron` package differ when daylight saving time
- * ends, and depend on when they are computed, so a new leader could repeat a run.
+ * A `CronTime` whose due times come from this package's `calendarOf`. Those of the `cron` package differ when daylight
+ * saving time ends, and depend on when they are computed, so a new leader could repeat a run.
  */
 class CalendarCronTime extends CronTime {
   override getNextDateFrom(...[start, zone]: Parameters<CronTime['getNextDateFrom']>): DateTime {
@@ -19,7 +19,7 @@ class CalendarCronTime extends CronTime {
 }
 
 /**
- * Converts a `CronTime` into one that follows the group's calendar. It may come from another copy of `cron`, which
+ * Converts a `CronTime` into a `CalendarCronTime`. The argument may come from another copy of `cron`, which
  * `CronJob.setTime` would reject. `@nestjs/schedule` pins an exact version of `cron`, so an application often has two
  * copies.
  */

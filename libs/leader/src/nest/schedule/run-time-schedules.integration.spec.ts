@@ -173,7 +173,7 @@ describe('a one-off job run', () => {
     expect(await history('a')).toEqual(['00:00:01 done #1', '00:00:02 done #1', '00:00:03 done #1']);
   });
 
-  it('does not count towards schedulesMax once it has run, and the oldest histories are evicted', async () => {
+  it('does not count towards schedulesMax once it has run, and the history of the oldest finished runs is evicted', async () => {
     await start([handler()], { settings: { schedulesMax: 2 } });
 
     for (const id of 'abcd') {
@@ -250,7 +250,7 @@ describe('replacing a job schedule', () => {
     ['one-off', { at: at(2000) }],
     ['recurring', { cron: '2 0 * * * *', timeZone: 'UTC' }],
   ])(
-    "from within a failing run keeps that run's retries, even if the new %s schedule is due before them",
+    "from within its own run, which then fails, keeps that run's retries, even if the new %s schedule is due before them",
     async (_, timing) => {
       const step: JobMethod = async (fence, signal, run) => {
         if (run.data === 'second') return;
@@ -364,7 +364,7 @@ describe('pausing a job', () => {
     expect(await history()).toEqual(['00:00:10 done #2', '00:00:20 paused']);
   });
 
-  it('without hold logs the dropped runs in one line, and those runs can be scheduled again', async () => {
+  it('without the hold option drops pending runs and logs them in one line, and they can be scheduled again', async () => {
     await start([handler({ concurrency: 1 }, () => sleep(1000))]);
     const scheduleAll = () =>
       finished(Promise.all([...'abcd'].map((id) => jobs.schedule('report', { id, at: at(1) }))));

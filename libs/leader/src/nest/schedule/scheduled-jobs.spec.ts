@@ -43,7 +43,7 @@ function jobsOf(
 
 const minutes = (count: number): Promise<void> => jest.advanceTimersByTimeAsync(count * 60_000);
 
-describe('the scheduler for cron jobs that record no history', () => {
+describe('the scheduler for cron jobs whose runs are not recorded in the replicated log', () => {
   it.each([
     ['30 2,3 * * *', '00:00', ['00:30', '02:30']],
     ['30 2,3 * * *', '01:10', ['02:30']],

@@ -25,7 +25,7 @@ import { UnrecordedCronJob } from './unrecorded-cron-job.js';
  * How long a shutdown waits for a job without `graceMs`. It is below the 30 s that Kubernetes and ECS allow by default.
  */
 const shutdownWaitMs = 25_000;
-/** The extra time that a method gets to react to its signal after `graceMs` has passed. */
+/** The extra time that a job method gets to react to its aborted `AbortSignal` after `graceMs` has passed. */
 const windDownMs = 1000;
 const defaultConcurrency = 8;
 
@@ -70,11 +70,11 @@ export class ScheduledJobs {
   }
 
   /**
-   * Resolves when leadership may move, and after `timeoutMs` at the latest.
+   * Waits for the job runs that must end before leadership may move, for at most `timeoutMs`.
    *
-   * Recorded runs are normally not awaited, because the record keeps the next leader from repeating an attempt. A
-   * recorded run is awaited if it is reacting to its aborted signal and `@OnDeposed` methods are about to tear down the
-   * resources that it uses.
+   * Runs that are recorded in the log are normally not awaited, because the record keeps the next leader from repeating
+   * an attempt. Such a run is awaited if it is reacting to its aborted signal and `@OnDeposed` methods are about to
+   * tear down the resources that it uses.
    */
   async ended(timeoutMs: number, { tearsDown = false } = {}): Promise<void> {
     const { jobs } = this.host;
@@ -156,7 +156,7 @@ export class ScheduledJobs {
     const like = cronJobOf(method, fire);
     const cron = isRecorded(method) ? new RecordedCronJob(like, fire) : new UnrecordedCronJob(like, fire);
     this.registered.addCronJob(method, cron);
-    // As with `@Cron`, only the application starts or stops the job from now on.
+    // As with `@Cron`, the job is started once here. Later `start` and `stop` calls come only from the application.
     if (method.options.disabled !== true) cron.start();
     if (cron instanceof UnrecordedCronJob) return cron;
     this.host.jobs.declare(job.publicName, new RecordedMethod(job, policyOf(method), cron));

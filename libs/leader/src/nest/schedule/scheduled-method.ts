@@ -11,7 +11,7 @@ export interface ScheduledMethod {
   readonly registeredAs: string | undefined;
   readonly options: JobOptions & { readonly disabled?: boolean };
   readonly run: JobMethod;
-  /** Whether the method declares the signal as a parameter, and so may return early when it is aborted. */
+  /** Whether the method declares the `AbortSignal` parameter, and so may return early when that signal is aborted. */
   readonly takesSignal: boolean;
 }
 

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../../primitives/clock.js';
 
 const checkEveryMs = 100;
-/** The shortest stall that is reported. It equals the default minimum election timeout. */
+/** The shortest event loop stall that is reported. It equals the default minimum election timeout. */
 const stallMsMin = 500;
 
 /** Detects when the event loop is blocked while a job runs. */

@@ -36,7 +36,7 @@ async function leaveOverdueRun(): Promise<void> {
   await clock.advance(30_000);
 }
 
-describe('the option pauseJobs', () => {
+describe('the option pauseJobs, which pauses all jobs at startup,', () => {
   it('prevents all runs, and keeps an overdue one-off run pending until its handler is resumed', async () => {
     await leaveOverdueRun();
 
@@ -51,7 +51,7 @@ describe('the option pauseJobs', () => {
     expect(warnings).toContainEqual(expect.stringMatching(/pausing these jobs.*report, remind/));
   });
 
-  it('also pauses a stored handler that the code does not declare, and the pause persists without the option', async () => {
+  it('also pauses a stored job handler that the code does not declare, and the pause outlasts a restart without the option', async () => {
     await leaveOverdueRun();
 
     await start([everyTenSeconds()], paused);

@@ -16,8 +16,8 @@ const watchingPrototype = new Proxy(Object.create(AbortSignal.prototype) as obje
 const seesEveryUse = !('bun' in process.versions || 'deno' in process.versions);
 
 /**
- * An abort signal that records whether the job has used it. A method may declare the signal only because it needs the
- * third parameter. If it never uses the signal, an abort cannot have interrupted its work.
+ * An abort signal that records whether the job has used it. A job method `(fence, signal, run)` may declare `signal`
+ * only because it needs `run`. If it never uses the signal, an abort cannot have interrupted its work.
  */
 export class WatchedSignal {
   readonly signal: AbortSignal;

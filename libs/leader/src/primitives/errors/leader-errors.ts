@@ -156,7 +156,7 @@ export class ApplyError extends LeaderError {
  * The command was appended to the log, but its outcome is unknown, and it may still take effect. Retry it only with the
  * same idempotency key. HTTP 504.
  *
- * In an observer, it means that the command was sent to the leader and no response arrived.
+ * In an observer (a process that is not a member), the command was sent to the leader and no response arrived.
  */
 export class IndeterminateError extends LeaderError {
   override readonly name = 'IndeterminateError';
@@ -165,8 +165,8 @@ export class IndeterminateError extends LeaderError {
 
   constructor(
     /**
-     * The log index at which the command was appended. It is 0 if an observer sent the command to the leader and
-     * received no response.
+     * The log index at which the command was appended. It is 0 if an observer (a process that is not a member) sent the
+     * command to the leader and received no response.
      */
     readonly index: number,
     readonly term: number,

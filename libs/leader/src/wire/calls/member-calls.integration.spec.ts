@@ -51,14 +51,17 @@ describe('HttpMemberCalls', () => {
       { commitIndex: undefined, appliedIndex: undefined, storage: undefined },
     ],
     [{}, { commitIndex: undefined, appliedIndex: undefined, storage: undefined }],
-  ])('returns the state of the log, as far as the member reports it: %j', async (logged, expected) => {
-    const url = await startMember({ ...status, ...logged });
+  ])(
+    'returns only the valid log indexes and storage condition from a status response with %j',
+    async (logged, expected) => {
+      const url = await startMember({ ...status, ...logged });
 
-    expect(await newCalls().status({ id: 'a', url, priority: 1 }, 5000)).toMatchObject({
-      kind: 'status',
-      status: { term: 3, ...expected },
-    });
-  });
+      expect(await newCalls().status({ id: 'a', url, priority: 1 }, 5000)).toMatchObject({
+        kind: 'status',
+        status: { term: 3, ...expected },
+      });
+    },
+  );
 
   it('finds a member that has moved at its new address', async () => {
     const [before, after] = [await startMember(status), await startMember({ ...status, term: 4 })];

@@ -16,8 +16,8 @@ export type NominationReply =
   | { readonly kind: 'failed'; readonly why: string };
 
 /**
- * The client through which a directory calls the members. `HttpMemberCalls` is the real implementation, and tests
- * provide scripted ones.
+ * The client through which a `LeaderDirectory` calls the members. `HttpMemberCalls` is the real implementation, and
+ * tests provide scripted ones.
  */
 export interface MemberCalls {
   /** Requests the member's status. The promise never rejects, because a failure is returned in the reply. */
@@ -30,9 +30,7 @@ export interface MemberCalls {
     nomination: { readonly observedTerm: number; readonly nominee: string; readonly suspect?: string },
     timeoutMs: number,
   ): Promise<NominationReply>;
-  /**
-   * Resolves with undefined if the hint was delivered, and otherwise with the reason for the failure. Never rejects.
-   */
+  /** Notifies the member of a term's leader. Resolves with the reason if delivery failed, and never rejects. */
   hint(
     member: MemberOptions,
     hint: { readonly term: number; readonly leader: string },
@@ -48,8 +46,8 @@ export interface MemberCalls {
 const tracedRoutes = new Set(['/leader/proposals', '/leader/read-index', '/leader/job-requests']);
 const connectionsPerMember = 4;
 /**
- * The limit exceeds the number of members that a directory can know at a time, so a pool that is in use is never
- * evicted.
+ * The maximum number of connection pools. It exceeds the number of members that a `LeaderDirectory` can know at a time,
+ * so a pool that is in use is never evicted.
  */
 const poolsMax = 64;
 const responseBytesMaxDefault = 64 * 1024;

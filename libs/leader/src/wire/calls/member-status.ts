@@ -20,7 +20,7 @@ export interface Obstacle {
   readonly why: string;
 }
 
-/** The fields of a member's `GET /leader/status` response that a directory uses or displays. */
+/** The fields of a member's `GET /leader/status` response that a `LeaderDirectory` uses or displays. */
 export interface MemberStatus {
   readonly id: string;
   /** The boot id of the responding process. Undefined if the member's release does not report it. */
@@ -50,8 +50,8 @@ export interface MemberStatus {
    */
   readonly history: 'unknown' | 'none' | 'some';
   /**
-   * The boot ids of the processes with which the group first started, if this member was among them. Undefined if its
-   * release does not report them.
+   * The `bootId` of each process that took part in the group's very first start, if this member was among them.
+   * Undefined if the member's release does not report them.
    */
   readonly beganWith?: readonly string[] | undefined;
   /** The id of the member's group, or null while it has none. Undefined if its release does not have group ids. */

@@ -27,15 +27,15 @@ export interface SettledConfiguration {
 const membersMax = 31;
 const kinds: readonly unknown[] = ['voter', 'learner', 'returning'] satisfies GroupMember['kind'][];
 
-/** Returns null while the configuration in force is not known to be committed. */
+/** Returns the group's committed membership, or null while the latest one is not known to be committed. */
 export function settledConfigurationOf({
   commitIndex,
   pendingChange,
   members,
 }: Pick<RaftStatus, 'commitIndex' | 'pendingChange' | 'members'>): SettledConfiguration | null {
   if (pendingChange !== undefined) return null;
-  // Report the address in the log, not the one that this replica uses. It is the same on all replicas, so clients never
-  // get conflicting addresses.
+  // Report each member's address as the log stores it, even if this replica connects to another address. The stored
+  // address is the same on all replicas, so clients never get conflicting addresses.
   return {
     asOfIndex: commitIndex,
     members: members.map(({ id, kind, priority, context }) => ({ id, url: context, priority, kind })),

@@ -49,7 +49,7 @@ export class GroupIdentity {
     if (groupId !== undefined) this.settle(groupId);
   }
 
-  /** Makes the id final. A member that missed the founding entry also uses this method to adopt its leader's id. */
+  /** Makes the group id final. A member that missed the log entry with the id also calls this with its leader's id. */
   settle(groupId: string): void {
     if (this.isSettled) return;
     this.stored = groupId;

@@ -10,7 +10,7 @@ export const groupHeader = 'x-leader-group';
 export interface Introduction {
   /** Undefined if the sender's group has no id yet. */
   readonly groupId: string | undefined;
-  /** Whether the id is known to be committed. */
+  /** Whether `groupId` is known to be committed. */
   readonly isSettled: boolean;
   /** The sender's URL according to its own options. Undefined for a caller that is not a member. */
   readonly url: string | undefined;
@@ -19,7 +19,7 @@ export interface Introduction {
 const headerLengthMax = 2200;
 const noGroup = '-';
 
-/** The format is `ID URL`, or `ID? URL` while the id is not settled, or `- URL` if there is no id. */
+/** Formats `ID URL`, or `ID? URL` until the group id is known to be committed, or `- URL` without a group id. */
 export function encodeIntroduction({ groupId = noGroup, isSettled, url }: Introduction): string {
   return `${groupId}${isSettled || groupId === noGroup ? '' : '?'}${url === undefined ? '' : ` ${url}`}`;
 }

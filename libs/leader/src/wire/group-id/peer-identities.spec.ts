@@ -31,7 +31,7 @@ describe('a member that knows its group id', () => {
     ['rejects a caller of another group even if it reports the expected address', `b ${peerUrl}`, false],
     ['rejects a caller without a group id at an unexpected address', `- ${otherUrl}`, false],
   ];
-  it.each(callers)("%s (by the caller's group id header)", (_, header, isAccepted) => {
+  it.each(callers)('checks the group id header of a request, and %s', (_, header, isAccepted) => {
     const { peerIdentities } = member('a');
 
     expect(peerIdentities.called('n2', header, peerUrl) === undefined).toBe(isAccepted);
@@ -88,7 +88,7 @@ describe('a member that has no group id yet', () => {
     expect([peerIdentities.knowsIds('n2'), peerIdentities.knowsIds('n3')]).toEqual([true, false]);
   });
 
-  it('ignores the response when a member of another group rejects its call', () => {
+  it("detects a rejection that comes from another group, and does not record that group's id for the peer", () => {
     const { peerIdentities } = member(undefined);
 
     expect(peerIdentities.responded('n2', `b ${otherUrl}`, otherUrl, true)).toMatchObject({ theirs: 'b' });

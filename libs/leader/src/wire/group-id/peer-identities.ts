@@ -24,8 +24,8 @@ interface PeerIdentity {
 const peersMax = 64;
 const reportAgainMs = 60_000;
 /**
- * How long a mismatch with an unsettled id must last before it is reported. A member that is about to learn its group's
- * id briefly looks like a member of another group.
+ * How long a group id mismatch must last before it is reported, if an id is not yet known to be committed. A member
+ * that is about to learn its group's id briefly looks like a member of another group.
  */
 const certainAfterMs = 10_000;
 
@@ -60,7 +60,7 @@ export class PeerIdentities {
     return this.identities.get(peer)?.introduction !== undefined;
   }
 
-  /** The settled group id that `peer` has reported, if any. */
+  /** The group id that `peer` has reported as committed, if any. */
   groupOf(peer: string): string | undefined {
     const introduction = this.identities.get(peer)?.introduction;
     return introduction?.isSettled === true ? introduction.groupId : undefined;
@@ -69,8 +69,8 @@ export class PeerIdentities {
   /**
    * Checks a request from `peer`. Returns the other group that it comes from, or undefined if it should be accepted.
    *
-   * A caller without a settled id has either missed the founding entry, or belongs to another group that has no id yet.
-   * In the second case, its address differs from `knownUrl`. Mistaking a member of this group for a stranger here is
+   * A caller without a committed group id has either missed the entry that assigns it, or belongs to another group with
+   * no id yet. In the second case, its address differs from `knownUrl`. Wrongly rejecting a member of this group is
    * harmless, because a member that has missed a committed entry can neither lead nor win an election.
    */
   called(peer: string, header: unknown, knownUrl: string | undefined): OtherGroup | undefined {

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { afterPromises } from './after-promises.js';
 
-it('afterPromises runs its callback after a whole promise chain, and before the next callback of the same turn', async () => {
+it('afterPromises runs its callback after a whole promise chain, and before the next callback of the same event loop turn', async () => {
   const steps: string[] = [];
 
   setImmediate(async () => {

@@ -8,7 +8,7 @@ export const streamProtocol = 'quorumkit-stream/1';
 
 /**
  * The headers of the handshake carry the caller's id, the random nonce that each side generates for this stream, and
- * the host's proof.
+ * the server's proof that it knows the shared secret.
  */
 export const callerHeader = 'x-stream-caller';
 export const nonceHeader = 'x-stream-nonce';

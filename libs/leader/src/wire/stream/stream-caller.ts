@@ -205,7 +205,7 @@ export class StreamCaller {
       frameBytesMax: responseBytesMax,
       schedule: sendsAtOnce ? afterPromises : (write) => setImmediate(write),
       frame: ({ kind, id, head, body }) => {
-        // The connection was opened with tracing suppressed, which the callers' code must not inherit.
+        // The connection was opened with tracing suppressed. Response callbacks must not inherit that suppression.
         if (kind === 'answer') outsideTrace(() => this.responded(id, head, body as Buffer));
         else if (kind === 'leaving') this.left();
       },

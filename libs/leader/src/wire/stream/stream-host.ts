@@ -138,7 +138,7 @@ export class StreamHost {
   }
 }
 
-/** Passes an upgrade that arrived at another listener to the streams of `server`. Returns false if it is not for them. */
+/** Hands `server` an upgrade request that another server received. Returns false if no `StreamHost` takes it. */
 export function offerStream(server: Server, request: IncomingMessage, socket: Duplex, early: Buffer): boolean {
   return hosts.has(server) && isForStream(request) && server.emit('upgrade', request, socket, early);
 }

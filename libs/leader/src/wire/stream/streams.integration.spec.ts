@@ -266,7 +266,7 @@ describe('an HTTP server that accepts stream connections from members', () => {
     expect(result).toBe('100000');
   });
 
-  it('is connected to directly, even when the global HTTP agent uses a proxy', async () => {
+  it('is reached directly by a stream client, even when the global HTTP agent uses a proxy', async () => {
     const [{ server, baseUrl }, proxy] = [await listen(), await listen()];
     serveAt(server, echo);
     class ProxyingAgent extends http.Agent {

@@ -85,7 +85,7 @@ describe('HttpPeerTransport', () => {
     await dispose();
   });
 
-  it('accepts messages from a limited number of unknown senders, because its log may be behind', async () => {
+  it('accepts messages from a limited number of unknown senders, which may be members that its log does not list yet', async () => {
     const { transports, dispose } = await threeMembers();
     const a = transports.get('a') as HttpPeerTransport;
     const received: string[] = [];

@@ -35,7 +35,7 @@ export interface HttpPeerTransportOptions {
   readonly peerIdentities?: PeerIdentities;
   /** Tracks and reports responses that a working member would not send, for example because its URL is wrong. */
   readonly refusals?: MemberRejections;
-  /** The timeout of a control message in ms. The default is 1000. */
+  /** The timeout in ms of a control message, such as a heartbeat or a vote request. The default is 1000. */
   readonly controlTimeoutMs?: number;
 }
 

@@ -9,7 +9,7 @@ const position = number as fc.Arbitrary<LogIndex>;
 const term = number as fc.Arbitrary<Term>;
 const head = { requestId: number, term };
 const data = fc.uint8Array({ maxLength: 40 });
-// A store id of 0 is equivalent to an absent one. Both mean the member's first store.
+// A store id identifies a member's log store. 0 is not generated, because it is equivalent to an absent id.
 const storeId = fc.option(fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }), { nil: undefined });
 const member = fc.record({
   id: fc.string({ minLength: 1 }) as unknown as fc.Arbitrary<ReplicaId>,
@@ -102,8 +102,8 @@ describe('message codec', () => {
     );
   });
 
-  // The first release understands only version 1, so a group that has never changed its members can be upgraded one
-  // replica at a time.
+  // The package's first release decodes only version 1 of the wire format. Preferring that version lets a group that
+  // has never changed its members be upgraded one replica at a time.
   it('encodes a message as version 2 only if it has a store id or a configuration, and otherwise as version 1', () => {
     fc.assert(
       fc.property(envelope, (sent) => {

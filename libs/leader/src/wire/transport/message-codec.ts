@@ -52,8 +52,8 @@ const entryHeaderBytes = 8 + 1 + 4;
 const encodedIds = new Map<string, Buffer>();
 const encodedIdsMax = 1024;
 
-// Ids come from a short configured list, so they are cached. Encoding them for each message would be most of a
-// heartbeat's cost.
+// Member ids come from a short configured list, so their encoded bytes are cached. Encoding them for each message would
+// be most of a heartbeat's cost.
 function encodedId(id: string): Buffer {
   let encoded = encodedIds.get(id);
   if (encoded === undefined) {

@@ -65,7 +65,7 @@ export class PeerChannel {
     });
   }
 
-  /** Like `PeerLane.giveUpWhenStuck`, but it also checks the stream. */
+  /** Abandons the HTTP connection or the stream if its oldest request has timed out. */
   giveUpWhenStuck(): void {
     this.lane.giveUpWhenStuck();
     const [oldest] = this.sentAt;

@@ -11,7 +11,7 @@ interface Arrived {
   readonly response: ServerResponse;
 }
 
-describe('PeerLane', () => {
+describe('PeerLane, a pipelined HTTP connection to one peer,', () => {
   let server: Server;
   let arrived: Arrived[];
   let onArrival: () => void;
@@ -66,8 +66,8 @@ describe('PeerLane', () => {
     );
   const sent = (): (string | undefined)[] => arrived.map(({ body, signature }) => `${body} ${signature}`);
   /**
-   * HTTP/1.1 servers respond in order, so this waits until all pipelined requests have arrived before the first gets
-   * its response.
+   * Calls `act` once `count` pipelined requests have reached the server, so that all are in flight before the first
+   * gets its response. HTTP/1.1 servers respond in order.
    */
   const onceArrived = (count: number, act: () => void): void => {
     onArrival = () => {

@@ -5,7 +5,7 @@ import { sendInBackground } from '../../primitives/tracing.js';
 export interface LaneOptions {
   readonly baseUrl: string;
   readonly path: string;
-  /** The maximum number of requests in flight. The lane is full at this limit. */
+  /** The maximum number of pipelined requests in flight on the connection. */
   readonly inFlightMax: number;
   /** The connection is abandoned if its oldest request has had no response for this long. */
   readonly requestTimeoutMs: number;
@@ -57,7 +57,7 @@ export class PeerLane {
     return this.sentAt.length;
   }
 
-  /** Sends a request. Call this only while the lane is not full. `reply` receives exactly one result. */
+  /** Sends a request. Call it only with fewer than `inFlightMax` in flight. `reply` receives exactly one result. */
   post(body: Buffer, headers: Record<string, string>, reply: LaneReply): void {
     this.posts += 1;
     if (this.latestSinceRejection > 0) this.latestSinceRejection = this.posts;
@@ -85,7 +85,7 @@ export class PeerLane {
     const { client } = this;
     const { body, headers, reply } = request;
     this.sentAt.push(this.options.now());
-    // An abandoned client fails its remaining requests, which must not affect the in-flight count of its replacement.
+    // A timed-out undici client fails its remaining requests, which must not alter its replacement's in-flight count.
     const landed = (): void => {
       if (client === this.client) this.sentAt.shift();
     };

@@ -21,7 +21,7 @@ describe('PeerProcesses, which detects two processes that use the same member id
     expect(new PeerProcesses(() => 0).received('b', 'P')).toBeUndefined();
   });
 
-  it('reports both boot ids, and repeats the report once a minute', () => {
+  it('reports the boot id (unique per process start) of each process, and repeats the report once a minute', () => {
     let now = 0;
     const processes = new PeerProcesses(() => now);
     countConflicts('PQPQP', processes);
@@ -40,7 +40,7 @@ describe('PeerProcesses, which detects two processes that use the same member id
     expect(reported.every((each) => each === undefined)).toBe(true);
   });
 
-  it('ignores messages without a boot id, and tolerates any number of invented ids', () => {
+  it('reports nothing for a missing or invalid boot id header, or for many member ids and boot ids that never repeat', () => {
     const processes = new PeerProcesses(() => 0);
 
     for (let count = 0; count < 1000; count++) {

@@ -28,8 +28,8 @@ import { PersistedBeforeSent } from './persisted-before-sent.js';
 import { TermsAreAdopted } from './terms-are-adopted.js';
 
 /**
- * These tests verify that each checker rejects violations of its property. They pass it hand-written steps, valid ones
- * first.
+ * These tests verify that each checker rejects violations of its property. They pass it scripted Raft steps: first
+ * valid ones, and then one that violates the property.
  */
 const noEffects: Effects = {
   persist: undefined,

@@ -7,7 +7,7 @@ import { SimulatedCluster } from '../simulated-cluster.js';
  * tolerate.
  */
 describe("the simulator's invariant checkers, given forged messages,", () => {
-  it('detect a leader that was elected by rejections forged into votes (One Vote a Term)', () => {
+  it('detect a leader that was elected because vote rejections were altered into granted votes (One Vote a Term)', () => {
     const cluster = new SimulatedCluster({ seed: 1, priorities: [1, 1, 1, 1, 1] });
     cluster.startAll();
     cluster.network.rewrite = ({ from, to, message }) => ({

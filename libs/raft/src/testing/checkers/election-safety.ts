@@ -5,8 +5,8 @@ import type { TraceEvent } from '../../trace.js';
 import { PropertyViolation, type Checker } from './checker.js';
 
 /**
- * Checks that at most one leader is elected in a given term (Raft figure 3). A member on a different store counts as a
- * different server.
+ * Checks that at most one leader is elected in a given term (Raft figure 3). A member that has lost its data and has a
+ * new `storeId` counts as a different server.
  */
 export class ElectionSafety implements Checker {
   private readonly leaders = new Map<number, string>();

@@ -5,10 +5,10 @@ export type Verdict =
   | { readonly kind: 'linearizable' }
   /** The history is not linearizable. No valid order explains `operation`, which belongs to `key`. */
   | { readonly kind: 'violation'; readonly key: string; readonly operation: Operation }
-  /** The search exceeded the limit on configurations. This result does not mean that the history is linearizable. */
+  /** The search examined more than `configurationsMax` states. This does not mean that the history is linearizable. */
   | { readonly kind: 'undecided'; readonly key: string; readonly configurations: number };
 
-/** The default number of configurations that are examined for one key before the check gives up. */
+/** The default number of search states (`Configuration`) that are examined for one key before the check gives up. */
 const configurationsMax = 200_000;
 
 /**
@@ -94,8 +94,8 @@ class KeyCheck<S, I, O> {
   }
 
   /**
-   * Returns all configurations that are reachable from the current ones and in which the operation at `offset` has
-   * taken effect.
+   * Returns all search states (`Configuration`) that are reachable from the current ones and in which the operation at
+   * `offset` has taken effect.
    */
   private demand(offset: number): Configuration<S>[] {
     const found = new Map<string, Configuration<S>>();

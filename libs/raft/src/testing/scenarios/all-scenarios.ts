@@ -10,8 +10,8 @@ import { snapshots } from './snapshots.js';
 import { takeOvers } from './take-overs.js';
 
 /**
- * Scripted scenarios for situations that random schedules reach rarely or never. Each scenario has a `name` and a `run`
- * function, which returns normally on a correct core and throws otherwise.
+ * Scripted scenarios for situations that randomized simulations reach rarely or never. Each scenario has a `name` and a
+ * `run` function, which returns normally on a correct Raft core and throws otherwise.
  */
 export const scenarios: readonly Scenario[] = [
   ...elections,

@@ -1,8 +1,8 @@
 import { PropertyViolation } from '../checkers/checker.js';
 
 /**
- * A scripted situation that random schedules rarely produce. `run` returns normally on a correct core, and otherwise
- * throws an error that describes the violation.
+ * A scripted situation that randomized simulations rarely produce. `run` returns normally on a correct Raft core, and
+ * otherwise throws an error that describes the violation.
  */
 export interface Scenario {
   readonly name: string;
