@@ -14,7 +14,6 @@ export function productKeyInPath(rawName: string | undefined): CacheKey | undefi
   return name === undefined ? undefined : productKey(name);
 }
 
-/** Returns the product name in a cache key. This is the inverse of `productKey`. */
 export function productNameIn(key: CacheKey): string {
   return key.slice(productCollection.length + 1);
 }

@@ -95,7 +95,7 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
     this.timer = setTimeout(() => void this.watchMembers(), retryIntervalMs).unref();
   }
 
-  /** Queries the versions of the other members. Never rejects. */
+  /** Queries which log versions the other members support. Never rejects. */
   private async queryMembers(): Promise<void> {
     const responses = await this.group.commandsOfOthers();
     this.reported = new Map(responses.map(({ id, commands }) => [id, commands ?? this.reported.get(id)]));

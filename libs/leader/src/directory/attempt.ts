@@ -66,8 +66,8 @@ export async function runAttempt<T>(
         succession ??= leader$
           .pipe(
             filter((known) => known !== undefined && !isSame(known, leader)),
-            // If another leader is already known, the attempt ends before `succession` is assigned, so `end` cannot
-            // unsubscribe. `take(1)` ends the subscription in that case.
+            // If another leader is already known, `leader$` emits before this subscription is assigned to `succession`,
+            // so `end` cannot unsubscribe. `take(1)` ends the subscription in that case.
             take(1),
           )
           .subscribe(timeOut);

@@ -4,11 +4,11 @@ export interface ElectionView {
   readonly voters: readonly { readonly id: string; readonly priority: number }[];
   /** The replies by member id. A member that has not replied yet has no entry. Replies from non-voters are ignored. */
   readonly replies: ReadonlyMap<string, MemberReply>;
-  /** The lowest term in which a leader may be adopted. */
+  /** The lowest term whose leader the directory may accept. */
   readonly newestTerm: number;
   /**
    * Two heartbeat intervals of the group, in ms. A replica that has had contact with its leader within this time
-   * considers the leader alive, so it would reject a nomination.
+   * considers the leader alive, so it would reject a request to start an election.
    */
   readonly believedMs: number;
 }

@@ -80,7 +80,7 @@ describe('LeaderDirectory over HTTP, when the members of its group change,', () 
     });
     afterTest(() => directory.close());
     directory.start();
-    // Like any client, send the change to the leader that the directory reports.
+    // Like any client, send the membership change to the leader that the directory reports.
     const change = async (body: object): Promise<void> => {
       await until(JSON.stringify(body), async () => {
         const { url } = await directory.ensureLeader({ deadline: performance.now() + 30_000 });

@@ -176,7 +176,7 @@ describe('LeaderDirectory, when the members of its group change,', () => {
     const first = await group.leader();
     await group.clock.until(() => directory.current() !== undefined, 'the directory to know it');
     const newcomer = group.cluster.newcomer();
-    // This write gives the leader a newer index than the one that the directory last learned.
+    // This write makes the leader's commit index newer than that of the directory's member list.
     await group.done(first.log.propose('a'));
     group.cluster.network.isolate(first.id, group.cluster.ids);
 

@@ -226,7 +226,7 @@ describe('LeaderDirectory.survey', () => {
     expect(calls.statuses - before).toBe(2 * cluster.ids.length);
   });
 
-  it('does not share its status requests with a leader search that a later failure report starts', async () => {
+  it('does not share its status requests with a leader search that starts later, after a failure was reported', async () => {
     const { clock, cluster, calls, directory, leader } = await withLeader();
     for (const id of cluster.ids) calls.hanging.add(id);
     const before = calls.statuses;

@@ -64,7 +64,7 @@ export class LeaderDirectory {
   private readonly search: Search;
   private readonly waiters: LeaderWaiters;
   private readonly known = new BehaviorSubject<Leader | undefined>(undefined);
-  /** Set while `known` may be wrong. Responses to requests that were sent before it was set do not clear it. */
+  /** Set while the known leader is suspected to have failed. Responses to earlier requests do not clear it. */
   private suspicion: { readonly leader: Leader } | undefined;
   private newestTerm = 0;
   private adoptions = 0;
@@ -323,9 +323,8 @@ export class LeaderDirectory {
   }
 
   /**
-   * Returns the test of whether to accept a leader that is found in the round of status requests that starts now. If a
-   * leader becomes suspected during the round, the responses may predate its failure, so they cannot confirm that
-   * leader.
+   * Returns a predicate that accepts or rejects a leader found by the status requests that are sent now. If a leader
+   * becomes suspected while they are in flight, the responses may predate its failure, so they cannot confirm it.
    */
   private acceptance(): (leader: Leader) => boolean {
     const suspicion = this.suspicion;

@@ -24,11 +24,11 @@ const believedMs = 200;
  */
 const settleMs = 60;
 /**
- * The delay before the first nomination. Replicas that detect a dead leader themselves elect a new one within this
- * time, and a nomination would only disrupt that election.
+ * The delay before a member is first asked to start an election. Replicas that detect a dead leader themselves elect a
+ * new one within this time, and the request would only disrupt that election.
  */
 const waitMs = 60;
-/** The time for which a nominee is skipped after it has rejected the nomination or has failed to become the leader. */
+/** How long a member is skipped as a candidate after it has declined to start an election, or has not won it. */
 const passOverMs = 1000;
 /**
  * The poll interval starts to grow after this many rounds of status requests in which no member has come back online.
@@ -77,8 +77,8 @@ export class LeaderSearch implements Search {
     this.cancelled = false;
     this.leaderlessSince = undefined;
     const startedAt = this.clock.now();
-    // Members that have just started respond slowly. If their replies agree on a leader after the round has ended, that
-    // decision is still used.
+    // Members that have just started respond slowly. If their replies agree on a leader after their round of status
+    // requests has timed out, that leader is still used.
     const lateRounds: Round[] = [];
     const nextRound = async (): Promise<Round> => {
       const isAcceptable = beginRound();
@@ -166,15 +166,15 @@ export class LeaderSearch implements Search {
     for (const [id, until] of this.passedOver) if (until <= now) this.passedOver.delete(id);
     for (const nominee of decision.candidates) {
       if (this.passedOver.has(nominee)) continue;
-      // If this nominee is not the leader by the time the next nomination is due, the next candidate is tried.
+      // If this candidate has not won by the time another election may be requested, the next candidate is tried.
       this.passedOver.set(nominee, now + passOverMs);
       if (await this.nominate(nominee, decision, suspect)) return;
     }
     this.passedOver.clear();
   }
 
-  // The other voters are asked to forget the old leader before the nominee is called, because they would reject a
-  // PreVote that arrived earlier.
+  // Asks the nominee to start an election. The other voters are first asked to forget the old leader, because they
+  // would reject its PreVote until then.
   private async nominate(
     nominee: string,
     { observedTerm, reachable }: Nomination,

@@ -73,7 +73,7 @@ export class StatusProbes {
     else this.groupIds.set(id, groupId);
     const before = this.ownGroup;
     this.ownGroup = groupNamedByMost(allMembersOf(this.latest), this.groupIds) ?? before;
-    // The membership that was learned so far may have come from the other group, so it is discarded.
+    // If the tracked group id has changed, discard the learned members, which may belong to the wrong group.
     if (before !== undefined && this.ownGroup !== before) this.latest = membersAtFirst(this.settings.members);
     if (groupId === undefined || groupId === this.ownGroup) {
       this.foreignMembers.delete(id);

@@ -21,15 +21,15 @@ import { type PlacedOrder, PlacedOrders } from './placed-orders.js';
 import { StateHash } from './state-hash.js';
 
 /**
- * The store guarantees that a key is retained for 24 hours after its order finished. While a wall clock is ahead, log
- * time can gain one hour per day on real time, so 25 hours of log time are at least 24 real hours. This value must be
- * the same on every replica, and must never change.
+ * The store guarantees to retain an idempotency key for 24 hours after its order finished. Log time (the clock derived
+ * from log entries) can gain one hour per day while a wall clock is ahead, so 25 of its hours are at least 24 real
+ * hours. This value must be the same on every replica, and must never change.
  */
 const keyRetentionMs = 25 * 60 * 60 * 1000;
 
 /**
- * The maximum number of idempotency keys that one log entry expires, before the allowance for its sales. The limit is
- * high enough that expiry always catches up with new keys.
+ * The maximum number of idempotency keys that one log entry expires, plus `keysExpiredPerSaleMax` for each sale. The
+ * limit is high enough that expiry always catches up with new keys.
  */
 const keysExpiredPerEntryMax = 16;
 /** The number of additional keys that an entry may expire for each sale that it contains. */
@@ -126,8 +126,8 @@ export class OrderLedger {
   }
 
   /**
-   * The settled watermark. No intent at or below this id is open, and none ever will be, because ids only increase. The
-   * catalog may delete its records of those intents.
+   * No intent (an order logged before its sale) at or below this id lacks an outcome, and none ever will, because ids
+   * only increase. The catalog may delete its records of those intents.
    */
   get settledThrough(): number {
     const oldest = this.intents.oldest();
@@ -135,14 +135,14 @@ export class OrderLedger {
   }
 
   /**
-   * The ledger contains every sale up to this number. It is undefined until the first leader has opened a sales
-   * session. From then on, every member supports `sales` entries.
+   * The ledger contains every sale up to this number. It is undefined until a leader has opened the first session for
+   * selling with the catalog. From then on, every member supports `sales` entries.
    */
   get salesThrough(): number | undefined {
     return this.lastSale;
   }
 
-  /** Returns the open intents, oldest first. */
+  /** Returns the orders that were logged before their sale and have no outcome yet, oldest first. */
   openIntents(): readonly OpenIntent[] {
     return [...this.intents.values()];
   }
@@ -186,14 +186,14 @@ export class OrderLedger {
   }
 
   /**
-   * A digest of the intent, name and quantity of every placed order. When no order is in flight, it equals the
-   * catalog's digest.
+   * A digest of the intent id, product name and quantity of every placed order. When no order is in flight, it equals
+   * the catalog's digest of its sales.
    */
   get soldDigest(): string {
     return this.soldDigestValue;
   }
 
-  /** A hash of the applied state, except costs, which earlier releases ignore. Equal states have equal hashes. */
+  /** A hash of the applied state, except order costs, which earlier releases ignore. Equal states hash equally. */
   get hash(): string {
     return this.stateHash.hex;
   }
@@ -314,6 +314,7 @@ export class OrderLedger {
 
 function keysExpiredBy(command: OrderCommand): number {
   if (command.kind !== 'sales') return keysExpiredPerEntryMax;
-  // The empty entry that marks the opening of a session expires no keys, so the hash of an idle store does not change.
+  // The empty entry that records the first sale number expires no idempotency keys, so the state hash of an idle store
+  // does not change.
   return command.sales.length === 0 ? 0 : keysExpiredPerEntryMax + keysExpiredPerSaleMax * command.sales.length;
 }

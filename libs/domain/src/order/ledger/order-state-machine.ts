@@ -7,7 +7,7 @@ import { OrderLedger } from './order-ledger.js';
 /** A change to the applied state. Changes are emitted in log order. */
 export type LedgerChange =
   | { readonly kind: 'settled'; readonly intent: number; readonly key: string; readonly settlement: Settlement }
-  /** A snapshot replaced the state, so any order may have been opened or settled. */
+  /** A snapshot replaced the state, so any order may have been added or received its outcome. */
   | { readonly kind: 'restored' };
 
 /** The order ledger as the state machine of the group `orders`, with an observable of its changes. */

@@ -6,7 +6,6 @@ import type { SnapshotParts } from '@quorumkit/leader';
  */
 export type StoredBlock = { readonly part: string } | { readonly base64: string };
 
-/** A block in memory. */
 export interface BlockBytes {
   readonly bytes: Buffer;
   /** True if the block will never change again. In that case, `bytes` is the same object every time. */

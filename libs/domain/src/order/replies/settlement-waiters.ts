@@ -70,7 +70,7 @@ export class SettlementWaiters {
     for (const key of keys) for (const waiter of [...(this.byKey.get(key) ?? [])]) waiter.finish(undefined);
   }
 
-  /** Moves every later deadline forward to `deadline`, which is a `performance.now()` timestamp in ms. */
+  /** Shortens every wait so that it ends by `deadline`, which is a `performance.now()` timestamp in ms. */
   shortenDeadlines(deadline: number): void {
     for (const waiters of this.byKey.values()) {
       for (const waiter of waiters) {

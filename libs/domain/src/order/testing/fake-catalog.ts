@@ -17,7 +17,7 @@ import { SalesSessions } from '../../catalog/stock/sales-sessions.js';
  */
 export type CatalogPoint = 'debit.arrived' | 'debit.recorded';
 
-/** The fault to inject at a point. `'go on'` injects no fault. */
+/** The fault to inject at a `CatalogPoint` of a call. `'go on'` injects no fault. */
 export type CatalogFate = 'go on' | 'refuse' | 'break' | 'silence' | 'unavailable';
 
 type Batch = DebitBatch | SalesBatch | { readonly term: number };
@@ -25,8 +25,8 @@ type Batch = DebitBatch | SalesBatch | { readonly term: number };
 const noSuchRoute: MemoryAnswer = { kind: 'answer', status: 404, json: { type: 'urn:toystore:problem:not-found' } };
 
 /**
- * A fake catalog that implements the guarantees of the protocol: one execution per intent, fencing by term, and the
- * settled watermark. Tests can inject a fault at each point of a call.
+ * A fake catalog that implements the guarantees of the protocol: one sale per order intent, fencing by term, and the
+ * `settledThrough` watermark. Tests can inject a fault at each `CatalogPoint` of a call.
  */
 export class FakeCatalog {
   readonly transport = new MemoryTransport(async (call) => {
@@ -52,13 +52,13 @@ export class FakeCatalog {
   /** The highest log version that this catalog supports. Lower it to simulate an earlier release. */
   knownVersion = logVersionMax;
   logVersion = logVersionMin;
-  /** Called at each point of each debit, session or sales call. It returns the fault to inject. */
+  /** Called before and after each debit, session or sales call takes effect. It returns the fault to inject. */
   at: (point: CatalogPoint, batch: Batch) => CatalogFate | Promise<CatalogFate> = () => 'go on';
 
   readonly stock = new Map<string, number>();
   /** Unit prices in cents. A product without one is sold without a cost, as a catalog of an earlier release sells it. */
   readonly prices = new Map<string, number>();
-  /** The number of times that each intent was sold. A count above 1 is the bug that these tests look for. */
+  /** How often each order was sold, by intent id. A count above 1 is the bug that these tests look for. */
   readonly executions = new Map<number, number>();
   soldDigest = emptySoldDigest;
   private readonly recorded = new Map<number, DebitResult>();

@@ -51,9 +51,9 @@ export class ScriptedGroup {
   term = 0;
   /** The highest log version that any entry has required. */
   commandsNeeded = 0;
-  /** The log time, in ms. */
+  /** The timestamp that new log entries get, in ms. */
   time = 1_000;
-  /** Called at each point of each proposal, with the replica that proposed. */
+  /** A fault injection hook, called before and after each proposal is committed, with the proposing replica. */
   at: (point: LogPoint, replica: ScriptedReplica) => void | Promise<void> = () => undefined;
 
   constructor(

@@ -1,5 +1,5 @@
 export interface EtcdEndpoint {
-  /** For example, `http://host:2379`. */
+  /** The scheme, host and port of an etcd member, such as `http://host:2379`. */
   readonly origin: string;
   /** The path prefix that a proxy requires in front of etcd's paths, such as `/etcd`. It is usually empty. */
   readonly path: string;

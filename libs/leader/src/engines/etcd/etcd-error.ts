@@ -9,7 +9,6 @@ export const grpcCodes = {
   unauthenticated: 16,
 } as const;
 
-/** The context that determines which advice an error message gives. */
 export interface EtcdErrorContext {
   readonly endpoint: EtcdEndpoint;
   readonly username: string | undefined;

@@ -38,7 +38,7 @@ export class EtcdGateway {
     const { address, callMs, tls, credentials } = options;
     const connector = (): buildConnector.connector =>
       buildConnector({ timeout: callMs, secureContext: secureContextOf(tls) });
-    // Read the files now, so that a missing file makes startup fail.
+    // Read the TLS files now, so that a missing file makes startup fail.
     connector();
     if (credentials !== undefined) passwordOf(credentials);
     this.agent = new Agent({

@@ -5,7 +5,7 @@ import type { PostgresTables } from './postgres-tables.js';
 const triesMax = 5;
 
 interface Passed {
-  /** The last slot that was visible to the query, or null if there is none. */
+  /** The number of the last log slot (batch of entries) that was visible to the query, or null if there is none. */
   readonly newest: string | null;
 }
 
@@ -20,7 +20,7 @@ export class Barriers {
     private readonly group: string,
   ) {}
 
-  /** Commits a barrier, and returns the last slot that is now known to be durable. */
+  /** Makes a commit without data, which waits for the standby, and returns the last log slot that is now durable. */
   async pass(connection: PostgresConnection, client: Client): Promise<number> {
     // An upsert always writes, even if the row is missing, as it may be on a promoted standby.
     const text = `INSERT INTO ${this.tables.barriers} AS barrier VALUES ($1, 1) ON CONFLICT (name) DO UPDATE SET count = barrier.count + 1
@@ -28,7 +28,7 @@ export class Barriers {
     for (let tries = 0; tries < triesMax; tries++) {
       connection.warning = undefined;
       const { rows } = await client.query<Passed>({ name: 'barrier', text, values: [this.group] });
-      // A warning means that the server's wait for the standby was cancelled, so the loop commits another barrier.
+      // A warning means that the server's wait for the standby was cancelled, so the loop commits again.
       if (connection.warning === undefined) return Number(rows[0]?.newest ?? 0);
     }
     throw new Error(`The server acknowledges commits with a warning: ${connection.warning}`);

@@ -16,8 +16,8 @@ export interface PostgresConnectionOptions {
   readonly port?: number | string | undefined;
   readonly user?: string | undefined;
   /**
-   * A function is called for every new connection, and must return within `callMs`. If it fails, the instance logs the
-   * error and retries.
+   * The password, or a function that returns it. The function is called for every new connection, and must return
+   * within `callMs`. If it fails, the instance logs the error and retries.
    */
   readonly password?: string | (() => string | Promise<string>) | undefined;
   readonly database?: string | undefined;

@@ -51,7 +51,7 @@ export async function openLog(client: Client, options: OpeningOptions, schemaInU
   // After a failure the caller closes the connection, which rolls this transaction back.
   await client.query('BEGIN');
   await client.query(`SELECT pg_advisory_xact_lock(${creationLock})`);
-  // Another instance may have created the group before it released the lock.
+  // Look again, because another instance may have created the group while this one waited for the lock.
   const { isNew, place, surveys } = await locate(client, options, schemaInUse);
   // Skip the check for data loss on failover if this is an auxiliary log of an open group (`schemaInUse`), because that
   // group must keep working.

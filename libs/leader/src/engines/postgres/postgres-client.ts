@@ -117,7 +117,7 @@ async function currentPassword(password: PostgresAddress['password'], context: [
  */
 function mayTryOtherTlsMode(error: unknown): boolean {
   if (isDatabaseError(error)) return error.code === '28000';
-  // The next attempt would send the password unencrypted, although the server offers TLS.
+  // Do not retry without TLS, which would send the password unencrypted although the server offers TLS.
   if (error instanceof PasswordFunctionError) return false;
   return error instanceof Error && !('syscall' in error) && !(error instanceof AggregateError);
 }

@@ -17,7 +17,7 @@ export class PrimaryServer {
 }
 
 export interface ConnectionSettings extends SessionOptions {
-  /** Shared by the connections of one log. */
+  /** Tracks the current primary. All connections of one log share this object. */
   readonly primary?: PrimaryServer;
   /** Whether the connection stays open while it is idle. By default, it does. */
   readonly staysOpen?: () => boolean;

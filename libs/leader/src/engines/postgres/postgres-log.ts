@@ -32,7 +32,7 @@ export interface PostgresLogOptions extends OpeningOptions {
 
 /** The `NOTIFY` channel that announces durable slots. A payload identifies a group and its last durable slot. */
 const durableChannel = 'quorumkit_kept';
-/** Appends within this period are announced in a single notification, in ms. */
+/** Appends within this many ms are announced in a single `NOTIFY`. */
 const notifyEveryMs = 5;
 /** How long after its last append an auxiliary log (`SideLog`) keeps its writer's connection open, in ms. */
 const writerIdleMs = 60_000;
@@ -136,8 +136,8 @@ export class PostgresLog implements SharedLog {
       const slots = await this.reportingLoss(this.slots.read(from, slotsMax));
       if (started !== this.primary.started) continue;
       if (!this.durable.cover(slots)) await this.ensureDurable(slots).catch((error: unknown) => this.explain(error));
-      // If another server has taken over, its durable slots prove nothing about those read from the old one, so read
-      // again.
+      // If the primary has changed during the read, read again. What is durable on the new primary proves nothing about
+      // the log slots that came from the old one.
       if (started === this.primary.started && this.durable.cover(slots)) return slots;
     }
   }

@@ -8,7 +8,7 @@ import { type ClientOptions, connectTo, destroyConnection, type PostgresClient }
 import { unsafeSettings, type ServerState, stateOf } from './server-settings.js';
 
 export interface SessionOptions extends ClientOptions {
-  /** The `SET` statements for this connection, which run after the common ones. */
+  /** The `SET` statements for this connection, which run after the common `sessionSettings`. */
   readonly settings: string;
   readonly opened?: (client: Client) => Promise<void>;
 }

@@ -35,7 +35,7 @@ export class PostgresSlots {
     const slots: Slot[] = [];
     for (const { slot, id, length, record: beginning } of rows) {
       const record = await this.whole(Number(slot), Buffer.from(beginning, 'base64'), length);
-      // The slot has been trimmed in the meantime. Another read finds out what follows it.
+      // Log compaction has deleted this slot during the read. Another read finds out what follows it.
       if (record === undefined) return slots.length > 0 ? slots : this.read(from, slotsMax);
       slots.push({ slot: Number(slot), id, record });
     }

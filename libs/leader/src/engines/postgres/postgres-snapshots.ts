@@ -27,8 +27,8 @@ const pieceBytes = 256 * 1024;
  */
 const releasedWholeBytesMax = 64 * 1024 * 1024;
 /**
- * The maximum number of queries for reading a single value. The server may have compressed it, and then decompresses it
- * from the start for each query.
+ * The maximum number of queries for reading a snapshot that is stored as one value. The server may have compressed the
+ * value, and then decompresses it from the start for each query.
  */
 const stretchesMax = 64;
 
@@ -154,7 +154,7 @@ export class PostgresSnapshots {
   }
 }
 
-/** Returns the name of a piece. The offset is padded, so that the names sort in the order of the pieces. */
+/** Returns the row name of a snapshot piece. The offset is padded, so that the names sort in piece order. */
 function nameOf(prefix: string, start: number): string {
   return prefix + String(start).padStart(12, '0');
 }

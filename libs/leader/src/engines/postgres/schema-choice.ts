@@ -9,7 +9,7 @@ export type SchemaChoice =
   | { readonly kind: 'unreadable'; readonly place: SchemaSurvey }
   /** Tables were dropped. `remains` are the SQL statements that remove every trace of them. */
   | { readonly kind: 'lost'; readonly place: SchemaSurvey; readonly remains: readonly string[] }
-  /** The log exists in both default schemas. */
+  /** The log exists in both default schemas, `quorumkit` and `public`. */
   | { readonly kind: 'split' };
 
 /**
@@ -37,9 +37,7 @@ export function chooseSchema(surveys: readonly SchemaSurvey[]): SchemaChoice {
   return { kind: 'new', place };
 }
 
-/**
- * Detects dropped tables. A missing barriers table is not a loss, because it stores no data and can be created again.
- */
+/** Detects dropped tables. A missing `quorumkit_barriers` is no loss: it stores no data and can be created again. */
 function lossIn(place: SchemaSurvey, surveys: readonly SchemaSurvey[]): SchemaChoice | undefined {
   const { schema, tables, domains } = place;
   if (tables.includes('quorumkit_log') && tables.includes('quorumkit_snapshots')) return undefined;

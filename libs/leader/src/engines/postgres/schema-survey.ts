@@ -47,7 +47,7 @@ const catalogQuery = `SELECT wanted.name AS schema, current_user::text AS role, 
   FROM unnest($1::text[]) WITH ORDINALITY AS wanted (name, position)
     LEFT JOIN pg_namespace AS place ON nspname = wanted.name ORDER BY position`;
 
-/** Returns one survey per schema, in the same order. */
+/** Returns the contents of each schema and the role's privileges on it, in the order of the given schemas. */
 export async function surveySchemas(
   client: Client,
   schemas: readonly string[],

@@ -1,6 +1,6 @@
 /** The placeholder that is stored in the snapshot's row when the state is stored in pieces. */
 export interface SnapshotOutline {
-  /** The common prefix of the names of the pieces. */
+  /** The common prefix of the names of the rows that store the snapshot's pieces. */
   readonly prefix: string;
   readonly bytes: number;
 }
@@ -16,7 +16,7 @@ export function encodeOutline(outline: SnapshotOutline): Uint8Array {
   return Buffer.from(JSON.stringify({ version, ...outline }));
 }
 
-/** Parses an outline. Returns undefined if the bytes are an ordinary state that is stored as one value. */
+/** Parses the placeholder of a snapshot that is stored in pieces. Returns undefined for an ordinary snapshot. */
 export function outlineIn(state: Buffer): SnapshotOutline | undefined {
   if (state.toString('utf8', 0, beginning.length) !== beginning) return undefined;
   return JSON.parse(state.toString()) as SnapshotOutline;

@@ -4,43 +4,41 @@ import type { Claimant, LogRecord } from './log-record.js';
 
 /** The clock drift that is tolerated between members, as a fraction of the lease. */
 const driftShare = 0.05;
-/** How much longer than the others a reluctant member (one that cannot serve) waits before it claims the log. */
+/** How much longer than the others a member that cannot serve as leader waits before it claims leadership. */
 const reluctanceMs = 500;
 const pollsInLease = 10;
 /** The longest interval between checks that the leader's session on the server is still open, in ms. */
 const presencePollMs = 600;
 /** The time that a running leader has to notice that its session on the server has ended, in ms. */
 const presenceGraceMs = 300;
-/** The successor if a `release` record names no member. The first member to claim the log becomes the leader. */
+/** The successor if a leader steps down without naming one. The first member to claim leadership gets it. */
 export const anyMember = '*';
 
 /**
- * Decides when a follower may claim the log. Normally that is when no slot has been appended for the duration of a
- * lease plus a margin. If the leader's records name its session on the server (a `Presence`), it gives up its lease
- * when that session ends, so followers then wait only for a short grace period.
+ * Decides when a follower may claim leadership by appending a `claim` record. Normally that is when the log has not
+ * grown for a lease plus a margin. If the leader's records name its database session (a `Presence`), it gives up its
+ * lease when that session ends, so followers then wait only for a short grace period.
  */
 export class ClaimWatch {
   private movedAt = 0;
   private timeoutMs = 0;
   /** The member to which the last leader transferred leadership. For a new log, it is `anyMember`. */
   private successor: string | undefined = anyMember;
-  /** The boot id of the process that made the last claim in the log, unless that process has released the log. */
+  /** The boot id of the process that last claimed leadership, unless that process has stepped down. */
   private claimedBy: string | undefined;
   /** Whether an outside caller has reported the leader as missing, and no record has been read since. */
   private isClaimRequested = false;
   private hasLeaderEnded = false;
   private notBefore = 0;
-  /**
-   * Until this time, this member does not claim the log, because members with a higher priority may still be starting.
-   */
+  /** This member does not claim leadership before this time, because higher-priority members may be starting. */
   private startWaitUntil = -Infinity;
   private hasCaughtUp = false;
   private claimedTerm = 0;
-  /** The lease duration that the last record states. */
+  /** The leader's lease duration, according to the last log record. */
   private statedLeaseMs: number | undefined;
-  /** The time since which every poll has found that the leader's session on the server has ended. */
+  /** The time since which every poll has found that the leader's database session has ended. */
   private absentSince = Infinity;
-  /** The leader's session on the server, according to the last record. */
+  /** The database session that shows that the leader is alive, according to the last log record. */
   private leaderPresence: Presence | undefined;
   private presenceCheckedAt = -Infinity;
   private hasReadFailed = false;
@@ -77,14 +75,14 @@ export class ClaimWatch {
   }
 
   /**
-   * Returns the leader's session on the server if a read that is sent now should check it. The check costs an extra
-   * call if there are new slots, so it is omitted while the leader keeps writing.
+   * Returns the leader's database session if the next log read should check that it is still open. The check costs an
+   * extra call if the log has grown, so it is omitted while the leader keeps writing.
    */
   presenceToCheck(now: number, { isLeaderLive }: { readonly isLeaderLive: boolean }): Presence | undefined {
     const { hasReadFailed } = this;
     this.hasReadFailed = false;
     const isQuiet = now >= Math.max(this.movedAt, this.presenceCheckedAt) + this.pollMs;
-    // Skip the session check after a failed read. The check itself may have failed, and must not block further reads.
+    // After a failed read, do not check the leader's session. That check may be what failed, and must not block reads.
     if (hasReadFailed || !(isQuiet || !isLeaderLive || this.absentSince !== Infinity)) return undefined;
     this.presenceCheckedAt = now;
     return this.leaderPresence;
@@ -95,12 +93,12 @@ export class ClaimWatch {
     this.absentSince = Infinity;
   }
 
-  /** Called after each read that found no new slots, with the state of the leader's session on the server. */
+  /** Called after each log read that found nothing new, with whether the leader's database session is open. */
   sawPresence(found: PresencePoll | undefined, now: number): void {
     this.absentSince = found === 'ended' ? Math.min(this.absentSince, now) : Infinity;
   }
 
-  /** Returns the reason why this member declines a nomination, or undefined if it would claim the log. */
+  /** Returns why this member declines a request to take over leadership, or undefined if it accepts. */
   claimBlocker(now: number, { hasLeader }: { readonly hasLeader: boolean }): string | undefined {
     const silentMs = now - this.movedAt;
     if (hasLeader && silentMs < (2 * this.leaseMs) / 3) return `the leader wrote ${Math.round(silentMs)} ms ago`;
@@ -108,14 +106,14 @@ export class ClaimWatch {
     return this.isUnfit ? 'it is currently not suitable as leader' : undefined;
   }
 
-  /** Returns the next time at which a claim may become due, after a read that found no new slots. */
+  /** Returns the next time at which this member might claim leadership, after a log read that found nothing new. */
   nextPollAfter(requestedAt: number, now: number): number {
     const instants = [this.dueAt, this.notBefore, this.startWaitUntil, (this.vacantAt ?? Infinity) + reluctanceMs];
     return Math.max(now + 1, Math.min(...instants.filter((instant) => instant > requestedAt)));
   }
 
   /**
-   * Whether this member may claim the log, after a read that found no new slots.
+   * Whether this member may claim leadership, after a log read that found nothing new.
    *
    * @param requestedAt - When that read was sent. The time of the response cannot be used, because it may have been
    * delayed.
@@ -124,7 +122,7 @@ export class ClaimWatch {
     if (this.isUnfit || requestedAt < this.notBefore) return false;
     if (requestedAt < this.startWaitUntil) return false;
     const { self } = this.options;
-    // If the last claim is this process's own, there is no need to wait, because it knows that it no longer leads.
+    // If this process was the last leader, it need not wait for the lease, because it knows that it no longer leads.
     const isOwnTurn = this.isClaimRequested || this.successor === self.id || this.claimedBy === self.bootId;
     if (isOwnTurn) return true;
     if (!(this.hasLeaderEnded || this.successor === anyMember || requestedAt >= this.dueAt)) return false;
@@ -132,12 +130,12 @@ export class ClaimWatch {
     return !this.isReluctant || requestedAt >= this.vacantAt + reluctanceMs;
   }
 
-  /** Whether the leader's lease had certainly expired when a read that found no new slots was sent. */
+  /** Whether the leader's lease had certainly expired at `requestedAt`, the start of a read that found no writes. */
   hasLeaseExpired(requestedAt: number): boolean {
     return requestedAt >= this.dueAt;
   }
 
-  /** Whether no process held the lease when a read that found no new slots was sent. */
+  /** Whether no process held the lease at `requestedAt`, the start of a log read that found no new writes. */
   isVacant(requestedAt: number): boolean {
     return this.successor !== undefined || this.hasLeaderEnded || this.hasLeaseExpired(requestedAt);
   }
@@ -147,8 +145,8 @@ export class ClaimWatch {
   }
 
   /**
-   * Called after each read that found no new slots. `startWaitUntil` applies only to a log that is new or was released.
-   * Any other log has a leader, and the wait must not delay its failover.
+   * Called after each log read that found nothing new. Ends the startup wait for higher-priority members unless the log
+   * is new or its leader has stepped down, because that wait must not delay a failover.
    */
   caughtUp(): void {
     this.hasCaughtUp = true;
@@ -159,9 +157,9 @@ export class ClaimWatch {
     const { leaseMs } = this;
     const { random, self } = this.options;
     this.movedAt = now;
-    // The extra delay `spreadMs` keeps members from claiming concurrently, and is shorter for a higher priority. If the
-    // leader's session is monitored, its lease is long only to save writes, so the delay is based on at most the
-    // default lease.
+    // The extra delay `spreadMs` keeps members from claiming leadership concurrently, and is shorter for a higher
+    // priority. If followers monitor the leader's database session, its lease is long only to save writes, so the delay
+    // is based on at most the default lease.
     const scaleMs = this.leaderPresence === undefined ? leaseMs : Math.min(leaseMs, defaultLeaseMs);
     const spreadMs = (scaleMs / 4) * (1 - Math.min(self.priority, 1000) / 1000) + (scaleMs / 10) * random();
     this.timeoutMs = leaseMs * (1 + driftShare) + spreadMs;
@@ -174,15 +172,15 @@ export class ClaimWatch {
     this.claimedBy = isRelease ? undefined : record.by.bootId;
     this.isClaimRequested = false;
     this.vacantAt = undefined;
-    // A `release` record ends the lease. The wait only gives the named successor time to claim the log.
+    // A leader that steps down (`release`) has no lease. Followers wait only to let its successor take over first.
     this.statedLeaseMs = isRelease ? Math.min(record.by.leaseMs ?? Infinity, defaultLeaseMs) : record.by.leaseMs;
     this.leaderPresence = isRelease ? undefined : record.by.presence;
     this.absentSince = Infinity;
-    // Only a new claim resets the flag, because a dead leader's last records may be read after its death was detected.
+    // Only a new leader resets the flag, because a dead leader's records may be read after its death was detected.
     if (record.kind === 'claim') this.hasLeaderEnded = false;
   }
 
-  /** Called when a snapshot has replaced unread records, which may include a release or a new leader's claim. */
+  /** Called when a snapshot has replaced unread log records, which may include a change of leader. */
   skipped(): void {
     this.successor = undefined;
     this.hasLeaderEnded = false;
@@ -195,14 +193,13 @@ export class ClaimWatch {
     this.isClaimRequested = true;
   }
 
-  /** Called when the leader's process is known to have ended. */
   leaderEnded(): void {
     this.hasLeaderEnded = true;
   }
 
   /**
-   * Records a claim, and returns whether it is the first attempt for this term. While the server rejects writes, the
-   * same claim is retried repeatedly.
+   * Records an attempt to claim leadership, and returns whether it is the first for this term. While the server rejects
+   * writes, the same attempt is repeated.
    */
   claimed(term: number): boolean {
     this.isClaimRequested = false;
@@ -212,16 +209,15 @@ export class ClaimWatch {
     return isNewTerm;
   }
 
-  /**
-   * Called when this member has given up leadership. It delays its next claim, so that other members can claim first.
-   */
+  /** Called when this member has stepped down. It delays its next attempt to lead, so that others can go first. */
   yielded(now: number): void {
     this.notBefore = now + Math.min(this.options.leaseMs / 2, reluctanceMs);
   }
 
-  /** The time at which a claim becomes due if the log does not grow. */
+  /** The time at which this member may claim leadership if the log does not grow. */
   private get dueAt(): number {
-    // A member that cannot serve must claim last, and the others may detect the ended session up to one poll later.
+    // A member that cannot serve must claim leadership last. It waits one more poll interval, because the other members
+    // may take that long to notice that the leader's database session has ended.
     const graceMs = presenceGraceMs + (this.isReluctant ? this.pollMs : 0);
     return Math.min(this.movedAt + this.timeoutMs, this.absentSince + graceMs);
   }

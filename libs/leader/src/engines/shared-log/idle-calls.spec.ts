@@ -52,7 +52,7 @@ class QuietGroup {
   }
 }
 
-describe('a shared-log group whose leader has the long lease for jobs and a liveness signal on the server', () => {
+describe('a shared-log group whose leader has a 20 s lease and a database session that shows it is alive', () => {
   it.each([jobsLeaseMs, 1000])(
     'makes few calls to the server while idle, if the lease of the follower is %d ms',
     (leaseMs) => {

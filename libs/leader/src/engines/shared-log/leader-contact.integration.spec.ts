@@ -22,7 +22,7 @@ async function listen(bootId: string): Promise<{ readonly server: Server; readon
   return { server, url, kill };
 }
 
-/** Creates a contact whose status requests the test triggers, and records its probe results and reports. */
+/** Creates a `LeaderContact` whose status requests the test triggers, and records its probe results and reports. */
 function contactWith(url: string) {
   const found: ProbeResult[] = [];
   const listeners = new Set<() => void>();

@@ -41,7 +41,7 @@ export class LeaderContact {
     this.calls = new HttpMemberCalls(options.group, options.auth, undefined, undefined, () => void this.suspect());
   }
 
-  /** @param leader - The author of the last claim, or undefined if there is no leader or this process is the leader. */
+  /** @param leader - The process to monitor, or undefined if there is no leader or this process is the leader. */
   follow(leader: Claimant | undefined): void {
     if (leader?.bootId === this.leader?.bootId) return;
     this.timer?.cancel();

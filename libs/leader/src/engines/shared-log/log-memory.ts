@@ -53,7 +53,7 @@ export class LogMemory {
     );
   }
 
-  /** Entries in [from, to). */
+  /** Returns the entries with indexes in [from, to). */
   entriesOf(from: number, to: number): readonly Entry[] {
     const { firstIndex } = this;
     return this.entries.slice(Math.max(0, from - firstIndex), Math.max(0, to - firstIndex));

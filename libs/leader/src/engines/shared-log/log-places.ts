@@ -21,8 +21,8 @@ export class LogPlaces {
   }
 
   /**
-   * Returns the mark for a snapshot at `index`. It points to the slot that contains the following entry, or to the last
-   * slot if there is no such entry yet.
+   * Returns the position (`Mark`) at which reading continues after a snapshot at `index`: the log slot that contains
+   * the following entry, or the last slot if there is no such entry yet.
    */
   markOf(index: number, term: number): Mark | undefined {
     const place = this.places.findLast(({ first }) => first <= index + 1);

@@ -2,20 +2,20 @@ import type { Entry, LogIndex, Term } from '@quorumkit/raft';
 import { retainedEntryData } from '../../primitives/entry-memory.js';
 import type { Presence, SlotId } from '../../log-store/shared-log.js';
 
-/** The description that a member gives of itself when it claims the log. */
+/** The description that a member writes into the log about itself when it claims leadership. */
 export interface Claimant {
   readonly id: string;
   readonly url: string;
   readonly priority: number;
   /** Identifies the member's process. It changes with each start. */
   readonly bootId: string;
-  /** The lease for which followers wait. Records written by 0.1.2 and earlier do not have it. */
+  /** How long followers wait for this leader's lease, in ms. Records written by 0.1.2 and earlier do not have it. */
   readonly leaseMs?: number;
   /** If set, the member gives up its lease as soon as this session on the server ends. */
   readonly presence?: Presence;
   /** Identifies the member's secret. See `CallAuthenticator.fingerprints`. */
   readonly fingerprint?: string | undefined;
-  /** Set if the member cannot serve, and leads only because no other process claimed the log. */
+  /** Set if the member cannot serve, and leads only because no other process claimed leadership. */
   readonly isReluctant?: true;
   /** Set if the member applies the job requests that are stored on the server. Release 0.2.0 does not. */
   readonly readsRequests?: true;

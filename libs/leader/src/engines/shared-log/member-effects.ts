@@ -6,7 +6,7 @@ import type { Mark, Presence, PresencePoll, Slot, SlotId, StoredSnapshot } from 
 export type LogInput =
   /** `lastSlot` is the number of the last slot that existed when this member opened the log. */
   | { readonly kind: 'opened'; readonly snapshot: StoredSnapshot | undefined; readonly lastSlot?: number }
-  /** `presence` is set only if the read named a presence and found no slots. */
+  /** `presence` is the state of the leader's database session, if the read checked it and found no new slots. */
   | { readonly kind: 'slotsRead'; readonly slots: readonly Slot[]; readonly presence?: Exclude<PresencePoll, 'slots'> }
   | { readonly kind: 'readFailed' }
   | { readonly kind: 'snapshotLoaded'; readonly snapshot: StoredSnapshot | undefined }
@@ -19,13 +19,13 @@ export type LogInput =
    * `through`.
    */
   | { readonly kind: 'snapshotFound'; readonly mark: Mark; readonly through: number }
-  /** This member has a new presence, or its presence has ended. */
+  /** The database session that shows that this member is alive has been opened, or has ended (undefined). */
   | { readonly kind: 'presenceChanged'; readonly presence: Presence | undefined }
   /** A hint that another member may have appended a slot. */
   | { readonly kind: 'woken' }
-  /** Whether this member is currently unsuitable as leader. If so, it does not claim the log. */
+  /** Whether this member is currently unsuitable as leader. If so, it does not claim leadership. */
   | { readonly kind: 'setUnfit'; readonly isUnfit: boolean }
-  /** Whether this member currently cannot serve. If so, it lets other members claim the log first. */
+  /** Whether this member currently cannot serve as leader. If so, it lets other members claim leadership first. */
   | { readonly kind: 'reluctant'; readonly isReluctant: boolean };
 
 /**
@@ -40,7 +40,7 @@ export type LogCall =
       readonly id: SlotId;
       readonly record: Uint8Array;
     }
-  /** `presence` is the leader's, which is checked if there are no slots. */
+  /** `presence` is the leader's database session. If there are no new slots, the read checks that it is open. */
   | { readonly kind: 'read'; readonly from: number; readonly presence?: Presence }
   | { readonly kind: 'loadSnapshot' }
   | { readonly kind: 'saveSnapshot'; readonly mark: Mark; readonly state: Uint8Array };

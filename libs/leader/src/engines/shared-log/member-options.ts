@@ -12,10 +12,7 @@ interface SharedLogTuning {
 
 export interface SharedLogMemberOptions extends SharedLogTuning {
   readonly self: Claimant;
-  /**
-   * If the log has no leader when this member starts, how long it waits for a member with a higher priority to claim
-   * it, in ms.
-   */
+  /** If there is no leader when this member starts, how long it waits for a higher-priority member to lead, in ms. */
   readonly startWaitMs?: number;
   /** Returns a random number in [0, 1). */
   readonly random: () => number;

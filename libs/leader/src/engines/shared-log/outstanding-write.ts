@@ -23,9 +23,9 @@ export class OutstandingWrite {
     readonly record: LogRecord,
     /** The ids of the proposals in the record, in the order of its entries. */
     readonly proposals: readonly number[],
-    /** The ids of the reads that this write confirms. */
+    /** The ids of the linearizable reads for which this write confirms leadership. */
     readonly reads: readonly number[],
-    /** When the first copy was sent. The lease starts at this time, because other members may have seen that copy. */
+    /** When the write was first sent. The lease starts then, because other members may have seen that attempt. */
     readonly firstSentAt: number,
   ) {
     this.bytes = encodeRecord(record);

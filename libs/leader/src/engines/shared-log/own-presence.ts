@@ -1,6 +1,6 @@
 import type { Presence, SharedLog } from '../../log-store/shared-log.js';
 
-/** The minimum time between a follower's attempts to open its session, in ms. */
+/** The minimum time between a follower's attempts to open the database session that shows it is alive, in ms. */
 const retryMs = 5000;
 
 /** Maintains the server session that shows other members that this process is alive, and reopens it after it ends. */
@@ -14,9 +14,9 @@ export class OwnPresence {
   ) {}
 
   /**
-   * Reopens the session if it has ended. Call it after each successful call to the log. Only an append permits an
-   * immediate attempt, because a server that rejects writes ends the session with each claim, which would otherwise be
-   * repeated without a pause.
+   * Reopens this member's database session if it has ended. Call it after each successful call to the log. After a
+   * read, attempts are rate-limited, because a server that rejects writes ends the session with each attempt to claim
+   * leadership, which would otherwise be repeated without a pause.
    */
   renew(after: 'read' | 'write', now: number): void {
     if (this.state !== 'none' || (after === 'read' && now < this.requestedAt + retryMs)) return;
@@ -27,7 +27,7 @@ export class OwnPresence {
         this.state = presence === undefined ? 'none' : 'held';
         this.changed(presence);
       })
-      // Without a presence, followers wait for the lease. The member's other calls report the server's problem.
+      // If no session opens, followers rely on lease expiry. The member's other calls report the server's problem.
       .catch(() => (this.state = 'none'));
   }
 }

@@ -77,8 +77,8 @@ export class SharedLogMember {
       votedFor: undefined,
       ...log.extent,
       committedInTerm: role === 'leader',
-      // Give up the lease as soon as a release is sent. Other members may act on it before this member gets the
-      // acknowledgement.
+      // Give up the lease as soon as the record that steps down (`release`) is sent. Other members may act on it before
+      // this member gets the acknowledgement.
       leaseUntil: role === 'leader' && this.write?.record.kind !== 'release' ? this.leaseUntil : 0,
       transferringTo: release && ((release.to ?? anyMember) as ReplicaId),
       members,
@@ -251,8 +251,8 @@ export class SharedLogMember {
     this.watch.caughtUp();
     this.watch.sawPresence(presence, now);
     this.vacantSince = this.watch.isVacant(this.readRequestedAt) ? (this.vacantSince ?? now) : undefined;
-    // Like a write, an open session of the leader proves that it uses this database, and not one that this database was
-    // copied from.
+    // An open database session of the leader (`held`) proves, as a new write does, that the leader uses this database.
+    // In a copied database, the last record names the leader of the original.
     const isLive = (this.isLeaderLive || presence === 'held') && !this.watch.hasLeaseExpired(this.readRequestedAt);
     if (isLive !== this.isLeaderLive) {
       this.isLeaderLive = isLive;
@@ -341,8 +341,8 @@ export class SharedLogMember {
   }
 
   /**
-   * The time at which a claim is no longer retried. The period is short, because reading the log also reveals whether
-   * the claim succeeded.
+   * The time at which the write that claims leadership is no longer retried. The period is short, because reading the
+   * log also reveals whether the write succeeded.
    */
   private claimEndsAt(write: OutstandingWrite): number {
     return write.firstSentAt + this.options.leaseMs / 2;
@@ -356,7 +356,7 @@ export class SharedLogMember {
 
   private presenceChanged(presence: Presence | undefined, now: number): void {
     this.watch.ownPresence = presence;
-    // A leader writes its new session to the log immediately, instead of with its next heartbeat.
+    // A leader announces its new database session in the log immediately, instead of with its next heartbeat.
     if (presence !== undefined) this.lastSentAt = -Infinity;
     else if (this.role === 'leader') this.depose('its connection to the log server was closed', now);
     else if (this.role === 'candidate') this.sawNothingOfClaim(now);
@@ -401,7 +401,7 @@ export class SharedLogMember {
 
   private appendCompleted(id: SlotId, outcome: 'appended' | 'refused' | 'unknown', now: number): void {
     const { write } = this;
-    // This write has been abandoned. If it succeeded, it will be read from the log like any other member's write.
+    // Ignore the result of an abandoned write. If it succeeded, it will be read from the log like any other write.
     if (write === undefined || write.id !== id) return;
     if (outcome === 'unknown') return write.unanswered(now);
     this.write = undefined;

@@ -4,9 +4,7 @@ import { ManualClock } from '../../testing/manual-clock.js';
 import type { SharedLogEngine, SharedLog } from '../../log-store/shared-log.js';
 import { SharedLogReplica } from './shared-log-replica.js';
 
-/**
- * Creates a replica on a log whose `open` the test controls. `told` collects the replica's reports about its server.
- */
+/** Creates a replica on a log whose `open` the test controls, and collects its reports about the log server. */
 function replicaOn(log: Partial<SharedLog>) {
   const clock = new ManualClock();
   const engine: SharedLogEngine = {

@@ -87,7 +87,7 @@ export class SharedLogReplica implements GroupEngine {
     return this.contact?.leader;
   }
 
-  /** Whether the leader is another process that cannot serve. */
+  /** Whether the leader is another process that cannot serve, and leads only because no other process does. */
   get isLeaderReluctant(): boolean {
     return this.driver?.isLeaderReluctant === true;
   }
@@ -102,7 +102,7 @@ export class SharedLogReplica implements GroupEngine {
     return this.driver?.vacantSince;
   }
 
-  /** Whether this process is an observer, and the last leader had a secret that it does not know. */
+  /** Whether this process is an observer (not a member) and does not know the last leader's shared secret. */
   get hasOtherSecret(): boolean {
     const auth = this.host?.config.auth;
     const own = auth === 'none' ? [] : auth?.fingerprints;

@@ -8,8 +8,8 @@ import { SharedLogMember } from './shared-log-member.js';
 const startWaitMs = 5000;
 
 /**
- * Returns when a member first claims the log, in ms, if it starts at 0 ms and is nominated at 100 ms. `writes` are the
- * records that another member appends.
+ * Returns when a member first claims leadership, in ms, if it starts at 0 ms and is asked to take over at 100 ms.
+ * `writes` are the records that another member appends.
  */
 function firstClaimAt(writes: readonly (readonly [at: number, kind: 'claim' | 'release'])[]): number {
   const member = new SharedLogMember({
@@ -40,7 +40,7 @@ function firstClaimAt(writes: readonly (readonly [at: number, kind: 'claim' | 'r
 }
 
 describe('a member that starts while another has a higher priority', () => {
-  it('waits a limited time before claiming a new or released log, so that the higher priority can claim it first', () => {
+  it('waits a limited time before claiming vacant leadership, so that the higher-priority member can claim it first', () => {
     const released = [
       [0, 'claim'],
       [0, 'release'],

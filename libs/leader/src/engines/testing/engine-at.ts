@@ -2,7 +2,6 @@ import type { SharedLogEngine } from '../../log-store/shared-log.js';
 import { etcd } from '../etcd/index.js';
 import { postgres } from '../postgres/index.js';
 
-/** Creates the etcd or PostgreSQL engine, depending on the scheme of the address. */
 export function engineAt(server: string, options: { readonly leaseMs?: number } = {}): SharedLogEngine {
   return server.startsWith('etcd') ? etcd(server, options) : postgres(server, options);
 }

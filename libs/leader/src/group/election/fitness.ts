@@ -18,7 +18,6 @@ export class Fitness {
     private readonly settings: { readonly clock: Clock; readonly timeoutMs: number },
   ) {}
 
-  /** Whether the application has at least one `@FitToLead` method. */
   get hasChecks(): boolean {
     return this.checks.length > 0;
   }

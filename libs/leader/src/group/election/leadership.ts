@@ -9,7 +9,7 @@ export interface LeadershipHooks {
 }
 
 export interface LeadershipListener {
-  /** `isServing` has changed. */
+  /** Called when this replica starts or stops serving as leader. */
   changed(): void;
   /** A hook threw or timed out. If it was the `elected` hook, the replica cannot serve and must give up leadership. */
   failed(hook: 'elected' | 'deposed', error: unknown): void;
@@ -48,10 +48,7 @@ export class Leadership {
     return this.released;
   }
 
-  /**
-   * Sets the term to serve in: the one in which this replica leads with up-to-date state, or undefined if there is
-   * none.
-   */
+  /** Sets the term in which this replica leads with up-to-date state and should serve, or undefined if none. */
   wish(term: number | undefined): void {
     if (this.desiredTerm === term) return;
     this.desiredTerm = term;
@@ -100,7 +97,7 @@ export class Leadership {
     if (problem !== undefined) {
       abort.abort();
       this.listener.failed('elected', problem.error);
-      // Do not run the hook again for this term. The listener resigns, which causes a new call of `wish`.
+      // Do not rerun the failed hook in this term. The listener gives up leadership, which updates `desiredTerm`.
       if (this.desiredTerm === term) this.desiredTerm = undefined;
       return;
     }

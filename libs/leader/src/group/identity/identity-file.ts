@@ -12,12 +12,9 @@ export interface FolderIdentity {
   readonly member: string;
   /** Undefined until the group has an id. */
   readonly groupId?: string | undefined;
-  /**
-   * The boot id of the last process that opened the directory. Scripts that run alongside that process use it to find
-   * it.
-   */
+  /** The boot id of the last process that opened the directory. Scripts use it to find that running process. */
   readonly bootId?: string | undefined;
-  /** The URL at which that process listens, including the application's route prefix. */
+  /** The URL of the last process that opened the directory, including the application's route prefix. */
   readonly url?: string | undefined;
 }
 

@@ -88,7 +88,7 @@ export class GroupJobs {
     return this.initialPause !== undefined;
   }
 
-  /** Whether this process declares at least one recorded job. */
+  /** Whether this process declares at least one job whose runs are recorded in the log. */
   get declaresAny(): boolean {
     return this.declared.size > 0;
   }
@@ -103,17 +103,16 @@ export class GroupJobs {
     const name = recordName(target);
     return {
       declaresHandler: this.declared.get(target.job)?.handler && true,
-      // A call that has timed out may hang for days, so requests in that time are not attributed to the job's method.
+      // A timed-out call of the job's method may hang for days, so it does not count as the source of this request.
       isRunning: (own.isBusy(name) && !own.isOverrunning(name)) || undefined,
     };
   }
 
-  /** Returns true if this process declares the job or the ledger contains it. */
   knows(name: string): boolean {
     return this.declares(name) || this.ledger.jobs.has(name);
   }
 
-  /** Whether this process declares a recorded job that is not in the ledger yet. */
+  /** Whether this process declares a job with run history that no leader has added to the `JobLedger` yet. */
   get hasUnrecorded(): boolean {
     return [...this.declared.keys()].some((name) => !this.ledger.jobs.has(name));
   }
@@ -172,7 +171,7 @@ export class GroupJobs {
     };
     const probeOwner = async (owner: AttemptOwner, instance: string): Promise<OwnerState> => {
       const hasEnded = reports === undefined || (await probe.hasEnded(owner, instance));
-      // Read the reports after the probe, because a process may have reported its outcome just before it ended.
+      // Read the reports after the liveness check, because a process may report a job's outcome just before it ends.
       await reports?.sync();
       return hasEnded ? 'dead' : 'maybeAlive';
     };
@@ -245,7 +244,7 @@ export class GroupJobs {
     this.started?.runtime.scheduler?.reviewAll();
   }
 
-  /** Returns false if this process does not lead, and so cannot act on the report. */
+  /** Handles another member's report. Returns false if this process does not lead, and so cannot act on it. */
   received(report: MemberReport): boolean {
     if (report.kind === 'attempts') this.started?.runtime.others.received(report);
     else this.placement?.received(report);

@@ -18,7 +18,7 @@ interface JobCallPorts {
   readonly server: ServerLog | undefined;
   /** Handles a request locally. It is called when this process is the leader. */
   take(request: JobRequest, timeoutMs: number): Promise<JobReceipt>;
-  /** Whether this process declares a recorded job that is not in the ledger yet. */
+  /** Whether this process declares a job with run history that no leader has added to the `JobLedger` yet. */
   hasUnrecorded(): boolean;
   warn(text: string): void;
 }
@@ -87,7 +87,7 @@ export class JobCalls {
     });
   }
 
-  /** The calls name this member's group, so that another group at the leader's address rejects them. */
+  /** Returns the HTTP client. It sends the group id, so that another group at the leader's address rejects calls. */
   private callsToGroup(): GroupCalls {
     const identity = this.ports.replica.ports.peerIdentities?.own;
     if (identity?.isSettled === true) this.calls.groupId = identity.id;

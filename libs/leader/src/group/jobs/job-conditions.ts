@@ -41,15 +41,15 @@ export function conditionsOf({ state, history }: RecordedJob, handler: JobState 
   };
 }
 
-/** Whether the job is paused with `hold`. A schedule's own pause takes precedence over its handler's. */
+/** Whether the job's pause keeps waiting runs (`hold`). A schedule's own pause overrides its handler's. */
 export function isHeld(state: JobState, handler: JobState | undefined): boolean {
   const pausing = state.paused ? state : handler;
   return pausing?.paused === true && pausing.isHeld === true;
 }
 
 function waitOf(state: JobState, handler: JobState | undefined, now: number): Wait | undefined {
-  // A due time has no row until a leader with the job has seen it, so `nextDueAt` can be the start of a wait. It counts
-  // only if the job has no unfinished row.
+  // An overdue run is not recorded until a leader that has the job sees it, so the job may have been waiting since
+  // `nextDueAt`. That time counts only if the job has no unfinished run.
   let since = state.open.length > 0 || (handler ?? state).isStopped ? Infinity : (state.nextDueAt ?? Infinity);
   if (since > now && state.open.length === 0) return undefined;
   let retrySince = Infinity;

@@ -34,16 +34,19 @@ it.each<[string, StoredJob, string[], number?]>([
     5000,
   ],
   ['is due while paused without hold', { nextDueAt: now - 1, paused: true }, ['paused']],
-])('the job list filters and counts by the correct status a schedule that %s', (_, schedule, expected, ...[waitMs]) => {
-  const lists = listsWith({ sync: { isHandler: true }, 'sync/a': schedule, 'sync/b': { history: [done] } }, now);
+])(
+  'the job list counts and filters a schedule under the correct status if the schedule %s',
+  (_, schedule, expected, ...[waitMs]) => {
+    const lists = listsWith({ sync: { isHandler: true }, 'sync/a': schedule, 'sync/b': { history: [done] } }, now);
 
-  const [{ schedules, failing = false } = {}] = lists.summaries();
+    const [{ schedules, failing = false } = {}] = lists.summaries();
 
-  expect(jobConditions.filter((condition) => schedules?.[condition] === 1)).toEqual(expected);
-  expect(jobConditions.filter((only) => lists.schedules({ only }).page[0]?.id === 'a')).toEqual(expected);
-  expect(failing).toBe(expected.includes('failing'));
-  expect(schedules?.waitingSince).toEqual(waitMs === undefined ? null : new Date(now - waitMs));
-});
+    expect(jobConditions.filter((condition) => schedules?.[condition] === 1)).toEqual(expected);
+    expect(jobConditions.filter((only) => lists.schedules({ only }).page[0]?.id === 'a')).toEqual(expected);
+    expect(failing).toBe(expected.includes('failing'));
+    expect(schedules?.waitingSince).toEqual(waitMs === undefined ? null : new Date(now - waitMs));
+  },
+);
 
 const groups = [
   listsWith({ 'a/2': { history: [failed] }, z: {}, a: { isHandler: true }, 'a/1': {} }, now),

@@ -11,9 +11,9 @@ export type ObservedRun = JobRun & {
 export interface JobObserver {
   /** Wraps each call of a job's method. It must invoke `call` synchronously. */
   around?(run: ObservedRun, call: () => Promise<unknown>): Promise<unknown>;
-  /** An attempt has ended in this process. */
+  /** Called when an attempt to run a job has ended in this process. */
   ended?(ended: JobEnded): void;
-  /** A final row is committed. Called only on the leader that wrote it, and not when the log is replayed. */
+  /** Called when a run's final outcome is committed, only on the leader that wrote it and not during log replay. */
   recorded?(job: string, row: JobRow): void;
   /** The leader has rejected a request that was stored on the server. Its caller may have stopped waiting. */
   rejected?(job: string): void;

@@ -7,7 +7,7 @@ import { RequestFeed, type RequestFeedPorts, type RequestSource } from './reques
 import { JobScheduler, type SchedulerPorts } from './scheduling/job-scheduler.js';
 
 export interface JobRuntimePorts extends SchedulerPorts, RequestFeedPorts {
-  /** The log of stored requests. Undefined if requests reach the leader directly. */
+  /** The log of job requests on PostgreSQL or etcd. Undefined if requests reach the leader directly. */
   readonly requests: RequestSource | undefined;
   /** Sends a report to whichever process leads. */
   send(report: AttemptReport, sent: (isDelivered: boolean) => void): void;

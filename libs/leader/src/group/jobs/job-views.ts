@@ -117,7 +117,7 @@ export interface JobStatus {
   readonly name: string;
   /** The id of a schedule that was created at run time. Null if this entry describes a decorated method instead. */
   readonly id: string | null;
-  /** The payload of such a schedule, or null. */
+  /** The payload of a schedule that was created at run time, or null. */
   readonly data: unknown;
   /** The cron expression, `every 5000 ms`, `at 2030-01-01T00:00:00.000Z`, or `handler` for a `@LeaderJob`. */
   readonly schedule: string;
@@ -152,7 +152,7 @@ export interface JobStatus {
   readonly failing?: true;
   /** Why the job cannot be evaluated, such as a time zone that the leader does not know. */
   readonly problem?: string;
-  /** Set if the job is paused with `hold`. */
+  /** Set if the job is paused with the `hold` option, which keeps its waiting runs until it is resumed. */
   readonly held?: true;
   /** Set while a call of the method has timed out and is still running. */
   readonly overrunning?: true;
@@ -176,12 +176,12 @@ export type JobCondition = 'failing' | 'failedEarlier' | 'running' | 'waiting' |
 
 /** What a run is waiting for. */
 export type WaitReason =
-  /** The run is due, and needs a free slot and a leader that has the job. */
+  /** The run is due, and needs a free concurrency slot and a leader that has the job. */
   | 'start'
   /** An earlier call for the same job or schedule has timed out and is still running. */
   | 'timedOutCall'
   | 'retryDelay'
-  /** A pause with `hold` keeps the run until `resume`. */
+  /** The job is paused with the `hold` option, so the run waits until `resume` is called. */
   | 'pause';
 
 /** How many schedules of a handler are in each condition. */

@@ -6,7 +6,6 @@ import type { GroupReplica } from '../runtime/group-replica.js';
 import { type ChangeOptions, Membership } from './membership.js';
 import type { GroupMember } from '../../primitives/member.js';
 
-/** Implements the public `Membership` on top of one replica. */
 export class GroupMembership extends Membership {
   constructor(
     private readonly replica: () => GroupReplica | undefined,

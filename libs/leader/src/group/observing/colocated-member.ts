@@ -3,7 +3,10 @@ import { IdentityFile } from '../identity/identity-file.js';
 import { nodeFileOps } from '../../log-store/node-file-ops.js';
 import type { GroupCalls } from './group-calls.js';
 
-/** The timeout allows for a busy member, because a script that gets no response would try to start as that member. */
+/**
+ * How long a script waits for the member that uses its data directory. The timeout allows for a busy member, because a
+ * script that gets no response would try to start as that member.
+ */
 const requestTimeoutMs = 5000;
 
 /**

@@ -197,7 +197,7 @@ describe('a one-off script that starts the module of an already running applicat
 });
 
 describe('a process without an HTTP server', () => {
-  it('fails with MemberInUseError if a process without HTTP has the same member id, unless observer is set', async () => {
+  it('fails with MemberInUseError if another such process has the same member id, unless the observer option is set', async () => {
     const members = await membersOf('a', 'b');
     const workers = await Promise.all(members.map(({ id }) => command(appModule(id, members))));
     const leads = await leaderOf(workers);

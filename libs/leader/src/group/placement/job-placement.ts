@@ -36,7 +36,7 @@ export class JobPlacement {
     private readonly ports: PlacementPorts,
   ) {}
 
-  /** Publishes the leader's job coverage if it has changed. Call it when the term begins and when jobs are declared. */
+  /** Publishes which jobs the leader has and lacks, if changed. Call it at term start and when jobs are declared. */
   review(): void {
     const { replica, jobs } = this.ports;
     const { clock } = replica.ports;

@@ -46,7 +46,7 @@ export class Offering {
     this.reconsider();
   }
 
-  /** Schedules a check of whether to send an offer. Call it when jobs are declared and when this process can serve. */
+  /** Schedules a check of whether to offer to lead. Call it when jobs are declared or this process can serve. */
   reconsider(afterMs = firstOfferMs): void {
     const { clock } = this.ports.replica.ports;
     this.timer?.cancel();
@@ -65,7 +65,7 @@ export class Offering {
     const isVoter = status.voters.includes(status.id);
     const canLead = isRested && isVoter && (await replica.unfitReason()) === undefined;
     const offer = { kind: 'offer', term: status.term, instance: config.nodeId, jobs: [...jobs], canLead } as const;
-    // A failure is ignored, because the next offer replaces a lost one.
+    // A failure is ignored, because the offer to take over leadership is repeated.
     await Promise.allSettled([this.ports.send(offer)]);
   }
 }

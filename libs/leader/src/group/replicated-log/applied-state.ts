@@ -25,15 +25,15 @@ interface SnapshotContents {
    */
   readonly version: 1 | 2 | 3 | 4;
   readonly time: number;
-  /** The term and the `leadingMs` of the last time stamp that advanced log time. */
+  /** The term of the last entry that advanced log time, and how long its leader had led by then. */
   readonly leadership?: { readonly term: number; readonly ms: number };
   readonly results: readonly RecordedResultRow[];
   readonly state: unknown;
   /** The names of the parts that are stored separately from this snapshot. */
   readonly parts?: readonly string[];
-  /** The highest `ProposeOptions.needs` of any command that the snapshot includes. */
+  /** The highest command version (`ProposeOptions.needs`) that any command in the snapshot requires. */
   readonly needs?: number;
-  /** May be present in any version, because a release without job records ignores it. */
+  /** The job records. Any snapshot version may have them, because a release without job records ignores the field. */
   readonly jobs?: JobsSnapshot;
 }
 
@@ -66,7 +66,7 @@ export class AppliedState {
     return this.index;
   }
 
-  /** The highest `ProposeOptions.needs` of any applied command. */
+  /** The highest command version (`ProposeOptions.needs`) that any applied command requires. */
   get commandsNeeded(): number {
     return this.needs;
   }

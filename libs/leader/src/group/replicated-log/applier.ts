@@ -58,7 +58,6 @@ export class Applier {
     if (!this.continuing && !this.isPaused) this.runSlice();
   }
 
-  /** Stops applying entries until `resume` is called. */
   pause(): void {
     this.isPaused = true;
   }

@@ -8,7 +8,7 @@ import { ReadRounds } from './read-rounds.js';
 export interface CallerSettings {
   readonly readsMax: number;
   readonly waitsMax: number;
-  /** The Raft core's limit on uncommitted bytes. It is for the error for a proposal that the core rejects. */
+  /** The Raft core's limit on uncommitted bytes. It is reported in the error when the core rejects a proposal. */
   readonly maxUncommittedBytes: number;
   readonly now: () => number;
   readonly notLeader: () => NotLeaderError;
@@ -44,7 +44,7 @@ export class Callers {
     for (const proposal of proposals) this.flights.rejectProposal(proposal.id, rejectionError(proposal, this.settings));
   }
 
-  /** Settles the read rounds for which the Raft core has confirmed leadership, or has failed to confirm it. */
+  /** Resolves the linearizable reads for which the Raft core has confirmed leadership, and rejects the others. */
   readsResolved(results: readonly ReadAnswer[]): void {
     for (const { id, index, term } of results) {
       if (index === undefined) this.reads.refused(id, this.settings.notLeader());

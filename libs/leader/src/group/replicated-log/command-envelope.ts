@@ -21,7 +21,7 @@ export interface CommandEnvelope {
   readonly stamp: TimeStamp | { readonly wallMs: number };
   readonly key: string | undefined;
   readonly command: unknown;
-  /** The lowest `StateMachine.commands` that can apply this command. 0 means that every member can. */
+  /** The lowest command version (`StateMachine.commands`) that can apply this command. 0 means any version. */
   readonly needs: number;
 }
 

@@ -26,7 +26,7 @@ interface Flight {
   /** True for an entry that never reaches the state machine, such as a membership change or a job record. */
   readonly isInternal: boolean;
   waiters: Waiter[];
-  /** Set when the entry was appended. */
+  /** The log position of the proposal's entry, once it has been appended. */
   place: { readonly index: number; readonly term: number } | undefined;
 }
 

@@ -10,7 +10,6 @@ import { NoStateMachine } from './no-state-machine.js';
 import { type Outcome, type ProposeOptions, type ReadConsistency, ReplicatedLog } from './replicated-log.js';
 import type { CommittedEntry } from './state-machine.js';
 
-/** Implements the public `ReplicatedLog` on top of one replica. */
 export class GroupLog<C, R> extends ReplicatedLog<C, R> {
   /**
    * @param leader - On an observer, returns the client that forwards calls to the leader. On a member, returns

@@ -4,7 +4,6 @@
 export interface TimeStamp {
   /** The wall clock time in ms since 1970. */
   readonly wallMs: number;
-  /** The leader's term. */
   readonly term: number;
   /** How long the leader has led in that term, in ms by its monotonic clock. */
   readonly leadingMs: number;
@@ -41,8 +40,8 @@ export const slewRatio = 1 / 24;
  */
 export function advanceLogTime(before: LogTime, stamp: TimeStamp, entryTerm: number): LogTime {
   const { term, leadingMs } = stamp;
-  // The entry was stamped in one term and appended in a later term of the same leader, so `leadingMs` has the wrong
-  // origin.
+  // Do not advance if the entry was timestamped in one term and appended in a later term of the same leader, because
+  // `leadingMs` then counts from the start of the wrong term.
   if (term !== entryTerm) return before;
   if (before.ms === 0) return { ms: Math.max(1, stamp.wallMs), term, leadingMs };
   const measuredMs = Math.max(0, leadingMs - (term === before.term ? before.leadingMs : 0));

@@ -15,11 +15,11 @@ import { endReplacedRuns } from './replace-schedule.js';
 import { reschedule } from './reschedule.js';
 
 /**
- * If the leader's clock is behind a job's `settledAt` by at most this much, the job waits for the clock to catch up. If
- * it is further behind, the leader assumes that an earlier clock was wrong and rewinds the job.
+ * If the leader's clock is at most this far behind the time up to which a job has been processed (`settledAt`), the job
+ * waits. If it is further behind, the leader assumes that an earlier clock was wrong and rewinds the job.
  */
 const correctionMs = 3_600_000;
-/** The default of `catchUpMs`. A leader uses it when it replaces a schedule whose handler it does not declare. */
+/** The `catchUpMs` that a leader assumes when it replaces a schedule whose `@LeaderJob` method it lacks. */
 const unknownCatchUpMs = 60_000;
 const forgetAfterMs = 30 * 86_400_000;
 
@@ -37,14 +37,14 @@ export interface JobPolicy {
 
 /** The settings that only a `@LeaderJob` handler has. */
 export interface HandlerPolicy {
-  /** How many of its schedules may run at the same time in the whole group. */
+  /** How many of the handler's schedules may run at the same time in the whole group. */
   readonly concurrency: number;
   /**
    * True if `catchUpMs` is not set. A one-off run, and any run that has waited for a concurrency slot, then starts
    * however late it is.
    */
   readonly alwaysRunsOnce: boolean;
-  /** Replaces the default of `overrunsMaxOf`, so that the simulator reaches the limit with few schedules. */
+  /** Overrides the limit of timed-out calls (`overrunsMaxOf`), so that the simulator reaches it with few schedules. */
   readonly overrunsMax?: number;
 }
 
@@ -63,7 +63,7 @@ export interface DeclaredJob {
 
 export interface DecidingLeader {
   readonly ledger: JobLedger;
-  /** The id of the entry that will contain the decision. */
+  /** The id of the log entry that will contain the leader's changes to the job records. */
   readonly entry: EntryId;
   readonly instance: string;
   readonly owner: AttemptOwner;
@@ -76,7 +76,7 @@ export interface JobInputs {
   readonly name: string;
   /** The job's declaration in this process. For a schedule, this is the declaration of its handler. */
   readonly declared: DeclaredJob | undefined;
-  /** For a schedule, the state of its handler, including a change that the same entry makes earlier. */
+  /** For a schedule, the state of its `@LeaderJob` handler, including earlier changes in the same log entry. */
   readonly handler: JobState | undefined;
   /** True if the leader runs a job of this name with `record: false`. */
   readonly isUnrecorded: boolean;
@@ -84,11 +84,11 @@ export interface JobInputs {
   readonly ended: AttemptEnd | undefined;
   /** The last instant at which the running attempt is known to have been running. */
   readonly runningAt: number;
-  /** True if a call of the method has not settled in this process, even if its row already has an outcome. */
+  /** True if the job's method is still running in this process, even if the run already has a recorded outcome. */
   readonly isBusy: boolean;
   /** True if a call of the job's method in this process has timed out and has not settled. */
   readonly isOverrunning: boolean;
-  /** The handler's concurrency allows this schedule to start. */
+  /** True if the handler's concurrency limit allows this schedule to start a run. */
   readonly hasSlot: boolean;
   /** True if the group has fewer schedules than its limit, so another one may be added. */
   readonly hasRoom: boolean;
@@ -107,7 +107,7 @@ export interface JobDecision {
   readonly isBlocked?: boolean;
   /** The time at which a run that has not started becomes too late to start. */
   readonly expiresAt?: number;
-  /** How many waiting runs, retries and one-off runs a pause has ended. */
+  /** How many waiting runs, retries and one-off runs were discarded because the job was paused. */
   readonly dropped?: number;
 }
 
@@ -157,7 +157,7 @@ export function decideJob(leader: DecidingLeader, inputs: JobInputs): JobDecisio
   return { change, started, answers: responses, needsSlot, isBlocked, expiresAt, dropped };
 }
 
-/** Returns the initial record of a handler, which its schedules require. The leader may lack the handler's method. */
+/** Returns the initial record of a `@LeaderJob` handler. Its schedules need one even if the leader lacks the method. */
 export function firstHandlerState(leader: DecidingLeader): JobState {
   return { ...blankState(leader), isHandler: true, absentSince: leader.now };
 }
@@ -176,8 +176,8 @@ function forgottenAt({ retiredAt, absentSince, isHandler }: JobState): number {
 }
 
 /**
- * Returns the initial state for a name without a record. Unless it is a declared job, it starts like a removed
- * schedule.
+ * Returns the initial state for a name without a record. A name that is neither a declared job nor a handler starts in
+ * the state of a removed schedule (`isUnscheduled`).
  */
 function firstState(leader: DecidingLeader, { name, declared, requests }: JobInputs): JobState {
   const blank = blankState(leader, declared?.policy);
@@ -194,7 +194,7 @@ function blankState({ entry: { term }, now }: DecidingLeader, policy?: JobPolicy
   return { term, ...times, paused: false, open: [], retries, retryDelayMs, historyMax };
 }
 
-/** A handler's pause is not written to its schedules, so each of them applies it when it is next decided. */
+/** Applies a pause to a job's runs. Pausing a handler does not update its schedules, so each one catches up here. */
 function settlePause(draft: JobDraft): void {
   const { resumedAt = -Infinity, heldUntil } = draft.handler ?? {};
   const isSpared = draft.isOneOff && (resumedAt === heldUntil || resumedAt === draft.state.resumedAt);
@@ -247,7 +247,7 @@ function takeOver(
 function adoptPolicy(draft: JobDraft, { retries, retryDelayMs, historyMax }: JobPolicy): void {
   const { state } = draft;
   const isSame = state.retries === retries && state.retryDelayMs === retryDelayMs && state.historyMax === historyMax;
-  // A leader on release 0.1.2 marks every schedule as absent, so that mark is cleared here too.
+  // Release 0.1.2 treats every schedule as an undeclared job and sets `absentSince`, so that field is cleared too.
   if (isSame && state.absentSince === undefined) return;
   draft.set({ retries, retryDelayMs, historyMax, absentSince: undefined });
   draft.endWaiting(({ attempt }) => attempt > retries, 'cancelled');
@@ -262,8 +262,8 @@ function settleDueTimes(draft: JobDraft, { declared, isBusy }: JobInputs): void 
   if (declared.isStopped && !isHeld) return draft.miss(now, 'stopped');
   if (isBusy && !isOneOff && !isHeld) return draft.miss(now, 'still running');
   if (draft.running !== undefined) return;
-  // A one-off run waits for the retries of the previous run, whose method may have scheduled it. A retry would schedule
-  // it again, and so repeat it or replace the run that it has scheduled in turn.
+  // A one-off run waits until the previous run has no retries left. The previous run's method may have scheduled it,
+  // and a retry would schedule it again, which would repeat it or overwrite the follow-up run that it has scheduled.
   if (isOneOff && draft.state.open.some(({ key, attempt }) => key === undefined && attempt > 0)) return;
   const servingSince = Math.round(now - declared.servedMs);
   const newest = lastDueTime(draft.calendar, { first: draft.nextDueAt, through: now });
@@ -288,7 +288,7 @@ function endLateRuns(draft: JobDraft, { declared }: JobInputs): number {
   return Math.min(...draft.state.open.map(expiryOf));
 }
 
-/** Returns the row to start next. A scheduled run takes precedence over manually requested runs and their retries. */
+/** Returns the run to start next. A scheduled run takes precedence over manually requested runs and their retries. */
 function readyRow(draft: JobDraft, { declared }: JobInputs): StoredRow | undefined {
   const { now } = draft;
   if (declared?.servedMs === undefined || draft.running !== undefined) return undefined;

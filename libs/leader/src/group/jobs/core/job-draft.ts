@@ -15,8 +15,8 @@ const countedMax = 1000;
 
 export interface AttemptEnd {
   /**
-   * `notCalled` means that the start was committed, but the owner had stopped serving by then and never called the
-   * method.
+   * `notCalled` means that the attempt's start was committed, but its process had stopped serving as leader by then and
+   * never called the job's method.
    */
   readonly outcome: Exclude<JobOutcome, 'missed'> | 'notCalled';
   readonly endedAt: number;
@@ -24,15 +24,15 @@ export interface AttemptEnd {
 }
 
 /**
- * A job's next state while the leader is deciding it. No method advances `settledAt` past a due time without recording
- * a row for that time.
+ * A mutable copy of a job's state, in which the leader prepares its next change. No method advances `settledAt` past a
+ * due time without recording a history row for that time.
  */
 export class JobDraft {
   state: JobState;
   readonly rows: StoredRow[] = [];
   withdrawAfter: number | undefined;
   started: StoredRow | undefined;
-  /** How many waiting runs, retries and one-off runs a pause has ended. */
+  /** How many waiting runs, retries and one-off runs were discarded because the job was paused. */
   dropped = 0;
 
   /** @param handler - The state of the handler, if this job is one of its schedules. */
@@ -52,12 +52,12 @@ export class JobDraft {
     return this.state.paused || this.handler?.paused === true;
   }
 
-  /** Whether the job is paused with `hold`. A schedule's own pause takes precedence over its handler's. */
+  /** Whether the job's pause keeps waiting runs (`hold`). A schedule's own pause overrides its handler's. */
   get isHeld(): boolean {
     return this.isPaused && (this.state.paused ? this.state : this.handler)?.isHeld === true;
   }
 
-  /** Whether this is a handler's schedule for a single run. */
+  /** Whether this is a schedule of a `@LeaderJob` handler that runs only once. */
   get isOneOff(): boolean {
     return this.handler !== undefined && this.isOnce;
   }
@@ -71,7 +71,7 @@ export class JobDraft {
     return Math.max(dueAt, this.state.heldUntil ?? 0, this.handler?.heldUntil ?? 0);
   }
 
-  /** Whether the due time is recorded as missed, and has no other row. */
+  /** Whether the history records the due time `at` as missed, and no run exists for it. */
   wasMissed(at: number): boolean {
     const rows = [...this.recorded.history, ...this.rows, ...this.state.open];
     const own = rows.filter(({ dueAt, key }) => dueAt === at && key === undefined);
@@ -90,7 +90,7 @@ export class JobDraft {
     this.state = { ...this.state, ...fields };
   }
 
-  /** Records whether this process can evaluate the record. While it cannot, the due times stay pending. */
+  /** Updates the job's `problem`, such as an unknown time zone. While there is one, the due times stay pending. */
   evaluate(): void {
     const problem = recordProblem(this.state);
     if (problem === this.state.problem) return;
@@ -99,7 +99,7 @@ export class JobDraft {
     if (problem === undefined && this.state.schedule.kind === 'cron') this.settle(this.state.settledAt);
   }
 
-  /** Discards the parts of the record that cannot be evaluated, because it is about to be replaced. */
+  /** Discards the invalid parts of a job record (see `recordProblem`) before its schedule is replaced. */
   discardUnusable(): void {
     if (this.state.problem === undefined) return;
     this.endWaiting((row) => !isUsableRow(row), 'cancelled');
@@ -124,8 +124,8 @@ export class JobDraft {
   }
 
   /**
-   * Moves `settledAt` back to the present. It assumes that this clock is right and that later times were settled by a
-   * wrong one.
+   * Moves `settledAt`, the time up to which due times have been processed, back to the present. It assumes that this
+   * clock is right and that an earlier clock was ahead.
    */
   rewind(): void {
     const { now } = this;
@@ -149,8 +149,8 @@ export class JobDraft {
   }
 
   /**
-   * Settles the next due time and returns it for the caller to enqueue. Returns undefined if it ran before the clock
-   * was set back.
+   * Advances past the next due time and returns it for the caller to enqueue. Returns undefined if the job already ran
+   * for that time before the clock was set back.
    */
   takeNextDueTime(): number | undefined {
     const { nextDueAt: dueAt, calendar } = this;

@@ -26,19 +26,19 @@ const bytesPerSchedule = 1024;
 const trimmedShare = 0.9;
 const keysMax = 10_000;
 /**
- * The number of slots of the request log whose responses are remembered. A caller collects its responses as soon as its
- * slot is applied.
+ * The number of job request batches whose responses are remembered. A caller collects its responses as soon as its
+ * batch is applied.
  */
 const resultsMax = 1024;
 /**
- * The record name under which a snapshot stores the request log's position among the idempotency keys. No job can have
- * this name.
+ * A snapshot stores how far the `RequestLog` has been applied as an idempotency key of a pseudo job with this name. No
+ * real job can have this name.
  */
 export const positionRecord = recordName({ job: '', id: '' });
 
 export interface RecordedJob {
   readonly state: JobState;
-  /** The finished rows, in the order in which they became final. */
+  /** The finished and missed runs, in the order in which they got their final outcome. */
   readonly history: readonly StoredRow[];
 }
 
@@ -67,21 +67,19 @@ export class JobLedger {
   private schedules = 0;
   private published: JobCoverage | undefined;
   private requestsApplied: RequestPosition | undefined;
-  /**
-   * The responses to stored requests, by slot id. Snapshots omit them, because only a running process waits for them.
-   */
+  /** The responses to job requests, by batch id. Snapshots omit them, because only a live process awaits them. */
   private readonly results = new Map<string, readonly JobResponse[]>();
 
   get jobs(): ReadonlyMap<string, RecordedJob> {
     return this.ledgerJobs;
   }
 
-  /** The job coverage that the leader of the newest term has published. */
+  /** The jobs that the leader of the newest term can and cannot run, as it has published them. */
   get coverage(): JobCoverage | undefined {
     return this.published;
   }
 
-  /** Returns the job coverage of the given term, or undefined until that term's leader has published it. */
+  /** Returns which jobs the given term's leader can and cannot run, or undefined until it has published that. */
   coverageIn(term: number): JobCoverage | undefined {
     return term === this.position.term ? this.published : undefined;
   }
@@ -100,12 +98,12 @@ export class JobLedger {
     return this.keys.get(`${key} ${job}`);
   }
 
-  /** Returns the last slot of this request log that has been applied, or 0. */
+  /** Returns the position of the last applied batch in the `RequestLog` with this id, or 0. */
   lastAppliedSlot(log: string): number {
     return this.requestsApplied?.log === log ? this.requestsApplied.slot : 0;
   }
 
-  /** Returns the responses to the requests in a slot of the request log, if that slot was applied recently. */
+  /** Returns the responses to one batch of job requests from the `RequestLog`, if it was applied recently. */
   resultsOf(slotId: string): readonly JobResponse[] | undefined {
     return this.results.get(slotId);
   }

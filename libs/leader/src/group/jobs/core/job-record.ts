@@ -13,7 +13,7 @@ export interface AttemptOwner {
 
 /** The position of an entry. Together with a job's name, it identifies the attempt that the entry started. */
 export interface EntryId {
-  /** The term in which the changes were decided. */
+  /** The term of the leader that created the entry. */
   readonly term: number;
   /** The number of the entry within its term, starting at 1. */
   readonly sequence: number;
@@ -38,7 +38,7 @@ export interface StoredRow {
   readonly trace?: Readonly<Record<string, string>> | undefined;
   /** Set while the row is running, unless a leader on release 0.1.2 started the attempt. */
   readonly ownership?: Ownership | undefined;
-  /** Set once the schedule has changed under an open run. It is removed when the row becomes final. */
+  /** The schedule's earlier properties, if it changed while this run was unfinished. Removed when the run ends. */
   readonly origin?: RunOrigin | undefined;
 }
 
@@ -57,9 +57,9 @@ interface RunOrigin {
 export interface Ownership {
   readonly owner: AttemptOwner;
   readonly start: EntryId;
-  /** The row as it was before this retry started. It is restored if the owner never calls the method. */
+  /** The row as it was before this retry started. It is restored if the job's method is never called. */
   readonly previous?: StoredRow | undefined;
-  /** The owner must abort the attempt, and no retry follows. */
+  /** Set if the run was cancelled. The process that runs the attempt must abort it, and no retry follows. */
   readonly isCancelled?: true;
 }
 
@@ -78,21 +78,21 @@ export interface JobState {
   readonly retries: number;
   readonly retryDelayMs: number;
   readonly historyMax: number;
-  /** Every due time up to and including this instant has a row. */
+  /** Every due time up to and including this instant is recorded, either as a run or as missed. */
   readonly settledAt: number;
-  /** The first due time without a row, or null if the schedule has no more due times. */
+  /** The first due time that is not yet recorded as a run or as missed, or null if the schedule has no more. */
   readonly nextDueAt: number | null;
   readonly paused: boolean;
   /** Set while the job is paused with `hold`, which keeps its waiting runs until it is resumed. */
   readonly isHeld?: true | undefined;
-  /** Rows without a final outcome, oldest first. At most one is running. */
+  /** The runs without a final outcome, oldest first. At most one is running. */
   readonly open: readonly StoredRow[];
   readonly lastSuccessAt?: number | undefined;
   /** The time since which no leader has declared this job. */
   readonly absentSince?: number | undefined;
   /** Set if a leader has declared this job with `record: false` since the last leader that recorded it. */
   readonly ranUnrecorded?: true | undefined;
-  /** The due times in these spans are never started again, even if the clock is set back. */
+  /** The ranges of due times that have already run. They are never started again, even if the clock is set back. */
   readonly ran?: readonly Span[] | undefined;
   /** Set if the leader declares the job, but it is disabled or stopped there. */
   readonly isStopped?: true | undefined;
@@ -111,17 +111,12 @@ export interface JobState {
    * the run was scheduled, which shows that this pause was already over and does not affect the run.
    */
   readonly resumedAt?: number | undefined;
-  /**
-   * When the last pause with `hold` ended. The lateness of the runs that waited during that pause counts from this
-   * time.
-   */
+  /** When the last pause that kept its waiting runs (`hold`) ended. Their lateness counts from this time. */
   readonly heldUntil?: number | undefined;
   /** A schedule's payload, as JSON. */
   readonly data?: string | undefined;
   readonly isUnscheduled?: true | undefined;
-  /**
-   * The time since which a schedule has had no due time and no open row. The record is then kept only for its history.
-   */
+  /** Since when a schedule has had no due time and no unfinished run. Its record then only keeps its history. */
   readonly retiredAt?: number | undefined;
 }
 
@@ -133,7 +128,7 @@ export interface JobChange {
   readonly name: string;
   /** The new state, or null to delete the job's record. */
   readonly state: JobState | null;
-  /** Rows that have become final. */
+  /** The history rows of the runs that got their final outcome in this change. */
   readonly rows: readonly StoredRow[];
   /**
    * Removes the missed rows after this instant. A leader with a wrong clock recorded them, and they are still in the
@@ -149,16 +144,16 @@ export interface JobCoverage {
   readonly lacks: readonly string[];
 }
 
-/** A slot of the request log on the group's server. */
+/** A position in the `RequestLog`, which stores job requests on PostgreSQL or etcd. */
 export interface RequestPosition {
   /** The id of the request log. */
   readonly log: string;
   readonly slot: number;
 }
 
-/** The stored requests that an entry applies, which are all requests up to and including this slot. */
+/** The job requests that a log entry applies: all those in the `RequestLog` up to and including this position. */
 export interface AppliedRequests extends RequestPosition {
-  /** The responses to the requests of each slot, by the slot's id. */
+  /** The responses to each batch of job requests, by the id of the batch's slot in the `RequestLog`. */
   readonly results: readonly { readonly id: string; readonly answers: readonly JobResponse[] }[];
 }
 

@@ -45,7 +45,7 @@ interface PauseRequest {
 export interface JobCaller {
   /** The process declares the job as a `@LeaderJob` handler. */
   readonly declaresHandler?: true | undefined;
-  /** The process was running an attempt of the request's target. */
+  /** Set if the calling process was running the job or schedule that the request refers to. */
   readonly isRunning?: true | undefined;
 }
 
@@ -60,7 +60,7 @@ type RejectionReason =
 export type JobResponse =
   | { readonly kind: 'recorded'; readonly dueAt: number; readonly replayed: boolean }
   | { readonly kind: 'refused'; readonly why: RejectionReason }
-  /** The leader cannot evaluate a stored request. */
+  /** The leader cannot interpret a request that it has read from the `RequestLog`. */
   | { readonly kind: 'invalid'; readonly problem: string }
   /** The outcome is unknown, because the term ended or the request timed out while its entry was in flight. */
   | { readonly kind: 'indeterminate' };

@@ -7,7 +7,7 @@ export interface JobTarget {
 /** The ASCII unit separator. Ids and the names of handlers contain no control characters. */
 const separator = '\u001f';
 
-/** The name under which the ledger stores the target. */
+/** Returns the key under which `JobLedger` stores a job, a handler or a schedule. */
 export function recordName({ job, id }: JobTarget): string {
   return id === undefined ? job : job + separator + id;
 }

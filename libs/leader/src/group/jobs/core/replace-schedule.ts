@@ -7,7 +7,7 @@ import { reschedule } from './reschedule.js';
 interface Replacement {
   readonly schedule: Schedule;
   readonly data: string | undefined;
-  /** Whether the schedule's own method made the request. */
+  /** Whether the request to replace the schedule came from a run of that same schedule. */
   readonly isOwn: boolean;
   readonly catchUpMs: number;
 }
@@ -36,7 +36,7 @@ export function replaceSchedule(draft: JobDraft, { schedule, data, isOwn, catchU
   reschedule(draft, problem === undefined ? schedule : neverDue, catchUpMs);
   if (problem === undefined && schedule.kind === 'once') draft.followOnce(schedule.at);
   endReplacedRuns(draft);
-  // Store the schedule anyway. The caller was able to evaluate it, so a later leader may be able to as well.
+  // Store the schedule even if this leader cannot evaluate it. The caller could, so a later leader may too.
   if (problem !== undefined) draft.set({ schedule, problem });
 }
 

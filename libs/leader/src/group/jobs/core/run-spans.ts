@@ -6,8 +6,8 @@ import type { Calendar } from '../calendar/schedule.js';
 export type Span = readonly [from: number, through: number];
 
 /**
- * A new span begins if due times were missed for longer than this. Otherwise, one run on a clock that is a year ahead
- * would extend a span over that year, and the job would not run during it.
+ * A new `Span` (a range of due times that never run again) begins after a gap longer than this. Without the limit, one
+ * run on a clock that is a year ahead would extend a span over that year, and the job would not run during it.
  */
 const gapMsMax = 3_600_000;
 const spansMax = 8;
@@ -17,7 +17,7 @@ export function spanFrom(instant: number, spans: readonly Span[] = []): Span | u
   return spans.find(([, through]) => through >= instant);
 }
 
-/** Adds a run that lies outside all spans. The spans are in ascending order. */
+/** Adds `dueAt` to the ascending ranges of due times that have already run. It must lie outside all of them. */
 export function withRun(dueAt: number, calendar: Calendar, spans: readonly Span[] = []): readonly Span[] {
   const before = spans.filter(([, through]) => through < dueAt);
   const after = spans.slice(before.length);

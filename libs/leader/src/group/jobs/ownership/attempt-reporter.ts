@@ -41,7 +41,7 @@ export class AttemptReporter {
     this.report();
   }
 
-  /** To be called when an attempt has ended. */
+  /** Call this method when a job attempt has ended, so that its outcome is sent to the leader. */
   report(): void {
     const { term, delivered } = this;
     const { clock, bootId } = this.ports;

@@ -7,8 +7,8 @@ import { type AttemptId, type AttemptReport, type ReportedEnd, isClosed, keyOf }
 const silenceMsMax = 30_000;
 const probeEveryMs = 500;
 /**
- * The maximum that one probe adds to the time for which an attempt's owner has been silent, in ms. A stall of the
- * leader itself must not count against the owner.
+ * The most that one liveness check adds to the time for which a process that runs a job has been silent, in ms. A stall
+ * of the leader itself must not count against that process.
  */
 const countedMsMax = 2000;
 
@@ -24,9 +24,9 @@ interface OtherOwnersPorts {
   readonly ledger: JobLedger;
   readonly bootId: string;
   probeOwner(owner: AttemptOwner, instance: string, callback: (state: OwnerState) => void): void;
-  /** Called when there is new information about the record's running attempt. */
+  /** Called when there is new information about the named job's running attempt. */
   changed(name: string): void;
-  /** Called when the record's running attempt is about to be recorded as interrupted. */
+  /** Called when the named job's running attempt is about to be recorded as interrupted. */
   lost(name: string, instance: string, why: string): void;
 }
 
@@ -35,8 +35,8 @@ interface Watched {
   readonly instance: string;
   attempts: AttemptId[];
   /**
-   * How long the owner has been silent. It accumulates over this process's terms, so that frequent elections cannot
-   * postpone the timeout forever.
+   * How long the process that runs the attempts has not reported. It accumulates over this leader's terms, so that
+   * frequent elections cannot postpone the timeout forever.
    */
   silentMs: number;
   contactAt: number;
@@ -44,7 +44,7 @@ interface Watched {
   timer: Timer | undefined;
 }
 
-/** What a leader knows about the attempts that earlier leaders have started and still own. */
+/** What a leader knows about the job attempts that are still running in the processes of earlier leaders. */
 export class OtherOwners {
   private readonly ends = new Map<string, ReportedEnd>();
   private watched = new Map<string, Watched>();
@@ -66,7 +66,7 @@ export class OtherOwners {
       if (ownership === undefined || ownership.owner.bootId === this.ports.bootId) continue;
       const { owner, start } = ownership;
       const known = before.get(owner.bootId);
-      // The silent time carries over only for the same attempts. An owner that has started a newer one was not silent.
+      // Keep `silentMs` from an earlier term only for the same attempts. Starting a newer one was a sign of life.
       const isSame = known?.attempts.some((each) => each.start.term >= start.term) === true;
       const blank = { owner, instance, attempts: [], contactAt: -Infinity, verdict: undefined, timer: undefined };
       const watched: Watched = this.watched.get(owner.bootId) ?? { ...blank, silentMs: Infinity };

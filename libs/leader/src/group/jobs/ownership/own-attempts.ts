@@ -23,7 +23,7 @@ export interface AttemptAbort {
 export type CallEnd = Omit<AttemptEnd, 'endedAt'>;
 
 export interface RunnableJob extends DeclaredJob {
-  /** The method is running because of `fireOnTick()`, without a record. */
+  /** True while the job's method is running because of `fireOnTick()`. Such a call is not recorded in the history. */
   readonly isFired?: boolean;
   /** Calls the method. Returns the function that aborts its signal. */
   call(attempt: StartedAttempt, settled: (end: CallEnd) => void): (abort: AttemptAbort) => void;
@@ -34,7 +34,7 @@ interface OwnAttemptsPorts {
   readonly ledger: JobLedger;
   /** An attempt has ended, or its method has settled after a timeout. */
   changed(name: string): void;
-  /** The attempt has ended, but the ledger has another outcome for it. */
+  /** Called when an attempt ends after a leader has already recorded a different outcome for it. */
   cameLate(row: StoredRow, end: ReportedEnd): void;
 }
 
@@ -99,8 +99,8 @@ export class OwnAttempts {
   }
 
   /**
-   * Records that the method will not be called, although the start may be committed. The next leader makes the same
-   * attempt.
+   * Records that this process will not call the job's method, although the attempt's start may be committed. The next
+   * leader starts the attempt again under the same number.
    */
   skip(name: string, row: StoredRow): void {
     this.end(this.add(name, row), { outcome: 'notCalled' });

@@ -7,7 +7,7 @@ const batchCharactersMax = 24_000;
 /** The estimated size of a request's field names, schedule and trace headers, in characters. */
 const charactersPerRequest = 200;
 
-/** The requests in one slot of the request log. */
+/** A batch of job requests, as stored at one position (slot) of the `RequestLog`. */
 export interface StoredBatch extends RequestPosition {
   /** The slot's id, by which the caller finds its results. */
   readonly id: string;

@@ -32,9 +32,9 @@ export interface RequestFeedPorts {
 }
 
 interface Place {
-  /** The slot to read next. */
+  /** The position in the request log to read next. */
   next: number;
-  /** The last slot that existed when this term began. */
+  /** The last position that the request log had when this term began. */
   readonly backlogEnd: number;
 }
 

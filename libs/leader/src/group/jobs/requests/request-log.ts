@@ -23,7 +23,7 @@ const trimEverySlots = 100;
 const retryMsMax = 50;
 
 interface StoredRecord {
-  /** The number of requests in all earlier slots. */
+  /** The number of requests in all earlier batches of the log. */
   readonly before: number;
   readonly storedAt: number;
   readonly requests: readonly JobRequest[];
@@ -68,7 +68,7 @@ export class RequestLog implements RequestSource {
           this.log.grew();
           return batch;
         }
-        // Another instance took the slot. The random pause keeps the two from colliding again.
+        // Another instance appended at this position first. The random pause keeps the two from colliding again.
         await sleep(this.place.clock, randomInt(retryMsMax));
       } while (clock.now() < deadline);
       throw new Error('other instances appended first every time');
@@ -116,7 +116,7 @@ export class RequestLog implements RequestSource {
     return this.log.close();
   }
 
-  /** Returns undefined if another instance has taken the slot. */
+  /** Appends the requests after the last slot. Returns undefined if another instance appended there first. */
   private async appendAtEnd(
     log: SharedLog,
     requests: readonly JobRequest[],

@@ -55,7 +55,7 @@ export class RequestOutbox {
 
   private async sendAll(): Promise<void> {
     this.isSending = true;
-    // Calls that are made together share the first batch.
+    // Wait one microtask, so that calls that are made synchronously share the first batch.
     await Promise.resolve();
     while (this.waiting.size > 0) {
       const batch: Call[] = [];

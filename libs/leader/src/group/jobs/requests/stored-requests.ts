@@ -25,7 +25,7 @@ export interface ServerLog {
   readonly lastLeader: { readonly readsRequests?: true } | undefined;
   /** The time since which no process has held the lease, or undefined if one may hold it. */
   readonly vacantSince: number | undefined;
-  /** Whether this process is an observer, and the last leader had a secret that it does not know. */
+  /** Whether this process is an observer (not a member) and does not know the last leader's shared secret. */
   readonly hasOtherSecret: boolean;
   /** Queries the last log index. Every write that was acknowledged before the call is at or before it. */
   readEnd(): Promise<number>;
@@ -70,7 +70,8 @@ export class StoredRequests {
       void isSettled.then(() => resolve(true)).finally(() => timer.cancel());
     });
     return requests.map((request, offset) => ({
-      // `schedule` guarantees only durability. The other requests also guarantee which runs will not start afterwards.
+      // A `schedule` request only has to be durable. Others, such as `pause`, must take effect before another run
+      // starts.
       receipt: (request.kind === 'schedule' ? isDurable : isSettled).then((isCertain) =>
         this.receiptOf(request, this.replica.state.jobs.resultsOf(batch.id)?.[offset], isCertain),
       ),
@@ -78,8 +79,8 @@ export class StoredRequests {
   }
 
   /**
-   * Returns the outcome of each request that must not be sent directly to a leader of the previous release, and
-   * undefined for each other request.
+   * For a leader of the previous release, which does not read the request log: stores or rejects the requests that must
+   * not be sent to it directly. Returns their outcomes, and undefined for each other request.
    */
   async withhold(requests: readonly JobRequest[], deadline: number): Promise<readonly (Delivery | undefined)[]> {
     const backlog = await this.log.backlog();

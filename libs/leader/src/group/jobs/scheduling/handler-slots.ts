@@ -3,7 +3,7 @@ import type { HandlerPolicy } from '../core/decide-job.js';
 /** How one schedule uses the concurrency slots of its handler. */
 export interface SlotUse {
   readonly isRunning: boolean;
-  /** A call has timed out and has not settled. */
+  /** True if a call of the handler's method for this schedule has timed out and is still running. */
   readonly isOverrunning: boolean;
   readonly needsSlot: boolean;
   /** A run is ready, but the schedule's own timed-out call blocks it. */
@@ -26,7 +26,7 @@ export class HandlerSlots {
   readonly overrunning = new Set<string>();
   /** The schedules that wait for a slot, with the time since which they have been waiting, oldest first. */
   readonly queue = new Map<string, number>();
-  /** Like `queue`, for the schedules that wait for their own timed-out call. */
+  /** The schedules that wait for their own timed-out call to end, with the time since which they have waited. */
   readonly blocked = new Map<string, number>();
 
   /** The schedule that has waited longest. */

@@ -9,7 +9,7 @@ import { targetOf } from '../core/record-name.js';
  * failover or a restart. A leader without the option removes the marks, which makes the option work again next time.
  */
 export class InitialPause {
-  /** The jobs whose record had this process's `initialPause` mark while it led. It never pauses them again. */
+  /** The jobs that this process, as leader, found already paused once by `pauseJobs`. It never pauses them again. */
   private readonly settled = new Set<string>();
 
   /**
@@ -22,7 +22,7 @@ export class InitialPause {
     readonly announce: (names: readonly string[]) => void = () => undefined,
   ) {}
 
-  /** Returns the jobs and handlers among `names` whose `initialPause` mark must be set or removed. */
+  /** Returns the jobs and handlers that `pauseJobs` has yet to pause, or whose `initialPause` field is outdated. */
   pendingOf(names: Iterable<string>, ledger: JobLedger, declared: ReadonlyMap<string, unknown>): readonly string[] {
     const pending = new Set<string>();
     for (const name of names) {
@@ -38,7 +38,7 @@ export class InitialPause {
     return this.mark !== undefined && !this.settled.has(name);
   }
 
-  /** Adds the mark to the leader's decision about a pending job, or removes it. */
+  /** Sets or clears `initialPause` in a change to a job. That field records that `pauseJobs` has paused the job. */
   marked(name: string, change: JobChange | undefined, ledger: JobLedger): JobChange | undefined {
     const state = change === undefined ? ledger.jobs.get(name)?.state : change.state;
     return state == null ? change : { name, rows: [], ...change, state: { ...state, initialPause: this.mark } };

@@ -12,8 +12,8 @@ export interface CallState {
 }
 
 /**
- * A leader's index of the ledger: which records need a decision, and when. It keeps the cost of a run independent of the
- * number of schedules.
+ * A leader's work queue: which job records it must pass to `decideJob`, and when. It keeps the cost of a run
+ * independent of the number of schedules.
  */
 export class JobAgenda {
   /**
@@ -26,10 +26,10 @@ export class JobAgenda {
   private readonly wakeTimes = new WakeTimes();
   private readonly slots = new Map<string, HandlerSlots>();
   private readonly active = new Set<string>();
-  /** The schedules that have no due time or open row left, oldest first. */
+  /** The schedules that have no due time or unfinished run left, oldest first. */
   private readonly retired = new Set<string>();
 
-  /** @param schedulesMax - The limit of active schedules. The same limit applies separately to retired ones. */
+  /** @param schedulesMax - The limit of active schedules. It applies separately to those with no runs left. */
   constructor(private readonly schedulesMax: number) {}
 
   get isEmpty(): boolean {
@@ -61,7 +61,7 @@ export class JobAgenda {
     this.add(this.wakeTimes.takeDue(now));
   }
 
-  /** The record to decide next. */
+  /** Returns the name of the job record that the scheduler should process next. */
   next(): string | undefined {
     this.isUrgentTurn = !this.isUrgentTurn;
     const from = this.due.size === 0 || (this.isUrgentTurn && this.urgent.size > 0) ? this.urgent : this.due;
@@ -74,7 +74,7 @@ export class JobAgenda {
     return slots;
   }
 
-  /** Indexes a record's newest state, and takes the record off the agenda. */
+  /** Indexes a job's newest state after the scheduler has processed the job, and removes it from the queue. */
   decided(
     name: string,
     state: JobState | null,

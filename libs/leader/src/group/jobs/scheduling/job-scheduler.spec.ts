@@ -163,7 +163,7 @@ describe('the job scheduler of a leader that is elected but not serving yet', ()
   });
 
   it.each([true, undefined] as const)(
-    'runs an overdue one-off run once after pause and resume (hold: %p; scheduled again if not held)',
+    'runs an overdue one-off run once after a pause, whether the run was kept or had to be scheduled again (hold: %p)',
     (hold) => {
       const { advance, lead, request, calls } = group({ schedule: once(1000) });
       advance(5000);

@@ -26,7 +26,7 @@ import { type CallState, JobAgenda } from './job-agenda.js';
 import { SchedulerWarnings } from './scheduler-warnings.js';
 import { InitialPause } from './initial-pause.js';
 
-/** These three limits apply to one entry. They bound its size, and how long deciding it blocks the event loop. */
+/** These three limits bound the size of one log entry, and how long building it blocks the event loop. */
 const changesMax = 100;
 const decisionsMax = 1000;
 const entryBytesMax = 128 * 1024;
@@ -48,7 +48,7 @@ export interface SchedulerPorts {
   readonly ledger: JobLedger;
   /** The recorded jobs that this process declares. More may be added later. */
   readonly jobs: ReadonlyMap<string, RunnableJob>;
-  /** The names of the jobs that this process runs without a record. */
+  /** The names of the jobs that this process runs with `record: false`, which keeps no history. */
   readonly unrecorded: ReadonlySet<string>;
   readonly schedulesMax: number;
   readonly initialPause?: InitialPause | undefined;
@@ -58,12 +58,12 @@ export interface SchedulerPorts {
    */
   append(entry: JobsEntry, over: () => void): void;
   holdsLease(): boolean;
-  /** Called when a final row that this leader wrote has been applied. */
+  /** Called when a run's final outcome, written by this leader, has been applied. */
   recorded(name: string, row: StoredRow): void;
   warn(text: string): void;
 }
 
-/** Requests from the request log, which are decided in one entry. */
+/** Job requests from the `RequestLog` whose effects go into a single log entry. */
 interface StoredRequests {
   readonly requests: readonly JobRequest[];
   /**
@@ -81,12 +81,12 @@ interface PendingRequest {
 
 type Decided = JobDecision & { readonly name: string; readonly pendingRequests: readonly PendingRequest[] };
 
-/** The decisions that go into one entry. */
+/** The job changes that are being collected for one log entry. */
 interface Round {
   readonly leader: DecidingLeader;
   /**
-   * Handlers that had a request when the round began. Their schedules do not start in this round, because the request
-   * may be a pause.
+   * Handlers that had a pending request when the scheduler began to build this log entry. The entry starts none of
+   * their schedules, because the request may be a pause.
    */
   readonly held: ReadonlySet<string>;
   readonly decided: Decided[];
@@ -101,7 +101,10 @@ interface Round {
  * overtake a pause, and no idempotency key is used twice.
  */
 export class JobScheduler {
-  /** While this is true, no run becomes due or starts, because a stored request may move or remove it. */
+  /**
+   * True until the requests that were stored before this term are applied. No run becomes due or starts meanwhile,
+   * because such a request may move or remove it.
+   */
   hasBacklog = false;
   private stored: StoredRequests | undefined;
   private readonly agenda: JobAgenda;
@@ -112,7 +115,7 @@ export class JobScheduler {
     { readonly entry: JobsEntry; readonly decided: readonly Decided[]; readonly applied: () => void } | undefined;
   private coverage: JobCoverage | undefined;
   private readonly initialPause: InitialPause;
-  /** The jobs that `initialPause` must change before anything else is decided. */
+  /** The jobs that `InitialPause` (the `pauseJobs` option) must update before the scheduler does anything else. */
   private unmarked: readonly string[] = [];
   private sequence = 0;
   private reviewAt = 0;
@@ -139,7 +142,7 @@ export class JobScheduler {
     this.reviewAll();
   }
 
-  /** To be called when serving begins, and when a job was declared. */
+  /** Re-examines all jobs. Call it when this leader begins to serve, and when a job was declared. */
   reviewAll(): void {
     const { jobs, ledger } = this.ports;
     this.agenda.add(jobs.keys());
@@ -148,7 +151,7 @@ export class JobScheduler {
     this.wake();
   }
 
-  /** Call this method when there is new information about a record's attempt. */
+  /** Re-examines one job. Call it when there is new information about the job's running attempt. */
   review(name: string): void {
     this.agenda.addUrgent(name);
     this.wake();
@@ -165,7 +168,7 @@ export class JobScheduler {
     this.review(name);
   }
 
-  /** Decides the requests in the next entry. The caller waits for `applied` before it passes more. */
+  /** Processes these job requests together in the next log entry. Wait for `applied` before passing more. */
   decideTogether(stored: StoredRequests): void {
     this.stored = stored;
     this.wake();
@@ -253,7 +256,7 @@ export class JobScheduler {
       if (handler) this.warnings.reviewSlots(job, handler, this.agenda.slotsOf(job));
   }
 
-  /** @param required - Requests that must be decided in this round. */
+  /** @param required - Job requests whose effects must be in the log entry that this call builds. */
   private decideRound(leader: DecidingLeader, required: readonly PendingRequest[]): readonly Decided[] {
     const { agenda } = this;
     for (const pendingRequests of required) {
@@ -297,9 +300,7 @@ export class JobScheduler {
     return this.unmarked.length > 0 && !this.hasBacklog;
   }
 
-  /**
-   * Applies `pauseJobs` in a round of its own, because no schedule may be decided until its handler's pause is applied.
-   */
+  /** Applies `pauseJobs` in its own log entry, so that handlers are paused before their schedules are processed. */
   private decideInitialPause(round: Round): readonly Decided[] {
     const { initialPause } = this;
     const { ledger } = this.ports;
@@ -339,15 +340,13 @@ export class JobScheduler {
     this.note(round, { ...decision, change: amend(decision.change), name, pendingRequests });
   }
 
-  /** Returns the handler's state after the decisions that the round has made so far. */
+  /** Returns the handler's state, including the changes collected so far for the next log entry. */
   private handlerIn({ decided }: Round, job: string): JobState | undefined {
     const change = decided.findLast((each) => each.name === job && each.change !== undefined)?.change;
     return (change ?? this.ports.ledger.jobs.get(job))?.state ?? undefined;
   }
 
-  /**
-   * Creates a handler's record without updating the agenda, where the handler must stay if it has requests of its own.
-   */
+  /** Creates a handler's record. The handler stays queued in `JobAgenda`, as it may have requests of its own. */
   private addHandler(round: Round, name: string): void {
     const change = { name, state: firstHandlerState(round.leader), rows: [] };
     round.decided.push({ name, change, started: undefined, answers: [], pendingRequests: [], needsSlot: false });
@@ -387,7 +386,7 @@ export class JobScheduler {
     const { entry, decided, applied } = this.pending;
     // Resend the same entry, because the first copy may still be committed. The ledger applies only one of the copies.
     if (!this.ports.ledger.hasApplied(entry)) return this.after(tryAgainMs, () => this.append(entry));
-    // Wait for the lease. Without it, every start would be skipped and decided again, as fast as the log can commit.
+    // Wait for a valid lease. Without one, every run would be skipped and restarted as fast as the log can commit.
     if (!this.ports.holdsLease()) return this.after(tryAgainMs, () => this.act());
     this.pending = undefined;
     for (const { name, change, started, answers: responses, pendingRequests, dropped = 0 } of decided) {

@@ -57,7 +57,7 @@ export class SchedulerWarnings {
     );
   }
 
-  /** Logs the counted warnings that are due (see `quietMs`). Call it regularly. */
+  /** Logs each group of similar warnings that is due (see `quietMs`) as one line. Call it regularly. */
   review(): void {
     const now = this.ports.clock.now();
     for (const [topic, { count, firstAt, lastAt, message }] of this.tallies) {
@@ -93,7 +93,7 @@ export class SchedulerWarnings {
       );
   }
 
-  /** Logs the remaining counted warnings at the end of the term. */
+  /** Logs the aggregated warnings that are still pending at the end of the term. */
   flush(): void {
     for (const { count, message } of this.tallies.values()) this.ports.warn(message(count));
     this.tallies.clear();
