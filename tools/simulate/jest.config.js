@@ -1,6 +1,6 @@
 export default {
   displayName: 'simulate',
   preset: '../../jest.preset.js',
-  // The timeout is long, because hundreds of schedules take a while on a busy machine.
+  // The timeout is long, because hundreds of simulation runs take a while on a busy machine.
   testTimeout: 600_000,
 };

@@ -34,7 +34,7 @@ export async function main(): Promise<void> {
     exitCode: (code) => (process.exitCode = code),
   });
 
-  // Only these commands start the user's store. The others reach it through its lab, which has loaded the settings.
+  // Only `up` and `import` start the user's store. Other commands call its supervisor, which has loaded the settings.
   program.hook('preSubcommand', (_, command) => {
     if (['up', 'import'].includes(command.name())) for (const notice of loadLabSettings()) stderr(notice);
   });

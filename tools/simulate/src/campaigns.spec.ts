@@ -7,14 +7,14 @@ import { inWorkspace } from './workspace.js';
 
 describeMutants(campaigns);
 
-it('every leader mutant names spec files that exist, and a test title that they contain', () => {
+it('every mutant of the leader package names the spec files that must catch it, and those files and test titles exist', () => {
   const specs = campaignCalled('leader').mutants.map(specsOf);
   const textOf = (files: readonly string[]) => files.map((file) => readFileSync(file, 'utf8')).join();
 
   expect(specs.filter(({ files, titles }) => !textOf(files).includes(titles))).toEqual([]);
 });
 
-it('npm run prove names every campaign that has mutants', () => {
+it('the script npm run prove covers every simulation or test suite (campaign) that has mutants', () => {
   const names = readFileSync(inWorkspace('.ci/prove'), 'utf8')
     .match(/(?<=(?:^|')mutants )[\w -]+/gm)
     ?.join(' ');

@@ -15,7 +15,7 @@ import { orderMutants } from './orders/mutants/order-mutants.js';
 import { raftMutants } from './raft/mutants/raft-mutants.js';
 import { raftGuarantees } from './raft/guarantees.js';
 
-/** The campaigns of this project. CONTRIBUTING.md explains how to add one. */
+/** The simulations and test suites that `npm run simulate` offers. CONTRIBUTING.md explains how to add one. */
 export const campaigns: readonly Campaign[] = [
   {
     name: 'raft',

@@ -9,9 +9,9 @@ const requirements = new Map([
   // Windows cannot suspend a process with a signal, and it turns SIGTERM and SIGINT into a hard kill.
   ['POSIX signals', (platform) => platform !== 'win32'],
   ['POSIX file modes', (platform) => platform !== 'win32'],
-  // The helpers that start PostgreSQL and etcd also use it, to stop a server when its test is killed.
+  // The helpers that start PostgreSQL and etcd also need a shell, to stop a server when its test is killed.
   ['a POSIX shell', (platform) => platform !== 'win32'],
-  // On Windows, only administrators and developer mode may create them.
+  // On Windows, creating symbolic links requires administrator rights or developer mode.
   ['symbolic links', (platform) => platform !== 'win32'],
   // Windows does not include the `openssl` command.
   ['OpenSSL', (platform) => platform !== 'win32'],

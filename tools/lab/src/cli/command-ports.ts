@@ -8,7 +8,7 @@ export interface ClientOptions {
   readonly json?: boolean;
 }
 
-/** The functions with which a command calls the running lab and prints its response. */
+/** The functions with which a CLI command calls the lab (the store's supervisor process) and prints its response. */
 export interface CommandPorts {
   /** Adds a command with the common options. */
   readonly command: (parent: Command, nameAndArguments: string, description: string) => Command;

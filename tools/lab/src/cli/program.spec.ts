@@ -41,11 +41,11 @@ async function run(args: readonly string[], result: unknown = {}, demoCode = 0) 
 
 const report = { ok: true, orders: 0, replicas: [], products: [], violations: [] };
 
-describe('the command line of the lab, the tool that runs and controls a local toy store cluster', () => {
+describe('the CLI of the lab, the supervisor process that runs a local toy store cluster', () => {
   it.each([
     [{ state: 'rejected', rejection: 'wrong-secret' }, 1],
     [{ state: 'silent' }, 0],
-  ])('ends the status command, given a service in the state %j, with exit code %d', async (service, code) => {
+  ])('exits from the status command, given a service in the state %j, with code %d', async (service, code) => {
     expect((await run(['status', '--env', '/a', '--json'], { services: [service] })).exitCode).toBe(code);
   });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { shopSettings } from './shop-settings.js';
 
-describe('--currency and --no-restock', () => {
+describe("the store's start options --currency and --no-restock", () => {
   it('are passed to the processes as settings', () => {
     expect(shopSettings({ currency: 'JPY', restock: false })).toEqual({ CURRENCY: 'JPY', RESTOCK: 'off' });
   });

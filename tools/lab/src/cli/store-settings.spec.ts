@@ -23,7 +23,7 @@ describe('an environment variable that is set for npm start', () => {
   );
 
   it.each(documented.filter(({ withStart }) => withStart === 'Passed on'))(
-    'is passed on if documented so: $variable to the $process process',
+    'reaches the process if the docs list it as "Passed on": $variable to the $process process',
     ({ process, variable }) => {
       const value = variable === 'PORT' ? String(basePort) : 'given';
 
@@ -34,7 +34,7 @@ describe('an environment variable that is set for npm start', () => {
   );
 
   it.each(documented.filter(({ withStart }) => withStart === 'Rejected'))(
-    'is rejected with a reason if documented so: $variable of the $process process',
+    'is rejected with a reason if the docs list it as "Rejected": $variable of the $process process',
     ({ variable }) => {
       expect(() => storeSettings({ [variable]: 'given' }, String)).toThrow(
         new RegExp(`nothing was started[^]*${variable}=given: .{20}`),
@@ -43,7 +43,7 @@ describe('an environment variable that is set for npm start', () => {
   );
 
   it.each(documented.filter(({ withStart }) => !['Passed on', 'Rejected'].includes(withStart)))(
-    'is derived from another variable if documented so: $variable of the $process process',
+    'is derived from another variable if the docs list it as derived: $variable of the $process process',
     ({ process, variable, withStart }) => {
       const [, source = '', distance = '0'] = /^`(\w+)`(?: \+ (\d+))?$/.exec(withStart) ?? [];
       const given = source === 'PORT' ? basePort : '::1';

@@ -6,7 +6,7 @@ import { rejectionLines, unreachableLines } from '../observation/rejection.js';
 import { entriesBehind, type StatusReport } from '../observation/status-report.js';
 import type { VerifyReport } from '../verification/verify-report.js';
 
-/** The newest log version that release 0.1.2 can apply. */
+/** The newest version of the replicated log's entry format that release 0.1.2 can apply. */
 const logVersionOf012 = 3;
 
 const hashDigitsShown = 12;

@@ -28,7 +28,7 @@ describe('the CLI commands lab toys set and lab toys remove', () => {
     ['set tux --quantity 0', { action: 'set', name: 'tux', quantity: 0, key: expect.any(String) }],
     ['set tux --price 19.9 --key k', { action: 'set', name: 'tux', priceCents: 1990, key: 'k' }],
     ['remove --key k -- -cafe\u0301', { action: 'remove', name: '-café', key: 'k' }],
-  ])('send the matching correction request for the arguments %s', async (line, correction) => {
+  ])('send the matching request to change or remove a toy, given the arguments %s', async (line, correction) => {
     const sent: LabCommand[] = [];
 
     await run(line, removed, sent);
@@ -47,7 +47,7 @@ describe('the CLI commands lab toys set and lab toys remove', () => {
     await expect(run(line)).rejects.toThrow(message);
   });
 
-  it('print the change, and warn that the toy will be restocked and that a rollback now needs a backup', async () => {
+  it('print the change, and warn that the toy will be restocked and that downgrading the store now needs a backup', async () => {
     const output = await run('set tux --quantity 0', {
       ...removed,
       after: { ...before, quantity: 0 },
@@ -66,7 +66,7 @@ describe('the CLI commands lab toys set and lab toys remove', () => {
     [undefined, true],
     [false, false],
   ])(
-    'mention a rollback only if an earlier release may have run the store (hasEarlierRelease: %s, mentioned: %s)',
+    'warn about downgrades only if an earlier release may have run the store (hasEarlierRelease: %s, warns: %s)',
     async (hasEarlierRelease, isMentioned) => {
       // The fake lab returns this one object for both the correction and `status`, so it has the fields of both.
       const output = await run('remove tux', { ...removed, endedRollback: true, hasEarlierRelease });

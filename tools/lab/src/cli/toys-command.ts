@@ -45,7 +45,7 @@ export function addToysCommand(program: Command, { command, send, print }: Comma
   addToyCorrections(toys, { command, send, print });
 }
 
-/** Adds the options that control how a list is read. The returned function collects those that were given. */
+/** Adds the options that control how the CSV file is read. The returned function collects those that were given. */
 function addListOptions(command: Command): () => ToyListOptions | undefined {
   const added = toyListOptions.map(({ name, value, help }) => {
     const option = new Option(value === undefined ? `--${name}` : `--${name} <${value}>`, help);

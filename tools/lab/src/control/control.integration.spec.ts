@@ -169,14 +169,14 @@ describe('the HTTP control endpoint of the lab (the local process supervisor)', 
     },
   );
 
-  it('makes the client report that no store is running when the data folder has no lab file with its address', async () => {
+  it("makes the client report that no store is running when the data folder has no lab.json with the endpoint's address", async () => {
     await expect(sendCommand(dataDir, { kind: 'status' })).rejects.toMatchObject({
       code: 'no-store',
       message: expect.stringContaining(`npm start -- --data-dir ${shellWord(dataDir)}`),
     });
   });
 
-  it('makes the client report that no store is running when the lab process that wrote the lab file has exited', async () => {
+  it('makes the client report that no store is running when the supervisor that wrote lab.json has exited', async () => {
     claimLabFile(dataDir, goneLab);
 
     await expect(sendCommand(dataDir, { kind: 'status' })).rejects.toMatchObject({
@@ -283,7 +283,7 @@ describe('parseLabCommand', () => {
     });
   });
 
-  it('distinguishes healing one pair from healing all partitions', () => {
+  it('distinguishes healing the partition between two processes from healing all partitions', () => {
     expect(parseLabCommand({ kind: 'heal' })).toEqual({ kind: 'heal' });
     expect(parseLabCommand({ kind: 'heal', pair: { a: 'order-1', b: 'order-2' } })).toEqual({
       kind: 'heal',

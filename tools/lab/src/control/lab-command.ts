@@ -20,9 +20,9 @@ export type LabCommand =
   | ({ readonly kind: 'cut' } & Cut)
   /** Starts dead processes, resumes paused ones and heals all partitions. */
   | { readonly kind: 'mend' }
-  /** Returns the lab's own view of the processes and the results of its shoppers, without querying the store. */
+  /** Returns the supervisor's own view of the processes and the simulated shoppers, without querying the store. */
   | { readonly kind: 'watch' }
-  /** Arms, shows or clears a fault. `order` is validated when the command is executed. */
+  /** Arms, shows or clears a fault. `order` is the fault request, which is validated when the command runs. */
   | { readonly kind: 'fault'; readonly name: string; readonly order: Fields }
   | { readonly kind: 'explain'; readonly product: string }
   /** The two processes to reconnect; without them everything is healed. */
@@ -34,8 +34,8 @@ export type LabCommand =
       readonly allowUnchecked?: boolean;
     }
   /**
-   * Imports a toy list. `list` is the CSV file in base64. An import with options uses the second kind, so that an
-   * earlier lab rejects it instead of ignoring the options.
+   * Imports a toy list. `list` is the CSV file in base64. An import with options uses `import-toys-with-options`, so
+   * that a lab of an earlier release rejects it instead of ignoring the options.
    */
   | {
       readonly kind: 'import-toys' | 'import-toys-with-options';
@@ -50,7 +50,7 @@ export type LabCommand =
   | { readonly kind: 'correct-toy'; readonly correction: ToyCorrection }
   /** Runs a step of the guided tour. Without `step`, lists the steps. */
   | { readonly kind: 'tour'; readonly step?: string }
-  /** Runs a simulation with the named rule disabled. Without `name`, lists the rules. */
+  /** Runs a simulation with the named protocol rule disabled, to show what breaks. Without `name`, lists the rules. */
   | { readonly kind: 'rules'; readonly name?: string }
   /** Starts or stops the simulated shoppers. */
   | { readonly kind: 'traffic'; readonly wish: TrafficWish | 'stop' }

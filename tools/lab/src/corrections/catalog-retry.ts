@@ -70,7 +70,7 @@ function notFound(cause: unknown): Attempt<never> {
 }
 
 function failedAttempt(cause: unknown): Attempt<never> {
-  // A catalog responds with 421 also if it loses its leadership while it writes.
+  // The write may have been applied: a catalog also responds with 421 (not the leader) if it is deposed mid-write.
   if (cause instanceof UnexpectedAnswerError && cause.status === 421)
     return { kind: 'failed', why: 'the catalog is no longer the leader', definite: false };
   if (cause instanceof UnexpectedAnswerError && cause.definite)

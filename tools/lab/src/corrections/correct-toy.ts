@@ -5,8 +5,8 @@ import { type Attempt, type FindCatalog, retryOnCatalog } from './catalog-retry.
 const attemptDeadlineMs = 10_000;
 
 /**
- * Sends a correction to the leading catalog, and retries through a restart or failover. All attempts carry the same key,
- * so the catalog applies the correction once.
+ * Sends a correction (a toy's new stock or price, or its removal) to the leading catalog, and retries through a restart
+ * or failover. All attempts carry the same idempotency key, so the catalog applies the correction once.
  */
 export function correctToy(
   findCatalog: FindCatalog<'correctToy'>,
@@ -19,7 +19,7 @@ export function correctToy(
   });
 }
 
-/** The error for a correction that may have been applied. It names the key that makes a retry safe. */
+/** The error for a change to a toy that may have been applied. It names the idempotency key for a safe retry. */
 export function unknownOutcome({ key }: ToyCorrection, why: string): LabError {
   return new LabError(
     'no-answer',

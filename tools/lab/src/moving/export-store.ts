@@ -6,7 +6,7 @@ import { salesViolations } from '../verification/orders-are-sales.js';
 import { checkProduct, stockViolations } from '../verification/stock-conservation.js';
 import { type MovedGroup, readStoreFile, type StoreFileHead, writeStoreFile } from './store-file.js';
 
-/** The leaders of both groups, from which the complete state of a running store is read. */
+/** The leading order replica and the leading catalog, from which the complete state of a running store is read. */
 export interface ExportedStore {
   readonly orders: ServicePeer;
   readonly catalog: ServicePeer;

@@ -2,7 +2,7 @@ import { createHash, type Hash } from 'node:crypto';
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { LabError, messageOf } from '../lab-error.js';
 
-/** The groups whose states together are the complete state of a store. */
+/** The replication groups whose states together are the complete state of a store. */
 export const movedGroups = ['orders', 'catalog'] as const;
 export type MovedGroup = (typeof movedGroups)[number];
 

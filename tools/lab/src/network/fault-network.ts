@@ -29,7 +29,7 @@ export class FaultNetwork {
   private readonly names: readonly string[];
   private table: LinkTable = healthyNetwork;
 
-  /** `onTrouble` is called when a link cannot reopen its port. */
+  /** `onTrouble` is called when the proxy between two processes cannot reopen its port. */
   constructor(
     links: readonly StoreLink[],
     { onError = () => undefined }: { onError?: (message: string) => void } = {},
@@ -61,7 +61,7 @@ export class FaultNetwork {
     return this.adopt(addCut(this.table, cut));
   }
 
-  /** Removes the cuts between the pair, or all cuts. Data that was held back is then delivered. */
+  /** Heals the partitions between the pair, or all partitions. Data that was held back is then delivered. */
   async heal(pair?: ProcessPair): Promise<CutReport> {
     if (pair !== undefined) {
       this.requirePair(pair);

@@ -11,7 +11,7 @@ const partitioned: LinkCondition = { refused: false, forwardHeld: true, backHeld
 const readBytesMax = 64 * 1024;
 const flood = Buffer.alloc(32 * 1024 * 1024, 'x');
 
-/** `lab` accepts the clients' connections, and `target` is their destination. */
+/** `lab` is the proxy's listener, which accepts the clients' connections. `target` is their destination. */
 let lab: Server;
 let target: Server;
 let received: number;

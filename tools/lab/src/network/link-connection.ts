@@ -2,8 +2,8 @@ import type { Socket } from 'node:net';
 import type { LinkCondition } from './link-table.js';
 
 /**
- * How much the lab buffers from a client whose connection attempt is held back. Beyond that, TCP backpressure blocks
- * the client.
+ * How much the proxy buffers from a client whose connection attempt is held back by a partition. Beyond that, TCP
+ * backpressure blocks the client.
  */
 export const earlyBytesMax = 64 * 1024;
 
@@ -63,7 +63,7 @@ class Flow {
   }
 }
 
-/** A connection between two processes, through the lab. Both sockets keep half-open connections (`allowHalfOpen`). */
+/** A connection between two processes, through the fault-injecting proxy. Both sockets use `allowHalfOpen`. */
 export class LinkConnection {
   private condition: LinkCondition;
   private early: Buffer[] = [];
@@ -99,8 +99,8 @@ export class LinkConnection {
   }
 
   /**
-   * Holds the connection attempt in the lab. If the client gives up in the meantime, the attempt never reaches the
-   * target.
+   * Holds the connection attempt in the proxy during a partition. If the client gives up in the meantime, the attempt
+   * never reaches the target.
    */
   private wait(): void {
     this.client.on('data', this.keepEarly).on('end', this.giveUp).on('error', this.giveUp);

@@ -39,8 +39,8 @@ export interface LinkCondition {
 }
 
 /**
- * Adds a cut to the existing ones. A direction that already has a fault gets the new one, and other directions are
- * unchanged.
+ * Adds a partition to the existing ones. A direction that already has a fault gets the new one, and other directions
+ * are unchanged.
  */
 export function addCut(table: LinkTable, { a, b, oneWay, refuse }: Cut): LinkTable {
   const fault = refuse ? 'refuse' : 'hold';
@@ -71,7 +71,7 @@ export function conditionOf(table: LinkTable, link: Direction): LinkCondition {
   return { refused: forward === 'refuse', forwardHeld: forward === 'hold', backHeld: back === 'hold' };
 }
 
-/** Converts the table to a list of cuts, oldest first. Two opposite directions with the same fault form one cut. */
+/** Lists the table's partitions, oldest first. Two opposite directions with the same fault form one partition. */
 export function cutsOf(table: LinkTable): readonly Cut[] {
   const cuts: Cut[] = [];
   for (const { from, to, fault } of table) {

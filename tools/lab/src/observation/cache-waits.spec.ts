@@ -28,8 +28,8 @@ const responding =
   (lines: readonly string[]): MemoryPeer =>
   () => ({ kind: 'answer', status: 200, body: Buffer.from(lines.join('\n')) });
 
-describe('cacheWaitsOf', () => {
-  it("reads from the catalog's metrics how long sales waited for caches to acknowledge invalidations", async () => {
+describe('cacheWaitsOf, which reports how long sales waited for caches to acknowledge invalidations', () => {
+  it("reads the waiting times from the catalog's metrics", async () => {
     expect(await cacheWaitsOf(...catalog('running', responding(metrics)))).toEqual({
       pid: 4711,
       waits: 12,

@@ -2,15 +2,15 @@ import { publicRoutes } from '@toystore/contracts';
 import type { SupervisedService } from '../supervision/supervisor.js';
 import type { ServicePeer } from './service-peers.js';
 
-/** How long sales and restocks have waited for caches since the catalog's process started, measured by the catalog. */
+/** How long sales and restocks have waited for caches to acknowledge invalidations since the catalog started. */
 export interface CacheWaits {
   /** The pid of the catalog process that measured these waits. The figures start at 0 in a new process. */
   readonly pid: number;
   readonly waits: number;
   readonly longestMs: number;
   /**
-   * The longest wait, excluding the time in which the process was paused, blocked or not scheduled. It is at most the
-   * sum of the lease, its renewal guard and {@link timerAllowanceMs}.
+   * The longest wait for cache acknowledgements, excluding the time in which the process was paused, blocked or not
+   * scheduled. It is at most the sum of the cache's `leaseMs`, its `renewGuardMs` and {@link timerAllowanceMs}.
    */
   readonly longestRunningMs: number;
   /** The sum of all waits, excluding the time in which the process was not running. */

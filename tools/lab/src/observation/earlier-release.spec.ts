@@ -26,13 +26,13 @@ async function find(members: Readonly<Record<string, Member>>): Promise<boolean 
   return (await findEarlierRelease(report, peer)).hasEarlierRelease;
 }
 
-describe('findEarlierRelease', () => {
+describe('findEarlierRelease, which detects orders from releases before 0.2.0 by their missing cost', () => {
   it.each<[string, Record<string, Member>, boolean | undefined]>([
     ['has no orders', { catalog: {}, a: {} }, false],
     ['has the cost of its first order, even if it is 0', { a: { orders: [{ cost: 0 }] }, b: { isDown: true } }, false],
     ['lacks that cost on one replica', { a: { orders: [{ cost: 5 }] }, b: { orders: [{}] } }, true],
     ['has no responding order replica', { catalog: {}, a: { isDown: true } }, undefined],
-  ])('classifies a store that %s', async (_, members, expected) => {
+  ])('returns true, false or undefined (unknown) for a store that %s', async (_, members, expected) => {
     expect(await find(members)).toBe(expected);
   });
 });

@@ -33,7 +33,7 @@ export type FrontendExplanation = { readonly name: string } & (
   | { readonly kind: 'silent'; readonly why: string }
 );
 
-/** The result of `explain`. */
+/** The result of `lab explain`: how each frontend's cache would serve one product. */
 export interface ExplainReport {
   readonly product: string;
   readonly frontends: readonly FrontendExplanation[];

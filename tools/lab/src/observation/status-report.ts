@@ -12,7 +12,7 @@ export interface Observation {
   readonly appliedIndex: number | null;
   readonly orders: number | null;
   readonly hash: string | null;
-  /** The log version that a release must support to read this process's log. */
+  /** The version of the log's entry format that a release must support to read this process's replicated log. */
   readonly logVersion: number | null;
   /** The reason why the process cannot accept writes. */
   readonly obstacle: string | null;
@@ -30,7 +30,7 @@ export interface ServiceStatus extends Observation {
   readonly url: string;
 }
 
-/** The result of `status`. */
+/** The result of the `lab status` command. */
 export interface StatusReport {
   /** The order replica that leads; null while there is none. */
   readonly leader: string | null;

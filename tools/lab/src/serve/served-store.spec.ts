@@ -28,7 +28,7 @@ describe("servedStore, which configures the store's processes for nx serve", () 
     expect(servedStore(checkout, {}).filter(({ kind }) => kind === 'catalog')).toHaveLength(3);
   });
 
-  it('names a store on an external log server as npm start does, and later throws if ENGINE is missing', () => {
+  it('gives a store on etcd or PostgreSQL the same STORE_NAME as npm start, and throws if a later start lacks ENGINE', () => {
     const names = servedStore(checkout, { ENGINE: 'etcd://127.0.0.1:1' }).map(({ env }) => env['STORE_NAME']);
 
     expect(new Set(names)).toEqual(new Set([storeNameOf(join(checkout, 'data/var'))]));

@@ -22,7 +22,7 @@ export async function watchSources({ checkout, log, signal }: ServeContext): Pro
   while (await pollUntil(() => [...(current = sourceStates(checkout))].some(isChanged), signal)) {
     if (built.size > 0) log('A source file has changed. Building …');
     for (const [project] of [...current].filter(isChanged)) expireBuild(project);
-    // This state was read before the build, so a save during the build causes another one.
+    // `current` was read before the build, so a file that is saved during the build triggers another build.
     built = current;
     if (await compile(checkout)) {
       announceBuild(checkout);

@@ -1,7 +1,7 @@
 import type { LabView } from '@toystore/contracts';
 import type { LocalStore } from './local-store.js';
 
-/** Returns the lab's own view of the store. It queries no process, so it is fast whatever state the store is in. */
+/** Returns what the supervisor itself knows of the store. It queries no process, so it is fast even during faults. */
 export function labViewOf({ services, hasFaults, isOnServer, cuts, traffic }: LocalStore): LabView {
   return {
     processes: services.map(({ name, state, pid, spec }) => ({ name, kind: spec.kind, state, pid, url: spec.url })),

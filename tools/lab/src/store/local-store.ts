@@ -27,7 +27,7 @@ import { verifyStore, type VerifyOptions } from '../verification/verify-store.js
 const leaderWaitMs = 3_000;
 const leaderPollMs = 100;
 
-/** The processes that `mend` resumed and started. Healed cuts are not listed. */
+/** The processes that `mend` resumed and started. Healed partitions are not listed. */
 export interface MendReport {
   readonly resumed: readonly NamedProcess[];
   readonly started: readonly NamedProcess[];
@@ -44,7 +44,7 @@ export class LocalStore {
   readonly dataDir: string;
   /** The public address of every frontend, `http://127.0.0.1:<port>`, in the order of their names. */
   readonly urls: readonly [string, ...string[]];
-  /** The lab page of every frontend that has one. Its fragment holds the lab's token, with which processes can be killed. */
+  /** The URL of each frontend's fault injection page, if enabled. The token in its fragment can kill processes. */
   readonly pageUrls: readonly string[];
   /** The simulated shoppers, with a record of what they observe. */
   readonly traffic: Traffic;
@@ -185,7 +185,7 @@ export class LocalStore {
     );
   }
 
-  /** Removes the cuts between the pair, or all cuts. Data that was held back on open connections is then delivered. */
+  /** Heals the partitions between the pair, or all of them. Data held back on open connections is then delivered. */
   async heal(pair?: ProcessPair): Promise<CutReport> {
     return this.traffic.noted(
       'mend',
@@ -199,7 +199,7 @@ export class LocalStore {
     return this.network?.cuts ?? [];
   }
 
-  /** Undoes every kill, pause and cut. Waits for the started processes as {@link startAndWait} does. */
+  /** Undoes every kill, pause and partition. Waits for the started processes as {@link startAndWait} does. */
   async mend(): Promise<MendReport> {
     if (this.cuts.length > 0) await this.heal();
     const paused = this.services.filter(({ state }) => state === 'paused');
@@ -307,8 +307,8 @@ export class LocalStore {
   }
 
   /**
-   * Reports how long sales have waited for caches since the leading catalog started. Resolves to undefined if it does
-   * not respond.
+   * Reports how long sales have waited for caches to acknowledge invalidations since the leading catalog started.
+   * Resolves to undefined if that catalog does not respond.
    */
   async cacheWaits(): Promise<CacheWaits | undefined> {
     const { catalogs } = this;

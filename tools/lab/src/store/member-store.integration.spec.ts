@@ -131,7 +131,7 @@ describe("cluster members that reject the CLI's credentials", () => {
     { kind: 'verify', restWaitMs: 600_000, acknowledged: [] },
     { kind: 'export', file: 'unwritten', down: false },
     { kind: 'export-toys' },
-  ])('make the $kind command fail immediately', async (command) => {
+  ])('make the CLI command $kind fail immediately', async (command) => {
     const settings = await settingsFor(await member('order-1', { secret: otherSecret }));
 
     await expect(runOnMembers(settings, command)).rejects.toMatchObject({

@@ -62,7 +62,7 @@ export async function runCommand(store: LocalStore, command: LabCommand): Promis
     case 'rules':
       return lessons.ask(command.name);
     case 'traffic':
-      // Stopping the shoppers can take a while, so it is not awaited. The view shows its progress.
+      // Stopping the simulated shoppers can take a while, so it is not awaited. `LabView` reports its progress.
       if (command.wish === 'stop') void store.traffic.stop();
       else store.traffic.start(command.wish);
       return labViewOf(store);

@@ -55,8 +55,8 @@ export interface StartStoreOptions {
   /** How many frontends, 1 to 5. Default 1. */
   readonly frontends?: number;
   /**
-   * The number of catalogs: 1, 3 or 5, or any number up to 5 with an engine. One is the leader, and the others take
-   * over if it dies. The default is the number with which the store was created, or 1 for a new store.
+   * The number of catalogs: 1, 3 or 5, or any number up to 5 on PostgreSQL or etcd. One is the leader, and the others
+   * take over if it dies. The default is the number with which the store was created, or 1 for a new store.
    */
   readonly catalogs?: number;
   /**
@@ -73,7 +73,7 @@ export interface StartStoreOptions {
   readonly readyLimitMs?: number;
   /** Called for every process that exits without having been stopped by the lab. */
   readonly onUnexpectedExit?: (name: string, exit: ProcessExit) => void;
-  /** Called when a link between processes fails although it was not cut. Only applies with `faults`. */
+  /** Called when the proxy between two processes fails without an injected partition. Only applies with `faults`. */
   readonly onNetworkTrouble?: (message: string) => void;
   /** Called with a message about the data folder that the user should see. */
   readonly onNotice?: (message: string) => void;

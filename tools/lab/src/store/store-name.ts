@@ -3,8 +3,8 @@ import { existsSync, linkSync, readFileSync, rmSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 
 /**
- * Returns the name under which this folder's store keeps its groups on a server. It is generated randomly on first use,
- * so that two stores on one server never share their data.
+ * Returns the name under which this folder's store keeps its data in PostgreSQL or etcd. It is generated randomly on
+ * first use, so that two stores on one server never share their data.
  */
 export function storeNameOf(dataDir: string): string {
   const path = join(dataDir, 'store-name');

@@ -22,8 +22,8 @@ export function forgetPid(dataDir: string): void {
 }
 
 /**
- * Waits until the processes that a killed lab left in the folders have been stopped by their orphan guards. Gives up
- * silently after `limitMs`, because a remaining process still holds its folder or port, which a later check reports.
+ * Waits until the processes that a killed supervisor left in the folders have shut themselves down. Gives up silently
+ * after `limitMs`, because a remaining process still holds its folder or port, which a later check reports.
  */
 export async function leftoversEnded(
   dataDirs: readonly string[],
@@ -41,7 +41,7 @@ function hasLeftover(dataDir: string, startOf: typeof processStart): boolean {
   // On macOS, the start time is a date that contains blanks.
   const [, pid, start] = /^([1-9]\d*)(?: (.+))?$/.exec(recorded.trim()) ?? [];
   const running = pid === undefined ? undefined : startOf(Number(pid));
-  // Labs of earlier releases recorded only the pid.
+  // Earlier releases wrote only the pid to the file, so `start` may be missing.
   if (running === undefined || (start !== undefined && start !== running)) return false;
   // Windows reuses pids quickly and reports no start time, but a process of the store keeps its log open.
   return process.platform !== 'win32' || isOpenOnWindows(serviceLogPath(dataDir));

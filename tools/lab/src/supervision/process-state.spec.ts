@@ -3,7 +3,7 @@ import { decideAction, type ProcessAction, type ProcessState } from './process-s
 
 const supervised = (state: ProcessState) => ({ name: 'order-2', state, pid: state === 'dead' ? null : 4711 });
 
-describe('decideAction', () => {
+describe('decideAction, which validates a start, kill, pause or resume against the state of a process', () => {
   it.each<[ProcessAction, ProcessState, ProcessState]>([
     ['start', 'dead', 'running'],
     ['kill', 'running', 'dead'],

@@ -7,7 +7,7 @@ jest.setTimeout(120_000);
 
 const orphanGuard = new URL('../../preload/orphan-guard.mjs', import.meta.url).href;
 
-/** Starts a guarded process and resolves when it has run `script`. */
+/** Starts a child with the supervisor's preload script (the orphan guard), and resolves when it has run `script`. */
 async function guarded(script: string): Promise<ChildProcess> {
   const program = `${script}; setTimeout(() => {}, 60_000); process.send('ready')`;
   const child = spawn(process.execPath, [`--import=${orphanGuard}`, '--input-type=module', '-e', program], {

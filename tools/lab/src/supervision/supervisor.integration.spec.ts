@@ -291,7 +291,7 @@ describe('a store with a process that cannot start', () => {
   });
 });
 
-describe('the orphan guard that is preloaded into child processes', () => {
+describe("the orphan guard, a script that is preloaded into the supervisor's child processes", () => {
   it.each([
     { title: 'a process that ends on TERM', script: endsOnTerm, paused: false },
     { title: 'a process that ignores TERM', script: ignoresTerm, paused: false },

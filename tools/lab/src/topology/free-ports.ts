@@ -34,7 +34,7 @@ export function isPortFree(port: number, host = loopback): Promise<boolean> {
 
 /** The settings that determine which ports a store needs. */
 export interface StoreExtent extends StoreSize {
-  /** Whether calls between processes go through links. Default false. */
+  /** Whether calls between processes go through fault-injecting proxies, which need ports too. Default false. */
   readonly faults?: boolean;
   /** The addresses on which the processes listen. Default: 127.0.0.1. */
   readonly hosts?: StoreHosts;

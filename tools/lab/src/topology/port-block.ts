@@ -16,17 +16,17 @@ export interface CatalogPort {
 
 /** The ports of one store, all derived from its base port P. */
 export interface PortBlock {
-  /** Each frontend has two ports. The first frontend uses P and P+1, and the others use the ports from P+3 on. */
+  /** Each frontend has two ports. With base port P, the first uses P and P+1, and the others start at P+3. */
   readonly frontends: readonly [FrontendPorts, ...FrontendPorts[]];
   readonly catalog: number;
-  /** All catalogs: the first one on P+2, the others from P+14 on. */
+  /** All catalogs: the first one on the base port + 2, the others from the base port + 14 on. */
   readonly catalogs: readonly CatalogPort[];
   readonly orders: readonly [number, number, number];
 }
 
 /** The number of frontends that fit into the ports below those of the order replicas. */
 const frontendsMax = 5;
-/** More catalogs would fit into the ports below those of the links, but a larger group is only slower. */
+/** More catalogs would fit into the ports below those of the proxies, but a larger group is only slower. */
 const catalogsMax = 5;
 const highestOffsetOf = (catalogs: number): number => 12 + catalogs;
 

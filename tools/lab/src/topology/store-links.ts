@@ -15,9 +15,9 @@ export interface StoreLink {
 const firstOffset = 21;
 
 /**
- * Returns a link for every pair of processes in which one calls the other, with consecutive ports from P+21. The links
- * of the basic store come first, then five for each additional frontend, then those of additional catalogs. A frontend
- * has one address for the DELETEs of all catalogs, which counts as the link from `catalog`.
+ * Returns a proxy link for every pair of processes in which one calls the other, with ports from `basePort` + 21 on.
+ * The links of the basic store come first, then five for each additional frontend, then those of additional catalogs. A
+ * frontend has one address for the cache invalidations of all catalogs, which counts as the link from `catalog`.
  *
  * The ports are fixed instead of ephemeral, because a link that refuses connections closes its port, and must find it
  * free when it is healed.

@@ -139,7 +139,7 @@ describe('storeTopology', () => {
   });
 });
 
-describe('portBlock', () => {
+describe('portBlock, which derives all ports of a store from its base port', () => {
   it.each([0, -1, 1.5, 65_523, Number.NaN])('rejects base port %p', (basePort) => {
     expect(() => portBlock(basePort)).toThrow(/--port must be a whole number from 1 to 65522/);
   });

@@ -35,9 +35,7 @@ export interface TopologyOptions extends StoreSize {
    * each other.
    */
   readonly env?: Readonly<Record<string, string>>;
-  /**
-   * A process that has a link to another is configured with the link's port instead of the other's own. Default: none.
-   */
+  /** The fault-injecting proxies. A caller is given the proxy's port instead of its target's. Default: none. */
   readonly links?: readonly StoreLink[];
 }
 

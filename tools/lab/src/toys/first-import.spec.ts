@@ -5,7 +5,7 @@ import { firstImportFile } from '@toystore/contracts';
 import { temporaryFolder } from '../../test/temporary-folder.js';
 import { watchFirstImport } from './first-import.js';
 
-it("watchFirstImport finds the initial toy import's report in any catalog's folder at the first start, but not later", () => {
+it("watchFirstImport returns the report of the initial toy import, from any catalog's folder, only at a store's first start", () => {
   const dataDir = temporaryFolder();
   const report = { usable: true, text: 'Read 1 toy.' };
 

@@ -24,7 +24,7 @@ export function watchFirstImport(dataDir: string): () => FirstImport | undefined
 
 /** Maps the path of each catalog's report to the time when it was written. */
 function reportsIn(dataDir: string): ReadonlyMap<string, number> {
-  // `startStore` explains what is wrong with a data folder that cannot be used.
+  // Do not throw here if the data folder is unusable, because `startStore` reports that with a better message.
   const folders = existsSync(join(dataDir, 'catalog')) ? readdirSync(dataDir) : [];
   const paths = folders.map((folder) => join(dataDir, folder, firstImportFile)).filter((path) => existsSync(path));
   return new Map(paths.map((path) => [path, statSync(path).mtimeMs]));

@@ -44,7 +44,7 @@ describe("the import and export of the catalog's toy list", () => {
     expect(await run(command, [lost, deposed, 'no_leader', unavailable, reply])).toEqual(expected);
   });
 
-  it('reports, when a retry finds nothing to change, that an attempt whose response was lost may have made the changes', async () => {
+  it('reports that an attempt whose response was lost may have been applied, if the retry finds nothing to change', async () => {
     const report = await run(applying, [lost, { kind: 'report', report: unchanged }]);
 
     expect(importLines(report as ToyImportReport)).toContain('earlier attempt may have made the changes');

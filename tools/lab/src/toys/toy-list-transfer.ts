@@ -37,7 +37,7 @@ export function importToys(
       // An import waits for the disk, and for each cache until it responds or its lease expires.
       const result = await catalog.importToys(list, { ...how, deadlineMs: remainingMs });
       if (result.kind === 'refused') return { kind: 'rejected', error: new LabError('invalid-command', result.detail) };
-      // The catalog responds with 503 also if it stops between the commit and the invalidation of the caches.
+      // The import may have been applied: the catalog also sends 503 if it stops between commit and invalidation.
       if (result.kind === 'unavailable') return { kind: 'failed', why: result.detail, definite: false };
       const { report } = result;
       const isEmpty = report.added.length + report.repriced.length === 0;

@@ -96,7 +96,7 @@ export function acknowledgedViolations(
   });
 }
 
-/** A cost that only one side has is not a violation: old orders have none, and a rollback discards costs. */
+/** A cost that only the client or the replica has is no violation: old orders have none, and a downgrade drops it. */
 function costViolations(
   { number, cost, source }: AcknowledgedOrder,
   order: OrderView,

@@ -9,7 +9,7 @@ function copy(name: string, over: Partial<CatalogAudit> & { sold?: number } = {}
 }
 
 describe('the verification of stock figures across catalog replicas', () => {
-  it('uses the leader with the highest epoch as the reference', () => {
+  it('compares the replicas with the most recently elected leader (the highest epoch)', () => {
     const copies = [copy('catalog', { epoch: 2 }), copy('catalog-2', { epoch: 3 }), copy('catalog-3')];
 
     expect(leadingCopy(copies)?.name).toBe('catalog-2');

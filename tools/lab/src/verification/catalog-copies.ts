@@ -1,21 +1,21 @@
 import type { CatalogAudit } from '@toystore/contracts';
 import type { Violation } from './violation.js';
 
-/** The stock accounts of one of several catalogs. */
+/** The stock figures that one catalog replica reports. */
 export interface CatalogCopy {
   readonly name: string;
-  /** The catalog's audit. Its epoch is 0 if the catalog is not the leader. */
+  /** The catalog's stock figures. Their `epoch` rises with each new leader, and is 0 on a follower. */
   readonly audit: CatalogAudit;
 }
 
-/** Returns the copy of the leading catalog, or undefined if there is no leader. */
+/** Returns the stock figures of the leading catalog, or undefined if there is no leader. */
 export function leadingCopy(copies: readonly CatalogCopy[]): CatalogCopy | undefined {
   // A deposed leader reports its old epoch until it learns of its successor, so the highest epoch wins.
   const [newest] = [...copies].sort((left, right) => right.audit.epoch - left.audit.epoch);
   return newest === undefined || newest.audit.epoch === 0 ? undefined : newest;
 }
 
-/** Returns the reasons why the copies cannot be compared yet. */
+/** Returns the reasons why the stock figures of the catalog replicas cannot be compared yet. */
 export function whyCopiesDiffer(copies: readonly CatalogCopy[]): readonly string[] {
   if (leadingCopy(copies) === undefined) return ['no catalog is the leader'];
   if (new Set(copies.map(({ audit }) => audit.sequence)).size === 1) return [];

@@ -60,7 +60,7 @@ describe('whyUnrecorded, which tells whether verification should wait for a lead
   });
 });
 
-describe("isUnchanged, which tells whether the replicas' orders are the same in two audits", () => {
+describe("isUnchanged, which tells whether the replicas' orders are the same in two readings of their state", () => {
   it.each<[string, OrderAudit[], boolean]>([
     ['identical content', [audit('order-1')], true],
     ['a new entry that is not an order', [audit('order-1', { lastLogIndex: 6, appliedIndex: 6 })], true],
@@ -69,7 +69,7 @@ describe("isUnchanged, which tells whether the replicas' orders are the same in 
     ['a different state hash', [audit('order-1', { hash: 'ab' })], false],
     ['another replica', [audit('order-2')], false],
     ['a missing replica', [], false],
-  ])('returns the expected result when the second audit has %s', (_, after, unchanged) => {
+  ])('returns whether the orders are unchanged when the second reading has %s', (_, after, unchanged) => {
     expect(isUnchanged([audit('order-1')], after)).toBe(unchanged);
   });
 });

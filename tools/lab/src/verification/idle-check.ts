@@ -41,7 +41,7 @@ export function whyUnrecorded(
   return hasMajority && !audits.some(({ role }) => role === 'leader') ? ['no replica is the leader'] : [];
 }
 
-/** Whether nothing happened in the replicas between two rounds of audits of the same replicas. */
+/** Whether the orders are the same in two readings (audits) of the same replicas. */
 export function isUnchanged(before: readonly OrderAudit[], after: readonly OrderAudit[]): boolean {
   return (
     before.length === after.length &&

@@ -2,8 +2,8 @@ import type { CatalogAudit, OrderAudit, SoldProduct } from '@toystore/contracts'
 import type { Violation } from './violation.js';
 
 /**
- * Compares a replica's placed orders with the catalog's sold debits: by the digest of their ids, by count and by
- * product. `orders` may be the individual orders or their totals per product.
+ * Compares a replica's placed orders with the sales that the catalog has recorded: by the digest of their ids, by count
+ * and by product. `orders` may be the individual orders or their totals per product.
  */
 export function salesViolations(
   catalog: CatalogAudit,

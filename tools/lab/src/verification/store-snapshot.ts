@@ -17,7 +17,7 @@ export interface UncheckedReplica {
 export interface RestingStore {
   readonly kind: 'at-rest';
   readonly catalog: CatalogAudit;
-  /** The copy of every running catalog, if the store has several. */
+  /** The stock figures of every running catalog, if the store has several. */
   readonly copies?: readonly CatalogCopy[];
   readonly replicas: readonly ReplicaSnapshot[];
   readonly unchecked?: readonly UncheckedReplica[];

@@ -8,7 +8,7 @@ import { checkProduct, stockViolations, type ProductVerdict } from './stock-cons
 import type { StoreSnapshot, UncheckedReplica } from './store-snapshot.js';
 import type { Violation } from './violation.js';
 
-/** The result of `verify`. */
+/** The result of the `lab verify` command. */
 export interface VerifyReport {
   readonly ok: boolean;
   /** The number of placed orders on the replica that has applied the most. */

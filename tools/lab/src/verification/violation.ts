@@ -6,7 +6,7 @@ export type Invariant =
   | 'all-checked'
   /** initial + restocked + adjusted − sold = current ≥ 0 for every product. */
   | 'stock-conservation'
-  /** In an idle store, the placed orders are exactly the catalog's sold debits. */
+  /** In an idle store, the placed orders are exactly the sales that the catalog has recorded. */
   | 'orders-are-sales'
   /** Order numbers are 0, 1, 2, … without gaps. */
   | 'dense-numbers'

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { areInputsUnchanged } from '@toystore/service/launch';
 
-/** The projects that are bundled. */
 export const bundledProjects = ['apps/frontend', 'apps/order', 'apps/catalog', 'tools/lab'];
 
 /** Bundles the compiled programs that have changed. The bundler is loaded only if there are any. */

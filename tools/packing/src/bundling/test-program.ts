@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 
 // These paths are valid from both `src` and `dist`.
 const bundler = fileURLToPath(new URL('../../dist/bundling/write-test-program.js', import.meta.url));
-/** From here, a bundle finds the packages that it does not contain. */
+/** Bundles are written inside `node_modules`, so that they can resolve the packages that they do not contain. */
 const folder = fileURLToPath(new URL('../../../../node_modules/.cache/test-programs', import.meta.url));
 
 /**

@@ -19,7 +19,7 @@ export function partsOf(packages: ReadonlyMap<string, WorkspacePackage>): readon
   return [...found];
 }
 
-/** Returns the third-party runtime dependencies of the parts, each with all the version ranges that they declare. */
+/** Returns the third-party runtime dependencies of these projects, each with all the version ranges declared for it. */
 export function thirdPartyOf(parts: readonly WorkspacePackage[]): ReadonlyMap<string, ReadonlySet<string>> {
   const own = new Set(parts.map(({ manifest }) => manifest.name));
   const ranges = new Map<string, Set<string>>();

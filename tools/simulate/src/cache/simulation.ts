@@ -10,8 +10,8 @@ type Models = typeof testing & {
   walkLedger(seed: number, rules: testing.Mutant['owner'], witness?: Recorder): Breach | undefined;
 };
 
-// Imported by path, because the package does not export the ledger's model and its entry point would load Nest for
-// every mutant.
+// The cache's test models are imported by path, because the package does not export `ledger-model`, and because its
+// entry point would load Nest for every mutant.
 const model = (file: string) =>
   import(pathToFileURL(inWorkspace(`libs/cache/dist/testing/${file}`)).href) as Promise<Models>;
 const { simulate } = await model('simulation/sim-world.js');
@@ -40,7 +40,7 @@ export const simulation: Simulation<{ readonly seed: number; readonly model: str
     const breach = breaches
       .map((each) => ({ ...each, promise: guarantees[each.promise] ?? each.promise }))
       .find(({ promise }) => promise === (sought ?? promise));
-    // The model keeps running after a violation.
+    // Pass the time of the violation explicitly, because the model has kept running since then.
     if (breach !== undefined) recorder?.broken(breach.promise, breach.detail, breach.atMs);
     return { breach, digest: digestOf([breaches, counts]), counts };
   },

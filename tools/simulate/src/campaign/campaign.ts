@@ -3,8 +3,8 @@ import type { Recorder } from '../recording/recorder.js';
 import type { Mutant } from '../mutants/mutant.js';
 
 /**
- * An entry of the campaign table. Its functions import the code under test lazily, so that listing campaigns loads none
- * of it.
+ * A campaign is a named suite of simulation runs or tests, with the mutants that it must catch. Its functions import
+ * the code under test lazily, so that listing campaigns loads none of it.
  */
 export interface Campaign {
   /** The name is also the command: `npm run simulate -- <name>`. */
@@ -27,9 +27,9 @@ export interface Campaign {
   readonly control?: (mutants: readonly Mutant[]) => Promise<boolean>;
 }
 
-/** Schedules on virtual time. A plan is plain JSON, and equal plans have equal outcomes. */
+/** Generates and runs fault schedules in virtual time. A plan is a schedule as JSON, and determines its outcome. */
 export interface Simulation<Plan = unknown> {
-  /** @param variant one of `variants`, or the `where` of a mutant */
+  /** @param variant the kind of plan to generate: a key of `variants`, or the value of `Mutant.where` */
   generate(seed: number, variant?: string): Plan;
   run(plan: Plan, options?: RunOptions): Outcome | Promise<Outcome>;
   /** Returns a smaller plan that violates the same guarantee. */
@@ -40,9 +40,9 @@ export interface Simulation<Plan = unknown> {
   readonly variants?: Readonly<Record<string, string>>;
   /** The number of worker threads, unless the command line sets it. Default 1. */
   readonly workers?: number;
-  /** Directed scenarios that a mutation run tries before random schedules. */
+  /** Scripted scenarios that a mutation run tries before random schedules. */
   readonly scenarios?: readonly Scenario[];
-  /** Directed scenarios that a mutation run tries if no random schedule has caught the mutant. */
+  /** Scripted scenarios that a mutation run tries if no random schedule has caught the mutant. */
   lastResort?(seed: number): readonly Scenario[];
   /** Custom output, for a campaign that has its own released JSON format. */
   readonly format?: {
@@ -105,9 +105,9 @@ export interface Verdict {
 
 /** How a mutant was caught. */
 export interface Catch extends Breach {
-  /** The directed scenario or the test that caught it. */
+  /** The scripted scenario or the test that caught the mutant. */
   readonly scenario?: string;
-  /** How many random schedules it took, and the seed of the last one. */
+  /** How many random schedules it took to catch the mutant, and the seed of the last one. */
   readonly schedules?: number;
   readonly seed?: number;
 }

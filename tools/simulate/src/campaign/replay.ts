@@ -14,7 +14,7 @@ import type { Outcome, Simulation } from './campaign.js';
 import { readReplayFile } from './replay-file.js';
 
 export interface ReplayOptions extends RecordingOptions {
-  /** How many of the last lines of the sequence to print. */
+  /** How many lines to print from the end of the run's event trace. */
   readonly lines: number;
   readonly shrink?: boolean;
   /** Defaults to the campaign in the file, or to `raft` for a seed. */

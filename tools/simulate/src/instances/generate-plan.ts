@@ -2,7 +2,7 @@ import { Prng } from '../world/prng.js';
 import { earlierChanges, openings } from './openings.js';
 import { manners, toys, type InstancesPlan, type Step } from './plan.js';
 
-/** @param variant `interleaved`, or the name of an opening to use as the whole plan */
+/** @param variant `interleaved`, or the name of a scripted scenario in `openings` to use as the whole plan */
 export function generatePlan(seed: number, variant?: string): InstancesPlan {
   const random = new Prng(seed);
   const isInterleaved = variant === 'interleaved';

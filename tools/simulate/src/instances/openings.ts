@@ -37,9 +37,7 @@ export const openings: Readonly<Record<string, Opening>> = {
       elect(6_000, 0, 0),
     ],
   }),
-  /**
-   * A reader renews its lease at a deposed leader. The restart offsets its heartbeats from the leader's confirmations.
-   */
+  /** A reader renews its lease at a deposed leader. The restart shifts its heartbeats against the leadership checks. */
   'deposed reader': (random) => ({
     instances,
     steps: [
@@ -84,7 +82,7 @@ export const openings: Readonly<Record<string, Opening>> = {
       ]),
     ],
   }),
-  /** A short hold-off begins during a long one. */
+  /** Two writers suspend caching of their keys on other instances. A short suspension begins during a long one. */
   'two quick writers': (random) => ({
     instances,
     steps: [
@@ -95,14 +93,14 @@ export const openings: Readonly<Record<string, Opening>> = {
       change(0),
     ],
   }),
-  /** A reader gets its first lease during a hold-off. */
+  /** A reader gets its first lease while a writer has suspended caching of the keys that it writes. */
   'new reader': (random) => ({
     instances,
     steps: [...earlierChanges([1]), change(1, 'plain', 3), wait(random.between(0, 1)), { kind: 'restart', at: 2 }],
   }),
   /**
-   * A writer is partitioned. The leader knows of its write only from a standing note in its heartbeats, which may be
-   * recent or old.
+   * A writer is partitioned. The leader knows of the write only because the writer's heartbeats announced writes to the
+   * collection in advance. That announcement may be recent or old.
    */
   'cut quick writer': (random) => ({
     instances,
@@ -141,7 +139,7 @@ export const openings: Readonly<Record<string, Opening>> = {
       change(1, 'plain', random.pick([0, 8])),
     ],
   }),
-  /** A writer crashes, so its peer misses an invalidation that the leader had left to the writer. */
+  /** A writer crashes, so its peer misses an invalidation that the writer, not the leader, was to send. */
   'dying teller': () => ({
     instances,
     steps: [change(1, 'nested'), wait(1_500), read, wait(10), sever(1, 2), change(1, 'dies while it tells')],
@@ -151,7 +149,7 @@ export const openings: Readonly<Record<string, Opening>> = {
     sharesAddress: true,
     steps: [...earlierChanges([1]), ...repeated(6, () => [change(1), wait(700)])],
   }),
-  /** One write of many keys, or several smaller ones that pile up, while offers are rebuilt from cached prices. */
+  /** One write of many keys, or several that pile up, while derived entries (offers) are rebuilt from cached prices. */
   'many keys': (random) => ({
     instances,
     steps: [
@@ -160,8 +158,8 @@ export const openings: Readonly<Record<string, Opening>> = {
     ],
   }),
   /**
-   * A writer crashes during a nested write. The offer and the price are registered at the leader separately, and the
-   * two registrations expire one after the other.
+   * A writer crashes during a nested write. It has announced the writes of a price and of the entry derived from it
+   * (the offer) to the leader separately, and the two announcements expire one after the other.
    */
   'lost nested writer': (random) => ({
     instances,

@@ -26,7 +26,7 @@ export interface ChangeStep {
   readonly manner: (typeof manners)[number];
   readonly names: 'key' | 'group' | 'collection';
   readonly lastsMs: number;
-  /** How many unrelated keys the write names between the toy's offer and its price. Default 0. */
+  /** How many unrelated keys the write lists between the toy's two cache keys (offer and price). Default 0. */
   readonly otherKeys?: number;
 }
 
@@ -34,7 +34,7 @@ export interface ChangeStep {
 export type Step =
   | ChangeStep
   | { readonly kind: 'read'; readonly toy: Toy }
-  /** Requests the toy's offer on every instance several times within a few milliseconds. */
+  /** Reads the toy's offer, an entry derived from its price, several times on every instance within a few ms. */
   | { readonly kind: 'browse'; readonly toy: Toy }
   | { readonly kind: 'wait'; readonly ms: number }
   | { readonly kind: 'restart' | 'leave'; readonly at: number }

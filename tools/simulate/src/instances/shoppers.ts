@@ -144,8 +144,8 @@ export class Shoppers {
       case 'dies before a late commit':
         return cache.mutate(keys, () => abandon(lateCommitMs).then(die));
       case 'dies while it tells': {
-        // The write is nested in a write to another collection, so that its key is not announced to the leader in
-        // advance (by a standing note).
+        // The write is nested in a write to another collection, so that the instance's heartbeats have not announced
+        // its key to the leader in advance.
         const dieSoon = () => void member.process.after(2, () => void die());
         return cache.mutate('orders/1', () => cache.mutate(keys, () => abandon(0)).then(dieSoon));
       }
@@ -200,7 +200,7 @@ function offerOf(toy: Toy): string {
   return `toys/offer of ${toy}`;
 }
 
-/** The offer comes first and the price last, because this order exposes an invalidation that is applied in parts. */
+/** Lists the derived entry (offer) first and its source (price) last, to expose a partly applied invalidation. */
 function keysOf({ toy, names, at, otherKeys = 0 }: ChangeStep): readonly string[] {
   const others = Array.from({ length: otherKeys }, (_, index) => `toys/${index} of ${at}`);
   if (names === 'key') return [offerOf(toy), ...others, `toys/${toy}`];

@@ -8,7 +8,7 @@ export interface Mutant {
   readonly alias?: string;
   /** What the code does with the bug in it. */
   readonly description: string;
-  /** The rule that it removes. */
+  /** The protocol rule that the mutant removes. */
   readonly rule: string;
   /** Where the rule is explained: a section of a paper or a page of the docs. */
   readonly source: string;

@@ -14,7 +14,7 @@ it.each([
   { host: 'module', group: calmGroup, way: 'an entry' },
   { host: 'module', group: forgetful, way: 'a snapshot' },
 ] as const)(
-  'a replica on an older release stops when $way has order notes that it cannot read, and resumes once upgraded ($host)',
+  'an older-release replica stops when $way has an order field that it cannot read, and resumes once upgraded ($host)',
   async ({ host, group, way }) => {
     const random = new Prng(1);
 
@@ -33,7 +33,7 @@ it.each([
         },
         faultsMs: 4_000,
         faults: [
-          // order-1 runs an earlier release, so orders with notes are rejected while it belongs to the group.
+          // order-1 runs an earlier release, so orders with the newer `note` field are rejected while it is a member.
           { atMs: 500, fault: { kind: 'remove', member: 'order-1' } },
           { atMs: 3_000, fault: { kind: 'add learner', member: 'order-1' } },
         ],

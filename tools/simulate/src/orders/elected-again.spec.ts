@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { electedAgain } from './schedule/elected-again.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 
-describe('a catalog leader that is re-elected just when it would forget that longer cache leases were once granted', () => {
+describe("a catalog leader that is re-elected just as its record of another leader's longer cache leases is due to expire", () => {
   // The mutant "leases forgotten in a later term" shows that this test can fail.
   it.each([1, 2])(
     'keeps the longer lease duration on record, so that the next leader waits for those leases (seed %i)',

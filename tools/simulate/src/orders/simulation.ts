@@ -18,7 +18,7 @@ export const simulation: Simulation<OrderPlan> = {
   generate(seed, variant) {
     if (variant === 'elected again') return electedAgain(seed);
     const plan = generateOrderPlan(seed, variant === 'module' ? 'module' : 'bare');
-    // Replicas on an earlier release place orders in two rounds, and leave open intents to their successors.
+    // Earlier releases log an order's intent and its outcome separately, so a new leader can inherit unfinished orders.
     if (variant === 'intents')
       return { ...plan, releases: { earlier: replicaNames, upgradedByRestart: seed % 2 === 0 } };
     if (variant === 'prices') return { ...plan, repriceEveryMs: 250 };

@@ -23,8 +23,8 @@ const eventsMax = recordingLimits.eventsMax - 10;
 const entriesKept = 12;
 
 /**
- * Collects the events of one run. The world reports messages, and the recorder polls all other state and records only
- * changes. It uses no randomness and no timers, so recording does not change a schedule.
+ * Collects the events of one run. The simulation reports messages, and the recorder polls all other state and records
+ * only changes. It uses no randomness and no timers, so recording does not change a schedule.
  */
 export class Recorder {
   /** Returns the simulated time in ms. */
@@ -47,7 +47,7 @@ export class Recorder {
     for (const name of names) if (!this.nodes.has(name)) this.nodes.set(name, { name, kind });
   }
 
-  /** Registers a callback that reports state. It is called before each message and after each step of the world. */
+  /** Registers a callback that reports state. It is called before each message and after each simulation step. */
   watch(poll: () => void): void {
     this.polls.push(poll);
   }

@@ -80,7 +80,6 @@ export class VirtualProcess {
     if (this.isAlive) this.pausedUntil = Math.max(this.pausedUntil, this.world.now + ms);
   }
 
-  /** The clock that a replica is given. */
   clock(): Clock {
     return {
       now: () => this.monotonicNow,
@@ -93,7 +92,6 @@ export class VirtualProcess {
     };
   }
 
-  /** The scheduler that caches and publishers are given. */
   scheduler(): { now(): number; after(delayMs: number, wake: () => void): Cancel } {
     return { now: () => this.monotonicNow, after: (delayMs, wake) => this.after(delayMs, wake) };
   }

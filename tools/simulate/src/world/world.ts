@@ -12,7 +12,7 @@ interface WorldOptions {
 interface Event extends Scheduled {
   readonly label: string;
   readonly run: () => void;
-  /** Undefined for an event of the world itself, which cannot be killed. */
+  /** The process in which the event runs. Undefined for an event of the simulator itself, which no kill cancels. */
   readonly process: VirtualProcess | undefined;
   readonly incarnation: number;
   at: number;
@@ -29,7 +29,7 @@ export class Violation<Rule extends string = string> extends Error {
   constructor(
     readonly rule: Rule,
     what: string,
-    /** Virtual ms since the world began. */
+    /** Virtual ms since the simulation began. */
     readonly atMs: number,
   ) {
     super(`at ${atMs.toFixed(1)} ms: ${what}`);
@@ -173,7 +173,7 @@ export class World<Rule extends string = string> {
         `${process?.name ?? 'the world'} threw: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
       );
     }
-    // The world's own events only schedule other events. They resolve no promises, so there is nothing to await.
+    // Events outside any process only schedule other events. They resolve no promises, so there is nothing to await.
     if (process === undefined) return undefined;
     // Wait for one turn of the real event loop, after which all pending promise callbacks have run.
     return new Promise<void>((resolve) => {

@@ -3,7 +3,7 @@ import type { Detail } from './small-world.js';
 
 /**
  * Filters a recording down to the events on the order's request path. Replication events are included only if `detail`
- * requests them, and log changes only after the first note.
+ * requests them, and log changes only after the first narration (`note`) event, which ends the setup.
  */
 export function abridgeOrders(events: readonly RecordedEvent[], detail?: Detail): readonly RecordedEvent[] {
   const opening = events.findIndex(({ kind }) => kind === 'note');

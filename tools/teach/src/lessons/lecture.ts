@@ -7,9 +7,9 @@ import type { Detail, SmallWorld } from './small-world.js';
 export interface Chapter<Kind extends string = string> {
   /** The planted bug that removes the rule. The lesson uses its description and source. */
   readonly bug: string;
-  /** The kinds of moves that the search may make. */
+  /** The kinds of simulated actions (moves) that the search for a failing schedule may use. */
   readonly moves: readonly Kind[];
-  /** The guarantee that is eventually violated. A campaign may catch the bug earlier, under another name. */
+  /** The guarantee that the lesson shows being violated. The full simulation's checks may report another one first. */
   readonly harm: string;
   /** Explains the rule to the reader. */
   readonly why: string;
@@ -182,7 +182,7 @@ const cache: readonly Chapter<CacheMove['kind']>[] = [
   },
 ];
 
-/** The rules that a small world can demonstrate, in teaching order. */
+/** The protocol rules that a minimal simulation (`SmallWorld`) can demonstrate, in teaching order. */
 export const lecture: readonly Subject[] = [
   {
     title: 'Raft',

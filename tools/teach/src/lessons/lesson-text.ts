@@ -21,7 +21,7 @@ export function lessonLines(
 ): readonly string[] {
   const [left = [], right = []] = [withoutRule, withRule].map((text) => readRecording(text).recording?.events);
   const parting = left.findIndex((event, offset) => JSON.stringify(event) !== JSON.stringify(right[offset]));
-  // The events before a chapter's first note only set up the diagram.
+  // The events before a lesson's first narration (`note`) event only set up the diagram.
   const opening = why === undefined ? 0 : left.findIndex(({ kind }) => kind === 'note');
   const half = Math.floor((width - timeWidth - 3) / 2);
   const row = (time: string, one: readonly string[], other: readonly string[]): readonly string[] =>

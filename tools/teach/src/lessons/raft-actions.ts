@@ -22,7 +22,7 @@ export interface Action {
   readonly act: (turn: Turn) => void;
 }
 
-/** All effects of a move have finished after this time. */
+/** All effects of one lesson step (a move) have finished after this simulated time. */
 export const restMs = 400;
 const secondTryMs = 150;
 

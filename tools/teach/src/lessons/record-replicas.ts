@@ -39,7 +39,7 @@ function recordMessages(group: ThreeReplicas, recorder: Recorder, isShown: IsSho
     const { from, to, message } = envelope;
     const description = describeRaftMessage(message, valueOf);
     const key = `${description.isAnswer ? to : from} ${message.requestId}`;
-    // A heartbeat with a new commit index announces it, even while a read is waiting.
+    // A heartbeat that carries a new commit index is shown as announcing the commit, even while a read is waiting.
     const isReadRound =
       message.kind === 'heartbeatRequest' &&
       !recorder.hasChanged(from, `commit sent to ${to}`, message.commitIndex, 0) &&

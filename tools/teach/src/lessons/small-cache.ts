@@ -32,7 +32,7 @@ const linkMs = 5;
 /** Enough hops for a request, its response and their consequences. */
 const hopsPerMove = 4;
 
-/** The world of the cache lessons: the real cache, the service that owns the data, and one toy. */
+/** The simulation for the cache lessons: the real cache, the service that owns the data, and one toy. */
 export const smallCache: SmallWorld<CacheMove> = {
   moves: (Object.keys(actions) as CacheMove['kind'][]).map((kind) => ({ kind })),
   movesMax: 5,

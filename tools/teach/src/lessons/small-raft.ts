@@ -6,7 +6,7 @@ import { recordReplicas } from './record-replicas.js';
 import type { Detail, Played, SmallWorld } from './small-world.js';
 import { replicaNames, ThreeReplicas } from './three-replicas.js';
 
-/** Longer than any election timeout, so that every move finds all timers due. */
+/** The duration of one lesson step (a move). It exceeds any election timeout, so each step finds all timers due. */
 const moveMs = 2_000;
 
 export interface RaftMove {
@@ -17,8 +17,8 @@ export interface RaftMove {
 }
 
 /**
- * The world of the Raft lessons. Moves with a partitioned replica come first, because their recordings have half as
- * many messages.
+ * The simulation for the Raft lessons. Actions (moves) with a partitioned replica come first, because their recordings
+ * have half as many messages.
  */
 export const smallRaft: SmallWorld<RaftMove> = {
   moves: (Object.keys(actions) as RaftMove['kind'][]).flatMap((kind) =>
@@ -79,7 +79,7 @@ function play(group: ThreeReplicas, moves: readonly RaftMove[], recorder?: Recor
     while (group.harm === undefined && clock.step(endMs));
     if (group.harm !== undefined) {
       recorder?.broken(group.harm.promise, group.harm.text);
-      // Both runs play the move to its end, so that their final states can be compared.
+      // Finish the move despite the violation, so that the runs with and without the rule can be compared.
       while (recorder !== undefined && clock.step(endMs));
       return { kind: 'broken' };
     }

@@ -25,7 +25,7 @@ const endMs = 12_000;
 /** Long enough for the messages in flight to arrive, and for the followers to apply what is committed. */
 const settleMs = 60;
 
-/** The points on an order's request path at which a move can be made. */
+/** The points on an order's request path at which a lesson can inject a fault. */
 const moments = {
   'order arrived at leader': 'the order reaches the leader',
   'sale answered': 'the catalog has sold the toy',
@@ -65,7 +65,7 @@ export interface StoreMove {
   readonly moment: keyof typeof moments;
 }
 
-/** The world of the order lessons: the whole store, and one shopper who orders one toy. */
+/** The simulation for the order lessons: the whole store, and one shopper who orders one toy. */
 export const smallStore: SmallWorld<StoreMove> = {
   moves: (Object.keys(actions) as StoreMove['kind'][]).flatMap((kind) =>
     (Object.keys(moments) as StoreMove['moment'][]).map((moment) => ({ kind, moment })),
@@ -121,8 +121,8 @@ class Visit {
       }
     };
     this.sendOrder(0);
-    // The campaign's checkers report protocol internals. Continue until there is a violation that the shopper would
-    // notice.
+    // The simulation's checkers stop the run at violations of internal invariants. Discard those, and continue until
+    // there is a violation that the shopper would notice.
     do {
       world.violations.length = 0;
       await world.runUntil(endMs, () => this.harm() !== undefined || this.isOver);
@@ -130,7 +130,7 @@ class Visit {
     const harm = this.harm();
     if (harm === undefined) return { kind: made === moves.length ? 'kept' : 'impossible' };
     recorder?.broken(...harm);
-    // Without this, the messages in flight would be recorded as lost.
+    // Let the messages in flight arrive, because the recording would otherwise show them as lost.
     for (const untilMs = world.now + settleMs; recorder !== undefined && world.now < untilMs;) {
       world.violations.length = 0;
       await world.runUntil(untilMs);

@@ -21,7 +21,7 @@ export interface SmallWorld<Move extends { readonly kind: string } = { readonly 
 export type Played =
   /** A guarantee was violated. Merely deviating from a rule does not count. */
   | { readonly kind: 'broken' }
-  /** Of schedules that end in the same `state`, a search continues only the first. */
+  /** No guarantee was violated. Of the schedules that end in the same `state`, the search extends only the first. */
   | { readonly kind: 'kept'; readonly state?: string }
   /** The last move could not be made. */
   | { readonly kind: 'impossible' };

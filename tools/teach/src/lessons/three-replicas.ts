@@ -120,7 +120,8 @@ export class ThreeReplicas {
   read(replica: SimulatedReplica): void {
     this.readingAt = replica.id;
     replica.give({ kind: 'readIndex', id: this.owed.push(this.committed.at(-1)) - 1 });
-    // The core handles a waiting read in its next step, and no timer triggers one here. This input has no other effect.
+    // The Raft core serves a waiting read in its next step. No timer triggers one here, so send an input with no
+    // effect.
     replica.give({ kind: 'postponeTakeover' });
   }
 

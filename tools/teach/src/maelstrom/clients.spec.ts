@@ -106,16 +106,19 @@ describe('the simulated Maelstrom clients', () => {
     ['lin-kv', undefined],
     ['seq-kv', 'Linearizability'],
     ['lww-kv', 'Linearizability'],
-  ])('run against a proxy to the service %s, find this violation, if any: %s', (service, promise) => {
-    const verdicts = seeds.map((seed) => {
-      const services = new Services(new Prng(seed));
-      const proxy: Program = ({ to, body }, _apply, nowMs) =>
-        services.serve(packetOf({ from: to, to: service }, body), nowMs).body;
-      return checkHistory(run(proxy, { seed }).clients.history)?.promise;
-    });
+  ])(
+    'find, against a program that only forwards requests to the service %s, this violation, if any: %s',
+    (service, promise) => {
+      const verdicts = seeds.map((seed) => {
+        const services = new Services(new Prng(seed));
+        const proxy: Program = ({ to, body }, _apply, nowMs) =>
+          services.serve(packetOf({ from: to, to: service }, body), nowMs).body;
+        return checkHistory(run(proxy, { seed }).clients.history)?.promise;
+      });
 
-    expect(new Set(verdicts)).toEqual(new Set([promise]));
-  });
+      expect(new Set(verdicts)).toEqual(new Set([promise]));
+    },
+  );
 });
 
 describe('the liveness probe, which retries until a write, a read and a compare-and-set (cas) have succeeded', () => {

@@ -51,7 +51,7 @@ const turnMsMax = 100;
 const memoryEveryMs = 100;
 const keysPerSeed = 1000;
 
-/** One schedule in real time: start, a probe, load under faults, a last read of every key, another probe. */
+/** One run in real time: start, a liveness check, load under faults, a last read of every key, a liveness check. */
 export class LiveSchedule {
   private readonly prng: Prng;
   private readonly group: NodeGroup;
@@ -256,7 +256,7 @@ export class LiveSchedule {
     this.logs.history(calls, staleRead && labelsOf(staleRead));
     // A linearizability violation takes precedence, because it happened before whatever ended the run.
     const breach = ofHistory?.promise === 'Linearizability' ? ofHistory : (this.breach ?? ofHistory);
-    // The diagram already shows the operations that the remaining lines list.
+    // Keep only the start of the violation's text. Its other lines list operations that the diagram already shows.
     const summary = breach?.detail.split(/\n */, staleRead === undefined ? 2 : 1).join(': ') ?? '';
     if (breach !== undefined) recorder.broken(breach.promise, summary, breach.atMs);
     const recording = recorder.finish({ title: `Your program: lin-kv, seed ${seed}`, world: 'live' });

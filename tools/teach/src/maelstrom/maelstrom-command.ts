@@ -25,8 +25,8 @@ interface Options extends Omit<LiveOptions, 'logs'>, RecordingOptions {
 
 const families = Object.keys(faultFamilies) as FaultFamily[];
 /**
- * The default fault families. The protocol provides no disk and requires no sessions, so a correct program may fail
- * under `kill` and `duplicate`.
+ * The default fault families. Maelstrom provides no disk and does not require request deduplication, so a correct
+ * program may fail under `kill` and `duplicate`.
  */
 const usualFamilies: readonly FaultFamily[] = ['partition', 'pause', 'network'];
 

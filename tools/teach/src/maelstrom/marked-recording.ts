@@ -5,7 +5,7 @@ import { labelsOf, type StaleRead } from './stale-read.js';
 
 type Message = Extract<RecordedEvent, { kind: 'message' }>;
 
-/** Marks the stale read and its proof in the diagram. */
+/** Highlights, in the sequence diagram, the stale read and the operations that prove it stale. */
 export function markStaleRead(recording: Recording, stale: StaleRead): Recording {
   const events = [...recording.events];
   for (const [call, label] of labelsOf(stale)) {

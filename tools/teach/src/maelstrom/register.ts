@@ -23,7 +23,7 @@ export function applyRequest(value: unknown, request: Body): { readonly next: un
   return { next: request['to'] ?? null, answer: { type: 'cas_ok' } };
 }
 
-/** A read of a missing key may be an error or null, and a `cas` on it may fail with either code. */
+/** The model of one key. If it is missing, a read may return an error or null, and a `cas` error code 20 or 22. */
 export const register: Model<unknown, Body, Body> = {
   init: undefined,
   step(value, { input, output }) {

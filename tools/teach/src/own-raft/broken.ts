@@ -1,7 +1,7 @@
 import { PropertyViolation } from '@quorumkit/raft/testing';
 import type { OwnRaftGuarantee } from './guarantees.js';
 
-/** Ends the schedule with a verdict. */
+/** Ends the simulation run by throwing a violation of the guarantee `promise`. */
 export function broken(promise: OwnRaftGuarantee, detail: string): never {
   throw new PropertyViolation(promise, detail);
 }

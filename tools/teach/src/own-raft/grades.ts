@@ -3,7 +3,7 @@ import type { ScenarioVerdict } from './run-scenarios.js';
 import type { StageVerdict } from './run-stage.js';
 import type { Stage } from './stages.js';
 
-/** A scenario or a stage. Each is worth one point. */
+/** The result of a scripted scenario, or of a stage (a set of random schedules). Each is worth one point. */
 export interface Grade {
   readonly suite: 'scenarios' | 'stages';
   readonly name: string;

@@ -10,7 +10,7 @@ export interface ScenarioVerdict {
   readonly detail?: string;
 }
 
-/** Replacing a sandbox takes seconds, so only this many are replaced. */
+/** Restarting the sandbox process after a hang or crash takes seconds, so the run ends after this many. */
 const sandboxesLostMax = 2;
 
 export async function runScenarios(sandbox: Sandbox, chosen: readonly Scenario[]): Promise<ScenarioVerdict[]> {

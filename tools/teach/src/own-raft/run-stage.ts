@@ -14,9 +14,9 @@ export interface StageVerdict {
 }
 
 const failuresMax = 10;
-/** The failure limit while no failure names a specific rule. It is higher, because a later seed may name one. */
+/** The failure limit while no failure points to a specific Raft rule. It is higher, because a later seed may do so. */
 const consequencesMax = 20;
-/** Replacing a sandbox takes seconds, so only this many are replaced. */
+/** Restarting the sandbox process after a hang or crash takes seconds, so the stage ends after this many. */
 const sandboxesLostMax = 2;
 
 /**

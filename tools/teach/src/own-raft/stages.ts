@@ -19,7 +19,7 @@ export function schedulesOf(stage: Stage, requested: number): number {
   return stage === 'calm' ? Math.min(requested, calmSchedulesMax) : requested;
 }
 
-/** Faults that need features beyond figure 2 of the paper: membership changes, leadership transfers and hints. */
+/** Faults that need features beyond figure 2 of the Raft paper, such as membership changes and leadership transfers. */
 const beyondFigure2: readonly FaultKind[] = [
   'loseStore',
   'flipBit',
@@ -38,8 +38,8 @@ export function generateStage(stage: Stage, seed: number): SchedulePlan {
   const generated = drawPlan(seed, { recoveryMs });
   const timeoutMs = generated.group.raft.electionTimeoutMaxMs ?? 1000;
   const faults = generated.faults.flatMap(({ atMs, fault }): TimedFault[] => {
-    // A student's Raft has no nominations. A clock jump past the election timeout replaces one, because it makes any
-    // Raft node a candidate.
+    // A student's Raft cannot be asked to start an election (`nominate`). A clock jump past the election timeout
+    // replaces that request, because it makes any Raft node a candidate.
     if (fault.kind === 'nominate')
       return [{ atMs, fault: { kind: 'jumpClock', victim: fault.victim, byMs: timeoutMs } }];
     return beyondFigure2.includes(fault.kind) ? [] : [{ atMs, fault }];

@@ -17,7 +17,7 @@ export async function watch({ all = false, ...shown }: Watched): Promise<void> {
     rules: { list: () => Promise.resolve(listRules({ all })), lesson: (name) => findLesson(name, over.signal) },
   });
   const interrupted = new Promise((resolve) => {
-    // Remove the campaign's signal listeners, which would announce a verdict that has already been printed.
+    // Remove the simulation command's signal listeners, which would announce a result that has already been printed.
     for (const signal of ['SIGINT', 'SIGTERM']) process.removeAllListeners(signal).on(signal, resolve);
   });
   console.error(`Watch it at ${player.url} (press Ctrl-C to stop).`);

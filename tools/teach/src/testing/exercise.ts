@@ -22,10 +22,10 @@ function changeIn(diff: string): Change {
   return [side('-'), side('+')];
 }
 
-/** The verdict of each step of the exercise, as the manual lists them. */
+/** The guarantee that the starter code violates at each step of the exercise, as the manual lists them. */
 export const verdicts = [...manual.matchAll(/^\d\. \*\*(.+?)\.\*\*/gm)].map(([, verdict = '']) => verdict);
 
-/** The solution of each step, which the manual names after the step's verdict. */
+/** The solution of each step. The manual names its code block after the guarantee that the step fixes. */
 export const solutions = verdicts.map((verdict) => changeIn(example(verdict.toLowerCase().replaceAll(' ', '-'))));
 
 /** The source of the starter after these changes. */

@@ -146,8 +146,8 @@ const wiring = mutantsIn(
 const ofCore = (name: string): Mutant => mutantCalled(cacheMutants, name);
 
 /**
- * The planted bugs of the core, which must also be caught through the real modules. Bugs of the service that owns the
- * data are planted in this campaign's own version of that service.
+ * The mutants of the cache's core, which must also be caught through the real Nest modules. Mutants of the service that
+ * owns the data are applied to this simulation's own version of that service.
  */
 export const moduleMutants: readonly Mutant[] = [
   ofCore('stores whatever a load brings, whether an invalidation overtook it or not'),

@@ -35,7 +35,7 @@ class Products {
 }
 const handler = Products.prototype.product;
 
-/** A shopper's own write, with its revision in the model and the version that the owner returned. */
+/** A shopper's own write, with its revision in the reference model and the version that the origin service returned. */
 interface OwnChange {
   readonly name: string;
   readonly revision: number;
@@ -57,8 +57,8 @@ interface FrontendIncarnation {
 }
 
 /**
- * Runs the real publisher, ledger, lease renewers, handlers, caches and interceptors on a network that delivers
- * messages only on request. The caller decides what happens next, and every read is checked against `Revisions`.
+ * Runs the cache's real classes, on both the origin service and the frontends, over a network that delivers messages
+ * only on request. The caller decides what happens next, and every read is checked against the model `Revisions`.
  */
 export class RealStore {
   readonly scheduler = new ManualScheduler();
@@ -69,7 +69,7 @@ export class RealStore {
   private readonly revisions = new Revisions();
   private readonly leases = new InMemoryLeaseRecord();
   private readonly revisionAt = new Map<string, number>();
-  /** The revision that the owner returned for each product and version. */
+  /** For each product and cache version, the reference model's revision that the origin service returned. */
   private readonly revisionsRead = new Map<string, number>();
   private readonly frontends = new Map<string, FrontendIncarnation>();
   private owner: OwnerIncarnation | undefined;
@@ -120,7 +120,7 @@ export class RealStore {
         this.own = { name: names[0] as string, revision, version };
         if (waitedMs > longestLeaseMs + renewGuardMs + 1) this.violate('Bounded Wait', `a sale waited ${waitedMs} ms`);
       },
-      // The owner has crashed meanwhile, so the write was not acknowledged.
+      // The service that owns the data has crashed meanwhile, so the write was not acknowledged.
       () => undefined,
     );
   }
@@ -267,7 +267,7 @@ export class RealStore {
     subscriber.lease.start();
   }
 
-  /** Returns the endpoint of the process that now has this address, wrapped to observe its DELETE requests. */
+  /** Returns the endpoint of the process that now has this address, wrapped to observe its invalidations (DELETE). */
   private endpointOf(name: string): Endpoint | undefined {
     const frontend = this.frontends.get(name);
     if (frontend === undefined) return undefined;
@@ -281,7 +281,7 @@ export class RealStore {
     };
   }
 
-  /** Reads a value and its version atomically at the owner. The request and the response both cross the network. */
+  /** Reads a value and its version atomically at the origin service. Request and response both cross the network. */
   private readAtOwner(frontend: FrontendIncarnation, name: string): Promise<CachedResult> {
     return new Promise((resolve) => {
       const arrive = (): void => {
@@ -326,7 +326,7 @@ export class RealStore {
   private failed({ name: who, dead }: FrontendIncarnation, name: string, owed: number, error: unknown): void {
     const status = error instanceof HttpException ? error.getStatus() : 500;
     if (!dead) this.recordMessage(who, 'shoppers', status === 404 ? `No ${name}` : `${name} cannot be shown now`);
-    // The owner did not respond in time, so there is no value to check.
+    // The service that owns the data did not respond in time, so there is no value to check.
     if (dead || status >= 500) return;
     this.reads += 1;
     if (status !== 404) this.violate('Fresh Reads', `${who} responds with ${status} for ${name}`);

@@ -1,4 +1,4 @@
-/** The writes to one product, oldest first. A revision numbers the commits across all runs of the owner. */
+/** The writes to one product, oldest first. A revision numbers the commits across restarts of the origin service. */
 type RevisionHistory = { readonly revision: number; readonly present: boolean }[];
 
 /**
@@ -26,7 +26,7 @@ export class Revisions {
     for (const name of names) raise(this.acknowledged, name, revision);
   }
 
-  /** Records that a frontend has acknowledged the DELETE for a write. */
+  /** Records that a frontend has acknowledged the cache invalidation for a write. */
   invalidate(frontend: string, name: string, revision: number): void {
     raise(this.invalidated, `${frontend} ${name}`, revision);
   }

@@ -70,7 +70,7 @@ const getIt: Step = { kind: 'get', frontend: here, name: it, asBuyer: false };
 /** Steps that put the product into the cache. */
 const held: readonly Step[] = [getIt, { kind: 'calm' }];
 
-/** Restarts the owner with a longer lease, after the shorter leases of its previous run have expired. */
+/** Restarts the origin service with a longer lease duration, after the leases of its previous run have expired. */
 const longerLeaseThanBefore: readonly Step[] = [
   { kind: 'restart owner', leaseMs: 1_000 },
   { kind: 'pass', ms: 2_500 },
@@ -267,7 +267,7 @@ export const themes: readonly Theme[] = [
       hinderHere('DELETE', 'request', 'lost'),
       hinderHere('heartbeat', 'answer', 'held'),
       { kind: 'pass', ms: 250 },
-      // This delay is within the lease renewer's timeout.
+      // Delay the heartbeat's response, but not so long that the frontend's lease renewal times out.
       { kind: 'advance', ms: 200 },
       sellIt(random),
       { kind: 'deliver', which: 0, of: heartbeatResponse },

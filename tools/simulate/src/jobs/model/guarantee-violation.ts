@@ -9,7 +9,7 @@ export class GuaranteeViolation extends Error {
   }
 }
 
-/** Returns an assertion whose message names the row. */
+/** Returns an assertion function whose failure message names the job, the run and the attempt of this history row. */
 export function assertionsOn(job: string, { dueAt, key, attempt }: StoredRow) {
   return (holds: boolean, promise: string, otherwise: string): void => {
     if (holds) return;

@@ -12,8 +12,8 @@ export interface Call {
   readonly run: StoredRow;
   readonly data: string | undefined;
   /**
-   * The simulation's global time of the call. All times in this file are global times, except those in rows, which come
-   * from a leader's clock.
+   * The simulation's global time of the call. All times in this file are global times, except those in the job
+   * history's rows, which come from a leader's clock.
    */
   readonly at: number;
   readonly boot: Boot;
@@ -29,7 +29,7 @@ interface Expected {
   readonly schedules: { readonly from: number; readonly schedule: Schedule }[];
   readonly acknowledgedKeys: Set<string>;
   readonly pauses: Span[];
-  /** When the last term ended in which the job ran without a record. */
+  /** The end of the last term whose leader ran this job without recording its runs in the job history. */
   unrecordedAt?: number;
 }
 
@@ -43,12 +43,12 @@ interface Span {
  * calendar code.
  */
 export class JobChecks {
-  /** The ledger of an ideal member that applies every entry immediately. */
+  /** The job records of an ideal member that applies every log entry immediately. */
   readonly ledger = new JobLedger();
   readonly ownership: OwnershipChecks;
   readonly progress: ProgressChecks;
   readonly schedules = new ScheduleChecks(this.ledger);
-  /** True once a member that started from an earlier release's snapshot has been the leader. */
+  /** True once a member has led whose snapshot lacked the job records, so a manual run's key may run twice. */
   mayForgetKeys = false;
   /** Like `ledger`, but without a limit on the history. */
   private readonly everything = new JobLedger();
@@ -187,7 +187,7 @@ export class JobChecks {
   }
 }
 
-/** A one-off run has further rows only if it was missed and then scheduled again. */
+/** Checks that a one-off run has further history rows only if it was missed and then scheduled again. */
 function checkOnce(name: string, schedule: Schedule | undefined, history: readonly StoredRow[]): void {
   const rows = history.filter(({ key }) => key === undefined);
   if (schedule?.kind === 'once' && schedule.at > 0 && !rows.some(({ dueAt }) => dueAt === schedule.at))

@@ -19,7 +19,7 @@ export interface PlannedJob {
   readonly schedules: readonly [Schedule, Schedule | 'unrecorded' | null];
   readonly policy: JobPolicy;
   readonly handler?: HandlerPolicy;
-  /** The method blocks its process while it runs. */
+  /** Whether the job's method blocks its process while it runs. */
   readonly blocks: boolean;
   readonly runMsMax: number;
   readonly failureShare: number;
@@ -44,11 +44,11 @@ export interface JobPlan {
    */
   readonly clocks: 'exact' | 'seconds off' | 'years off';
   readonly commitMsMax: number;
-  /** How reports reach the leader: by a call to it, or through a log on the server. */
+  /** How members report job attempts to the leader: by calling it, or through a log in PostgreSQL or etcd. */
   readonly reports: 'direct' | 'stored';
   /**
-   * If true, runs and freezes may outlast the timeout for a silent process, and the death of a process may be
-   * undetectable.
+   * If true, job runs and process freezes may outlast the time after which the leader gives up on an unresponsive
+   * process, and the death of a process may be undetectable.
    */
   readonly isSlow: boolean;
   /** The version of the application with which all members start. */
@@ -62,7 +62,7 @@ export function generateJobPlan(seed: number, random: Prng): JobPlan {
   const clocks = random.pick(['exact', 'exact', 'seconds off', 'years off'] as const);
   const isSlow = random.chance(0.25);
   const jobs = ['a', 'b', 'c'].slice(random.integer(0, 2)).map((name) => generateJob(name, { clocks, isSlow }, random));
-  // A leader whose clock is years ahead deletes retired schedules, but the checks need their history.
+  // No dynamic schedules if clocks are years off: a leader would delete ended ones, whose history the checks need.
   const hasHandler = clocks !== 'years off' && random.chance(0.5);
   const requests = Array.from({ length: hasHandler ? random.integer(3, 30) : 0 }, (_, at) =>
     generateScheduleFault(at, random),

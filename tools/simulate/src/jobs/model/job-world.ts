@@ -166,7 +166,7 @@ class JobWorld implements SimulatedEnvironment {
     this.processes.set(member, new SimulatedProcess(member, this));
   }
 
-  /** Simulates SIGTERM. The process transfers leadership, and exits once it has reported its attempts. */
+  /** Simulates SIGTERM. The process transfers leadership, and exits once it has reported its job attempts' outcomes. */
   private stop(process: SimulatedProcess, forMs: number): void {
     if (this.leader?.process === process && !process.isStopping) this.handOver();
     process.isStopping = true;
@@ -189,7 +189,7 @@ class JobWorld implements SimulatedEnvironment {
     if (forMs > leaseMs) time.after(leaseMs, () => this.depose(leader));
   }
 
-  /** Simulates a leadership transfer, which does not wait for running methods. */
+  /** Simulates a leadership transfer, which does not wait for running jobs. */
   private handOver(): void {
     const { leader, time } = this;
     leader?.process.stopServing();
@@ -224,7 +224,7 @@ class JobWorld implements SimulatedEnvironment {
     const candidates = present.filter(
       ({ member }) => member.hasHistory || member.ledger.jobs.size === checks.ledger.jobs.size,
     );
-    // The only members that have the job records are stopping, and they are waiting for a leader to report to.
+    // Only stopping members have the job records. Elect one, because they need a leader to report job outcomes to.
     if (candidates.length === 0)
       for (const process of this.processes.values())
         if (process.isStopping && process.member.awayUntil <= time.now && process.member.hasHistory)
@@ -245,7 +245,7 @@ class JobWorld implements SimulatedEnvironment {
     then?.();
   }
 
-  /** Pauses or resumes all jobs, and repeats the requests until the ledger shows the change. */
+  /** Pauses or resumes all jobs, and repeats the requests until the job records show the change. */
   private setAll(kind: 'pause' | 'resume'): void {
     const { checks, time } = this;
     const { jobs } = checks.ledger;

@@ -15,10 +15,10 @@ export interface Boot {
   unreachableMs: number;
 }
 
-/** An owner that was unreachable for less than this must not be declared silent. */
+/** The leader must not give up on a process that runs a job and was unreachable for less than this time. */
 const timeoutMs = 25_000;
 
-/** Checks that an attempt belongs to its process for as long as that is alive and reachable. */
+/** Checks that a job attempt is never taken from the process that runs it while that process is alive and reachable. */
 export class OwnershipChecks {
   private readonly boots = new Map<string, Boot>();
   private calls: Call[] = [];
@@ -56,7 +56,7 @@ export class OwnershipChecks {
     this.calls.push(call);
   }
 
-  /** To be called before the change is applied. */
+  /** Checks a committed change to a job record. Call it before the change is applied to `ledger`. */
   committed({ name, state, rows }: JobChange): void {
     const running = runningRowOf(this.ledger.jobs.get(name)?.state);
     if (running?.ownership === undefined) return;

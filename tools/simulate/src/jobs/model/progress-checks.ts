@@ -19,7 +19,7 @@ import { hungId, isOneOffId } from './schedule-plan.js';
 export class ProgressChecks {
   /** The simulation's global time from which there are no more faults. */
   calmFrom = Infinity;
-  /** When a pause without `hold`, a cancellation, a removal or a move was last requested for a record. */
+  /** By job or schedule, when a request last ended its waiting runs: cancel, remove, move, or pause without `hold`. */
   private readonly stoppedAt = new Map<string, number>();
   /** The time that was last requested for each one-off schedule. */
   private readonly times = new Map<string, number>();

@@ -22,20 +22,20 @@ const faultsEndMs = 6000;
 const policy = { catchUpMs: 0, lateMsMax: 1000, retries: 0, retryDelayMs: 0, timeoutMs: undefined, historyMax: 5 };
 
 /**
- * Simulates the request log. Callers store requests for one handler whether or not there is a leader, and the leader is
- * killed and restarted from snapshots. The results are compared with a model that applies one request after the other.
+ * Simulates the log in which callers store job requests (schedule, run, pause) even while there is no leader. The
+ * leader is killed and restarted from snapshots. The results are compared with a model that applies requests in order.
  */
 export class RequestWorld {
   private readonly time = new VirtualClock();
   private readonly log: CommittedLog = [];
   private readonly member = new SimulatedMember('A', this.time, this.log);
-  /** The ledger of an ideal member that applies every entry immediately. */
+  /** The job records of an ideal member that applies every log entry immediately. */
   private readonly ledger = new JobLedger();
   private readonly stored: StoredBatch[] = [];
   private trimmed = 0;
   private wake: (() => void) | undefined;
   private term = 0;
-  /** The number of slots that were stored before the current term. */
+  /** The number of request batches that were stored before the current leader's term. */
   private backlog = 0;
   private readonly model = { slot: 0, isPaused: false, data: new Map<string | undefined, string | undefined>() };
 
@@ -79,7 +79,7 @@ export class RequestWorld {
       ]);
     });
     stored.push({ log: 'log', slot, id: `log-${slot}`, storedAt: 0, requests: wanted.slice(0, batchLength(wanted)) });
-    // A notification may be lost.
+    // The notification that wakes the leader for a newly stored request may be lost.
     if (random.chance(0.8)) this.wake?.();
   }
 
@@ -124,7 +124,7 @@ export class RequestWorld {
       },
     });
     runtime.lead(term);
-    // An instance of the previous release calls the leader directly. The request must not overtake the backlog.
+    // An instance of the previous release calls the leader directly. Its request must not overtake the stored ones.
     runtime.request({ kind: 'cancel', job: 'h', id: 'user-1', dueAt: 1 }, () =>
       check(this.model.slot >= this.backlog, 'a direct request has overtaken the stored ones'),
     );

@@ -13,7 +13,7 @@ import { GuaranteeViolation, assertionsOn } from './guarantee-violation.js';
 import type { Call } from './job-checks.js';
 import { isOneOffId, payloadOf } from './schedule-plan.js';
 
-/** Checks that a handler's schedules follow their last request, and that each run keeps its data. */
+/** Checks that each dynamic schedule matches the last request that changed it, and that each run keeps its payload. */
 export class ScheduleChecks {
   /** The data of each run's first attempt. */
   private readonly firstData = new Map<string, string | undefined>();
@@ -37,7 +37,7 @@ export class ScheduleChecks {
     this.removed.add(name);
   }
 
-  /** To be called before the change is applied. */
+  /** Checks a committed change to a schedule's record. Call it before the change is applied to `ledger`. */
   committed({ name, state, rows }: JobChange, { hasHistory }: { readonly hasHistory: boolean }): void {
     const { state: before, history = [] } = this.ledger.jobs.get(name) ?? {};
     const running = runningRowOf(state);

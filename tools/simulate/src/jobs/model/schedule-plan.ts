@@ -6,21 +6,21 @@ export interface Payload {
   readonly serial: number;
   /** The time of a one-off run. */
   readonly at?: number;
-  /** How many more runs the method schedules for itself, one after the other. */
+  /** How many more runs the job's handler schedules for itself, one after the other. */
   readonly steps?: number;
   readonly isOwn?: true;
 }
 
-/** The method of this schedule never settles, provided that its handler has a timeout. */
+/** The id of a schedule whose runs hang forever. They hang only if the handler is configured with a timeout. */
 export const hungId = 'once-hung';
-/** No member knows the time zone of this schedule. */
+/** The id of a schedule whose time zone no member knows. */
 export const brokenId = 'broken';
 
 export function payloadOf(data: string | undefined): Payload | undefined {
   return data === undefined ? undefined : (JSON.parse(data) as Payload);
 }
 
-/** Each id is either always recurring or always a one-off. */
+/** Whether a schedule id belongs to a one-off run. Generated plans never use an id for a recurring schedule too. */
 export function isOneOffId(id: string | undefined): boolean {
   return id?.startsWith('once-') === true;
 }

@@ -24,7 +24,7 @@ export interface SimulatedEnvironment {
   readonly time: VirtualClock;
   readonly checks: JobChecks;
   readonly leader: SimulatedTerm | undefined;
-  /** The reports that the server has stored. */
+  /** The reports on job attempts that members have stored in the simulated PostgreSQL or etcd for the leader. */
   readonly mailbox: AttemptReport[];
   /** Commits an entry, and returns the new length of the log. */
   commit(term: number, entry: JobsEntry): number;
@@ -194,7 +194,7 @@ export class SimulatedProcess {
         if (hangs)
           return ({ kind }) => {
             call.abortedBy = kind;
-            // A shutdown does not wait forever for this call.
+            // Once a hung job has timed out, a shutdown no longer waits for it.
             if (kind === 'timeout') this.busy.delete(call);
           };
         this.scheduleNextStep(call, runMs);

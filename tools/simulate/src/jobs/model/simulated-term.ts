@@ -2,9 +2,9 @@ import type { JobsEntry } from '@quorumkit/leader/internal/testing';
 import type { SimulatedProcess, SimulatedEnvironment } from './simulated-process.js';
 
 /**
- * Models one term of a log with only the guarantees that all three engines share. Entries are committed in order, but
- * possibly late or never. The next leader may commit some of the remaining entries. A deposed leader finds out only
- * after a delay.
+ * Models one term of a log with only the guarantees that Raft, PostgreSQL and etcd share. Entries are committed in
+ * order, but possibly late or never. The next leader may commit some of the remaining entries. A deposed leader finds
+ * out only after a delay.
  */
 export class SimulatedTerm {
   leads = true;

@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/leader/guarantees.md#guarantees';
 
-/** Rules for the results that callers receive, and for the number of waiting callers. */
+/** Mutants of the code that returns results to callers and limits the number of waiting callers. */
 export const callers = mutantsIn('libs/leader/src', { source, breaks: 'Bounds' }, [
   {
     name: 'open-outcome-called-refused',

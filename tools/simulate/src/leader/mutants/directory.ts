@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/leader/leadership.md#call-the-leader-from-another-service';
 
-/** Rules for how callers outside the group find its leader and its members. */
+/** Mutants of the code with which callers outside the group find its leader and its members. */
 export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Liveness' }, [
   {
     name: 'leader-without-majority',

@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/internals/decisions.md#the-log-store-is-an-append-only-file-with-group-commit';
 
-/** Rules for durability and for disk errors. */
+/** Mutants of the code that makes writes durable and handles disk errors. */
 export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' }, [
   {
     name: 'acknowledged-before-sync',

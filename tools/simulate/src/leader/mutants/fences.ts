@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/leader/leadership.md#fencing-tokens';
 
-/** Rules for the fencing tokens that a called service stores. */
+/** Mutants of the code with which a called service stores fencing tokens. */
 export const fences = mutantsIn('libs/leader/src', { source, breaks: 'Fencing' }, [
   {
     name: 'older-fence-admitted',

@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/leader/leadership.md#hooks';
 
-/** Rules for the leader's lease and for leadership transfers. */
+/** Mutants of the code for the leader's lease and for leadership transfers. */
 export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Leader' }, [
   {
     name: 'leads-by-its-own-word',

@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/leader/deploy.md#security';
 
-/** Rules for authenticating and identifying peers. */
+/** Mutants of the code that authenticates and identifies peers. */
 export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }, [
   {
     name: 'unsigned-calls-taken',

@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/internals/decisions.md#the-log-store-is-an-append-only-file-with-group-commit';
 
-/** Rules for locking a data directory and recovering its log. */
+/** Mutants of the code that locks a data directory and recovers its log. */
 export const recovery = mutantsIn('libs/leader/src', { source, breaks: 'Durability' }, [
   {
     name: 'frame-checksum-ignored',

@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/leader/state.md#replicated-state';
 
-/** Rules for the replicated state, the results of idempotency keys and the log time. */
+/** Mutants of the code for the replicated state, the results of idempotency keys and the log's replicated clock. */
 export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'Same State' }, [
   {
     name: 'results-not-in-snapshot',

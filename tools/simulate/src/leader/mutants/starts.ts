@@ -2,7 +2,7 @@ import { mutantsIn } from '../../mutants/mutant.js';
 
 const source = 'docs/internals/decisions.md#a-member-with-an-empty-data-folder-queries-its-peers-before-it-votes';
 
-/** Rules that decide whether an empty data directory means a new group or a lost disk. */
+/** Mutants of the code that decides whether an empty data directory means a new group or a lost disk. */
 export const starts = mutantsIn('libs/leader/src', { source, breaks: 'Durability' }, [
   {
     name: 'empty-folder-takes-part',

@@ -8,9 +8,9 @@ interface Moment {
 }
 
 /**
- * Checks two guarantees for idempotency keys. A key is remembered for the retention period, in log time, after its
- * order ends. It is never executed twice while its client may still retry, which also tests the clocks that log time
- * depends on.
+ * Checks two guarantees for idempotency keys. After its order ends, a key is remembered for the retention period, as
+ * measured by the log's timestamps. It is never executed twice while its client may still retry, which also tests the
+ * clocks that those timestamps come from.
  */
 export class KeyWatch {
   /** When each key was first executed, in simulated ms. */
@@ -42,7 +42,7 @@ export class KeyWatch {
     }
   }
 
-  /** Called for each order that is sold in a sales session. */
+  /** Called for each order that the catalog decides before the order is in the order log (the one-round path). */
   taken(key: string, intent: number): void {
     this.begun(key, `sale ${-intent} is another one of it`);
   }

@@ -4,7 +4,7 @@ import type { OrderCommand, OrderCommandResult, Settlement } from '@toystore/dom
 import type { StockCommand, StockResult } from '@toystore/domain/catalog';
 import type { World } from '../../world/world.js';
 
-/** A debit that the catalog has executed, with its position in the catalog's log. */
+/** A stock deduction for one order that the catalog has executed, with its position in the catalog's log. */
 export interface Sale {
   readonly intent: number;
   readonly name: string;
@@ -30,7 +30,7 @@ interface StockReading {
 export class Truth {
   readonly intents = new Map<number, Intent>();
   readonly sales = new Map<number, Sale>();
-  /** How each intent ended, by id. */
+  /** How each order attempt (intent) ended, by its id. */
   readonly settlements = new Map<number, Settlement>();
   readonly intentOfKey = new Map<string, number>();
   private readonly orderLog = new Map<number, string>();
@@ -40,9 +40,9 @@ export class Truth {
 
   /** The price of each product after the latest entry of the catalog's log, in cents. */
   private prices: ReadonlyMap<string, number> = new Map();
-  /** What each sale cost when the catalog first executed it, in cents, by intent. */
+  /** What each sale cost when the catalog first executed it, in cents, by the id of the order attempt (intent). */
   private readonly costs = new Map<number, number>();
-  /** The same costs, by order number. */
+  /** What each placed order cost, in cents, by order number. */
   private readonly orderCosts = new Map<number, number | undefined>();
 
   /** For each product, the index of the last catalog log entry that restocked it. */
@@ -53,7 +53,7 @@ export class Truth {
    */
   private readonly restocksKnown = new Map<string, number>();
 
-  /** The highest term whose debits were executed. */
+  /** The highest term of an order leader whose request the catalog has executed. */
   private debitTerm = 0;
 
   constructor(private readonly world: World) {}
@@ -150,7 +150,7 @@ export class Truth {
     return intents;
   }
 
-  /** Returns the intents that an entry of the catalog's log executes. */
+  /** Returns the order attempts (intents) that an entry of the catalog's log executes. */
   private executed(
     { index, command }: CommittedEntry<StockCommand>,
     result: StockResult,
@@ -182,7 +182,7 @@ export class Truth {
     });
   }
 
-  /** @returns the new orders, without the repeated ones */
+  /** Records a batch of sales. Returns the orders that the catalog decided for the first time, without resent ones. */
   private soldInSession(
     { first, orders }: Extract<StockCommand, { kind: 'sales' }>,
     { outcomes }: Extract<StockResult, { kind: 'sold' }>,
@@ -201,12 +201,12 @@ export class Truth {
     });
   }
 
-  /** Called when the catalog reports that a restock round is complete. */
+  /** Called when all caches have acknowledged the invalidations for a restock of these products. */
   restockAcknowledged(names: readonly string[]): void {
     for (const name of names) this.restocksKnown.set(name, this.restocks.get(name) ?? 0);
   }
 
-  /** Returns the index of the last catalog log entry that restocked the product in a completed restock round. */
+  /** Returns the catalog log index of the product's last restock whose invalidation all caches have acknowledged. */
   restockKnown(name: string): number {
     return this.restocksKnown.get(name) ?? 0;
   }
@@ -236,7 +236,7 @@ export class Truth {
       if (ended?.kind === 'refused')
         this.world.violate('Placed If Sold', `intent ${sale.intent} is sold after it was rejected`);
       const intent = this.intents.get(sale.intent);
-      // The leader applies an order's intent entry before it sends the debit, so the intent must be known.
+      // The leader applies an order's intent entry before it asks the catalog for stock, so the intent must be known.
       if (intent === undefined)
         this.world.violate('Sold Once', `intent ${sale.intent} is sold, but no replica has applied it`);
       else if (intent.name !== sale.name || intent.quantity !== sale.quantity) {

@@ -67,7 +67,7 @@ function problemOf({ point, fault, seeds, visits = [], only }: PointsOptions): s
   return undefined;
 }
 
-/** The results of one fault at one visit of a point, over all seeds. */
+/** The results, over all seeds, of one fault injected the nth time that an order reaches one `ProtocolPoint`. */
 interface Tally {
   readonly run: DirectedRun;
   runs: number;

@@ -15,7 +15,7 @@ import { timing } from '../store/timing.js';
 import { Prng } from '../../world/prng.js';
 import { withVirtualGlobals } from '../../world/virtual-globals.js';
 
-/** The faults that can be injected at a point, into the process that reaches it or into others at that moment. */
+/** The faults that can be injected at a `ProtocolPoint`, into the process that reaches it or into other processes. */
 export const directedFaults = [
   'kill it',
   'kill it twice',
@@ -42,12 +42,12 @@ export interface DirectedRun {
   readonly fault: DirectedFault;
   readonly seed: number;
   readonly host: HostKind;
-  /** The fault is injected on this visit to the point, counted from 1. */
+  /** The fault is injected the nth time that execution reaches `point`, counted from 1. */
   readonly visit: number;
 }
 
 export interface DirectedOutcome extends Pick<PlanOutcome, 'failure' | 'sequence'> {
-  /** How often the point was reached. */
+  /** How often execution reached the fault injection point. */
   readonly reached: number;
   /** Whether the fault was injected. If it was not, the run proves nothing about it. */
   readonly struck: boolean;
@@ -55,7 +55,7 @@ export interface DirectedOutcome extends Pick<PlanOutcome, 'failure' | 'sequence
 
 const downMs = 250;
 const troubleMs = 1_200;
-/** These points are reached rarely, so the first visit is their default. */
+/** These fault injection points are reached rarely, so by default the fault is injected the first time. */
 const rarePoints: ReadonlySet<ProtocolPoint> = new Set([
   'term begins with open intents',
   'session not opened',
@@ -66,24 +66,24 @@ const rarePoints: ReadonlySet<ProtocolPoint> = new Set([
   'snapshot taken',
 ]);
 
-/** Points that are reached only after a leader was killed at another point, mapped to that point. */
+/** Maps each injection point that only a failover reaches to the point at which the previous leader must be killed. */
 const leftOpenAt: ReadonlyMap<ProtocolPoint, ProtocolPoint> = new Map([
   ['term begins with open intents', 'intent committed'],
   ['session opened with open sales', 'sale answer received'],
 ]);
 
-/** The points that a run reaches only once. A restock is one, because a run sells out only one product, once. */
+/** The fault injection points that a run reaches only once. A run restocks once, because one product sells out once. */
 const reachedOnce: ReadonlySet<ProtocolPoint> = new Set(['restock logged']);
 
 /**
- * Returns the visit to the point on which a fault is injected by default. That is usually the second, because the first
- * one happens just after the processes have started.
+ * Returns the default for how many times execution must reach `point` before the fault is injected. That is usually
+ * two, because the point is first reached just after the processes have started.
  */
 export function usualVisit(point: ProtocolPoint): number {
   return rarePoints.has(point) ? 1 : 2;
 }
 
-/** Places orders, injects one fault at one visit of a protocol point, and then checks all invariants. */
+/** Places orders, injects one fault the nth time that a `ProtocolPoint` is reached, and then checks all invariants. */
 export async function runAtPoint(
   { point, fault, seed, host, visit }: DirectedRun,
   { record = false, recorder }: RunOptions = {},
@@ -173,13 +173,13 @@ function hit(store: Store, fault: DirectedFault, at: string): void {
       for (const name of names) restartLater(store, name);
       return;
     case 'cut frontend-1 off and kill the leader':
-      // The sale now waits for the lease of a partitioned cache that shoppers still read, and the next leader repeats
-      // the same debit.
+      // The sale now waits for the lease of a partitioned cache that shoppers still read, and the next leader sends the
+      // same stock deduction to the catalog again.
       network.cut('catalog', 'frontend-1', world.now + troubleMs);
       network.cut('frontend-1', 'catalog', world.now + troubleMs);
       return restartLater(store, store.leader?.name ?? replicaNames[2]);
     case 'cut the replicas apart':
-      // This lasts longer than a shopper's deadline, so waiting requests get a response before there is a new leader.
+      // The partition outlasts a shopper's deadline, so waiting requests get a response before there is a new leader.
       for (const from of replicaNames) {
         for (const to of replicaNames) network.cut(from, to, world.now + timing.orderDeadlineMs + troubleMs);
       }
@@ -209,7 +209,7 @@ export interface DirectedChoice {
   readonly seeds?: number;
   /** Whether the groups run without Nest (`bare`) or in the whole Nest module. Default: `bare`. */
   readonly host?: HostKind;
-  /** Defaults to each point's usual visit. A point that is reached only once always uses that visit. */
+  /** At which arrivals at a point to inject the fault. Default: `usualVisit`. Ignored for points reached only once. */
   readonly visits?: readonly number[];
 }
 

@@ -4,8 +4,8 @@ const order = 'domain/dist/order';
 const catalog = 'domain/dist/catalog';
 
 /**
- * An edit that stops the leader from opening a new sales session after a catalog outage. A new session would reveal the
- * outcome of the sale, and so hide the bugs that use this edit.
+ * An edit that stops the order leader from opening a new session with the catalog after an outage. The catalog responds
+ * to that request with the unrecorded sales, which would hide the bugs that use this edit.
  */
 const noNewSession: Edit = [
   `${order}/batching/sales-batcher.js`,
@@ -16,7 +16,7 @@ const noNewSession: Edit = [
 const source = 'docs/internals/decisions.md#an-order-is-sold-first-recorded-once-and-only-rolls-forward';
 const costSource = 'docs/internals/decisions.md#costs-never-raise-the-log-version';
 
-/** Bugs on the request path of an order that is sold in a sales session and recorded in one consensus round. */
+/** Mutants of the usual order path: the catalog sells the stock, then one consensus round records the order. */
 export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Key' }, [
   {
     name: 'session forgets what it sold',

@@ -9,7 +9,7 @@ import { keysOfADay, type OrderPlan } from './order-plan.js';
 const [first, second, third] = catalogNames;
 const [longMs, shortMs] = timing.leaseMsChoices;
 
-/** The times at which catalog 1 becomes the leader and is re-elected. They are just under one long lease apart. */
+/** When catalog 1 is elected and re-elected. The gap is just under `longMs`, the lease duration of catalog 2. */
 const electedMs = 700;
 const againMs = electedMs + longMs - 100;
 const syncMs = 40;

@@ -117,7 +117,7 @@ function generateGroup(random: Prng): OrderGroupPlan {
         retransmitAfterMs: 2 * heartbeatMs + random.integer(0, heartbeatMs),
         campaignRetryMs: random.integer(1, Math.ceil(heartbeatMs / 2)),
         commitNoticeDelayMs: random.integer(0, 25),
-        // The normal value is ten seconds, which is longer than any schedule.
+        // The production value is ten seconds, which is longer than any simulated schedule.
         priorityTakeoverStableMs: random.chance(0.5) ? takeoverStableMs : 0,
         storageStallMs: random.pick([0, 100, 2_000]),
       },
@@ -135,6 +135,6 @@ function generateKeys(random: Prng): KeyPlan {
     afterMs,
     wishes: generateWishes(random, random.integer(1, 4)),
   });
-  // The first visit is within the retention period, when no key may be forgotten yet. The second is after it.
+  // The first late shopper arrives within the key retention period, when no key may expire yet. The second, after it.
   return { retentionMs: 20_000, clientLifeMs: 18_500, visits: [visit(random.integer(11_000, 14_000)), visit(12_000)] };
 }

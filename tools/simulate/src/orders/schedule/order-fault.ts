@@ -32,7 +32,7 @@ export type OrderFault =
   | { readonly kind: 'bad links'; readonly conditions: NetworkConditions }
   /** No message is lost, but many are duplicated and delayed. */
   | { readonly kind: 'echoes'; readonly conditions: NetworkConditions }
-  /** Delivers an earlier debit request again. `which`, from 0 to 1, selects among those sent so far. */
+  /** Delivers an earlier request to the catalog again. `which`, from 0 to 1, selects among those sent so far. */
   | { readonly kind: 'old debits'; readonly which: number }
   /** Sets the wall clock to the true time plus `hours`. */
   | { readonly kind: 'clock jump'; readonly victim: Victim; readonly hours: number }

@@ -47,9 +47,9 @@ export interface StandByPlan {
 
 /** How long idempotency keys live. */
 export interface KeyPlan {
-  /** How long a key is remembered after its order ended, in ms of log time. The real store uses 25 hours. */
+  /** How long a key is remembered after its order ended, in ms of the log's clock. The real store uses 25 hours. */
   readonly retentionMs: number;
-  /** How long a client may reuse a key, in real ms. Log time runs at most 1/24 faster than real time. */
+  /** How long a client may reuse a key, in real ms. The log's clock, which expires keys, runs at most 1/24 faster. */
   readonly clientLifeMs: number;
   /** Shoppers that arrive one by one after the store is idle. Keys expire only when new entries are appended. */
   readonly visits: readonly { readonly afterMs: number; readonly wishes: readonly Omit<Wish, 'key'>[] }[];

@@ -76,14 +76,14 @@ interface Run {
 }
 
 /**
- * One catalog process: a member of the catalog group, by default the only one. It runs the real code for opening,
- * debits, restocking and reads.
+ * One catalog process: a member of the catalog group, by default the only one. It runs the real code for becoming the
+ * leader, stock deductions, restocking and reads.
  *
  * Each incarnation has one of two lease settings, so that a restart may have to wait for a longer lease than its own.
  * Standbys have their own settings, as during a rolling configuration change.
  */
 export class Catalog extends GroupMember<Run> {
-  /** Acknowledgements of each DELETE, by its path: product, epoch and sequence. */
+  /** How many caches have acknowledged each invalidation, by its DELETE path, which names the product and version. */
   private readonly acknowledged = new Map<string, number>();
 
   get machine(): StockStateMachine | undefined {
@@ -94,7 +94,7 @@ export class Catalog extends GroupMember<Run> {
     return this.run?.epoch.isOpen === true;
   }
 
-  /** The epoch in which this catalog is serving, or 0 if it is not. */
+  /** The number of this catalog's current period as leader (its epoch), or 0 if it is not serving. */
   get epoch(): number {
     return this.run?.epoch.current ?? 0;
   }
@@ -159,7 +159,7 @@ export class Catalog extends GroupMember<Run> {
     if (store.options.repriceEveryMs !== undefined) this.repriceEvery(store.options.repriceEveryMs);
   }
 
-  /** `POST /debits`. */
+  /** Handles `POST /debits`, which deducts stock for orders that are already in the order log. */
   async debit({ term, settledThrough, debits }: DebitBatch): Promise<DebitBatchResult | Misdirected> {
     const { run, store, name } = this;
     store.points.reach('debit arrived', name);
@@ -173,7 +173,7 @@ export class Catalog extends GroupMember<Run> {
     });
   }
 
-  /** `POST /tills`. */
+  /** Handles `POST /tills`, with which an order leader fences its predecessors and learns of unrecorded sales. */
   async openSession(term: number): Promise<SessionResult | Misdirected> {
     const { run } = this;
     if (run === undefined || !run.leadership.isServing) return this.notOpen;
@@ -185,7 +185,7 @@ export class Catalog extends GroupMember<Run> {
     });
   }
 
-  /** `POST /log-version`. */
+  /** Handles `POST /log-version`, which raises the version of the entry format in the catalog's log. */
   async raiseLogVersion(version: number): Promise<LogVersionResult | Misdirected> {
     const { run, store, process } = this;
     if (store.isEarlier(process)) return { kind: 'refused', detail: 'no such route' };
@@ -195,7 +195,7 @@ export class Catalog extends GroupMember<Run> {
     return this.orLater(() => run.logVersion.raiseTo(version).then(() => ({ kind: 'raised' })));
   }
 
-  /** `POST /sales`. */
+  /** Handles `POST /sales`, which deducts stock for a batch of orders before they are written to the order log. */
   async sell(batch: SalesBatch): Promise<SalesBatchResult | Misdirected> {
     const { run, store, name } = this;
     store.points.reach('sale arrived', name);
@@ -260,7 +260,7 @@ export class Catalog extends GroupMember<Run> {
       : ({ kind: 'audit', audit: {} } as unknown as CatalogAuditResult);
   }
 
-  /** `POST /subscribers` and the heartbeats. */
+  /** Handles `POST /subscribers` and the heartbeats, with which the frontends' caches obtain and renew leases. */
   subscribers(call: HttpCall): HttpAnswer | Promise<HttpAnswer> {
     const nothing = { headers: {}, body: Buffer.from('{}') };
     const response = (): HttpAnswer => this.run?.subscribers(call) ?? { status: 503, ...nothing };

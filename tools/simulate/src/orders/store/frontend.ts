@@ -42,7 +42,7 @@ interface Run {
   readonly findOrder: LookUpOrder;
 }
 
-/** A frontend: coherent cache with a lease from the catalog, leader directory, orders across leader changes. */
+/** A simulated frontend. It caches products under a lease from the catalog, and sends orders to the current leader. */
 export class Frontend implements Service {
   readonly process: VirtualProcess;
   private run: Run | undefined;
@@ -97,7 +97,7 @@ export class Frontend implements Service {
     return this.run?.cache.explain(productKey(product)).version?.sequence;
   }
 
-  /** Handles a DELETE request from the catalog. */
+  /** Handles a cache invalidation (a DELETE request) from the catalog. */
   invalidated(call: HttpCall): HttpAnswer {
     const { run, store, name } = this;
     store.points.reach('DELETE arrived', name);

@@ -15,7 +15,7 @@ export interface FoundGroup {
   readonly attemptTimeoutMs: number;
 }
 
-/** Creates the package's real leader directory for one process, on the simulated network. */
+/** Creates a real `LeaderDirectory`, with which one process finds a group's leader over the simulated network. */
 export function groupDirectory(store: Store, process: VirtualProcess, found: FoundGroup): LeaderDirectory {
   const { find, members, ...options } = found;
   const request = <T>(
@@ -50,7 +50,7 @@ export function groupDirectory(store: Store, process: VirtualProcess, found: Fou
         return { kind: 'failed', why: (error as Error).message };
       }
     },
-    // The simulation sends no hints. They are only advisory, because a member checks them against its own state.
+    // The simulation never tells members who the leader is. Such hints are advisory, and change no member's state.
     hint: () => Promise.resolve(undefined),
     close: () => Promise.resolve(),
   };

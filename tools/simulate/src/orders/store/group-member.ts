@@ -44,7 +44,7 @@ export abstract class GroupMember<Run extends { readonly hosted: Hosted }> imple
     return this.run?.hosted.group.status();
   }
 
-  /** `POST /leader/nominations`. Returns the reason for a rejection, or undefined. */
+  /** Handles `POST /leader/nominations`, a request to start an election. Returns why it was rejected, or undefined. */
   nominated(nomination: { readonly observedTerm: number; readonly nominee: string }): string | undefined {
     return this.raft === undefined ? 'starting' : this.run?.hosted.group.nominated(nomination);
   }

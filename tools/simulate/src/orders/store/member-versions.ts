@@ -4,7 +4,7 @@ import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { Hosted } from './group-host.js';
 import type { Store } from './store.js';
 
-/** Creates the tracker of a member's log version, which queries the other members over the simulated network. */
+/** Creates a `LogVersion`, which asks the other members over the simulated network which log formats they support. */
 export function logVersionOf(store: Store, from: VirtualProcess, { group, log }: Hosted): LogVersion {
   const request = async (id: string): Promise<{ readonly id: string; readonly commands: number | undefined }> => {
     const { process: to } = store.service(id);

@@ -92,7 +92,7 @@ interface Run {
   readonly machine: OrderStateMachine;
   readonly service: OrderService;
   readonly beginTwoRounds: (term: number) => TwoRounds;
-  /** Places orders instead of `service` while this replica leads on an earlier release and the log has no sales. */
+  /** Replaces `service` while this replica leads on an earlier release and the log has no entry of the kind `sales`. */
   twoRounds?: TwoRounds | undefined;
 }
 

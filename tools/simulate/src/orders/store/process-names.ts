@@ -1,4 +1,4 @@
-/** Without standbys, only the first name is used. */
+/** The process names of the catalog replicas. A store with a single catalog uses only the first. */
 export const catalogNames = ['catalog', 'catalog-2', 'catalog-3'] as const;
 
 export const replicaNames = ['order-1', 'order-2', 'order-3'] as const;

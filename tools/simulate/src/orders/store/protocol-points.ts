@@ -2,8 +2,8 @@
  * Every point on an order's request path at which a fault can be injected, in order. `where` is the process that
  * reaches the point.
  *
- * There are two paths. `sales` takes one round. `intents` takes two, and is used by an earlier release while the log
- * has no sales (see `TwoRounds`).
+ * There are two paths. `sales` takes one consensus round. `intents` takes two, and is used by an earlier release while
+ * the log has no `sales` entry (see `TwoRounds`).
  */
 export const protocolPoints = [
   { name: 'order arrived at frontend', where: 'frontend' },
@@ -56,14 +56,14 @@ export function pointsCalled(fits: (name: string) => boolean): readonly Protocol
     .map(({ name }) => name);
 }
 
-/** The points that only two-round orders reach. */
+/** The fault injection points that only an earlier release reaches, which takes two consensus rounds per order. */
 export const pointsOfIntents: ReadonlySet<ProtocolPoint> = new Set(
   protocolPoints.flatMap((point) => ('way' in point ? [point.name] : [])),
 );
 
 export type PointWatcher = (point: ProtocolPoint, at: string) => void;
 
-/** Counts how often each point was reached, and lets a directed run act there. */
+/** Counts how often each fault injection point was reached, and lets a scripted run inject its fault there. */
 export class PointLog {
   readonly counts = new Map<ProtocolPoint, number>();
   /** Called synchronously in the process that reaches the point. */

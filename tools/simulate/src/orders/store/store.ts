@@ -92,7 +92,7 @@ export class Store {
     return named(this.catalogs, name);
   }
 
-  /** The only catalog, or the one with the newest epoch. If none is serving, the first one. */
+  /** The only catalog, or the one that most recently became the leader. If none is serving, the first one. */
   get catalog(): Catalog {
     const [first, ...others] = this.catalogs as readonly [Catalog, ...Catalog[]];
     return others.reduce((newest, each) => (each.epoch > newest.epoch ? each : newest), first);
@@ -123,7 +123,7 @@ export class Store {
     return earlier.includes(name) && !(upgradedByRestart && incarnation > 1) && !this.upgraded.has(name);
   }
 
-  /** The newest log version that a process supports. */
+  /** The newest version of the log's entry format that a process supports. */
   versionOf(process: VirtualProcess): number {
     return this.isEarlier(process) ? logVersionMin : logVersionMax;
   }

@@ -12,7 +12,7 @@ export const timing = {
   leaseHeartbeatMs: 200,
   heartbeatsPerLease: 4,
   deliveryTimeoutMs: 150,
-  /** More than twice the longest lease. */
+  /** More than twice the longest cache lease, because a sale may have to wait for a lease to expire. */
   debitTimeoutMs: 2_000,
   /** With standby catalogs: how often a frontend polls the leading catalog, and when a request times out. */
   toCatalogOfFrontends: { heartbeatIntervalMs: 200, attemptTimeoutMs: 100 },

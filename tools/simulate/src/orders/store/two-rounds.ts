@@ -11,8 +11,8 @@ import {
 } from '@toystore/domain/order';
 
 /**
- * Models one term of a leader on an earlier release, in a log without sales. It commits each order as an intent and
- * settles it in a second round. This tests the current release against everything that such a log can contain.
+ * Models one term of a leader on an earlier release, in a log without `sales` entries. It commits each order as an
+ * intent, and its outcome in a second consensus round. This tests the current release against such logs.
  */
 export class TwoRounds {
   private readonly over = new AbortController();
@@ -39,7 +39,7 @@ export class TwoRounds {
     this.settle();
   }
 
-  /** Call this after an intent has been applied. */
+  /** Sends the pending orders to the catalog and commits their outcomes. Call it after an `intent` entry is applied. */
   settle(): void {
     this.settling = this.settling.then(() => settleIntents(this.term));
   }

@@ -7,7 +7,7 @@ import { checkAccurate } from './request-rules.js';
  * on another node and under another name, but a student needs the location of the mistake.
  */
 export class NodeRules {
-  /** The term to which the next four fields apply. */
+  /** The term to which `voters`, `proven`, `confirmed` and `leaderCommit` apply. */
   private term = 0;
   private voters = new Set<string>();
   /** The highest log index that an AppendEntries request of this term has proven to match the leader's log. */

@@ -24,12 +24,12 @@ interface Schedule {
 
 export type Job = (Schedule | { readonly scenario: string }) & {
   readonly record?: boolean;
-  /** Ends the run just before the call that ended an earlier sandbox, to show what led there. */
+  /** Stops just before the call into the student's code that hung or crashed an earlier run, to show what led there. */
   readonly stopAt?: Stopped;
 };
 
 export interface JobResult {
-  /** Absent for a scenario. */
+  /** The random schedule that was run. Absent for a scripted scenario. */
   readonly plan?: SchedulePlan;
   readonly breach: Breach | undefined;
   readonly committed: number;

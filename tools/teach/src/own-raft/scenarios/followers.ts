@@ -3,7 +3,7 @@ import type { Group } from './group.js';
 import { appendRequest, commits, elect, hasLogOf, isSuccess, replicate, requestFor } from './moves.js';
 import type { Scenario } from './scenario.js';
 
-/** Elects r1 with the first log, and gives r2 the second. Returns a function that sends r2 a part of r1's log. */
+/** Elects r1 with `leaderLog`, and gives r2 `followerLog`. Returns a function that sends r2 a part of r1's log. */
 function leaderAndFollower(group: Group, leaderLog: readonly number[], followerLog: readonly number[]) {
   group.start(leaderLog, followerLog, leaderLog);
   elect(group, 'r1', 'r3');

@@ -38,7 +38,7 @@ export function vote(group: Group, candidate: string, voter: string): Sent<Reque
   return isGrant(reply) ? reply : group.blocked(`${voter} does not vote for ${candidate}`);
 }
 
-/** Only the voters receive the election's messages. The candidate may need several terms to exceed theirs. */
+/** Makes node `id` the leader. Only `voters` receive its requests, and it may need several terms to exceed theirs. */
 export function elect(group: Group, id: string, ...voters: readonly string[]): void {
   const node = group.node(id);
   const highest = Math.max(node.currentTerm, ...voters.map((voter) => group.node(voter).currentTerm));
@@ -47,7 +47,7 @@ export function elect(group: Group, id: string, ...voters: readonly string[]): v
   awaitLeadership(group, id);
 }
 
-/** A candidate may count its votes at a tick rather than at a reply. */
+/** Waits for the node to become the leader, because it may count its votes at a tick rather than at a reply. */
 export function awaitLeadership(group: Group, id: string): void {
   if (!group.tickUntil(id, 20, () => group.node(id).role === 'leader'))
     group.blocked(`${id} does not become the leader`);
@@ -96,7 +96,7 @@ export function replicate(group: Group, leader: string, ...followers: readonly s
   for (const follower of followers) group.deliver(confirmation(group, leader, follower));
 }
 
-/** A leader may advance its commitIndex at a tick rather than at a reply. */
+/** Whether the leader commits `index`. It may advance its commitIndex at a later tick rather than at a reply. */
 export function commits(group: Group, id: string, index: number): boolean {
   return group.tickUntil(id, 30, () => group.node(id).commitIndex >= index);
 }

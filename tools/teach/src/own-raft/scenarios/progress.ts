@@ -7,7 +7,7 @@ import type { Scenario } from './scenario.js';
  * Within this multiple of `electionTimeoutMs`, a majority must elect a leader and commit a command on all its nodes.
  */
 const timeoutsMax = 20;
-/** Each round uses different random timeouts. */
+/** How often the scenario is repeated, each time with different random election timeouts. */
 const rounds = 5;
 
 /** Runs a partitioned group, in which a node reaches only the nodes on its own side. A message takes one tick. */
