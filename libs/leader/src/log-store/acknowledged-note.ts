@@ -30,7 +30,7 @@ export class AcknowledgedNote {
   readonly #pause: (ms: number) => Promise<void>;
   readonly #onFailure: (error: unknown) => void;
   #isClosing = false;
-  /** Cuts short the pause between two writes of the note. */
+  /** Ends the pause between two writes of the acknowledged position early. */
   #hurry: () => void = () => undefined;
   #next: Acknowledged | undefined;
   #writing: Promise<void> | undefined;

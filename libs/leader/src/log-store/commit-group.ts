@@ -34,7 +34,7 @@ export class CommitGroup {
     return this.writer.length;
   }
 
-  /** The state of the log after all batches of this group. */
+  /** The state of the log after all batches of this group commit. */
   get mark(): LogMark {
     invariant(this.#mark !== undefined, 'a commit group must have a batch');
     return this.#mark;

@@ -16,13 +16,13 @@ import { simulatedStore } from '../../test/log-store/simulated-store.js';
 jest.setTimeout(120_000);
 
 /**
- * The number of batches in a test history. It is enough to open the log, rotate and drop segments, and take snapshots,
- * in about a hundred file operations.
+ * The number of batches that each test run appends. It is enough to open the log, rotate and drop segments, and take
+ * snapshots, in about a hundred file operations.
  */
 const historyBatches = 28;
 
 function storeOn(disk: SimulatedDisk, files: FileOps = disk, trace?: (event: StoreTrace) => void): FileLogStore {
-  // Each segment holds only a few frames, so that a short history rotates, preallocates and drops segments many times.
+  // Tiny segments make even a few writes rotate, preallocate and drop segments many times.
   return simulatedStore(disk, { segmentBytesMax: 4096, claimBytes: 1024, files, ...(trace && { trace }) });
 }
 
@@ -73,9 +73,7 @@ interface Death {
   readonly canWriteThrough: boolean;
 }
 
-/**
- * Runs a history until the process dies at a given file operation, and returns whether the history ended before that.
- */
+/** Appends batches until the process dies at a given file operation. Returns whether it finished before that. */
 async function runUntilDeath({
   seed,
   at,
@@ -99,7 +97,7 @@ async function runUntilDeath({
   const die = (): void => (crash === 'kill' ? disk.kill() : disk.crash(random() < 0.3 ? keepNothing : random));
   die();
 
-  // The restarted processes may also die, during recovery. The last one completes the recovery.
+  // Crash up to two more times during recovery, before a final restart completes it.
   for (const deadly of [1 + Math.floor(random() * 25), 1 + Math.floor(random() * 25)]) {
     await storeOn(disk, new FaultyFileOps(disk, dieAt(deadly, random())))
       .open()
@@ -138,8 +136,7 @@ describe('FileLogStore, with a crash injected at each file operation of a sequen
         expect({ seed, at, violations: outcome.violations }).toEqual({ seed, at, violations: [] });
         survived = outcome.survived;
       }
-      // The test is meaningful only if the history is long enough to open the log, rotate and drop segments, and take
-      // snapshots.
+      // The test needs enough file operations to cover opening the log, rotating and dropping segments, and snapshots.
       expect(at).toBeGreaterThan(80);
     },
   );

@@ -53,7 +53,7 @@ export interface FileLogStoreOptions {
    * A log in an unknown format is always rejected.
    */
   readonly onDamage?: 'refuse' | 'setAside';
-  /** Returns the names of the parts that a snapshot with this data refers to. By default, a snapshot has no parts. */
+  /** Returns the names of the separately stored parts (`SnapshotParts`) that a snapshot refers to. Default: none. */
   readonly partsOf?: (data: Uint8Array) => readonly string[];
   /**
    * Generates the id of a store that replaces an earlier one. The ids of one member's stores must all differ. The

@@ -67,7 +67,7 @@ for (const [what, crash] of [
   ['power lost', (disk: SimulatedDisk) => disk.crash()],
   ['process killed', (disk: SimulatedDisk) => disk.kill()],
 ] as const) {
-  describeLogStore(`FileLogStore on a simulated disk, ${what},`, async () => {
+  describeLogStore(`FileLogStore on a simulated disk (kind of crash: ${what})`, async () => {
     const disk = new SimulatedDisk();
     return underTest({
       folder: '/data',
@@ -79,7 +79,7 @@ for (const [what, crash] of [
   });
 }
 
-describeLogStore('FileLogStore on the real disk, unsynced writes lost,', async () => {
+describeLogStore('FileLogStore on the real disk, where a simulated crash loses unsynced writes,', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'log-store-'));
   const { files, closeAll } = processFiles(nodeFileOps);
   let incarnation = 1;

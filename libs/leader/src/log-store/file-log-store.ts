@@ -73,13 +73,10 @@ export class FileLogStore implements LogStore {
   readonly #files: FileOps;
   #state: 'closed' | 'busy' | 'open' = 'closed';
   #log: OpenLog | undefined;
-  /** The groups whose write has not started yet. New batches are added to the last one. */
+  /** The group commits whose write has not started yet. New batches are added to the last one. */
   #queue: CommitGroup[] = [];
   #flushing: Promise<void> | undefined;
-  /**
-   * The error after which the store accepts no more writes: a disk failure, or a batch that would have corrupted the
-   * log.
-   */
+  /** The error that ended all writes: a disk failure, or a batch that would have corrupted the log. */
   #dead: Error | undefined;
   #spareWriter: ByteWriter | undefined;
   /** Ends the pause between write attempts on a full disk early, when the store is being closed. */
@@ -143,8 +140,8 @@ export class FileLogStore implements LogStore {
     invariant(isEmptyOutline(log.outline), 'the id of a store must be set before anything is appended');
     const storeId = this.#options.newStoreId();
     log.mark = { ...log.mark, storeId };
-    // Close the first segment before it is atomically replaced by one that contains the id, because Windows cannot
-    // replace an open file.
+    // Close the first segment before it is atomically replaced by one that contains the new store id, because Windows
+    // cannot replace an open file.
     await log.writer.close();
     log.writer = await LogWriter.begin(this.#writerContext(), log.mark, []);
     log.note.set(log.writer.position());
@@ -187,7 +184,7 @@ export class FileLogStore implements LogStore {
           ? await LogWriter.begin(context, mark, leftovers)
           : await LogWriter.resume(context, recovered, leftovers);
       if (replaced !== undefined) await finishSetAside(this.#files, this.#names);
-      // A full disk is not a failure for the `AcknowledgedNote`, which is allowed to lag behind the log.
+      // Ignore a full disk when recording the acknowledged position, because that record may lag behind the log.
       const onFailure = (error: unknown): void => (isOutOfSpace(error) ? undefined : this.#fail(error));
       const note = await AcknowledgedNote.begin(this.#files, this.#names, writer.position(), {
         pause: this.#options.pause,
@@ -301,7 +298,7 @@ export class FileLogStore implements LogStore {
     this.#flushing = undefined;
   }
 
-  /** Commits the group. If the disk is full, this method retries until there is space or the store is closed. */
+  /** Writes one group commit. On a full disk, it retries until there is space or the store is closed. */
   async #commit(log: OpenLog, group: CommitGroup): Promise<void> {
     const { trace, onCondition, pause } = this.#options;
     let fullSince: number | undefined;
@@ -328,13 +325,13 @@ export class FileLogStore implements LogStore {
     try {
       await writer.dropReplaced();
     } catch (error) {
-      // Some file systems need free space to remove a file. Files that remain are removed at the next start.
+      // Ignore a full disk, on which even a delete can fail. The obsolete files are then removed at the next start.
       if (!isOutOfSpace(error)) this.#fail(error);
     }
   }
 
   /**
-   * Rejects all pending groups when the store is closed while the disk is full. Unlike `#fail`, this does not mark the
+   * Rejects all pending appends when the store is closed while the disk is full. Unlike `#fail`, this does not mark the
    * store as permanently failed.
    */
   #refuse(error: StorageFailedError, group: CommitGroup): void {

@@ -58,7 +58,7 @@ function watch(promise: Promise<void>): { settled: boolean } {
   return watched;
 }
 
-describe('a disk that is full', () => {
+describe('a full disk under a FileLogStore', () => {
   it('delays appends until there is space, and the store reports when the disk becomes full and when it recovers', async () => {
     const { files, store, conditions, failures, recovered, tryAgain } = await setUp();
     await store.append(batch({ entries: run(1, 1, 1) }));

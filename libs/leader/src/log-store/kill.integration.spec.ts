@@ -109,7 +109,7 @@ describe('a real process that is killed with SIGKILL while it appends', () => {
       const writer = startWriter('plain', 1, 30);
       await writer.until(31);
       const { path, at } = await findInSegments('command 30 of term 1');
-      // The `AcknowledgedNote` is written asynchronously after the acknowledgement, and at most every 50 ms.
+      // Wait until the acknowledged position is in its file, which is written asynchronously and at most every 50 ms.
       while (!(await noteCovers({ path, at }))) await sleep(5);
       await writer.kill();
       const file = await open(path, 'r+');

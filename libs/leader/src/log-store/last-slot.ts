@@ -1,8 +1,8 @@
 import type { SharedLog, Slot } from './shared-log.js';
 
 /**
- * Finds the last slot of a log with O(log n) reads. If the log grows during the search, the result may be a slot that
- * was appended in the meantime.
+ * Finds the last slot (a numbered batch of entries) of a shared log with O(log n) reads. If the log grows during the
+ * search, the result may be a slot that was appended in the meantime.
  *
  * @param from - The slot number at which the search starts. It must not be after the last slot.
  */

@@ -57,8 +57,8 @@ export class LogWriter {
   #mark: LogMark;
   #replacedSnapshot: SnapshotRef | undefined;
   /**
-   * The last snapshot whose file was written. If its group must be retried on a full disk, the file does not need to be
-   * written again.
+   * The last snapshot whose file was written. If its group commit must be retried on a full disk, the file does not
+   * need to be written again.
    */
   #placedSnapshot: SnapshotRef | undefined;
   #zeros = Buffer.alloc(0);
@@ -119,7 +119,7 @@ export class LogWriter {
     return this.#segments.length;
   }
 
-  /** Resolves when the group is durable. */
+  /** Writes one group commit, and resolves when its batches are durable. */
   async commit(group: CommitGroup): Promise<void> {
     if (group.snapshot !== undefined) await this.#writeSnapshot(group.snapshot);
     // A snapshot starts a new segment, so that as many older segments as possible contain only entries that the

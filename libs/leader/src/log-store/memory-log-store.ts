@@ -50,10 +50,7 @@ export class MemoryLogStore implements LogStore {
   #volatile: LogOutline = emptyOutline();
   #waiting: Waiting[] = [];
   #flushing: Promise<void> | undefined;
-  /**
-   * The error after which the store accepts no more writes: a failed sync, or a batch that would have corrupted the
-   * log.
-   */
+  /** The error that ended all writes: a failed sync, or a batch that would have corrupted the log. */
   #dead: Error | undefined;
   /** Incremented by each crash, so that the result of a sync that was in flight during the crash is ignored. */
   #incarnation = 0;

@@ -8,8 +8,8 @@ import { retrySharingViolations } from './sharing-violations.js';
 const fileMode = 0o600;
 
 /**
- * On other platforms, O_DSYNC is either unavailable or leaves the bytes in the disk's own cache, which `fdatasync`
- * flushes.
+ * Only on Linux does O_DSYNC make a write durable. Elsewhere, it is unavailable or leaves the bytes in the disk's own
+ * cache, which `fdatasync` flushes.
  */
 const canWriteThrough = process.platform === 'linux';
 

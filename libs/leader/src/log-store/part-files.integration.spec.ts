@@ -40,7 +40,7 @@ async function live(store: FileLogStore, acknowledged: (generation: number) => v
   }
 }
 
-describe('the part files of snapshots', () => {
+describe('the files that hold the separately stored parts of snapshots', () => {
   it.each(['kill', 'powerLoss'])('survive a crash at any file operation (%s)', async (crash) => {
     let deaths = 0;
     for (let at = 1; ; at++) {

@@ -1,9 +1,6 @@
 import { createHash } from 'node:crypto';
 
-/**
- * Returns the name of a part, which is a hash of its content. A name therefore refers to the same bytes on every
- * replica.
- */
+/** Names a snapshot part by the hash of its content, so that a name means the same bytes on every replica. */
 export function partNameOf(bytes: Uint8Array): string {
   return createHash('sha256').update(bytes).digest('hex').slice(0, 32);
 }

@@ -33,7 +33,9 @@ export interface StoredSnapshot {
 export type Presence = string;
 
 /**
- * - `slots`: the log has the requested slot or a later one. The presence was not checked.
+ * The result of `SharedLog.pollPresence`, which checks for new slots and for another member's server session.
+ *
+ * - `slots`: the log has the requested slot or a later one. The session was not checked.
  * - `held`: the session is open.
  * - `ended`: the session was closed while its server kept running.
  * - `unknown`: the session belonged to another server, or to an earlier run of this one. Its process may not have
@@ -101,7 +103,7 @@ export interface SharedLog {
    * `changed` with undefined as soon as the session's connection closes.
    */
   holdPresence?(changed: (presence: Presence | undefined) => void): Promise<void>;
-  /** Checks in one call whether the log has slots starting at `from`, and otherwise checks another member's session. */
+  /** Checks in one call whether the log has reached slot `from`, and if not, whether a member's session is open. */
   pollPresence?(presence: Presence, from: number): Promise<PresencePoll>;
   /**
    * Replaces the stored snapshot, unless the stored one has the same or a higher slot. Saving does not block appends,
@@ -112,8 +114,8 @@ export interface SharedLog {
   saveSnapshot(mark: Mark, state: Uint8Array): Promise<void>;
   loadSnapshot(): Promise<StoredSnapshot | undefined>;
   /**
-   * Returns the mark of the newest snapshot. An implementation omits this method if it cannot read the mark without
-   * loading the snapshot.
+   * Returns the log position that the newest snapshot covers. An implementation omits this method if it cannot read
+   * that position without loading the snapshot.
    */
   newestSnapshot?(): Promise<Mark | undefined>;
   /** Removes the slots whose number is lower than `before`, but never the last slot. */
@@ -140,10 +142,7 @@ export class SharedLogRefusedError extends Error {
 /** An engine that stores a group's log on an existing server. `postgres()` and `etcd()` create one. */
 export interface SharedLogEngine {
   readonly kind: 'sharedLog';
-  /**
-   * A description of the server for log and error messages, such as `PostgreSQL at db:5432/shop`. It contains no
-   * secrets.
-   */
+  /** Describes the server in log and error messages, without secrets, as in `PostgreSQL at db:5432/shop`. */
   readonly server: string;
   /**
    * The duration of the leader's lease, in ms. A leader that cannot reach the server steps down after this time, and

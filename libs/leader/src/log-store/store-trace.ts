@@ -22,10 +22,7 @@ export type StoreTrace =
   | { readonly kind: 'filesRemoved'; readonly paths: readonly string[] }
   /** The store completed a group commit, which is one write and one fdatasync. */
   | { readonly kind: 'committed'; readonly batches: number; readonly bytes: number; readonly durationMs: number }
-  /**
-   * The disk is full. The store retries the pending batches until there is space, and acknowledges nothing in the
-   * meantime.
-   */
+  /** The disk is full. The store retries the pending batches, and acknowledges nothing until there is space. */
   | { readonly kind: 'spaceExhausted'; readonly error: StorageFailedError }
   | { readonly kind: 'spaceReturned'; readonly waitedMs: number }
   | { readonly kind: 'failed'; readonly error: StorageFailedError };

@@ -129,8 +129,7 @@ async function startNode(
           onFatal: (error) => expect(error).toBeUndefined(),
           logger: { log: () => undefined, warn: () => undefined, error: () => undefined },
           // The timeouts are long, so that a machine that stalls for a second neither deposes a leader nor appears to
-          // have a slow disk. Elections are triggered by nominations, transfers and broken connections, not by
-          // timeouts.
+          // have a slow disk. Only explicit requests, transfers and broken connections trigger elections.
           groups: [
             {
               name: 'counter',
@@ -198,8 +197,8 @@ async function add(nodes: readonly Node[], amount: number, key: string): Promise
   }
 }
 
-describe('three applications with a group', () => {
-  it('are led by a member that passes its fit-to-lead check: an unfit leader queries the other members', async () => {
+describe('three applications that form a Raft group', () => {
+  it('move leadership from a leader that fails its @FitToLead check to a member that passes it', async () => {
     const members = await loopbackMembers(3);
     const nodes = await startNodes(members, await newFolder());
     const [first, second, third] = nodes as [Node, Node, Node];

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { ReadRounds } from './read-rounds.js';
 
 describe('ReadRounds, which batches the leadership confirmations for linearizable reads,', () => {
-  it('shares one round among all readers that arrived before it started', async () => {
+  it('shares one quorum round among all readers that arrived before the round started', async () => {
     const rounds = new ReadRounds(10);
     const readers = [rounds.request(1000), rounds.request(1000)];
 

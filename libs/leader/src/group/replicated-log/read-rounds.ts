@@ -47,10 +47,7 @@ export class ReadRounds {
     return new Promise((resolve, reject) => this.nextRound.push({ deadline, resolve, reject }));
   }
 
-  /**
-   * Starts a round for the readers that have none yet, and returns its id. Returns undefined if there are no such
-   * readers.
-   */
+  /** Starts a quorum round for the readers that wait for one. Returns its id, or undefined if no reader waits. */
   start(): number | undefined {
     if (this.nextRound.length === 0) return undefined;
     const id = ++this.lastId;

@@ -1,13 +1,13 @@
 /** The outcome of applying a command. It is the same on every replica. */
 export type RecordedOutcome =
   | { readonly kind: 'done'; readonly result: unknown }
-  /** `apply` threw. */
+  /** The state machine's `apply` method threw for this command. */
   | { readonly kind: 'failed'; readonly errorName: string; readonly errorMessage: string };
 
 export interface RecordedResult {
   readonly index: number;
   readonly term: number;
-  /** Log time at which it was applied. */
+  /** The replicated log's clock (`CommittedEntry.time`) when the command was applied, in ms. */
   readonly time: number;
   readonly outcome: RecordedOutcome;
 }
@@ -27,7 +27,7 @@ export type RecordedResultRow = readonly [
  * count, so all replicas remember the same keys.
  */
 export class ResultTable {
-  // Log time never decreases, so the insertion order is also the order of age. Expiry only has to check the first
+  // The log's clock never goes backwards, so results are inserted in order of age. Expiry only has to check the first
   // entry.
   private readonly results = new Map<string, RecordedResult>();
   /**
@@ -43,7 +43,7 @@ export class ResultTable {
     return this.results.get(key);
   }
 
-  /** Evicts the results that have expired at the given log time. */
+  /** Evicts the results whose TTL has passed at `time`, which is on the log's clock (`CommittedEntry.time`). */
   expire(time: number): void {
     while (this.results.size > 0 && time - this.front().time >= this.limits.resultTtlMs) this.forgetFront();
   }

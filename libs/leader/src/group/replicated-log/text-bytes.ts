@@ -18,10 +18,7 @@ export class TextBytes {
     this.used += this.chunk.write(text, this.used);
   }
 
-  /**
-   * Returns all the text in one buffer. Yields after each chunk, because copying hundreds of megabytes takes a long
-   * time.
-   */
+  /** Returns all the text in one buffer. Yields after each chunk, because copying hundreds of megabytes is slow. */
   *join(): Generator<undefined, Buffer> {
     this.full.push(this.chunk.subarray(0, this.used));
     const all = Buffer.allocUnsafeSlow(this.full.reduce((sum, { length }) => sum + length, 0));

@@ -1,7 +1,7 @@
 import type { Clock } from '../../primitives/clock.js';
 import type { TimeStamp } from './log-time.js';
 
-/** Creates the time stamps for this replica's proposals, by measuring how long it has led in the current term. */
+/** Stamps this replica's proposals with the wall-clock time, the term, and how long it has led in that term. */
 export class TimeStamps {
   private term = 0;
   private since = 0;

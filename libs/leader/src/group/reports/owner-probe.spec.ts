@@ -14,12 +14,12 @@ it.each([
   ['Raft', ['silent'], false],
   ['Raft', ['refused'], true],
   ['Raft', ['another'], true],
-  // If a server stores the log, the owner's URL may be wrong, or shared by several processes.
+  // On PostgreSQL or etcd, the URL of the process that runs a job may be wrong, or shared by several processes.
   ['a server', ['refused'], false],
   ['a server', ['itself', 'another'], false],
   ['a server', ['itself', 'refused'], true],
 ])(
-  "with the log on %s, if probes of a remote job owner's URL return %j, hasEnded() returns %p",
+  'with the log on %s, if status requests to the remote process that runs a job yield %j, OwnerProbe.hasEnded() returns %p',
   async (engine, kinds, hasEnded) => {
     const left = [...kinds];
     const status = () => Promise.resolve(replies[left.shift() as string] as MemberReply);

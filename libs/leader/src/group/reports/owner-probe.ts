@@ -6,7 +6,7 @@ import type { AttemptOwner } from '../jobs/core/job-record.js';
 const timeoutMs = 1000;
 const respondersMax = 64;
 
-/** Looks for proof that the process which owns an attempt has ended. A process that does not respond may be alive. */
+/** Looks for proof that the process running a job attempt has ended. An unresponsive process may still be alive. */
 export class OwnerProbe {
   readonly process = systemProcessTable.self();
   /** The boot ids of the processes that have responded at their own URL, and whether their port has closed since. */

@@ -4,7 +4,7 @@ import type { LeadershipOffer } from '../placement/leadership-offer.js';
 /** A message that a process other than the leader sends to the leader. */
 export type MemberReport = AttemptReport | LeadershipOffer;
 
-/** Carries reports to the leader. Reports may be lost or delivered twice. */
+/** Carries `MemberReport` messages from other processes to the leader. They may be lost or delivered twice. */
 export interface ReportChannel {
   /** Whether a delivered report also reaches a leader that is elected later. */
   readonly isDurable: boolean;
@@ -12,14 +12,12 @@ export interface ReportChannel {
   send(report: MemberReport): Promise<void>;
   /** Starts or stops receiving reports. Only the leader receives them. */
   setReceiving(isReceiving: boolean): void;
-  /** Resolves when every report that was delivered before the call has been received. */
+  /** Resolves when this process has received every report that was delivered to the channel before the call. */
   sync(): Promise<void>;
   close(): Promise<void>;
 }
 
-/**
- * Validates a report. Returns undefined for anything that is not one, including kinds of report from a later release.
- */
+/** Returns `json` as a `MemberReport`, or undefined if it is invalid or of a kind from a later release. */
 export function parseMemberReport(json: unknown): MemberReport | undefined {
   const { kind, term, bootId, ends, instance, jobs, canLead } = fieldsIn(json);
   if (!Number.isSafeInteger(term)) return undefined;

@@ -13,7 +13,7 @@ export interface SideLogPlace {
   readonly clock: Clock;
 }
 
-/** An additional log on the group's server, to which every instance may append. It is open only while it is in use. */
+/** An additional log on the group's database server, to which every instance may append. Open only while in use. */
 export class SideLog {
   private opened: { readonly log: SharedLog; isReady: boolean } | undefined;
   /** Serializes the operations, because the log supports only one at a time. */
@@ -32,7 +32,7 @@ export class SideLog {
     this.poll = poll;
   }
 
-  /** Notifies this process's own reader without waiting for the server's notification. */
+  /** Notifies this process's reader that the log has grown, without waiting for the server's notification. */
   grew(): void {
     this.poll?.();
   }
@@ -63,8 +63,8 @@ export class SideLog {
     if (this.isClosed) return;
     this.timer = clock.setTimer(clock.now() + (this.poll === undefined ? idleMs : pollMs), () => {
       if (this.poll === undefined) return void Promise.allSettled([this.disconnect()]);
-      // Re-arm the timer before polling, because a busy reader skips the poll. The next use of the log replaces the
-      // timer.
+      // Re-arm the timer first: a reader that is busy ignores `poll`, and polling would then stop. The next call of
+      // `use` replaces the timer.
       this.rest();
       this.poll();
     });

@@ -29,10 +29,7 @@ export interface AppliedLogOwner {
 
 type Taken = Omit<Extract<Input, { kind: 'snapshotTaken' }>, 'kind'>;
 
-/**
- * Processes the committed entries of one replica. It applies them in order, notifies waiting callers, and takes
- * snapshots.
- */
+/** Applies one replica's committed entries in order, notifies waiting callers, and takes snapshots. */
 export class AppliedLog {
   readonly state: AppliedState;
   readonly applier: Applier;
@@ -89,7 +86,7 @@ export class AppliedLog {
 
   /** Called when a snapshot has become durable, whether it was taken here or sent by the leader. */
   snapshotPersisted(): void {
-    // Some file systems need free space to delete a file. Parts that remain are deleted at the next start.
+    // Ignore a full disk, on which even a delete can fail. Unused snapshot parts are then deleted at the next start.
     this.parts.persistence.tidy().catch((error: unknown) => isOutOfSpace(error) || this.snapshotFailed(error));
   }
 

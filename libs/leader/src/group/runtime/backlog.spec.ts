@@ -56,7 +56,7 @@ async function setUp(options: Partial<InMemoryClusterOptions<Notes>> = {}) {
     limits: { backlogBytesMax, ...options.limits },
   });
   stopAfterTest(running);
-  // The cluster cannot stop while a sync hangs.
+  // Unblock the disk after the test, because the cluster cannot stop while a disk sync hangs.
   afterTest(release);
   await running.start();
   return { clock, hung, dropped, release, leader: await leaderOf(clock, running) };
@@ -147,7 +147,7 @@ describe('a leader that is slow to apply entries', () => {
   });
 });
 
-describe('the limits on waiting callers', () => {
+describe('the limits on how many callers may wait on a replicated log', () => {
   it('reject a read with an error that names the limit when too many reads are waiting', async () => {
     const { clock, leader } = await setUp({ limits: { readsMax: 2 } });
     const read = (): Promise<number> => leader.log.read(() => 1, { consistency: 'linearizable' });

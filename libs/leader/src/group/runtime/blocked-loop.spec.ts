@@ -17,7 +17,7 @@ function block(ms: number): void {
 }
 
 describe('an event loop that is blocked for longer than the lease', () => {
-  it('isLeader is false on the very next call, before anything else has run, on the real clock', async () => {
+  it('makes the very next isLeader() call return false, before any timer has run (real clock)', async () => {
     cluster = new InMemoryCluster<Notes>({ stateMachine: () => new Notes(), clock: new SystemClock() });
     await cluster.start();
     const led = (): boolean => cluster?.leader?.election.isLeader() === true;

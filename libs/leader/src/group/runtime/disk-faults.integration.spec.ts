@@ -66,7 +66,7 @@ class FileStorage implements MemberStorage {
   fill(): void {
     this.files.plan = ({ operation, bytes, offset }) => {
       if (operation === 'create') return { kind: 'fail', code: 'ENOSPC' };
-      // Overwriting the 16-byte marker at the start of its file needs no additional space.
+      // Writes at offset 0 succeed, because overwriting the 16-byte `AcknowledgedNote` file needs no new space.
       return operation === 'write' && offset > 0
         ? { kind: bytes > 40 ? 'torn' : 'fail', bytes: 20, code: 'ENOSPC' }
         : undefined;

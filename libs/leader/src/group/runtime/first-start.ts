@@ -83,8 +83,8 @@ export async function decideFirstStart(settings: FirstStartSettings): Promise<Fi
     );
     if (isStopped()) return { kind: 'stopped' };
     const term = Math.max(0, ...peers.map((peer) => peer.term)) as Term;
-    // Look for a peer that started the group together with this process. Its term is at least that of any election in
-    // which this member can have voted with an earlier store.
+    // Look for a peer that saw this process with an empty store when the group was new. That peer's term is at least
+    // that of any election in which this member can have voted with an earlier store.
     const companion = peers.find(({ beganWith }) => beganWith?.includes(bootId));
     if (companion?.beganWith !== undefined) return { kind: 'newGroup', term, beganWith: companion.beganWith };
     const witness = others.find((_, position) => peers[position]?.history === 'some');

@@ -193,27 +193,30 @@ describe('a leader that fails its fit-to-lead check during a membership change',
     ['promotes a learner', (leader) => leader.promote('r4'), 'r4', ['r1', 'r2', 'r3', 'r4']],
     ['removes itself', (leader) => leader.remove('r3'), 'r2', ['r1', 'r2']],
     ['removes a follower', (leader) => leader.remove('r2'), 'r1', ['r1', 'r3']],
-  ])('completes both the leadership transfer and the change when it %s', async (_, change, successor, voters) => {
-    const { clock, cluster, fitnessById, problems } = await withNewcomer();
-    const { membership } = cluster.member('r3');
-    let settled = false;
-    const changed = change(membership).catch((error: unknown) => {
-      expect(error).toMatchObject({ code: expect.stringMatching(/INDETERMINATE|NOT_LEADER/) });
-    });
-    void changed.then(() => (settled = true));
+  ])(
+    'completes both the leadership transfer and the membership change when it %s',
+    async (_, change, successor, voters) => {
+      const { clock, cluster, fitnessById, problems } = await withNewcomer();
+      const { membership } = cluster.member('r3');
+      let settled = false;
+      const changed = change(membership).catch((error: unknown) => {
+        expect(error).toMatchObject({ code: expect.stringMatching(/INDETERMINATE|NOT_LEADER/) });
+      });
+      void changed.then(() => (settled = true));
 
-    fitnessById.set('r3', false);
-    await clock.until(() => settled && cluster.leader !== undefined && cluster.leader.id !== 'r3', 'both');
+      fitnessById.set('r3', false);
+      await clock.until(() => settled && cluster.leader !== undefined && cluster.leader.id !== 'r3', 'both');
 
-    await changed;
-    expect(cluster.leader?.id).toBe(successor);
-    const members = cluster.leader?.membership.members() ?? [];
-    expect(members.filter(({ kind }) => kind === 'voter').map(({ id }) => id)).toEqual(voters);
-    expect(problems).toEqual([]);
-    const written = cluster.leader?.log.propose('note');
-    await clock.until(() => cluster.leader?.stateMachine.notes.length === 1, 'the note to be applied');
-    await written;
-  });
+      await changed;
+      expect(cluster.leader?.id).toBe(successor);
+      const members = cluster.leader?.membership.members() ?? [];
+      expect(members.filter(({ kind }) => kind === 'voter').map(({ id }) => id)).toEqual(voters);
+      expect(problems).toEqual([]);
+      const written = cluster.leader?.log.propose('note');
+      await clock.until(() => cluster.leader?.stateMachine.notes.length === 1, 'the note to be applied');
+      await written;
+    },
+  );
 });
 
 describe('a higher-priority member whose application fails its fit-to-lead check', () => {

@@ -21,7 +21,7 @@ export interface GroupDriver {
    * equally slow for all of them.
    */
   handOverDue?(application: { readonly isFit: boolean }): HandOver | undefined;
-  /** Restarts the period for which a member with a higher priority must be in stable contact before it takes over. */
+  /** Restarts the period of stable contact that a higher-priority member needs before it takes over leadership. */
   postponeTakeover?(): void;
   /** True if no other member can become the leader. */
   readonly isSole: boolean;
@@ -44,9 +44,7 @@ export interface GroupDriver {
    * not know each other implement this method. With the other engines, the leader looks for a fit successor.
    */
   setUnfit?(isUnfit: boolean): void;
-  /**
-   * Sets whether this member lets others claim leadership first. Only for engines whose members do not know each other.
-   */
+  /** Sets whether this member lets the others try to become leader first. Only for engines with a shared log. */
   setReluctant?(isReluctant: boolean): void;
   /** Stops accepting entries while `held` is true, because this member's disk is full. */
   holdAppends(held: boolean): void;
@@ -78,10 +76,7 @@ export interface DriverListener {
   status(status: RaftStatus): void;
   trace(event: TraceEvent): void;
   persisted(durationMs: number, batch: PersistBatch): void;
-  /**
-   * Called when a batch could not be made durable or an invariant of the algorithm was violated. The driver has
-   * stopped.
-   */
+  /** Called when a write could not be made durable or an invariant was violated. The driver has stopped. */
   fatal(kind: 'storage' | 'invariant', error: unknown): void;
   /** Called after every run of the driver's loop, so that the listener can react to what has changed. */
   settled(): void;

@@ -11,7 +11,7 @@ export interface SnapshotPartsOfReplica {
   readonly persistence: PartPersistence;
 }
 
-/** The interface through which an engine uses its replica. */
+/** The replica's state and callbacks that a `GroupEngine` uses. */
 export interface EngineHost {
   readonly config: GroupConfig;
   readonly observer: ReplicaObserver;
@@ -23,7 +23,7 @@ export interface EngineHost {
    * Called when the engine has opened its log. From then on, `isStopped` indicates whether the engine should continue.
    */
   opened(): void;
-  /** The snapshot parts, which are stored separately from the snapshots. */
+  /** The immutable byte arrays that snapshots refer to but do not contain. See `SnapshotParts`. */
   readonly parts: SnapshotPartsOfReplica;
   /** Restores the snapshot with which the log begins. Called before any committed entry is delivered. */
   recover(snapshot: Snapshot): void;

@@ -12,7 +12,7 @@ import { type ClusterMember, InMemoryCluster, type InMemoryClusterOptions } from
 import { ManualClock } from '../../testing/manual-clock.js';
 import { leaderOf, outcome, stopAfterTest } from '../../../test/manual-cluster.js';
 
-/** A state machine that stores each note, and throws for the note `poison`. */
+/** A state machine that stores the `note` text of each command, and throws if that text is `poison`. */
 class Notebook implements StateMachine<{ note: string }, number> {
   notes: string[] = [];
   times: number[] = [];
@@ -173,7 +173,7 @@ describe('a group of three replicas', () => {
     expect(leader.election.isLeader()).toBe(false);
   });
 
-  it('verifies leadership with a quorum, and rejects on a replica that does not lead', async () => {
+  it('confirms verifyLeader() with a quorum on the leader, and rejects the call on other replicas', async () => {
     const { clock, cluster, leader } = await setUp();
 
     const fence = await outcome(clock, leader.election.verifyLeader());
@@ -392,7 +392,7 @@ describe('reading from the replicated log', () => {
     await expect(never).rejects.toThrow(DeadlineExceededError);
   });
 
-  it('as a subscription emits commands from the requested index, without gaps or repeated idempotency keys', async () => {
+  it('through committed$ emits commands from the requested index, without gaps or repeated idempotency keys', async () => {
     const { clock, leader } = await setUp();
     await write(clock, leader, 'a');
     const seen: string[] = [];

@@ -164,10 +164,7 @@ export class GroupReplica {
     return this.lostStore || this.driver.status().lastLogIndex > 0 ? 'some' : 'none';
   }
 
-  /**
-   * Resolves to the reason why this process should not lead at present, or to undefined if there is none. Never
-   * rejects.
-   */
+  /** Resolves to the reason why this process should not lead now, or undefined if it is fit. Never rejects. */
   unfitReason(options?: { readonly fresh: boolean }): Promise<string | undefined> {
     if (this.reluctant !== undefined) return Promise.resolve(reluctanceTexts[this.reluctant]);
     return this.leadershipTransfer.fitness.unfitReason(options);
@@ -241,7 +238,7 @@ export class GroupReplica {
     if (this.reluctant === undefined) this.candidacy.admit();
   }
 
-  /** The first step of a shutdown: this replica stops serving, and never serves again. */
+  /** The first step of a shutdown: this replica stops serving as leader, and never serves again. */
   stopServing(): void {
     if (this.reluctant !== 'configured') this.setReluctance('stopping');
     this.candidacy.withdraw();
@@ -251,8 +248,8 @@ export class GroupReplica {
     const { driver } = this;
     this.reluctant = reluctance;
     driver?.setReluctant?.(reluctance !== undefined);
-    // With Raft, the replica must keep starting elections, because it may be the only member whose log allows it to
-    // win.
+    // A replica that is configured not to lead stops campaigning, but only on a shared log. With embedded Raft, it may
+    // be the only member whose log allows it to win an election.
     if (reluctance === 'configured' && driver?.setUnfit !== undefined) driver.quiesce();
   }
 
@@ -322,10 +319,7 @@ export class GroupReplica {
     await applied;
   }
 
-  /**
-   * Gives up leadership. The most up-to-date follower is notified, so the outcomes of appended proposals are known
-   * soon.
-   */
+  /** Gives up leadership and notifies the most up-to-date follower, so that pending proposals settle soon. */
   stepDown(reason: string): void {
     this.resigning = true;
     this.driver?.submit({ kind: 'stepDown', reason });
@@ -429,7 +423,7 @@ export class GroupReplica {
     this.leadershipTransfer.consider();
     this.unfitStepDown.consider();
     const founding = this.status && this.founding?.consider(this.status, now);
-    // No caller waits for this proposal. The group id takes effect when its entry is applied.
+    // Propose the entry that gives the group its id. No caller waits for it, and the id takes effect when applied.
     if (founding !== undefined)
       this.driver?.submit({ kind: 'propose', proposals: [{ id: unawaited, data: founding, kind: 'noop' }] });
   }

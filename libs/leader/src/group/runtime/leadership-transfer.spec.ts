@@ -6,7 +6,7 @@ import { stopAfterTest } from '../../../test/manual-cluster.js';
 
 const stableMs = 2000;
 
-/** r2 has just begun to serve as leader, and r3 has the higher priority. Each hook of r2 takes `hookMs`. */
+/** Starts a cluster in which r2 has just begun to lead and r3 has a higher priority. Each r2 hook takes `hookMs`. */
 async function setUp({ hookMs = 0 } = {}) {
   const clock = new ManualClock(1000);
   const happened: string[] = [];
@@ -43,7 +43,7 @@ describe('a leader with a follower of higher priority', () => {
     expect(happened).toEqual(['elected', 'deposed', 'offered']);
   });
 
-  it('serves for the full stabilization period before transferring leadership, however long @OnElected took', async () => {
+  it('serves for the full priorityTakeoverStableMs before transferring leadership, however long @OnElected took', async () => {
     const { clock, cluster } = await setUp({ hookMs: stableMs + 500 });
 
     await clock.advance(stableMs - 200);

@@ -130,8 +130,8 @@ export class LeadershipTransfer {
     const successor = await this.firstFit(successors, reason);
     if (!this.leads(term)) return;
     if (successor === undefined) {
-      // A transfer for a higher priority is retried after another `priorityTakeoverStableMs`. For the other reasons, it
-      // is retried after this pause.
+      // No successor is fit. A transfer to a higher-priority member is retried after another
+      // `priorityTakeoverStableMs`, and any other transfer after this pause.
       this.pauses[reason]?.again(this.replica.ports.clock.now(), fitnessIntervalMs);
       return;
     }
@@ -151,16 +151,16 @@ export class LeadershipTransfer {
     const fit = await Promise.all(
       successors.map(async (successor) => {
         const member = members.find(({ id }) => id === successor);
-        // In a transfer for priority, the successor must also have all of the leader's jobs. Otherwise, it would pass
-        // leadership back.
+        // A member that takes over because of its higher priority must also declare all of the leader's jobs.
+        // Otherwise, it would pass leadership back.
         return member !== undefined && (await queryFitness(member, { jobs: reason === 'priority' }).catch(() => false));
       }),
     );
     return successors.find((_, position) => fit[position]);
   }
 
-  // The successor's disk may be full too, or there may be no successor. The leader steps down anyway, so that it
-  // acknowledges nothing that it cannot store.
+  // Gives up leadership because the disk is full. The leader does so even if there is no successor with free space, so
+  // that it acknowledges nothing that it cannot store.
   private giveUp(): void {
     this.yielding = true;
     handOverLeadership(this.replica, undefined)

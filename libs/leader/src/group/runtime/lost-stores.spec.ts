@@ -64,7 +64,7 @@ describe('a group that starts for the first time', () => {
     expect([waiting.includes('r3 waits for r2'), lost]).toEqual([true, []]);
   });
 
-  it("survives losing its first leader immediately, even if a member's startup check overlapped the first election", async () => {
+  it('survives losing its first leader immediately, even if one member was checking for an existing group during the election', async () => {
     const { clock, cluster, leader, write, lost, kinds } = setUp();
     await cluster.startMember('r1');
     await clock.advance(200);
@@ -253,7 +253,7 @@ describe('decideFirstStart, which determines whether an empty store means a new 
   const newGroup = (term = 0, ...beganWith: string[]) => ({ kind: 'newGroup', term, beganWith });
   const unknown: PeerHistory = { history: 'unknown', term: 0 };
 
-  /** Each round uses the next list of responses, and the last list is repeated. `undefined` means no response. */
+  /** Runs `decideFirstStart` with one list of peer responses per poll, repeating the last. `undefined`: no response. */
   async function decide(...rounds: (PeerHistory | undefined)[][]) {
     const clock = new ManualClock();
     let requested = 0;

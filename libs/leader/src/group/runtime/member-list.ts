@@ -19,9 +19,7 @@ export class MemberList {
     return this.members;
   }
 
-  /**
-   * Updates the list from the core's configuration. Returns false if the configuration is the same as in the last call.
-   */
+  /** Updates the list from the Raft core's configuration. Returns false if that is unchanged since the last call. */
   update(source: readonly Member[]): boolean {
     if (source === this.source) return false;
     this.source = source;

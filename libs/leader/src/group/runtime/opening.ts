@@ -9,8 +9,8 @@ import type { RaftPorts } from './replica-ports.js';
 export type Opening =
   | { readonly kind: 'ready'; readonly stored: StoredState }
   /**
-   * The member must query the others first. They may be waiting for it to listen, so the startup does not wait for
-   * `prepared`. That promise resolves to undefined if the member is stopped in the meantime.
+   * The store is empty, so the member must query the others about whether the group is new. They may be waiting for it
+   * to listen, so startup does not await `prepared`, which resolves to undefined if the member is stopped first.
    */
   | { readonly kind: 'asking'; readonly prepared: Promise<StoredState | undefined> };
 
@@ -20,10 +20,7 @@ export interface OpeningMember {
   readonly observer: ReplicaObserver;
   readonly others: readonly GroupMember[];
   readonly isStopped: () => boolean;
-  /**
-   * Called before the member participates in a new group, with the boot ids of the members that start the group with
-   * it.
-   */
+  /** Called before the member participates in a new group, with the boot ids of the other founding members. */
   readonly begins: (beganWith: readonly string[]) => void;
 }
 

@@ -49,7 +49,7 @@ export class ReplicaDriver implements GroupDriver {
   private timer: Timer | undefined;
   private timerAt = Infinity;
   private durableSequence = 0;
-  /** Messages that may be sent only after a certain batch is durable. */
+  /** Outgoing messages, each of which waits until the disk write that it depends on is durable. */
   private withheld: DeferredEnvelope[] = [];
   private leaderContactAt = -Infinity;
   private unwrittenSum = 0;
@@ -224,8 +224,8 @@ export class ReplicaDriver implements GroupDriver {
     );
   }
 
-  // The whole queue is scanned, because a heartbeat response may depend on an earlier batch than an append response
-  // ahead of it.
+  // Sends the withheld messages whose disk write is now durable. The whole queue is scanned, because a heartbeat
+  // response may depend on an earlier write than an append response ahead of it.
   private release(): void {
     if (this.withheld.length === 0) return;
     const waiting = this.withheld;

@@ -55,7 +55,7 @@ export interface ReplicaUser {
   readonly hooks: LeadershipHooks;
   /** The application's `@FitToLead` methods. By default, there are none. */
   readonly fitness?: readonly FitnessCheck[];
-  /** The reason why this replica initially cannot serve. By default, it can. */
+  /** The reason why this replica initially cannot serve as leader. By default, it can. */
   readonly reluctance?: Reluctance | undefined;
   readonly observer: ReplicaObserver;
   /** Called when more entries have been applied. */

@@ -24,7 +24,7 @@ describe('RetryPause, the backoff between attempts to transfer leadership,', () 
     expect(lengths).toEqual([5_000, 10_000, 20_000, 40_000, 80_000, 160_000, 320_000, 320_000, 320_000]);
   });
 
-  it('lasts the given time when there was no successor, which does not count as a failure', () => {
+  it('waits a fixed time when no successor was available, without increasing the backoff', () => {
     const pause = new RetryPause();
 
     for (let now = 0; now < 60_000; now += 1000) pause.again(now, 1000);

@@ -34,7 +34,7 @@ class BackedUpStorage implements MemberStorage {
   }
 }
 
-/** Sets up a group with four committed notes. One follower is down, and has a backup that contains only two. */
+/** Sets up a group with four committed commands. One follower is down, and has a backup that contains only two. */
 async function withBackup() {
   const clock = new ManualClock(1000);
   const storages = new Map<string, BackedUpStorage>();

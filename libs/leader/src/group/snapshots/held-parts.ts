@@ -32,7 +32,7 @@ export class HeldParts {
     return { parts, keep, read: (name) => partIn(parts, name) };
   }
 
-  /** Holds the parts of a snapshot until that snapshot is restored. */
+  /** Keeps the parts of a snapshot (see `SnapshotParts`) in memory until that snapshot is restored. */
   offer(parts: Parts): void {
     this.offered = parts;
   }
@@ -49,7 +49,7 @@ export class HeldParts {
     return { ...this.collect(), parts: found, read: (name) => partIn(found, name) };
   }
 
-  /** Holds the parts for as long as the snapshot's `data` is referenced. */
+  /** Keeps a snapshot's parts in memory for as long as the snapshot's `data` is referenced. */
   hold(data: Uint8Array, parts: Parts): void {
     if (parts.size === 0) return;
     this.partsOf.set(data, parts);
@@ -64,7 +64,7 @@ export class HeldParts {
     return this.all().get(name);
   }
 
-  /** Returns all held parts, both those of live snapshots and those that wait for a restore. */
+  /** Returns all snapshot parts in memory: those of snapshots still in use, and those that wait for a restore. */
   all(): Parts {
     const all = new Map(this.offered);
     this.snapshots = this.snapshots.filter((snapshot) => {

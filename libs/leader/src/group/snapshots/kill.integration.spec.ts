@@ -15,7 +15,7 @@ beforeEach(async () => {
   folder = await temporaryFolder('diary-');
 });
 
-/** Runs the process until it has acknowledged the given number of notes, kills it, and returns what it printed. */
+/** Runs a child process until it has acknowledged `notes` writes, kills it, and returns what it printed. */
 async function writeUntilKilled(notes: number): Promise<{ readonly found: string; readonly acknowledged: number }> {
   const args = nodeArguments('state-machines/diary-process.ts', folder);
   const { NODE_OPTIONS: _, ...env } = process.env;

@@ -10,7 +10,7 @@ import { partNameOf } from '../../log-store/part-name.js';
 
 const page = Buffer.from('a page that is full');
 
-/** Sets up a replica that receives snapshots, each of which refers to `page` as a part. */
+/** Sets up a follower that receives snapshots, each of which refers to `page` as a separately stored part. */
 function follower(responses: readonly (Buffer | Error)[]) {
   const replica = new DrivenReplica();
   const saved: string[] = [];

@@ -99,7 +99,7 @@ export class MissingParts {
         if (this.incoming === incoming) this.owner.deliver(from, incoming.request);
       },
       (error: unknown) => {
-        // The parts are fetched again when the leader resends the chunk.
+        // Fetching or saving a snapshot part failed. It is retried when the leader resends the last chunk.
         incoming.parts = 'missing';
         this.owner.failed(from, error);
       },
@@ -132,7 +132,7 @@ function fromTheStart(request: SnapshotRequest): SnapshotRequest {
   return { ...request, checksum: (request.checksum ^ 1) >>> 0 };
 }
 
-/** Returns no names for an unreadable snapshot. The error is reported when the snapshot is restored. */
+/** Returns the names of a snapshot's parts, or none if it is unreadable. Restoring it then reports the error. */
 function namesIn(data: Uint8Array): readonly string[] {
   try {
     return partsOf(data);

@@ -1,14 +1,14 @@
 import type { HeldParts } from './held-parts.js';
 import type { Parts, PartStore } from '../../log-store/part-store.js';
 
-/** Stores on disk the parts that one replica's snapshots refer to. */
+/** Stores on disk the immutable byte arrays (`SnapshotParts`) that one replica's snapshots refer to. */
 export class PartPersistence {
   constructor(
     private readonly held: HeldParts,
     private readonly store: () => PartStore | undefined,
   ) {}
 
-  /** Whether this replica supports snapshots with parts. */
+  /** Whether this replica can store parts of a snapshot separately. See `SnapshotParts`. */
   get isPossible(): boolean {
     return this.store() !== undefined;
   }

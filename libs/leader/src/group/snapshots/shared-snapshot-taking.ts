@@ -72,7 +72,7 @@ export class SharedSnapshotTaking implements SnapshotTaker {
     try {
       found = await shared.useNewest(this.state.appliedIndex);
     } catch {
-      // Retry later, because the server would not accept a snapshot either. Reads and appends report the failure.
+      // The server is unavailable, so postpone the snapshot. The log's reads and appends already report the failure.
       this.notBefore = this.clock.now() + pollMs;
       return;
     }

@@ -26,7 +26,7 @@ jest.setTimeout(150_000);
 const snapshotEveryEntries = 100;
 
 class Member {
-  /** The names of the parts that other members have fetched from this one. */
+  /** The names of the snapshot parts that other members have fetched from this member. */
   readonly sent: string[] = [];
   private app: INestApplication | undefined;
 
@@ -49,10 +49,7 @@ class Member {
     return this.running.get(LeaderGroups).find()?.status().firstLogIndex ?? 0;
   }
 
-  /**
-   * On the leader, true if every follower has acknowledged the whole log, so no snapshot is in flight or will be
-   * resent.
-   */
+  /** On the leader, true if all followers have acknowledged the whole log, so no snapshot is being (re)sent. */
   get isReplicated(): boolean {
     const { lastLogIndex } = this.election.state();
     const followers = this.running.get(LeaderGroups).find()?.replica?.running.progress() ?? [];
@@ -67,7 +64,7 @@ class Member {
       dataDir: this.dataDir,
       auth: 'none',
       firstStart: 'assumeNew',
-      // Long timeouts ensure that only a nominated member leads, even if the machine stalls for seconds.
+      // With long timeouts, only the member that the test picks leads, even if the machine stalls for seconds.
       electionTimeoutMs: [60_000, 90_000],
       engine: raft({ trailingEntries: 0, priorityTakeoverStableMs: 0, storageStallMs: 0 }),
       limits: { snapshotEveryEntries, slowFsyncMs: 0, deadlineMs: 60_000 },
@@ -132,8 +129,8 @@ describe('the separately stored parts of a snapshot', () => {
     // A slow member may take its snapshot only when further entries arrive, so keep writing.
     while (third.firstLogIndex <= snapshotEveryEntries) await leader.write(50);
     await until('n3 to follow', () => leader.isReplicated && third.diary.text === leader.diary.text, waitMsMax);
-    // Count only the full diary pages in n3's snapshot. Other parts in its directory may come from an abandoned
-    // snapshot transfer.
+    // Each full page of the test's state machine is one snapshot part. Count only those in n3's snapshot, because other
+    // parts in its directory may come from an abandoned snapshot transfer.
     const had = third.diary.pages.slice(0, Math.floor(third.firstLogIndex / notesPerPage) - 1).map(partNameOf);
     await third.stop();
     leader.sent.length = 0;

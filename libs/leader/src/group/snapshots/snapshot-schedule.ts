@@ -3,17 +3,14 @@ import type { Entry, Snapshot } from '@quorumkit/raft';
 export interface SnapshotLimits {
   /** The number of entries since the last snapshot after which the next is due. 0 disables this threshold. */
   readonly snapshotEveryEntries: number;
-  /**
-   * The total size in bytes of the commands since the last snapshot at which the next is due. 0 disables this
-   * threshold.
-   */
+  /** The bytes of commands since the last snapshot after which the next is due. 0 disables this threshold. */
   readonly snapshotEveryBytes: number;
 }
 
 /** The lower bound of the factor by which each replica scales the snapshot thresholds. */
 const partMin = 0.5;
 const overdueParts = 1.5;
-/** The factor by which the thresholds are reduced after restoring a snapshot without parts. See `restored`. */
+/** Scales down the snapshot thresholds after restoring a snapshot that uses no `SnapshotParts`. See `restored`. */
 const partAfterWhole = 0.1;
 
 /**

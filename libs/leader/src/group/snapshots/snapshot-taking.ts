@@ -48,7 +48,7 @@ export class SnapshotTaking implements SnapshotTaker {
     this.schedule.restored(snapshot);
   }
 
-  /** The stored snapshot may have no parts, because it was imported or written by a release that does not use them. */
+  /** The stored snapshot may use no `SnapshotParts`, because it was imported or written by a release without them. */
   recovered(snapshot: Snapshot): void {
     const { persistence, held } = this.parts;
     this.schedule.restored(snapshot, { isWhole: persistence.isPossible && held.of(snapshot.data).size === 0 });

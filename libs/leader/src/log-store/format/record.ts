@@ -165,7 +165,7 @@ function readSnapshot(file: Buffer, at: number): SnapshotRef {
   };
 }
 
-// This is faster than Buffer's readUIntLE(offset, 6), which matters because it runs twice for each of possibly a
+// Reads a 48-bit integer faster than Buffer's readUIntLE(offset, 6). Recovery calls it twice for each of possibly a
 // million entries.
 function readUint48(file: Buffer, at: number): number {
   return file.readUInt32LE(at) + file.readUInt16LE(at + 4) * 0x1_0000_0000;

@@ -63,9 +63,12 @@ describe('classifyHolder, which classifies the holder of a lock file as alive, d
   it.each<[ProcessLookup, Verdict]>([
     [running('7'), 'alive'],
     [gone, 'dead'],
-  ])('uses the result of searching the processes of other containers, if that is possible: %j', (found, verdict) => {
-    const table = { self: () => self, look: () => gone, search: () => found };
+  ])(
+    'classifies a holder in another container by searching all processes of the machine (search result: %j)',
+    (found, verdict) => {
+      const table = { self: () => self, look: () => gone, search: () => found };
 
-    expect(classifyHolder({ pid: 7, host: 'x', started: '7', boot: 'b' }, table)).toBe(verdict);
-  });
+      expect(classifyHolder({ pid: 7, host: 'x', started: '7', boot: 'b' }, table)).toBe(verdict);
+    },
+  );
 });

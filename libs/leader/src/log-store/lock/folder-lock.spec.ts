@@ -47,7 +47,7 @@ class Container {
       ...this.machine.table(1, this.name),
       self: () => ({ pid: 1, host: this.name, started: this.name, boot: 'one', pidSpace: this.name }),
       takeKernelLock: (path) => {
-        // A kernel lock belongs to the file and not to its name, so record it under the file's final name.
+        // A kernel lock follows the file when its temporary name is replaced, so record it under the final name.
         const file = path.replace(/\..{36}\.tmp$/, '');
         kernelLocks.set(file, this);
         return Promise.resolve({ release: () => Promise.resolve(void kernelLocks.delete(file)) });
@@ -61,7 +61,7 @@ class Container {
   }
 }
 
-describe('takeFolderLock', () => {
+describe('takeFolderLock, which locks a data directory for one process,', () => {
   it('rejects a second process while the holder lives, and names the holder', async () => {
     const machine = new Machine();
     await machine.take(11);
@@ -91,7 +91,7 @@ describe('takeFolderLock', () => {
     await expect(machine.take(11)).rejects.toThrow(StoreInUseError);
   });
 
-  it('takes over from a dead holder and removes its files', async () => {
+  it('takes over the lock from a dead holder and removes that holder’s lock files', async () => {
     const machine = new Machine();
     await machine.take(11);
     machine.dead.add(11);

@@ -74,7 +74,7 @@ const heldStatus = 1;
 function flock(mode: keyof typeof flockOptions, descriptor: number): Promise<'taken' | 'held' | undefined> {
   return new Promise((resolve) => {
     const child = spawn('flock', [flockOptions[mode], '3'], { stdio: ['ignore', 'ignore', 'ignore', descriptor] });
-    // The program is not installed, or no process could be spawned. The folder lock then relies on the pid alone.
+    // `flock` is not installed or could not be spawned. The folder lock then relies on the holder's pid alone.
     child.once('error', () => resolve(undefined));
     child.once('exit', (status) => resolve(status === 0 ? 'taken' : status === heldStatus ? 'held' : undefined));
   });

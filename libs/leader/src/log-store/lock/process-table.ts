@@ -40,14 +40,11 @@ export interface ProcessTable {
    * cannot see all processes of the machine.
    */
   search?(run: ProcessIdentity): ProcessLookup | undefined;
-  /**
-   * Acquires a lock on a file that is released when this process exits. Resolves to undefined if no such lock is
-   * available.
-   */
+  /** Locks a file until this process exits. Resolves to undefined if no kernel lock is available. */
   takeKernelLock?(path: string): Promise<KernelLock | undefined>;
   /** Checks whether a process holds the kernel lock on a file. Resolves to undefined if that cannot be determined. */
   queryKernelLock?(path: string): Promise<'held' | 'free' | undefined>;
-  /** Like `askKernelLock`, but for a lock that is a named pipe. */
+  /** Like `queryKernelLock`, but for the named pipe that serves as the lock on Windows. */
   queryPipeLock?(pipe: string): Promise<'held' | 'free' | undefined>;
   /** Whether the folder is on a disk that no other machine can use at the same time. */
   isOwnDisk?(folder: string): Promise<boolean>;
@@ -151,10 +148,7 @@ function unlessAbsent<T>(read: () => T): T | undefined {
   }
 }
 
-/**
- * Whether the error means that the process is gone, that it is hidden from this process, or that the system has no
- * procfs.
- */
+/** Whether the error means that the process is gone or hidden, or that the system has no procfs. */
 function isAbsence(error: unknown): boolean {
   return ['ENOENT', 'ESRCH', 'EACCES', 'EPERM', 'ENOTDIR'].includes(errorCodeOf(error) ?? '');
 }

@@ -174,7 +174,7 @@ describe('log recovery of a corrupted data directory', () => {
         }
       }
     }
-    // Bit flips in the `AcknowledgedNote` and in preallocated space are harmless. All others must have been rejected.
+    // Recovery must reject every bit flip, except in the acknowledged-position file and in preallocated space.
     expect(outcomes.refused).toBeGreaterThan(500);
     expect(outcomes.recovered).toBeGreaterThan(16);
   });

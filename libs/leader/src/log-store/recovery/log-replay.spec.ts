@@ -10,15 +10,15 @@ const begin: LogMark = {
   lastIndex: 0,
 };
 
-/** Replays one segment with two entries. The next segment's mark must match the resulting state. */
+/** Replays one segment with two entries. The next segment's header (`LogMark`) must match the resulting state. */
 function twoEntries(): LogReplay {
   const replay = new LogReplay(begin);
   for (const entry of run(1, 2, 3)) replay.entry(entry);
   return replay;
 }
 
-describe('LogReplay', () => {
-  it('continues where the previous segment ended', () => {
+describe('LogReplay, which rebuilds a log from its segment files,', () => {
+  it('accepts a segment that continues where the previous segment ended', () => {
     const replay = twoEntries();
 
     replay.checkMark({ ...begin, lastIndex: 2 });

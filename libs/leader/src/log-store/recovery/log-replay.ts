@@ -22,7 +22,7 @@ export class LogReplay implements RecordSink {
   #missingThrough: number;
   readonly #storeId: number | undefined;
 
-  /** `mark` comes from the header of the oldest existing segment. */
+  /** `mark` is the state of the log before the oldest existing segment, from that segment's header. */
   constructor(mark: LogMark) {
     this.#hardState = mark.hardState;
     this.#snapshot = mark.snapshot;
@@ -41,7 +41,7 @@ export class LogReplay implements RecordSink {
     };
   }
 
-  /** Checks that the mark in the header of the next segment matches the state that has been replayed so far. */
+  /** Checks that the log state in the next segment's header matches the state that has been replayed so far. */
   checkMark(mark: LogMark): void {
     const here = this.mark();
     const agrees =
@@ -87,7 +87,7 @@ export class LogReplay implements RecordSink {
     this.#entries.push(entry);
   }
 
-  /** Returns the final mark and the entries that follow the snapshot. Throws if some of those entries are missing. */
+  /** Returns the log's final state and the entries after the snapshot. Throws if some of those entries are missing. */
   finish(): { readonly mark: LogMark; readonly entries: readonly Entry[] } {
     const through = this.#snapshot?.index ?? 0;
     if (this.#missingThrough > through) {

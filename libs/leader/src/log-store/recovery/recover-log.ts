@@ -20,7 +20,7 @@ import { LogReplay } from './log-replay.js';
 export interface RecoveredLog {
   readonly mark: LogMark;
   readonly snapshot: Snapshot | undefined;
-  /** The parts that the snapshot refers to. */
+  /** The separately stored byte arrays that the snapshot refers to. See `SnapshotParts`. */
   readonly parts: Parts;
   readonly entries: readonly Entry[];
   /** The contiguous segments from oldest to newest. Writing continues in the last one. */

@@ -34,7 +34,7 @@ export async function decideSetAside(
   return decided;
 }
 
-/** Reads the recorded decision. Returns undefined if there is none, or if it has already been carried out. */
+/** Reads the recorded decision to archive a damaged log. Returns undefined if no archiving is pending. */
 export async function readSetAside(files: FileOps, names: LogFiles): Promise<SetAside | undefined> {
   const path = names.setAside();
   if (!(await files.list(names.folder)).includes(basename(path))) return undefined;
@@ -62,7 +62,7 @@ export async function moveAside(files: FileOps, names: LogFiles, { folder }: Set
   await files.syncFolder(names.folder);
 }
 
-/** Removes the record of the decision. Call it after the new log is durable. */
+/** Removes the file that records the decision to archive a damaged log. Call it after the new log is durable. */
 export async function finishSetAside(files: FileOps, names: LogFiles): Promise<void> {
   const path = names.setAside();
   await files.remove(path);

@@ -32,7 +32,7 @@ const append = (index: number): Promise<void> => store.append(batch({ entries: r
 const bytesOnDisk = (): number =>
   [...disk.contents()].reduce((sum, [path, bytes]) => sum + (path.endsWith('.wal') ? bytes.length : 0), 0);
 
-describe('FaultDisk', () => {
+describe('FaultDisk, which injects disk faults into a running process,', () => {
   it('passes all operations through while no fault is active', async () => {
     await append(1);
 
@@ -52,7 +52,7 @@ describe('FaultDisk', () => {
     expect(bytesOnDisk()).toBeGreaterThan(before);
   });
 
-  it('excludes files that are never synced from the unsynced bytes', async () => {
+  it('does not count files that are never synced in unsyncedBytes', async () => {
     faults.loseUnsynced();
     const file = await faults.wrap(disk).create('/log/note');
 

@@ -11,14 +11,14 @@ export type HookDecorator<Method> = <M extends Method>(
  */
 export function markMethod<T>(key: symbol, value: T): MethodDecorator {
   return (prototype, name, descriptor) => {
-    // Decorators are applied from the bottom up. The list has the order of the source.
+    // Decorators are applied from the bottom up, so prepend the value to keep the list in source order.
     const marks = [value, ...((Reflect.getOwnMetadata(key, prototype, name) ?? []) as readonly T[])];
     Reflect.defineMetadata(key, marks, prototype, name);
     Reflect.defineMetadata(key, marks, descriptor.value as object);
   };
 }
 
-/** Returns the values with which a method of `instance` was marked. An overriding method does not inherit them. */
+/** Returns the values that `markMethod` stored for a method of `instance`. An overriding method inherits none. */
 export function marksOf<T>(key: symbol, instance: object, name: string): readonly T[] {
   const declaring = declarerOf(instance, name);
   const method = (declaring as Readonly<Record<string, object>>)[name] as object;

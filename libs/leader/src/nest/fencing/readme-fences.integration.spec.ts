@@ -60,7 +60,6 @@ class Orders {
   }
 }
 
-/** The controller of the leader's application. */
 @Controller('fillings')
 class FillingsController {
   constructor(@InjectElection('orders') private readonly election: Election) {}
@@ -114,7 +113,7 @@ describe("fencing tokens, as used in the manual's example,", () => {
   };
 
   const startWarehouse = async (): Promise<void> => {
-    // This is the example's module, with a separate data directory.
+    // The module from the manual's example, with a separate data directory.
     @Module({
       imports: [FencesModule.forRoot({ dataDir: folder })],
       controllers: Reflect.getMetadata('controllers', WarehouseModule) as [],
@@ -282,7 +281,7 @@ describe('@RequireFence and authentication', () => {
     await app.close();
   });
 
-  it("stores an unauthenticated caller's term if the authentication guard is written above it (the wrong order)", async () => {
+  it("stores an unauthenticated caller's term if the authentication guard is written above @RequireFence (the wrong order)", async () => {
     const app = await setUp({ isGlobal: false });
 
     expect(await app.get('/above', 'orders;900000', {})).toBe(401);

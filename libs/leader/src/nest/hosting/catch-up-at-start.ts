@@ -3,7 +3,7 @@ import type { GroupLog } from '../../group/replicated-log/group-log.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import { sleep } from '../../primitives/clock.js';
 
-/** The time limit for a starting script to apply all the entries that were already committed. */
+/** How long the startup of an application without HTTP may take to apply the entries that are already committed. */
 const catchUpMs = 60_000;
 const pollMs = 10;
 

@@ -34,7 +34,7 @@ function fail(): never {
   throw new Error('there is no request');
 }
 
-/** Throws from every trap, except for the properties that Nest itself reads. */
+/** Returns a proxy that throws on every access, except for the properties that Nest itself reads. */
 function hostileProxy(): object {
   const readByNest = /^(then|constructor|on(Module|Application)\w+|beforeApplicationShutdown)$/;
   const get = (_target: object, name: string | symbol): unknown => (readByNest.test(String(name)) ? undefined : fail());

@@ -36,7 +36,7 @@ export class GroupShutdown {
     await this.passOn(replica, report);
     await Promise.all(this.after.map((finished) => finished()));
     await jobs.finish();
-    // While its jobs were finishing, this process may have been elected again because no other member took over.
+    // While its jobs finished, this process may have been re-elected because no member took over. Hand over again.
     if (replica.status?.term !== term) await this.passOn(replica, report);
     replica.quiesce();
     await replica.idle(replica.ports.clock.now() + replica.config.limits.handoverGraceMs);

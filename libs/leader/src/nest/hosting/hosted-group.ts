@@ -75,7 +75,7 @@ export class HostedGroup {
   peerIdentities: PeerIdentities | undefined;
   private sharedLog: SharedLogReplica | undefined;
   private folder: IdentityFile | undefined;
-  /** Tracks the members at whose URL something other than that member responds. */
+  /** Tracks the members whose URL is served by something else, such as an unrelated server. */
   readonly refusals: MemberRejections;
   private readonly seed = randomInt(2 ** 47);
   private readonly memberQueries: MemberQueries;
@@ -149,7 +149,7 @@ export class HostedGroup {
     this.parsed = parseGroupOptions(this.options, this.seed);
   }
 
-  /** The leader's boot id if the leader has the same URL as this process, and otherwise undefined. */
+  /** The id of the leader's process (`bootId`) if the leader has the same URL as this process, or else undefined. */
   get leaderBehindOwnUrl(): string | undefined {
     const leader = this.sharedLog?.leader;
     return leader?.url === this.config.self.url ? leader.bootId : undefined;
@@ -230,8 +230,8 @@ export class HostedGroup {
   }
 
   /**
-   * The fingerprints of the secrets that this process accepts, or undefined to skip the check. An observer skips it
-   * because it never leads, so it cannot take over a group.
+   * The fingerprints of the secrets that this process accepts, or undefined to skip checking them against the group's.
+   * An observer skips the check because it never leads, so it cannot take over a group.
    */
   private get acceptedSecrets(): readonly string[] | undefined {
     const { auth } = this.config;
@@ -241,7 +241,7 @@ export class HostedGroup {
 
   private async observe(user: ReplicaUser): Promise<void> {
     const { config, clock } = this;
-    // An observer stores no log, so it needs no snapshots.
+    // An observer (a process that uses the group without being a member) stores no log, so it needs no snapshots.
     const limits = { ...config.limits, snapshotEveryEntries: 0, snapshotEveryBytes: 0 };
     const engine = new ObserverEngine(this.calls, clock, config.self);
     await this.run(
@@ -354,7 +354,7 @@ export class HostedGroup {
     return new StoredReports({ engine, group, clock: this.clock }, (report) => this.jobs.received(report));
   }
 
-  // The write is not awaited. If the disk rejects writes, the log store reports the same failure.
+  // Writes the `IdentityFile` without awaiting it. If the disk rejects writes, the log store also reports that.
   private storeIdentity(observer: ReplicaObserver, groupId: string | undefined): void {
     this.folder
       ?.write({ member: this.config.nodeId, groupId, bootId: this.bootId, url: this.config.self.url })
@@ -431,7 +431,7 @@ export class HostedGroup {
       commands: this.commands,
       commandsNeeded: this.commandsNeeded,
       standalone: this.isStandalone,
-      // If a server stores the log, no process knows all members, and readers of the status do not need the list.
+      // Omit the member list on PostgreSQL and etcd, where no process knows all members and no client needs the list.
       configuration:
         this.current?.status === undefined || this.config.sharedLog !== undefined
           ? null
@@ -509,7 +509,7 @@ export class HostedGroup {
     return { group, id, fit: unfitReason === undefined, why: unfitReason ?? null, ...jobs };
   }
 
-  /** Handles a nomination. Returns the reason if the replica rejects it, and otherwise undefined. */
+  /** Handles a request that `nominee` start an election. Returns why it was rejected, or undefined if accepted. */
   nominated(nomination: { readonly observedTerm: number; readonly nominee: string }): string | undefined {
     const { current } = this;
     if (current?.isOpen !== true) throw new GroupStoppedError(this.config.name);

@@ -47,7 +47,7 @@ export class LeaderGroups
   private readonly logger: LoggerService;
   private readonly metrics: LeaderMetrics | undefined;
   private readonly openByDefault: readonly string[];
-  /** Accepts the streams that other members open to this process's listeners. */
+  /** Accepts the streams (upgraded HTTP connections) that other members open to this process. */
   readonly memberStreams = new MemberStreams(
     () => this.all,
     (error) => this.report('handling a message from another member failed', error),
@@ -144,8 +144,7 @@ export class LeaderGroups
         group.usedOnlyForJobs({ hasJobs: [jobs.intervals, jobs.crons, jobs.handlers ?? []].flat().length > 0 });
       group.servedBelow(this.basePath);
     }
-    // Register the work of all groups before the first one starts, so that modules loaded from now on can be added to
-    // it.
+    // Register the hooks and jobs of all groups before any group starts, so that lazily loaded modules can add theirs.
     for (const group of this.all) {
       const { name, limits } = group.config;
       const first = this.workOf(group, codes.get(name) as GroupUserCode);
@@ -168,7 +167,7 @@ export class LeaderGroups
     await Promise.all(
       this.all.map((group) => group.handOver((what, error) => this.logger.warn(`${what}: ${messageOf(error)}`))),
     );
-    // Nest closes the application's listener next, and that waits for every open connection.
+    // Close the other members' streams now, because Nest next closes the HTTP server, which waits for all connections.
     await this.memberStreams.drain();
   }
 

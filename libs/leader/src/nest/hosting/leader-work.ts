@@ -36,8 +36,8 @@ export class LeaderWork implements LeadershipHooks {
   }
 
   /**
-   * Adds the work of more providers, and starts it if this replica is serving. Rejects if one of their `@OnElected`
-   * methods fails, in which case the replica must resign.
+   * Adds the hooks and jobs of more providers, and starts them if this replica is serving as leader. Rejects if one of
+   * their `@OnElected` methods fails, in which case the replica must resign.
    */
   async add(work: WorkOfProviders): Promise<void> {
     const part: Part = { ...work, entered: undefined };

@@ -9,7 +9,7 @@ const requestTimeoutMs = 1000;
 /** Large enough for a snapshot part of 64 MiB, encoded as Base64 in JSON. */
 const partResponseBytesMax = 90 * 1024 * 1024;
 const partTimeoutMs = 30_000;
-/** If nothing responds at a member's own address, its startup is delayed by this long. */
+/** The timeout of the startup check for another process at this member's address. Startup may wait this long. */
 const ownAddressTimeoutMs = 500;
 
 /**
@@ -53,8 +53,8 @@ export class MemberQueries {
   }
 
   /**
-   * Returns the command version that the member's application can apply, or 0 if the member reports none. Returns
-   * undefined if the member is not running or does not respond.
+   * Returns the member's `StateMachine.commands` (the version of the commands that it can apply), or 0 if it reports
+   * none. Returns undefined if the member is not running or does not respond.
    */
   async commandsOf(member: MemberOptions): Promise<number | undefined> {
     const reply = await this.calls.status(member, requestTimeoutMs);

@@ -37,7 +37,7 @@ export class MemberStreams {
   openAt(server: unknown): void {
     this.servers.add(server);
     const services = [...this.groups().flatMap((group) => this.serviceOf(group) ?? []), ...this.added];
-    // A listener without stream services keeps Node's default handling of upgrade requests.
+    // Without any `StreamService` to serve, the server keeps Node's default handling of upgrade requests.
     if (services.length === 0 || !(server instanceof Server || server instanceof TlsServer)) return;
     const host = StreamHost.of(server as Server);
     this.hosts.add(host);
@@ -53,10 +53,7 @@ export class MemberStreams {
     for (const server of this.servers) this.openAt(server);
   }
 
-  /**
-   * Returns a client that uses POST requests to call the leader's service at `path`, for use while no stream to it is
-   * open.
-   */
+  /** Returns a client that calls the leader's `StreamService` at `path` by POST, for use while no stream is open. */
   callerOf(group: HostedGroup, path: string, leader: CalledLeader): ServiceCaller {
     return new ServiceCaller(group.config, path, leader);
   }

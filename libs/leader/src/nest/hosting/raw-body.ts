@@ -1,9 +1,6 @@
 import type { AbstractHttpAdapter } from '@nestjs/core';
 
-/**
- * The maximum body size of a peer message. It has room for an append batch (1 MiB) plus the largest single entry (4
- * MiB).
- */
+/** The maximum body size of a peer message, with room for an append batch (1 MiB) plus the largest entry (4 MiB). */
 export const peerMessageBytesMax = 16 * 1024 * 1024;
 
 const mediaType = 'application/octet-stream';

@@ -80,6 +80,6 @@ export interface ReplicaFitness {
   readonly id: string;
   readonly fit: boolean;
   readonly why: string | null;
-  /** Present, and false, if this member lacks a job that the leader has. */
+  /** Set to false if this member's code does not declare one of the leader's jobs. Otherwise, it is omitted. */
   readonly hasJobs?: false;
 }

@@ -106,7 +106,7 @@ async function setUp() {
       dataDir: join(folder, id),
       auth: 'none',
       firstStart: 'assumeNew',
-      // Only a nomination changes the leader, so that a machine that stalls for seconds does not cause an election.
+      // With long timeouts, only the test starts elections, even if the machine stalls for seconds.
       electionTimeoutMs: [20_000, 30_000],
       engine: raft({ snapshotChunkBytes: chunkBytes, trailingEntries: 0, priorityTakeoverStableMs: 0 }),
       limits: { snapshotEveryEntries: 200 },

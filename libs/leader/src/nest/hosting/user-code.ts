@@ -35,10 +35,7 @@ const jobMetadata = [leaderIntervalMetadata, leaderCronMetadata, leaderJobMetada
 const routeMetadata = [leaderOnlyMetadata, forwardToLeaderMetadata];
 const leadershipMetadata = [onElectedMetadata, onDeposedMetadata, onJobEndedMetadata, ...jobMetadata];
 
-/**
- * The decorators that have no effect on a request-scoped provider, because their methods are called outside any
- * request.
- */
+/** The decorators that have no effect on a request-scoped provider, because their methods run outside a request. */
 const calledWithoutRequest: readonly (readonly [metadata: symbol, decorator: string])[] = [
   [onElectedMetadata, '@OnElected'],
   [onDeposedMetadata, '@OnDeposed'],
@@ -90,10 +87,7 @@ export class UserCode {
   readonly warnings: string[] = [];
   hasLeaderWork = false;
 
-  /**
-   * @param known - The instances that earlier scans found, which this scan skips. This scan adds the instances that it
-   * finds.
-   */
+  /** @param known - The provider instances that earlier scans found. This scan skips them, and adds its own. */
   constructor(
     discovery: DiscoveryService,
     scanner: MetadataScanner,
@@ -213,7 +207,7 @@ export class UserCode {
         elected: async (fence, signal) => {
           await Promise.all(elected.map(async (method) => method(fence, signal)));
         },
-        // Every method is called, even if another one throws.
+        // Every @OnDeposed method is called, even if another one throws.
         deposed: async () => {
           const ended = await Promise.allSettled(deposed.map(async (method) => method()));
           for (const result of ended) if (result.status === 'rejected') throw result.reason;

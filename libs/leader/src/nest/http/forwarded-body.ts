@@ -1,10 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { HttpException } from '@nestjs/common';
 
-/**
- * A request with the properties that an Express body parser may have added. Fastify's parsers run only after
- * forwarding.
- */
+/** A request with the properties that an Express body parser may add. Fastify parses only after forwarding. */
 export type ParsedRequest = IncomingMessage & { readonly body?: unknown; readonly rawBody?: Buffer };
 
 export interface ForwardedBody {

@@ -67,7 +67,7 @@ class EchoController {
   }
 }
 
-/** Emits the member's id when a handler ends or its client disconnects. */
+/** Emits a route's name when its response closes, because the handler ended it or the client disconnected. */
 const left = new Subject<string>();
 
 @Controller('answers')
@@ -107,7 +107,7 @@ class ResponsesController {
 
 type RawResponse = ServerResponse & { readonly raw?: ServerResponse };
 
-/** A controller in which only one handler is decorated. */
+/** A controller in which only one handler has `@ForwardToLeader`. */
 @Controller('toys')
 class ToysController {
   constructor(@InjectElection() private readonly election: Election) {}

@@ -23,9 +23,9 @@ export function holdBody(request: IncomingMessage, bytes: number): Promise<Buffe
 /** Restores the body, so that the next consumer finds the request unread. */
 export async function giveBack(request: IncomingMessage, response: ServerResponse, body: Buffer): Promise<void> {
   request.unshift(body);
-  // A stream notices only in a later event loop turn that its `readable` listener was removed, and does not flow until
-  // then.
+  // Wait one event loop turn, because only then does the stream notice that its `readable` listener was removed and
+  // become able to flow.
   await new Promise((resolve) => setImmediate(resolve));
-  // Node discards an unread body automatically only if reading has never started.
+  // Drain the body after the response, because Node discards an unread body itself only if reading never started.
   response.once('finish', () => request.resume());
 }

@@ -98,16 +98,19 @@ describe('forwardToLeader', () => {
     expect(warnings).toEqual([expect.stringContaining('arrived at this follower')]);
   });
 
-  it.each(['a', 'b'])("responds with 503 when the leader's address leads back to follower %s", async (id) => {
-    const state$ = following(undefined, id);
-    const url = await memberIn(state$, { timeoutMs: 30_000 });
-    state$.next(following(url, id).value);
+  it.each(['a', 'b'])(
+    "responds with 503 when the leader's address reaches the forwarding follower itself (member id %s)",
+    async (id) => {
+      const state$ = following(undefined, id);
+      const url = await memberIn(state$, { timeoutMs: 30_000 });
+      state$.next(following(url, id).value);
 
-    const response = await fetch(url);
+      const response = await fetch(url);
 
-    expect([response.status, await response.json()]).toMatchObject([503, { definite: true }]);
-    expect(warnings).toEqual([expect.stringContaining('announce the same address')]);
-  });
+      expect([response.status, await response.json()]).toMatchObject([503, { definite: true }]);
+      expect(warnings).toEqual([expect.stringContaining('announce the same address')]);
+    },
+  );
 
   it('bypasses a global fetch dispatcher that uses a proxy', async () => {
     const leader = await listen((_, response) => response.end('leader'));
@@ -126,7 +129,7 @@ describe('forwardToLeader', () => {
   it.each([
     ['certainly did not arrive', async () => 'http://127.0.0.1:1', 503, true],
     ['may have arrived', () => listen(() => undefined), 504, false],
-  ])('reports in its error that the request %s', async (_, leader, status, definite) => {
+  ])('reports, when forwarding fails, that the request %s', async (_, leader, status, definite) => {
     const response = await fetch(await follower(await leader()), { method: 'POST', body: 'x' });
 
     expect([response.status, await response.json()]).toMatchObject([status, { status, definite }]);

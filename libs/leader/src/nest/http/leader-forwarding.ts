@@ -64,7 +64,7 @@ async function relay(
         },
         body,
         headersTimeout: member.timeoutMs,
-        // An event stream may be silent for hours.
+        // Disable the timeout, because a stream of server-sent events may be silent for hours.
         bodyTimeout: 0,
         signal: gone.signal,
       }),
@@ -75,7 +75,7 @@ async function relay(
     throw unknownOutcome(route.leader, cause);
   }
   outgoing.writeHead(response.statusCode, endToEnd(response.headers));
-  // The first event may come much later than the headers.
+  // Send the headers now, because the first server-sent event may come much later.
   outgoing.flushHeaders();
   await pipeline(response.body, outgoing).catch(() => outgoing.destroy());
 }

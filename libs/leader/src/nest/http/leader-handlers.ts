@@ -6,8 +6,8 @@ import { badRequest, parseLeaderHint, parseNomination, parseTransferRequest, req
 import { problemDetails } from './problem-details.js';
 
 /**
- * Reports whether this replica accepted a nomination, hint or transfer request, together with its own view of the
- * group.
+ * The response to `POST /leader/nominations`, `/leader/hints` and `/leader/transfers`: whether this replica accepted
+ * the request, and its own view of the group.
  */
 interface HintResponse {
   readonly id: string;
@@ -48,8 +48,8 @@ export class LeaderHandlers {
   }
 
   /**
-   * Handles a nomination. The nominee starts an election, and every other member forgets the leader. A member does
-   * neither if it has just received a message from a leader.
+   * Handles a client's request for an election. The member named as `nominee` starts one, and every other member
+   * forgets the leader. A member does neither if it has just received a message from a leader.
    */
   nominate(body: unknown): HintResponse {
     const nomination = parseNomination(body);

@@ -70,7 +70,7 @@ export class MemberRoutes {
    * @throws `HttpException` if the call is rejected.
    */
   async handle(route: string, call: MemberCall, reply: MemberReply): Promise<void> {
-    // A proxy that keeps reusing its connection would keep the application's server from closing.
+    // During a shutdown, close the connection. A proxy that kept reusing it would keep the server from closing.
     if (this.groups.memberStreams.posted.isDraining) reply.header('connection', 'close');
     const handler = this.handlers.get(route);
     if (handler === undefined) return this.peers.handle(groupOfMessage(route) ?? '', call, reply);

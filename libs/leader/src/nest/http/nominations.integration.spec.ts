@@ -29,8 +29,8 @@ afterEach(async () => {
 const terms = (members = group.members): number[] => members.map(({ election }) => election.state().term);
 
 describe('requests to start an election (nominations) while the leader is alive', () => {
-  // The heartbeat interval is longer than any stall of the machine, so followers consider the leader alive despite any
-  // nomination.
+  // The heartbeat interval is longer than any stall of the machine, so followers always consider the leader alive when
+  // they receive a request for an election.
   beforeEach(() => setUp(10_000), 60_000);
 
   const perSender = 800;
@@ -38,7 +38,7 @@ describe('requests to start an election (nominations) while the leader is alive'
   /** The deadline for each proposal. Only a broken group exceeds it, and a machine that stalls does not. */
   const proposalLimitMs = 60_000;
 
-  /** Sends the nominations of a mistaken, outdated or hostile client, one at a time and to each member in turn. */
+  /** Sends the election requests of a mistaken, outdated or hostile client, one at a time to each member in turn. */
   async function flood(sender: number, term: number, tally: Map<string, number>): Promise<void> {
     const bodies = [
       { observedTerm: 0, nominee: 'n1' },
@@ -87,8 +87,8 @@ describe('requests to start an election (nominations) while the leader is alive'
     expect(terms()).toEqual([term, term, term]);
     expect(group.leader()?.id).toBe('n3');
     expect(results).toEqual(results.map((_, offset) => offset + 1));
-    // The nominations leave no trace: no log entry, no peer message other than those for the proposals, and no waiting
-    // caller.
+    // The election requests had no effect: no log entry, no peer message other than those for the proposals, and no
+    // waiting caller.
     expect(leader.election.state().lastLogIndex - lastLogIndex).toBe(results.length);
     const logged = new Set(group.members.flatMap(({ sent }) => [...sent]));
     for (const kind of ['preVoteRequest', 'voteRequest', 'timeoutNowRequest']) expect(logged).not.toContain(kind);
@@ -96,12 +96,12 @@ describe('requests to start an election (nominations) while the leader is alive'
 });
 
 /**
- * After a split vote, the members usually agree on a candidate in the next election. See `deferTo` in the Raft core's
- * election-clock.ts.
+ * The most terms that electing a leader may take. After a split vote, the members usually agree on a candidate in the
+ * next election. See `deferTo` in the Raft core's election-clock.ts.
  */
 const termsMax = 8;
 
-/** Wraps a directory's HTTP calls so that n3 does not respond, and only `nominee` and the leader can be nominated. */
+/** Makes a `LeaderDirectory` pick `nominee` as candidate: n3 seems down, and other non-leaders seem to be learners. */
 function onlyFor(nominee: string): MemberCalls {
   const real = new HttpMemberCalls('counter', 'none');
   return {
@@ -170,7 +170,7 @@ describe('requests to start an election (nominations) after the leader is gone',
     const [term = 0] = terms();
     await second.nominate(term + 1000, 'n1');
 
-    // n1 cannot win alone, so each nomination finds it in the same state.
+    // Partition n2, so that n1 cannot win and is in the same state for each election request.
     group.silenced.add('n2');
 
     const responses = [];

@@ -26,10 +26,7 @@ import {
 export class ObserverHandlers {
   constructor(private readonly groups: LeaderGroups) {}
 
-  /**
-   * Returns the entries that this replica has applied after an index, or the whole state if those entries have been
-   * compacted.
-   */
+  /** Returns the applied entries after the index `after`, or the whole state if they have been compacted. */
   log(name: string | undefined, after = '0'): Promise<LogPart & { readonly status: ReplicaStatus }> {
     const index = Number(after);
     if (!Number.isSafeInteger(index) || index < 0) throw badRequest(['after: must be a log index']);
@@ -68,8 +65,8 @@ export class ObserverHandlers {
   }
 
   /**
-   * Handles a job request from an observer or a follower. Replicas other than the leader respond with 421. The response
-   * to a batch lists a receipt or the problem details for each request.
+   * Handles a non-leader's request to run, schedule or otherwise control a job. Replicas other than the leader respond
+   * with 421. The response to a batch lists a result or the problem details for each request.
    */
   requestJob(body: unknown): Promise<object> {
     const batch = parseJobCalls(body);

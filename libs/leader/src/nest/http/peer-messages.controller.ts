@@ -3,7 +3,7 @@ import { LeaderCallGuard } from './leader-call.guard.js';
 import type { MemberCall, MemberReply } from './member-call.js';
 import { MemberRoutes } from './member-routes.js';
 
-/** Receives the messages of other members while they have no stream to this member. */
+/** Receives Raft messages by POST from members that have no stream (upgraded HTTP connection) to this member. */
 @Controller({ path: 'raft', version: VERSION_NEUTRAL })
 @UseGuards(LeaderCallGuard)
 export class PeerMessagesController {

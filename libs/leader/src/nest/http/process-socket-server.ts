@@ -62,10 +62,7 @@ export function serveProcessSocket(
   return server.listen({ path: processSocketOf(bootId), exclusive: true });
 }
 
-/**
- * Creates a server that rejects every request except stream upgrades, whose own handshake proves knowledge of the
- * secret.
- */
+/** Creates a server that accepts only upgrade requests, whose own handshake proves knowledge of the group's secret. */
 function streamsOnlyServer(application: HttpServer): HttpServer {
   return createHttpServer((_request, response) => {
     response.writeHead(503, { 'content-type': 'application/json', connection: 'close' }).end(rejection);

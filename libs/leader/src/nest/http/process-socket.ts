@@ -10,7 +10,7 @@ import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js
  * The header with the boot id of the process that a forwarded request is meant for. Other processes may share its URL.
  */
 export const colocatedHeader = 'x-leader-forwarded-beside';
-/** The header that carries one of the values from `socketProofs`. */
+/** The header with which a request on a local socket proves knowledge of the group's secret. See `socketProofs`. */
 export const socketProofHeader = 'x-leader-socket-proof';
 
 const keyPurpose = 'process socket';

@@ -151,7 +151,7 @@ const everything: readonly (readonly [string, Bound])[] = [
   ],
 ];
 
-/** Calls a route as an operator or a member without a stream would. Returns the status and content of the response. */
+/** Calls a route with a plain HTTP request, as an operator or a member would. Returns the status and the content. */
 async function sendRequest(
   group: GroupSettings,
   [method, path]: readonly [string, string],

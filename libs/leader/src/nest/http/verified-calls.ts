@@ -67,7 +67,7 @@ export class VerifiedCalls implements OnModuleInit {
     const call = isHeld ? callIn(request, group, held) : head;
 
     const verdict = this.verification.judge(request, call, held);
-    // Respond with the challenge here, because the caller cannot sign its calls correctly without it.
+    // Send the authenticator's challenge without involving the application. The caller needs it to sign its calls.
     const isChallenged = verdict instanceof UnverifiedCallError && verdict.isChallenge;
     if (verdict !== 'verified' && !isChallenged) {
       if (held.length > 0) await giveBack(request, response, held);

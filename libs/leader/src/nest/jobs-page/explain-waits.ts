@@ -3,7 +3,7 @@ import { countOf, numberOf } from './formats.js';
 
 interface WaitContext {
   readonly hasLeader: boolean;
-  /** The status of the waiting run's job or, for a run of a schedule, of that schedule's `@LeaderJob` handler. */
+  /** The status of the job whose run is waiting. For a schedule created at run time, that of its `@LeaderJob`. */
   readonly job: JobStatus;
 }
 

@@ -72,7 +72,7 @@ function lastOutcomeOf(job: JobStatus, context: TableContext): Markup {
   if (schedules !== undefined && schedules.failing + schedules.failedEarlier > 0)
     return markup`${badgeOf(job, 'failing', context)}${badgeOf(job, 'failedEarlier', context)}<small>${success}</small>`;
   if (last === null) return none;
-  // None of the handler's schedules is failing, so its last failure belongs to a schedule that has been removed.
+  // No schedule of this `@LeaderJob` handler is failing, so its last failure belongs to a removed schedule.
   if (schedules !== undefined && needsAttention(last)) return markup`none failing<small>${success}</small>`;
   return markup`${outcomeOf(last)}<small>due ${distanceOf(last.lastDueAt ?? last.dueAt)}${last.outcome !== 'done' && ` · ${success}`}</small>`;
 }
@@ -122,7 +122,7 @@ function nextOf(job: JobStatus, context: TableContext): Markup {
   return markup`${timeOf(nextDueAt)}${nextDueAt && markup`<small>${distanceOf(nextDueAt)}</small>`}`;
 }
 
-/** Renders the number of a handler's schedules that are in the condition `only`, as a link to those schedules. */
+/** Renders how many schedules of a `@LeaderJob` handler match the filter `only`, as a link to those schedules. */
 function badgeOf(job: JobStatus, only: JobCondition, context: TableContext): Markup | false {
   const count = job.schedules?.[only] ?? 0;
   const style = {

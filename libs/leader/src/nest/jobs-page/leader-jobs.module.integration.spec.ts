@@ -173,14 +173,17 @@ describe.each([
   it.each([
     ['&hold=true', true],
     ['', undefined],
-  ])('pauses a job with the query suffix %p, and reports held: %p', async (query, held) => {
-    const response = await json(`POST /pause?${report}${query}`);
-    const [job] = await app.get(LeaderJobs).list({ group: 'mail' });
-    await request(`POST /resume?${report}`);
+  ])(
+    'pauses a job with the query suffix %p, and reports whether its waiting runs are kept (held: %p)',
+    async (query, held) => {
+      const response = await json(`POST /pause?${report}${query}`);
+      const [job] = await app.get(LeaderJobs).list({ group: 'mail' });
+      await request(`POST /resume?${report}`);
 
-    expect(response).toEqual({ paused: true, held });
-    expect([job?.paused, job?.held]).toEqual([true, held]);
-  });
+      expect(response).toEqual({ paused: true, held });
+      expect([job?.paused, job?.held]).toEqual([true, held]);
+    },
+  );
 
   it('paginates the job list across groups', async () => {
     expect(await json('GET /list?limit=2&offset=1')).toMatchObject([

@@ -48,7 +48,7 @@ const tenants = listsWith(
   now,
 );
 
-it("the jobs page shows a handler's schedules as one row after the jobs, not marked done while any schedule fails", () => {
+it('the jobs page shows the schedules of a @LeaderJob as one row after the other jobs, not marked done while any schedule fails', () => {
   const page = render(tenants, {});
 
   expect(titlesIn(page)).toEqual(['zip', 'sync']);
@@ -62,11 +62,14 @@ it.each<[Selection, number, string | undefined]>([
   [{ ...open, only: 'failing', part: '7' }, 1, 'sync / t900'],
   [{ search: 'T77' }, 11, 'sync / t77'],
   [{ search: 'T77', open: '' }, 0, undefined],
-])('the jobs page with the query %j expands %i schedules of a handler, starting with %p', (selection, count, first) => {
-  const schedules = titlesIn(render(tenants, selection)).filter((title) => title.includes('/'));
+])(
+  'the jobs page with the query %j lists %i schedules of a @LeaderJob handler, starting with %p',
+  (selection, count, first) => {
+    const schedules = titlesIn(render(tenants, selection)).filter((title) => title.includes('/'));
 
-  expect([schedules.length, schedules[0]]).toEqual([count, first]);
-});
+    expect([schedules.length, schedules[0]]).toEqual([count, first]);
+  },
+);
 
 it.each<[string, Record<string, StoredJob>, boolean?]>([
   ['because all 2 slots are busy', { 'sync/b': running, 'sync/c': running }],
@@ -76,7 +79,7 @@ it.each<[string, Record<string, StoredJob>, boolean?]>([
   ['because the leader does not have this handler', { sync: { isHandler: true, absentSince: now } }],
   ['because there is no leader', {}, false],
 ])(
-  'the jobs page shows, on both the handler row and the schedule row, that a run is waiting: %s',
+  'the jobs page shows that a run is waiting, on the rows of both its @LeaderJob handler and its schedule: %s',
   (reason, records, ...[hasLeader]) => {
     const lists = listsWith({ sync: { isHandler: true, concurrency: 2 }, 'sync/a': queued, ...records }, now);
 

@@ -17,8 +17,8 @@ const filters = [
 ] as const;
 
 /**
- * The query parameters of the job list. `open` names the expanded handler. `only` filters that handler's schedules, and
- * `part` is their page number.
+ * The query parameters of the job list. `open` names the `@LeaderJob` handler whose schedules are shown. `only` filters
+ * those schedules, and `part` is their page number.
  */
 export type Selection = Readonly<
   Partial<Record<'group' | 'show' | 'search' | 'page' | 'open' | 'openGroup' | 'only' | 'part', string>>
@@ -30,7 +30,7 @@ interface Source extends Pick<TableContext, 'hasLeader'> {
   listsOf(group: string): JobLists;
 }
 
-/** Renders one row for each job, then one for each handler. At most one handler is expanded. */
+/** Renders one row for each job, then one for each `@LeaderJob` handler. At most one handler shows its schedules. */
 export function listView(source: Source, selection: Selection): Markup {
   const { jobs, hasLeader } = source;
   if (jobs.length === 0)
@@ -47,7 +47,7 @@ export function listView(source: Source, selection: Selection): Markup {
     link(queryOf({ group, show: id, search }), id === filter.id, markup`${label} <b>${matching(takes).length}</b>`),
   );
 
-  // Unless the query names a handler to expand, a search expands the first handler that has matching schedules.
+  // Unless the query names a `@LeaderJob` handler to expand, a search expands the first one with matching schedules.
   const open =
     selection.open === undefined && search
       ? onPage.find((job) => found.get(job)?.schedules?.total)
@@ -95,7 +95,7 @@ function searchIn({ jobs, listsOf }: Source, search: string): ReadonlyMap<JobSta
 
 interface Expansion {
   readonly handler: JobStatus;
-  /** The handler's status, with schedule counts that include only the schedules that match the search. */
+  /** The status of the `@LeaderJob` handler, counting only the schedules that match the search. */
   readonly match: JobStatus;
   schedulesLink(handler: JobStatus, only?: JobCondition, part?: string): string;
 }

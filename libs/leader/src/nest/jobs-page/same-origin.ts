@@ -26,7 +26,7 @@ function isSameOrigin({
   if (site !== undefined) return site === 'same-origin';
   // Browsers send `Origin` with every POST, so a request without it does not come from a browser.
   if (origin === undefined || origin === `http://${host}`) return true;
-  // Over plain HTTP, browsers send no `Sec-Fetch-Site`, and a proxy may have changed `Host`. Use the token instead,
-  // because another site cannot set the cookie.
+  // Over plain HTTP, browsers send no `Sec-Fetch-Site`, and a proxy may have changed `Host`. Check the double-submit
+  // token instead, because another site cannot set its cookie.
   return typeof token === 'string' && cookie.split(/;\s*/).includes(`${tokenName}=${token}`);
 }

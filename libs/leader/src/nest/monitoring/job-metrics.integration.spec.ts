@@ -103,7 +103,7 @@ it('job metrics restore the last success time and the failing and paused gauges 
   });
 });
 
-it('job metrics report a failing job that was removed from the code as unassigned, until its record is removed', async () => {
+it('job metrics report a failing job that was deleted from the code only in the "unassigned" gauge, until remove() is called', async () => {
   await run({ failures: 2 });
 
   await app.close();
@@ -115,7 +115,7 @@ it('job metrics report a failing job that was removed from the code as unassigne
   expect(await scraped()).toEqual({});
 });
 
-it('job metrics report a handler as failing while any of its schedules fails, even if another succeeded later', async () => {
+it('job metrics report a @LeaderJob handler as failing while any of its schedules fails, even if another succeeded later', async () => {
   class Tenants {
     @LeaderJob('report')
     write(_fence: unknown, _signal: unknown, { id }: JobRun): void {

@@ -6,7 +6,7 @@ import type { HostedGroup } from '../hosting/hosted-group.js';
 const labelNames = ['group', 'node', 'name'];
 const buckets = [0.01, 0.1, 1, 10, 60, 600, 3600];
 const outcomes: readonly JobOutcome[] = ['done', 'failed', 'interrupted', 'missed'];
-/** The amount added to the runs counter for a history row without a count, which covers over 1000 missed due times. */
+/** A history row for more than 1000 missed runs has no exact count, so the runs counter grows by this amount. */
 const uncountedTimes = 1000;
 const runsName = 'leader_job_runs_total';
 
@@ -14,8 +14,8 @@ type Labels = Record<'group' | 'node' | 'name', string>;
 type Visit = (labels: Labels, job: JobStatus, now: number) => void;
 
 /**
- * The Prometheus metrics of recorded jobs. The gauges are read from the log, so they survive restarts and leader
- * changes.
+ * The Prometheus metrics of jobs whose runs are recorded in the replicated log. The gauges are read from that log, so
+ * they survive restarts and leader changes.
  */
 export class JobMetrics {
   private readonly groups = new Set<HostedGroup>();
@@ -137,8 +137,8 @@ export class JobMetrics {
   }
 
   /**
-   * Visits the jobs that the code still declares. The record retains removed jobs for weeks, and an alert on such a job
-   * could never resolve.
+   * Visits only the jobs that the code still declares. Deleted jobs stay in the replicated state for weeks, and an
+   * alert on such a job could never resolve.
    */
   private forEachJob(visit: Visit): void {
     if (this.scraped === undefined) {

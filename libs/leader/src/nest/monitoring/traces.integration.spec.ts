@@ -96,7 +96,7 @@ describe.each([
   let other: INestApplicationContext;
   let otherUrl: string;
 
-  // The other instance only observes: however long the machine stalls, it never leads.
+  // The second instance is an observer (not a member), so it never leads, however long the machine stalls.
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'traces-'));
     const port = await freePort();

@@ -5,7 +5,7 @@ const lengthMax = 500;
 const depthMax = 4;
 const membersMax = 5;
 
-/** Describes a thrown value for the job's record, including its causes and the members of an `AggregateError`. */
+/** Describes a thrown value for the job's history, including its causes and the members of an `AggregateError`. */
 export function errorText(thrown: unknown): string {
   return describe(thrown, 0)
     .slice(0, lengthMax)

@@ -2,7 +2,8 @@ import { inspect } from 'node:util';
 import type { JobPolicy } from '../../group/jobs/core/decide-job.js';
 
 /**
- * The options that `@LeaderCron` and `@LeaderInterval` share. All except `name` and `record` require a recorded job.
+ * The options that `@LeaderCron` and `@LeaderInterval` share. All except `name` and `record` require a job whose runs
+ * are recorded in the group's log (see `record`).
  */
 export interface JobOptions {
   /**
@@ -70,10 +71,13 @@ interface WithOptions {
 }
 
 export const yearMs = 366 * 86_400_000;
-/** One hour. Deployments and autoscaling commonly replace a leader that often, but rarely every few minutes. */
+/**
+ * The threshold of `longIntervalWarning`: one hour. Deployments and autoscaling commonly replace a leader that often,
+ * but rarely every few minutes.
+ */
 const longIntervalMs = 3_600_000;
 const nameLengthMax = 200;
-/** The minimum lateness that is tolerated, because timers never fire exactly on time. */
+/** A run may always start this many ms late without being skipped, because timers never fire exactly on time. */
 const thresholdMsMin = 250;
 const ranges = [
   ['catchUpMs', 0, yearMs],
@@ -94,9 +98,7 @@ export function policyOf({ options }: WithOptions): JobPolicy {
   return { catchUpMs, lateMsMax, retries, retryDelayMs, timeoutMs, historyMax };
 }
 
-/**
- * Validates a job's options. Each returned problem continues a sentence that begins with the decorator and its method.
- */
+/** Validates a job's options. The caller prefixes each returned problem with the decorator and its method. */
 export function jobOptionProblems(job: WithOptions): readonly string[] {
   const { options, intervalMs } = job;
   const { name, record = false, retries = 0, retryDelayMs } = options;
@@ -125,8 +127,8 @@ export function jobOptionProblems(job: WithOptions): readonly string[] {
 }
 
 /**
- * Returns a warning for an unrecorded interval that deployments may keep from ever running. It continues a sentence that
- * begins with the decorator and its method. An explicit `record: false` accepts the risk.
+ * Returns a warning for a long interval without `record`, which restarts with each leader and so may never elapse. The
+ * caller prefixes the decorator and its method. An explicit `record: false` accepts the risk.
  */
 export function longIntervalWarning({ options, intervalMs = 0 }: WithOptions): string | undefined {
   if (intervalMs < longIntervalMs || options.record !== undefined || options.disabled === true) return undefined;

@@ -70,7 +70,7 @@ async function startApi(options: SoleGroupOptions = {}) {
 
 const requestSlots = async () => (await engine.open('main.requests').read(1, Infinity)).length;
 
-describe('job requests (schedule, pause, run) that are queued on the log server', () => {
+describe('job requests (schedule, pause, run) that are queued for the leader on the database server', () => {
   it('reach a worker that has no HTTP listener, in order and in few writes', async () => {
     await startWorker();
     const { jobs } = await startApi();
@@ -88,7 +88,7 @@ describe('job requests (schedule, pause, run) that are queued on the log server'
     const { jobs } = await startApi({ limits: { deadlineMs: 200 } });
     const log = engine.open('main.requests');
     const { read } = log;
-    // Fail only the leader's reads. It reads several slots at a time, whereas callers read single slots.
+    // Fail only the leader's reads of the queue. It reads several records at a time, whereas senders read only one.
     log.read = (from, count) => (count > 1 ? Promise.reject(new Error('timed out')) : read(from, count));
     await jobs.schedule('mail', { id: 'user-1', at: nextWeek });
 
@@ -98,12 +98,12 @@ describe('job requests (schedule, pause, run) that are queued on the log server'
     expect(await removed).toBe(true);
   });
 
-  it('keep their order while a newly started instance is still reading the log to find their handler', async () => {
+  it('keep their order while a newly started instance is still reading the log to find their @LeaderJob handler', async () => {
     const worker = await startWorker();
     const log = engine.open('main');
     const { read } = log;
     const gate = sleep(1500);
-    // Delay only the reads with which an instance tails the log. They request several slots at a time.
+    // Delay only the reads with which an instance tails the log. They request several records at a time.
     log.read = async (from, count) => (count > 1 ? gate.then(() => read(from, count)) : read(from, count));
     const { jobs } = await start({ lead: false }, await freePort());
 
@@ -125,7 +125,7 @@ describe('job requests (schedule, pause, run) that are queued on the log server'
     expect(warnings.filter((text) => text.includes('was rejected'))).toHaveLength(4);
   });
 
-  it('do not let an earlier queued resume undo the pauseJobs option of the next worker', async () => {
+  it('do not resume a job if they were queued before a worker started with the pauseJobs option', async () => {
     const worker = await startWorker();
     const { jobs } = await startApi();
     await worker.stop();

@@ -27,7 +27,7 @@ export interface JobHost {
 interface Leadership {
   readonly fence: Fence;
   readonly signal: AbortSignal;
-  /** When serving began, in monotonic time. A wall-clock time could end up in the future if the clock is set back. */
+  /** When this replica began to serve as leader. The time is monotonic, because a wall clock can be set back. */
   readonly since: number;
 }
 
@@ -58,8 +58,8 @@ export class JobRunner {
   private leadership: Leadership | undefined;
   private readonly calls = new Set<Call>();
   /**
-   * The signals of the most recent calls that have returned. A method may have passed its signal to work that is still
-   * running.
+   * The abort signals of the most recent job calls that have returned. They are retained because a method may have
+   * passed its signal to work that is still running.
    */
   private readonly lingering: WatchedSignal[] = [];
   private readonly stalls: StallWatch;
@@ -69,7 +69,7 @@ export class JobRunner {
    */
   private readonly inOwnContext = AsyncLocalStorage.snapshot();
 
-  /** @param publicName - The job's name in the record and for job observers. */
+  /** @param publicName - The name under which the job's history is stored and its runs are reported. */
   constructor(
     private readonly method: ScheduledMethod,
     readonly publicName: string,
@@ -92,7 +92,7 @@ export class JobRunner {
     return this.method.options.graceMs;
   }
 
-  /** Whether an unrecorded call is running. */
+  /** Whether the method is running in a call that is not recorded in the job's history. */
   get isFired(): boolean {
     for (const { run } of this.calls) if (!run.recorded) return true;
     return false;
@@ -110,7 +110,7 @@ export class JobRunner {
     return [...this.calls].filter((call) => call !== presentRun.getStore());
   }
 
-  /** Called when this replica starts serving. When serving ends, `signal` is aborted and `leave` is called. */
+  /** Called when this replica starts serving as leader. When that ends, `signal` is aborted and `leave` is called. */
   enter(fence: Fence, signal: AbortSignal): void {
     this.leadership = { fence, signal, since: this.host.clock.now() };
     for (const call of this.calls) {
@@ -129,8 +129,8 @@ export class JobRunner {
   }
 
   /**
-   * Runs the job without recording it. It does nothing unless this replica is serving, because the call may come from
-   * the `SchedulerRegistry` on any replica.
+   * Runs the job without recording the run in its history. It does nothing unless this replica is serving as leader,
+   * because the call may come from the `SchedulerRegistry` on any replica.
    */
   async run(): Promise<void> {
     const { serving } = this;
@@ -140,7 +140,10 @@ export class JobRunner {
     await this.call(serving, { job: this.publicName, dueAt, attempt: 1, recorded: false }).ended;
   }
 
-  /** Runs an attempt whose start has been recorded. The scheduler has already checked that this process is serving. */
+  /**
+   * Runs a job attempt whose start is already in the log. The scheduler has checked that this process is serving as
+   * leader.
+   */
   attempt(
     { name, row, data }: StartedAttempt,
     settled: (end: End | { outcome: 'notCalled' }) => void,

@@ -13,7 +13,7 @@ export interface JobOverride {
 
 /** The `jobs` option of `LeaderModule`. */
 export interface JobSettings {
-  /** The default of each recorded job's `graceMs`. */
+  /** The default of `JobOptions.graceMs`: how long, in ms, a recorded run may continue after leadership has ended. */
   readonly graceMs?: number | undefined;
   /**
    * The maximum number of schedules that `LeaderJobs.schedule` may create in one group. Range: 1–100000. Default:
@@ -50,10 +50,7 @@ export function jobSettingsProblems({ graceMs = 0, schedulesMax = 1, overrides =
   return problems;
 }
 
-/**
- * Applies the module's settings to a job. Each returned problem continues a sentence that begins with the decorator and
- * its method.
- */
+/** Applies the module's settings to a job. The caller prefixes each problem with the decorator and its method. */
 export function withSettings<M extends ScheduledMethod>(
   declared: M,
   { graceMs, overrides = {} }: JobSettings,

@@ -20,7 +20,7 @@ export interface LeaderCronOptions extends JobOptions {
    * If true, the job does not run on its schedule until it is started through the `SchedulerRegistry`. Default: false.
    */
   readonly disabled?: boolean;
-  /** A due time is skipped if a busy process reaches it later than both this many ms and `catchUpMs`. Default: 250. */
+  /** A run is skipped if a busy process is late for it by more than both this many ms and `catchUpMs`. Default: 250. */
   readonly threshold?: number;
 }
 

@@ -20,7 +20,7 @@ export class LeaderIntervals {
     private readonly failed: (method: string, error: unknown) => void,
   ) {}
 
-  /** Starts or cancels the timers. Call it when this replica starts or stops serving. */
+  /** Starts or cancels the interval timers. Call it when this replica starts or stops serving as leader. */
   setServing(holds: boolean): void {
     if (holds === this.holding) return;
     this.holding = holds;
@@ -38,8 +38,8 @@ export class LeaderIntervals {
   }
 
   private async run(method: IntervalMethod, token: Timer): Promise<void> {
-    // The token represents the running call. If leadership is lost in the meantime, the token is removed and the timer
-    // is not set again.
+    // `token` stays in `timers` while the method runs. Losing leadership clears `timers`, so the next run is then not
+    // scheduled.
     this.timers.add(token);
     try {
       await method.run();

@@ -57,10 +57,7 @@ export function LeaderJob(
   } satisfies LeaderJobMetadata);
 }
 
-/**
- * Validates a handler's options. Each returned problem continues a sentence that begins with the decorator and its
- * method.
- */
+/** Validates the options of a `@LeaderJob`. The caller prefixes each problem with the decorator and its method. */
 export function handlerProblems({ options }: { readonly options: LeaderJobOptions & JobOptions }): readonly string[] {
   const { name, concurrency = 1 } = options;
   return [

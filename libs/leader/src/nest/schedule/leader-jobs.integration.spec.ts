@@ -174,7 +174,7 @@ describe('a job whose runs are recorded in the history', () => {
     expect([calls, timeOf(cron.lastDate() as Date)]).toEqual([['callback', '00:00:14 #1'], '00:00:14']);
   });
 
-  it('is removed from the records 30 days after the last leader that declared it', async () => {
+  it('has its history deleted once no leader has declared the job for 30 days', async () => {
     await start([everyTenSeconds()]);
     await stop();
     await start([]);
@@ -268,7 +268,7 @@ describe('an @OnJobEnded hook', () => {
 
     await clock.advance(10_500);
     const cron = (app as TestingModule).get(SchedulerRegistry).getCronJob('report');
-    // An unrecorded job uses a real timer instead of the manual clock, so trigger it directly.
+    // A job with `record: false` uses a real timer instead of the manual clock, so trigger it directly.
     while (calls.length < 2) await finished(Promise.resolve(cron.fireOnTick()).then(() => sleep(1)));
 
     const event = { group: 'main', name: 'report', attempt: 1, dueAt: expect.any(Date) };

@@ -60,7 +60,7 @@ export class MemberRequests {
 
   close(): void {
     this.isClosed = true;
-    // `destroy` alone would let the agent open new connections for the requests that wait.
+    // Abort the queued requests first, because after `agent.destroy()` the agent would open new connections for them.
     for (const waiting of Object.values(this.agent.requests)) for (const request of waiting ?? []) request.destroy();
     this.agent.destroy();
   }

@@ -13,7 +13,7 @@ const heldMsMax = 5_000;
 
 type Respond = (response: ServiceResponse) => void;
 
-/** Serves calls of stream services that arrive as POST requests. */
+/** Serves `StreamService` calls that arrive as POST requests, from members that have no upgraded connection. */
 export class PostedCalls {
   isDraining = false;
   private readonly open = new Map<Promise<ServiceResponse>, Respond>();

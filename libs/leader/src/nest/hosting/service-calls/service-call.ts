@@ -9,7 +9,7 @@ export const serviceCallPath = '/leader/service-calls';
  */
 export const serviceCallsHeader = 'x-leader-service-calls';
 
-/** One call of a stream service, sent as a POST request because no stream is open. */
+/** One call of a `StreamService`, sent as a POST request because no stream (upgraded HTTP connection) is open. */
 export interface ServiceCall {
   /** The path at which the service accepts streams. */
   readonly service: string;
@@ -21,12 +21,9 @@ export interface ServiceCall {
 
 export type ServiceResponse =
   | { readonly kind: 'answered'; readonly head: string; readonly body: string }
-  /**
-   * The service has not responded yet, so the caller must repeat the call. Proxies would abort a request that stayed
-   * open.
-   */
+  /** The service has no response yet, so the caller must repeat the call. Proxies would abort a long request. */
   | { readonly kind: 'pending' }
-  /** The process has no such service. `leadsIn` is its term if it is the leader. */
+  /** The called process does not provide the requested service. `leadsIn` is its term if it is the leader. */
   | { readonly kind: 'absent'; readonly leadsIn: number | undefined };
 
 /** A message as JSON text, with a MAC under a key of the group. */

@@ -9,10 +9,10 @@ export interface CalledLeader extends MemberAddress {
 
 export type ServiceOutcome =
   | { readonly kind: 'answered'; readonly head: string; readonly body: Buffer }
-  /** The leader of the term has reported that it has no such service. */
+  /** The leader has reported that it does not provide the requested service. */
   | { readonly kind: 'absent' };
 
-/** Calls a stream service of the leader by POST. The service may receive a call more than once, and in any order. */
+/** Calls a `StreamService` of the leader by POST. The service may receive a call more than once, and in any order. */
 export class ServiceCaller {
   private readonly requests: MemberRequests;
 
@@ -49,7 +49,7 @@ export class ServiceCaller {
     const { status, fields } = await this.requests.send({
       method: 'POST',
       route: `${serviceCallPath}?group=${this.config.name}`,
-      // As JSON, the body would be subject to the size limit of the application's parser.
+      // Send the JSON as binary, so that the size limit of the application's JSON parser does not apply.
       headers: { 'content-type': 'application/octet-stream' },
       body: Buffer.from(JSON.stringify(seal(key, { service: this.service, nonce, body }))),
     });
