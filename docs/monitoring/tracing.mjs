@@ -19,7 +19,7 @@
 // - A process that exits loses the spans of its last half second.
 // - A process without an SDK still serves the order, but does not propagate the trace.
 
-// NODE_OPTIONS also loads this file into npm and the lab, so the SDK is started only in the three services.
+// NODE_OPTIONS also loads this file into npm and the `lab` CLI, so the SDK is started only in the three services.
 const service = /(frontend|order|catalog)[/\\](?:dist|bundle)[/\\]main\.js$/.exec(process.argv[1] ?? '')?.[1];
 
 if (service !== undefined) {

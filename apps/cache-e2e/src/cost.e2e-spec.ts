@@ -96,7 +96,7 @@ async function loseUntilPaused({ advanceClock }: Instance, request: (count: numb
       expect((await instance.get('menu')).value).toEqual([1, 0]);
     });
 
-    it('does not reload an entry in the background to check it if its route sets ttlMs', async () => {
+    it('does not reload an entry in the background to check it for staleness if its route sets ttlMs', async () => {
       let loads = 0;
       const { get, warm, advanceClock } = await bed.start({
         routes: { count: { handler: () => ++loads, ttlMs: 60_000 } },
@@ -108,7 +108,7 @@ async function loseUntilPaused({ advanceClock }: Instance, request: (count: numb
       expect([(await get('count')).isHit, loads]).toEqual([true, 1]);
     });
 
-    it("queries the server's identity only once per connection, even if the pool's connect handler has queued a SET", async () => {
+    it("queries the PostgreSQL server's identity only once per connection, even if the pool's connect handler has queued a SET", async () => {
       const pool = bed.newPool({ max: 1 });
       pool.on('connect', (client) => void client.query(`set application_name = 'shop'`));
       const { get } = await bed.start({ routes: { price: () => bed.read(price, pool) } });

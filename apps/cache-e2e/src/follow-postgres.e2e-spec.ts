@@ -160,7 +160,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect([...read, (await get('price')).isHit]).toEqual([undefined, false, 'abc', false]);
   });
 
-  it('shares polls of the change log between concurrent callers', async () => {
+  it('lets concurrent requests share one poll of the table in which triggers log writes', async () => {
     const { cache, metrics } = await bed.start();
     const polls = async () =>
       (await metrics.getSingleMetric('cache_database_polls_total')?.get())?.values[0]?.value ?? 0;
@@ -323,7 +323,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect((await get('price')).isHit).toBe(true);
   });
 
-  it('trims the change log and still serves hits while a write transaction stays open', async () => {
+  it('trims the table in which triggers log writes, and still serves hits, while a write transaction stays open', async () => {
     const { get, warm } = await bed.start();
     const open = await bed.session();
     await open.query(`begin; update toys set price = 11`);
@@ -340,7 +340,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect((await get('price')).value).toBe(11);
   });
 
-  it('trims the change log automatically', async () => {
+  it('automatically trims the table in which triggers log writes', async () => {
     await bed.start();
     const generation = async () => Number(await bed.sql('select generation from quorumkit_cache.last_trim'));
     const first = await generation();

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { hasEtcd, hasPostgres } from '@quorumkit/leader/internal/testing';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 
-// apps/packages-e2e covers the PostgreSQL engine by running the manual's program.
+// The PostgreSQL consensus engine is omitted here, because apps/packages-e2e tests it with the manual's example.
 (hasPostgres ? describe : describe.skip)(
   'five application processes with coherent caches over one PostgreSQL database',
   () => {
@@ -11,7 +11,7 @@ import { runTool } from '@toystore/simulate/testing/run-tool';
       async (engine) => {
         const { output } = await runTool(`instances-live --engine ${engine} --reads 1 --minutes 8 --json`.split(' '));
 
-        // The hit ratio depends on the machine. The number of hits does not, because each fault waits for enough of them.
+        // Assert the hit count, because the hit ratio depends on the machine. The tool waits for enough hits per fault.
         const { stale, hits } = JSON.parse(output) as Record<string, number>;
         expect(stale).toBe(0);
         expect(hits).toBeGreaterThanOrEqual(80_000);

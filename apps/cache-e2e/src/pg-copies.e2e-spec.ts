@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
-// Jest has its own module loader, so this runs the compiled file in a process.
+// The compiled module under test runs in a child process, because Jest replaces the module loader of Node.js.
 const script = `
   const { findCopiesOfPg } = await import('./dist/postgres/tracking/pg-copies.js');
   const require = (await import('node:module')).createRequire(import.meta.url);

@@ -27,7 +27,6 @@ export interface Build {
   readonly installSql: typeof installSql;
 }
 
-/** The parts of a test server that `TestBed` uses. */
 export interface Server {
   readonly url: string;
   crash(): Promise<void>;

@@ -86,7 +86,7 @@ describe('a group of three catalog replicas', () => {
     expect((await standBy.get('/audit/copy')).body).toMatchObject({ epoch: 0, soldDebits: 1 });
   });
 
-  it('starts a new epoch after a leader change, and delays sales until the old cache leases have expired', async () => {
+  it('raises the epoch of its stock versions after a leader change, and delays sales until the old cache leases expire', async () => {
     const first = await servingLeader();
     await first.catalog.debit([sale]);
     const epoch = epochOf(first.catalog) as number;
@@ -109,7 +109,7 @@ describe('a group of three catalog replicas', () => {
     const headers = { 'content-type': 'application/json' };
     const request = { method: 'POST', url: '/toys/corrections', headers, payload } as const;
     const first = await servingLeader();
-    // The in-memory transport carries only Raft messages, so the members cannot report their versions.
+    // Skip the check that all members support the log format: the in-memory transport carries only Raft messages.
     jest.spyOn(first.catalog.app.get(LogVersion), 'obstacleTo').mockResolvedValue(undefined);
     await first.catalog.call(request);
     await first.catalog.debit([sale]);

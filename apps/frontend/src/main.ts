@@ -9,7 +9,7 @@ import { ApiDocument } from './docs/api-document.js';
 import { InternalModule } from './internal/internal.module.js';
 import { compressLists } from './products/compressed-lists.js';
 
-/** Two applications share this process: the public one, and an internal one that receives the catalog's DELETEs. */
+/** Two Nest applications share this process: a public one, and an internal one that receives cache invalidations. */
 async function bootstrap(service: ServiceRun): Promise<void> {
   const app = await NestFactory.create<NestFastifyApplication>(
     AppModule,

@@ -121,7 +121,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
   });
   afterAll(() => server?.dispose());
 
-  it('runs the jobs of the example in the manual', async () => {
+  it("stores the log for the manual's example application, whose scheduled jobs then run", async () => {
     process.env['DATABASE_URL'] = server.url;
     // Use a closed local port, so that requests to the leader's URL never leave this machine.
     process.env['LEADER_URL'] = 'http://127.0.0.1:1';

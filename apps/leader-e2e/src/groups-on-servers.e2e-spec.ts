@@ -188,7 +188,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       expect(await log.read(() => counter.total, { consistency: 'linearizable' })).toBe(7);
     });
 
-    it('is led by an instance that passes its fitness check, and has no leader if no instance passes', async () => {
+    it("is led by an instance that passes the application's leader eligibility check, and has no leader if none passes", async () => {
       const unfit = await leader();
       unfit.jobs.isFit = false;
       const successor = await until('another instance leads', async () => {

@@ -34,7 +34,7 @@ async function outcome(target: JobProcess, job: string, key: string): Promise<st
   return `${row?.outcome} #${row?.attempt} on ${row?.instance}`;
 }
 
-/** Starts the long job, and resolves to the process that runs it. */
+/** Starts the job named `long`, and resolves to the process that runs it. */
 async function beginLongRun(all: readonly JobProcess[], key: string): Promise<JobProcess> {
   for (const each of all) each.events.length = 0;
   await (await fleet.leaderAmong(all)).call('jobs', 'run', 'long', { key });
@@ -49,7 +49,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       return Promise.all(setups.map((setup, offset) => fleet.start('abc'.charAt(offset), setup)));
     }
 
-    it('stay on their process through an event loop stall, SIGSTOP, SIGTERM and cancel, but move after SIGKILL', async () => {
+    it('are not rerun elsewhere after an event loop stall, SIGSTOP, SIGTERM or cancellation, but are after SIGKILL', async () => {
       const short = { leaseMs: 1000 };
       let all = await start(short, short, short);
       await (await fleet.leaderAmong(all)).call('jobs', 'run', 'heavy', { key: 'k' });
@@ -84,7 +84,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       expect(fleet.events).toContainEqual(expect.stringContaining(`job "long" on ${owner.id} was interrupted`));
     });
 
-    it('cause leadership to move to an instance with their handlers, and a warning if no instance has all handlers', async () => {
+    it('move leadership to an instance that has their handlers, and log a warning if no instance has all handlers', async () => {
       const [api, , first] = (await start({ has: [] }, { has: [], lead: false }, { has: ['polling'] })) as [
         JobProcess,
         JobProcess,
@@ -121,7 +121,7 @@ for (const [engine, isInstalled, startServer] of engines) {
 
     if (startServer === undefined) return;
 
-    it('receive each schedule request once and in order from an API that cannot reach the worker, while both restart', async () => {
+    it('apply schedule changes once and in order when the API process cannot reach the worker process and both restart', async () => {
       const env = { LEADER_URL: `http://127.0.0.1:${await freePort()}` };
       const setups = { a: { has: [], lead: false, env }, b: { isWorker: true, env } };
       let [api, worker] = (await start(setups.a, setups.b)) as [JobProcess, JobProcess];

@@ -41,7 +41,7 @@ class Fleet {
     return fleet;
   }
 
-  /** The member that has acknowledged a step in the highest term, and that term. */
+  /** The member that has acknowledged a command in the highest term, and that term. */
   get leading(): { readonly by: FleetMember; readonly term: number } {
     const all = this.clients.flatMap(({ latest }) => latest ?? []);
     return all.reduce((newest, each) => (each.term > newest.term ? each : newest));
@@ -65,7 +65,7 @@ class Fleet {
     }
   }
 
-  /** Waits until every client has an acknowledgement for a step that it proposed after this call. */
+  /** Waits until every client has an acknowledgement for a command that it proposed after this call. */
   async progress(): Promise<void> {
     const before = this.clients.map(({ acknowledged }) => acknowledged);
     await this.until('every client has made progress', () =>
@@ -193,8 +193,8 @@ for (const [name, isInstalled, start] of kinds) {
 }
 
 /**
- * Cancels the wait of commits for a missing standby. Those commits succeed and are readable, but exist only on the
- * primary.
+ * Cancels the commits that are waiting for a synchronous standby that is down. Those commits succeed and are readable,
+ * but exist only on the primary.
  */
 async function cancelCommits(server: TestServer, count: number): Promise<void> {
   const admin = new Client({ connectionString: server.url });

@@ -19,7 +19,6 @@ export async function run(folder: string, command: string, ...args: readonly str
   }
 }
 
-/** A long-running child process. */
 export class RunningProgram {
   private output = '';
   private readonly child: ChildProcess;

@@ -13,7 +13,7 @@ import { runTool } from '@toystore/simulate/testing/run-tool';
 const schedules = Number(process.env['SIMULATE_ORDER_SCHEDULES'] ?? 400);
 const moduleSchedules = Math.ceil(schedules / 2);
 const variantSchedules = Math.ceil(schedules / 6);
-/** Limits the `order-points` campaign to the fault injection points whose names contain this text. */
+/** Limits `simulate order-points` to the fault injection points whose names contain this text. */
 const points = process.env['SIMULATE_ORDER_POINTS'] ?? '';
 
 describe('the random fault schedules of the order service simulation', () => {

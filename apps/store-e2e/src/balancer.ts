@@ -2,7 +2,6 @@ import { Agent, createServer, type IncomingMessage, request, type Server, type S
 import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** A frontend, as the balancer sees it. */
 interface Backend {
   readonly url: string;
   readonly connections: Agent;

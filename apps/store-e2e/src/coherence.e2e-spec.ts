@@ -19,8 +19,8 @@ async function readUnderFaults(store: { frontends: number; catalogs?: number; se
     // Faults are frequent, so that a short run has several. Each one ends before the next begins.
     meanGapMs: 1000,
     secondsMax: 300,
-    // An order may take this much longer than a lease, because the test machine may stall for seconds. The catalog
-    // measures the exact wait for caches separately.
+    // An order may take this much longer than a cache lease, because the test machine may stall for seconds. The
+    // catalog separately measures how long each sale waits for cache invalidation.
     saleSlackMs: 5000,
     dataDir,
   });

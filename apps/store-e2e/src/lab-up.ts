@@ -13,9 +13,8 @@ export interface RunningLab {
   readonly pid: number;
   /** What `lab up` printed while it started the store. */
   readonly output: string;
-  /** The pids of the store's services. */
   readonly pids: readonly number[];
-  /** Sends the signal to the lab, and resolves to its exit code. */
+  /** Sends the signal to the `lab up` process, and resolves to its exit code. */
   end(signal: NodeJS.Signals): Promise<number | null>;
 }
 
@@ -30,7 +29,7 @@ export async function startLab(dataDir: string, options: readonly string[] = [])
   const up = spawn(process.execPath, [labMain, 'up', '--data-dir', dataDir, '--port', String(port), ...options], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  // stderr is piped instead of inherited, because the lab must not have a terminal, even when the tests run in one.
+  // stderr is piped instead of inherited, because `lab up` must not have a terminal, even when the tests run in one.
   up.stderr.pipe(process.stderr);
   const exited = once(up, 'exit') as Promise<[number | null]>;
   let output = '';

@@ -173,7 +173,7 @@ describe('a running store', () => {
       expect(JSON.parse(stdout)).toMatchObject({ ok: true, orders: 2, replicas: [{}, {}, {}] });
     } finally {
       await up.end('SIGKILL');
-      // A lab that is killed leaves no process behind.
+      // Killing the `lab up` process must also end the services that it started.
       await until('all services have ended', () => Promise.resolve(!up.pids.some(isAlive)));
       await rm(dirname(restored), { recursive: true, force: true });
     }

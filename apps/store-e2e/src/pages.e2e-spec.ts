@@ -43,7 +43,7 @@ const timeoutMs = 60_000;
       Promise.all([addNote, note, toy.getByText('Anyone can read this note')].map((part) => part.isVisible()));
     expect(await shownParts()).toEqual([true, false, false]);
     await addNote.press('Enter');
-    // The button disappears, so the shopper cannot hide the note again before it is sent.
+    // The button that reveals the order's note field disappears, so the shopper cannot hide a note before sending it.
     expect(await shownParts()).toEqual([false, true, true]);
     await page.keyboard.type('<b>for Ada</b>');
     await note.press('Enter');
@@ -87,7 +87,7 @@ const timeoutMs = 60_000;
 
     expect(await page.locator('.block-letter').textContent()).toBe('i');
     expect(await page.locator('.toy-name').innerText()).toBe('iRobot');
-    // `innerText` ignores the style of a pseudo-element.
+    // Check the computed style too, because `innerText` would not show a `text-transform` on `::first-letter`.
     const transform = `getComputedStyle(document.querySelector('.toy-name'), '::first-letter').textTransform`;
     expect(await page.evaluate(transform)).toBe('none');
     await page.close();

@@ -1,7 +1,7 @@
 import { afterAll } from '@jest/globals';
 
 const checkEveryMs = 100;
-/** A timer gap longer than this counts as a stall. It is about a frontend's deadline for a call to the catalog. */
+/** A longer timer gap counts as a machine stall. It roughly equals a frontend's deadline for catalog calls. */
 const longMs = 1_000;
 /** How long the processes need after a stall to re-establish contact with each other. */
 const settleMs = 2_000;

@@ -10,7 +10,7 @@ const setPrice = 'update toys set price = 11';
 const price = 'select price from toys where id = 1';
 const name = 'select name from users';
 
-/** Runs one query for two callers, in the context of the second. */
+/** Batches two calls into one query, which runs in the async context of the second caller. */
 function batchOfTwo(bed: TestBed): () => Promise<unknown> {
   const callers: ((value: unknown) => void)[] = [];
   return () =>
@@ -36,7 +36,7 @@ async function expectBothFresh(bed: TestBed, shared: () => Promise<unknown>): Pr
   deepStrictEqual(await both(() => bed.read(price)), [11, 11]);
 }
 
-/** A request reads a row, the write commits, and the request then passes the old row to `wrap`. */
+/** Asserts that `wrap` does not cache a row that the request had read before the SQL in `write` committed. */
 async function expectOldRowNotStored(
   bed: TestBed,
   write: string,
@@ -46,8 +46,8 @@ async function expectOldRowNotStored(
   const menu = async (): Promise<unknown> => {
     const row = await bed.read(name);
     for (const sql of writes.splice(0)) await bed.sql(sql);
-    // Each wrap polls the change log. A truncated log empties the cache in two consecutive polls, and both must precede
-    // the last wrap, which would otherwise store nothing for that reason alone.
+    // Each `wrap` polls the table in which triggers log writes. If that table was truncated, the next two polls clear
+    // the cache. Run both now, so that they are not the reason why the last `wrap` stores nothing.
     for (const key of ['polls/1', 'polls/2']) await cache.wrap(key, () => 1, { tables: [] });
     return cache.wrap('menus/1', async () => [row, await bed.read(price)], { tables });
   };

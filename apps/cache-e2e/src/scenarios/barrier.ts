@@ -33,8 +33,8 @@ export const barrierScenarios: readonly Scenario[] = [
     title: "a write precedes a hit on Fastify's fast path",
     async run(bed) {
       const instance = await bed.start({ platform: 'fastify' });
-      // The percent-encoded path is not recognized when the request arrives, so only the Fastify hook waits for a poll
-      // of the database.
+      // The cache does not recognize a percent-encoded path when the request arrives. The test therefore relies on the
+      // Fastify hook alone to wait until the cache has polled the database for writes.
       for (const value of prices)
         await expectFreshAfter(instance, 'pric%65', () => bed.read(`update toys set price = ${value}`), value);
     },

@@ -2,16 +2,16 @@ import { deepStrictEqual } from 'node:assert';
 
 import type { Instance, TestBed } from '../test-bed.js';
 
-/** A situation in which a simpler implementation serves a stale response or fails a write. */
+/** A test case in which a naive cache would serve a stale response or fail a write. */
 export interface Scenario {
   readonly title: string;
-  /** Runs the scenario, and fails with an AssertionError if the guarantee is violated. */
+  /** Runs the scenario. Rejects with an AssertionError if the cache misbehaves, such as by serving stale data. */
   run(bed: TestBed): Promise<void>;
   /** Each bug removes one rule of the cache, and must make `run` fail. */
   readonly bugs: readonly PlantedBug[];
 }
 
-/** A replacement in the compiled package. The text must occur exactly once in the file. */
+/** A bug that is injected by replacing `text` in a file of the compiled package. It must occur there exactly once. */
 export type PlantedBug = readonly [file: string, text: string, replacement: string];
 
 /** Caches the route's response, runs the write, and asserts that the next response has the expected value. */

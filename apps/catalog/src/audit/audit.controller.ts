@@ -20,7 +20,7 @@ export class AuditController {
 
   /**
    * Returns this process's own copy of the stock figures, whether or not it is the leader. While no stock changes, all
-   * catalogs have equal copies. The epoch is 0 if this process is not the leader.
+   * catalogs have equal copies. `epoch`, the Raft term in which the leader became ready, is 0 on a follower.
    */
   @Get('copy')
   copy(): CatalogAudit {

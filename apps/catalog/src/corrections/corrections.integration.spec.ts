@@ -37,7 +37,7 @@ async function correct(correction: object): Promise<{ status: number; body: Reco
   return { status: statusCode, body: json<Record<string, unknown>>() };
 }
 
-/** Collects the keys that each mutation invalidates. */
+/** Collects the cache keys that each write invalidates. */
 function watchInvalidations(): unknown[] {
   const invalidated: unknown[] = [];
   const publisher = catalog.app.get(CachePublisher);
@@ -150,7 +150,7 @@ describe('POST /toys/corrections (sets a toy’s stock or price, or removes the 
     expect((await catalog.call({ method: 'GET', url: '/toys' })).body.trim()).toBe('name,quantity,price');
   });
 
-  it('appear in the audit', async () => {
+  it('shows stock corrections and removed toys in GET /audit', async () => {
     await catalog.debit([{ intent: 1, name: 'tux', quantity: 3 }]);
     await correct(removeTux);
     await correct({ ...setTux, name: 'ball/bat? 50% #1' });

@@ -32,7 +32,7 @@ function publisherOptions(
     mode: invalidationMode,
     auth: authenticator.calling,
     metrics,
-    // Every sale waits for each frontend's response, so the DELETEs use a stream.
+    // Every sale waits for the frontends to acknowledge its invalidation, so these use a persistent stream.
     openCaller: ({ id, callbackUrl }, defaultCaller) => {
       const stream = { takes: () => true, sendsAtOnce: true };
       const frontend = peers.open({ id, url: callbackUrl }, { connections, stream });

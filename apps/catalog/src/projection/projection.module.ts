@@ -2,6 +2,5 @@ import { Module } from '@nestjs/common';
 import { StockModule } from '../stock/stock.module.js';
 import { CatalogProjection } from './catalog-projection.js';
 
-/** Writes `catalog.csv`. */
 @Module({ imports: [StockModule], providers: [CatalogProjection] })
 export class ProjectionModule {}

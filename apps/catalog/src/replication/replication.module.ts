@@ -12,8 +12,8 @@ import { FAULTS } from '../faults/fault-injection.module.js';
 const snapshotEveryBytes = 2 * 1024 * 1024;
 
 /**
- * This process's member of the group `catalog`. A catalog without stand-bys is a group of one voter, so that its stock
- * has the same log, recovery and snapshots.
+ * Makes this process a member of the Raft group `catalog`. A catalog without stand-by replicas is a group of one voter,
+ * so that it uses the same log, recovery and snapshots as a replicated one.
  */
 @Module({
   imports: [

@@ -32,7 +32,7 @@ export class RestockService implements OnApplicationBootstrap {
     );
   }
 
-  /** Refills every product that is sold out. A failed round is logged, and the next one tries again. */
+  /** Refills every product that is sold out. A failure is logged, and the next scheduled run tries again. */
   @Interval(jobName, restockIntervalMsDefault)
   async round(): Promise<void> {
     const level = this.config.restockLevel;

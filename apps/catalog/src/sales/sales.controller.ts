@@ -14,8 +14,8 @@ import type { FastifyReply } from 'fastify';
 import { SalesService } from './sales.service.js';
 
 /**
- * The routes through which the leader of the order replicas opens a sales session and debits the stock in it, over HTTP
- * or on a stream.
+ * The routes through which the order leader debits the stock, over HTTP or a persistent stream. It first opens a sales
+ * session for its Raft term, which fences off earlier leaders.
  */
 @Controller()
 export class SalesController {
@@ -45,7 +45,7 @@ export class SalesController {
     return { results: internalSaleViews(results, rawVersion) };
   }
 
-  /** The order leader calls this route before it sends the first order with a field that earlier releases lack. */
+  /** Raises the log format version. The order leader calls this before it first uses a field that old releases lack. */
   @Post(catalogRoutes.logVersion)
   @HttpCode(204)
   raiseLogVersion(@Body() { version }: LogVersionRequest): Promise<void> {

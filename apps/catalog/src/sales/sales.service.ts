@@ -30,7 +30,7 @@ export class SalesService {
     private readonly logVersion: LogVersion,
   ) {}
 
-  /** Opens the sales session of the order leader of Raft term `term`, which closes all earlier sessions. */
+  /** Opens a session in which the order leader of Raft term `term` may sell, and closes those of earlier leaders. */
   async openSession(term: number): Promise<Extract<OpenedSession, { kind: 'till' }>> {
     const opened = await this.write('The session is not open yet', () => this.takeSales.openSession(term));
     if (opened.kind === 'fenced') throw this.fenced(opened.term, term);
@@ -66,7 +66,7 @@ export class SalesService {
     return taken;
   }
 
-  /** Allows entries of `version` in the catalog's log, provided that every catalog supports that version. */
+  /** Allows entries of log format `version` in the catalog's log, provided that every catalog supports that format. */
   async raiseLogVersion(version: number): Promise<void> {
     const blocker = await this.logVersion.obstacleTo(version);
     if (blocker !== undefined) throw new ProblemError('not-implemented', blocker);

@@ -1,7 +1,11 @@
 import type { CatalogEpoch } from '@toystore/domain/catalog';
 import { ProblemError } from '@toystore/service';
 
-/** @throws ProblemError 503 while the log is still being applied */
+/**
+ * Returns the epoch of the catalog's stock versions: the Raft term in which this process became ready.
+ *
+ * @throws ProblemError 503 while the log is still being applied
+ */
 export function openEpoch(epoch: CatalogEpoch): number {
   if (epoch.current === undefined) throw catalogStarting();
   return epoch.current;

@@ -17,7 +17,7 @@ import { LeaderGuard } from './leader.guard.js';
 import { StockLifecycle } from './stock-lifecycle.js';
 import { StockHealth } from './stock.health.js';
 
-/** The replicated stock, and whether this process may serve it. The rules are in `@toystore/domain/catalog`. */
+/** Provides the replicated stock, and tracks whether this process may serve it. See `@toystore/domain/catalog`. */
 @Module({
   providers: [
     StockStateMachine,

@@ -30,7 +30,6 @@ export interface CatalogAppOptions {
   readonly member?: CatalogMember;
 }
 
-/** The id of one catalog in a group, the ids of all members, and the network that connects them. */
 export interface CatalogMember {
   readonly id: string;
   readonly ids: readonly string[];
@@ -42,8 +41,8 @@ export class CatalogApp {
   private constructor(readonly app: NestFastifyApplication) {}
 
   /**
-   * Resolves when the catalog is open, and rejects if it cannot open. With `member`, it does not wait for the catalog
-   * to open.
+   * Resolves when the catalog is ready for sales, and rejects if it cannot become ready. With `member`, it does not
+   * wait for that.
    */
   static async start(
     options: CatalogAppOptions,

@@ -4,7 +4,7 @@ import { firstOutsideOrder, otherShoppersNote } from './other-shoppers.js';
 import { totalQuantity, type ToyTimeline } from './toy-timeline.js';
 import { counted, omissionNote, orderNames, seconds } from './wording.js';
 
-/** The check passes only if reads confirm the effect of at least this many orders. Fewer are too little evidence. */
+/** The stale-read check passes only if reads reflect at least this many orders. Fewer are too little evidence. */
 const confirmedOrdersMin = 3;
 /** Two increases of one toy's stock within this time are not attributed to a periodic restock. */
 const topUpIntervalMsMin = 1_000;
@@ -82,8 +82,8 @@ function compareReads(timeline: ToyTimeline, restock: RestockRule): { confirmed:
       }
     }
   }
-  // If any read was attributed to a restock, only the reads that no restock could explain count as evidence. The others
-  // could not have failed.
+  // If any read was attributed to a restock, count only the orders confirmed by reads that no restock could explain. In
+  // any other read, stale stock would have been mistaken for a restock.
   return { confirmed: (assumesRestock ? confirmedWithoutRestock : confirmed).size, excesses };
 }
 
@@ -94,13 +94,13 @@ function restockThreshold(restock: RestockRule): number {
   return restock.level === undefined ? orderQuantityMax - 1 : 0;
 }
 
-/** Whether occasional refills to the toy's highest stock explain all excesses, which are sorted by their read. */
+/** Whether occasional refills to the toy's highest stock explain all reads of too much stock (sorted by read). */
 function resemblesTopUps(excesses: readonly Excess[], timeline: ToyTimeline): boolean {
   let previous: Excess | undefined;
   for (const excess of excesses) {
     const { baseline, read } = excess;
     if (read.quantity + timeline.soldAtMost(baseline, read.endedMs) < timeline.peak) return false;
-    // Two excesses that overlap in time may stem from the same refill.
+    // Two unexplained stock increases that overlap in time may stem from the same refill.
     if (previous !== undefined && baseline.sentMs <= previous.read.endedMs) continue;
     if (previous !== undefined && read.endedMs - previous.baseline.sentMs < topUpIntervalMsMin) return false;
     previous = excess;

@@ -23,7 +23,7 @@ export class HistoryLog implements HistoryRecorder {
     this.orders.push(this.sinceStart(event));
   }
 
-  /** Returns the history, with what the sessions of `runs` found when they read their orders back. */
+  /** Returns the history, including the results of each shopper's final lookup of its orders in `runs`. */
   complete(runs: readonly RunReport[]): History {
     return {
       reads: this.reads,

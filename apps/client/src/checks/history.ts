@@ -34,7 +34,7 @@ export interface OrderEvent extends Interval {
   readonly isAborted?: boolean;
 }
 
-/** Receives the observations of a session. */
+/** Records the reads and orders of a simulated shopper. */
 export interface HistoryRecorder {
   read(event: ReadEvent): void;
   order(event: OrderEvent): void;

@@ -46,8 +46,9 @@ export function numbersToLookUp({ orders }: History): { gaps: readonly number[];
 }
 
 /**
- * Returns the time from which {@link firstOutsideOrder} covers all other shoppers. Order numbers do not reveal whether an
- * order before the clients' first one was placed during the run, unless the store has no such order.
+ * Returns the time from which {@link firstOutsideOrder} detects all shoppers other than the test clients. An order with
+ * a lower number than the clients' first one may or may not have been placed during the run. Unless the store has no
+ * such order, detection therefore starts with the clients' first sale.
  */
 export function coveredSinceMs({ orders, otherOrders }: History): number {
   const [lowest = Infinity] = numbersOfThisRun(orders);

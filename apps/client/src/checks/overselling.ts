@@ -82,8 +82,8 @@ function findShortfalls(timeline: ToyTimeline, restock: RestockRule): readonly S
   const seenLevel = highestRestockSeen(timeline);
   return timeline.sales.flatMap((last) => {
     const { opening } = timeline;
-    // A check over a short period cannot count the orders that overlap its ends, so the total of all sales is also
-    // compared with the first read.
+    // A comparison with a recent read omits the orders that were concurrent with that read, so the total of all sales
+    // is also compared with the first read of the run.
     const total = opening !== undefined && last === timeline.sales.at(-1) ? [opening] : [];
     const found = [...timeline.baselinesBefore(last.sentMs), ...total].flatMap((baseline): Shortfall[] => {
       const sales = timeline.salesSince(baseline, last);
@@ -101,7 +101,7 @@ function findShortfalls(timeline: ToyTimeline, restock: RestockRule): readonly S
   });
 }
 
-/** Decides whether a restock between `baseline` and `last` is plausible. Returns undefined if it is. */
+/** Returns undefined if a restock between the read `baseline` and the order `last` plausibly explains the sales. */
 function judgeRestock(
   facts: { timeline: ToyTimeline; baseline: ReadEvent; last: OrderEvent; seenLevel: number | undefined },
   restock: RestockRule,
@@ -142,7 +142,7 @@ function canSellOut(timeline: ToyTimeline, baseline: ReadEvent, last: OrderEvent
 function highestRestockSeen(timeline: ToyTimeline): number | undefined {
   let highest: number | undefined;
   for (const read of timeline.reads) {
-    // The sale between the two reads proves that this read is the newer one, even if both come from caches.
+    // A sale between `baseline` and `read` proves that `read` is the newer one, even if both come from caches.
     const last = timeline.lastSaleBefore(read.sentMs);
     const [baseline] = last === undefined ? [] : timeline.baselinesBefore(last.sentMs);
     if (last === undefined || baseline === undefined || read.quantity <= (highest ?? 0)) continue;

@@ -23,7 +23,7 @@ export class ToyTimeline {
   private readonly allOrders: OverlapIndex;
   private readonly unplacedOrders: OverlapIndex;
 
-  /** Only reads that were sent after `baselinesAfterMs` serve as baselines. */
+  /** Only reads sent after `baselinesAfterMs` serve as baselines, with which the checks compare later events. */
   constructor(
     readonly toy: string,
     events: { reads: readonly ReadEvent[]; orders: readonly OrderEvent[]; baselinesAfterMs: number },
@@ -47,7 +47,7 @@ export class ToyTimeline {
     return baselineOffsets.flatMap((offset) => this.baselines[count - 1 - offset] ?? []);
   }
 
-  /** Whether the checks may report a violation on the basis of {@link opening}. */
+  /** Whether the first read ({@link opening}) is among the reads that the checks may use to prove a violation. */
   get opensWithBaseline(): boolean {
     return this.opening === this.baselines[0];
   }
@@ -93,7 +93,7 @@ export function toyTimelines(history: History, restock: RestockRule): readonly T
     byToy.set(read.toy, events);
     events.reads.push(read);
   }
-  // An order that was sent after the last recorded read affects none of the reads, and has no recent baseline.
+  // An order sent after the last recorded read affects none of the reads, and has no recent read to be compared with.
   const untilMs = readsOmitted > 0 ? reads.reduce((last, { endedMs }) => Math.max(last, endedMs), 0) : Infinity;
   for (const order of orders) if (order.sentMs <= untilMs) byToy.get(order.toy)?.orders.push(order);
   return [...byToy].map(([toy, events]) => new ToyTimeline(toy, { ...events, baselinesAfterMs }));

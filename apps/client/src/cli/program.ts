@@ -18,7 +18,7 @@ export interface ClientArguments {
   readonly restock?: RestockRule;
   /** Undefined when the client is to detect whether the store has idempotency keys. */
   readonly idempotencyKeys?: boolean;
-  /** The pause after each visit, in ms. */
+  /** The pause after each visit (a product query and its optional order), in ms. */
   readonly pause?: number;
 }
 

@@ -1,6 +1,6 @@
 import { SingleBar } from 'cli-progress';
 
-/** A progress bar of the completed visits. It is shown only on a terminal. */
+/** A progress bar of the completed product visits. It is shown only on a terminal. */
 export interface Progress {
   advance(): void;
   print(lines: readonly string[]): void;

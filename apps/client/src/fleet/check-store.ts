@@ -9,13 +9,13 @@ import type { ShopperApi } from '../store/assignment-store.js';
 import type { StoreConnection } from '../store/store-connector.js';
 
 export interface CheckOptions {
-  /** The connection for the final requests. `checkStore` closes it. */
+  /** The connection for the requests that the checks send after the load test. `checkStore` closes it. */
   readonly connection: Pick<StoreConnection, 'store' | 'isOwnStore' | 'close'>;
   readonly restock: RestockRule;
   readonly interruption: Interruption;
 }
 
-/** By how much the oversized order exceeds the highest stock seen. No restock is assumed to be this large. */
+/** By how much the order that tests overselling exceeds the highest stock seen. No restock should be this large. */
 const oversizeMargin = 1_000_000_000;
 const int32Max = 2 ** 31 - 1;
 const deadlineMs = 10_000;
@@ -29,7 +29,7 @@ export async function checkStore(recorded: History, options: CheckOptions): Prom
     // Orders of other shoppers can only explain away a suspected stock violation, so look them up only if one exists.
     if (results.some(({ id, examples }) => (id === 'fresh-stock' || id === 'no-overselling') && examples.length > 0))
       history = { ...history, otherOrders: await findOtherOrders(history, options) };
-    // This project's store receives only the orders that the command line asks for, because it may be in production.
+    // Skip the oversized test order on this project's own store, because that store may be in production.
     if (!connection.isOwnStore() && !interruption.stop.aborted) {
       const oversized = await sendOversizedOrder(history, connection.store(), interruption.stop);
       if (oversized !== undefined) history = { ...history, oversized };

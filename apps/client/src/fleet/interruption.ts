@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Interruption } from '../session/run-session.js';
 
-/** Fires `giveUp` when `wrapUpMs` have passed since `stop`. `close` cancels the timer. */
+/** Aborts the `giveUp` signal `wrapUpMs` after the `stop` signal is aborted. `close` cancels the timer. */
 export class TimedInterruption implements Interruption {
   private readonly end = new AbortController();
   private timer: NodeJS.Timeout | undefined;

@@ -40,10 +40,10 @@ export interface FleetOptions {
   readonly restock?: RestockRule | undefined;
   /** Whether the store deduplicates orders by `Idempotency-Key`. Default: true only for this project's store. */
   readonly idempotencyKeys?: boolean | undefined;
-  /** The pause after each visit, in ms. Default 0. */
+  /** The pause after each visit (a product query and its optional order), in ms. Default 0. */
   readonly pauseMs?: number | undefined;
   readonly retry?: RetryPolicy;
-  /** Called after every visit of every session. */
+  /** Called whenever a client has completed a product query and its optional order. */
   readonly onVisit?: () => void;
   /** Called as soon as the first request has failed. The report lists all failures. */
   readonly onFirstFailure?: (failure: FailedRequest) => void;
@@ -75,7 +75,8 @@ function sinceEpoch(clockMs: number): number {
 }
 
 /**
- * Runs the sessions of every probability against a real store, and checks the requirements against what they observed.
+ * Runs the simulated shoppers against a real store, once for each order probability, and checks the requirements
+ * against what they observed.
  *
  * Rejects with a `StoreUnreachableError` if the store does not respond at the start. Later failures are counted in the
  * report.

@@ -30,7 +30,7 @@ function parseJournalLine(text: string): JournalLine | undefined {
   try {
     value = JSON.parse(text);
   } catch (error) {
-    // Only the last line can be torn, and it was torn before its order was sent.
+    // A crash can tear only the last line. It is safe to ignore, because an order is sent only after it is journaled.
     if (error instanceof SyntaxError) return undefined;
     throw error;
   }

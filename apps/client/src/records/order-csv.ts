@@ -13,7 +13,7 @@ export function formatOrderRow({ number, name, quantity, key, cost }: Acknowledg
 }
 
 /**
- * Converts the file of an earlier release, which has no byte-order mark and may have no `cost` column. Returns
+ * Converts the order CSV of an earlier release, which has no byte-order mark and may have no `cost` column. Returns
  * undefined for any other file.
  */
 export function upgradeOrderCsv(csv: string): string | undefined {

@@ -12,7 +12,6 @@ export class LatencyRecorder {
     this.histogram.record(Math.max(1, Math.round(latencyMs * 1_000)));
   }
 
-  /** Merges the samples of another recorder into this one. */
   add(other: LatencyRecorder): void {
     this.histogram.add(other.histogram);
   }

@@ -50,7 +50,7 @@ async function shop(
 
 const queryOnly = (product: string): Visit => ({ product, order: undefined });
 const buy = (product: string, quantity = 1): Visit => ({ product, order: { quantity } });
-/** Returns a visit that interrupts the session as soon as it starts. */
+/** Returns a planned product visit that aborts `stop` as soon as the session starts that visit. */
 const stopsAt = (stop: AbortController, product: string): Visit => ({
   get product() {
     stop.abort();
@@ -246,7 +246,7 @@ describe('runSession (one simulated shopper)', () => {
     expect(store.orders).toHaveLength(1);
   });
 
-  it('leaves the order in flight pending and reports unverified orders after the giveUp signal', async () => {
+  it('leaves the order in flight pending and reports unverified orders when the giveUp signal aborts its requests', async () => {
     const [stop, giveUp] = [new AbortController(), new AbortController()];
     const store = new FakeStore();
     const respond: FakeStore['respond'] = (call) => {

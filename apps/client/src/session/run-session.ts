@@ -15,13 +15,12 @@ export interface SessionClock {
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
 }
 
-/** Receives the events of a running session. */
 export interface SessionObserver {
   /** Called when a product query has ended. The latency includes retries. */
   queried(latencyMs: number): void;
   /** Called when an order's last attempt has ended. The latency includes retries. */
   ordered(latencyMs: number, outcome: OrderConclusion['kind']): void;
-  /** Called after each visit. */
+  /** Called after each product query and its optional order. */
   visited(): void;
 }
 
@@ -49,11 +48,11 @@ export interface SessionOptions {
   /** The deadline of one attempt, in ms. The default of 15000 exceeds the store's own deadline for an order. */
   readonly tryDeadlineMs?: number;
   readonly interruption?: Interruption;
-  /** The time on the session's clock, in ms, from which no further visit starts. */
+  /** The time on the session's clock, in ms, from which the shopper queries no further product. */
   readonly closesAtMs?: number;
   /** Whether the store deduplicates orders by key. If false, an order with an unknown outcome is never resent. Default true. */
   readonly idempotencyKeys?: boolean;
-  /** The pause after each visit, in ms. Default 0. */
+  /** The pause after each visit (a product query and its optional order), in ms. Default 0. */
   readonly pauseMs?: number;
   /** The session stops reading its orders back after this many consecutive ones were unavailable. Default: no limit. */
   readonly readBackFailuresMax?: number;
@@ -180,7 +179,7 @@ class Session {
     const outcome = await this.place(intended, { sentMs: startMs, mayBePlaced: false });
     this.ports.observer.ordered(this.ports.clock.now() - startMs, outcome.kind);
     await this.recordOutcome(intended, outcome);
-    // The session pauses as it would before a retry, so that it does not use up its visits during a failover.
+    // Pause as before a retry, so that the shopper does not use up its planned requests during a failover.
     if (outcome.kind === 'unresolved' && !this.idempotencyKeys)
       await this.ports.clock.sleep(this.retry.retryDelayMs, this.interruption?.stop);
   }

@@ -21,7 +21,7 @@ import {
 
 export type ShopperApi = Pick<StoreClient, 'products' | 'product' | 'placeOrder' | 'order'>;
 
-/** Shared by all connections to one store. */
+/** Whether HTTP keep-alive works with a store. All connections to that store share this state. */
 export interface KeepAlive {
   /** Becomes false when a connection breaks. From then on, each request uses a new connection. */
   isReliable: boolean;

@@ -18,8 +18,8 @@ interface Demand {
 export class FailureWatch {
   private readonly failures: FailureLog;
   /**
-   * Reported instead of `failures` if no order was placed. It also contains the rejections that concurrent sales could
-   * have explained.
+   * Reported instead of `failures` if no order was placed at all. It also contains the rejected orders that `failures`
+   * omits because concurrent orders might have used up the stock.
    */
   private readonly failuresWithoutSales = new FailureLog();
   private readonly demands = new Map<string, Demand>();

@@ -30,7 +30,7 @@ export interface StoreConnection {
    * a refused connection is not retried. Rejects with a {@link StoreUnreachableError}.
    */
   toys(options: { readonly failFast: boolean }): Promise<readonly string[] | undefined>;
-  /** Returns the client that suits the store, which is known once `toys` has resolved on any connection. */
+  /** Returns the client for this project's store or a third-party one. Call it after any `toys()` has resolved. */
   store(): ShopperApi;
   isOwnStore(): boolean;
   close(): Promise<void>;
@@ -119,8 +119,8 @@ export class StoreConnector {
   private async tryToFindToys(link: Link): Promise<readonly string[]> {
     await this.identify(link);
     if (this.kind === undefined) {
-      // The store was not identified: it is down, or it fails on a request for an unknown toy. If it serves the toys
-      // and the identification then fails again, it is another implementation.
+      // The store is either down or fails on the identifying request for an unknown toy. If it serves its toys and that
+      // request then fails again, it is a third-party implementation.
       await this.requestToys(link);
       await this.identify(link);
       this.kind ??= 'other';

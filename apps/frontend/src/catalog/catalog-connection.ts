@@ -11,7 +11,7 @@ const connections = 32;
 /** How often the leader of several catalogs is checked, so that the cache's lease follows it even without reads. */
 const heartbeatIntervalMs = 500;
 
-/** If a read takes longer than this, the directory queries the catalogs to find out which of them is the leader. */
+/** If a read takes longer than this, `LeaderDirectory` queries the catalogs to find out which of them is the leader. */
 const attemptTimeoutMs = 250;
 
 /** The connection to the only catalog, or to the leader of several. */

@@ -48,7 +48,7 @@ interface Exchange {
   readonly url?: string;
   readonly body?: string;
   readonly headers?: Record<string, string>;
-  /** The scripted responses of the order group. */
+  /** The scripted responses of the order service. */
   readonly script?: Script;
   readonly isFull?: boolean;
   readonly catalogFailure?: Error;

@@ -11,7 +11,7 @@ import {
   SERVICE_SETTINGS,
 } from '@toystore/service';
 
-/** The providers that exist once in the process, and that both of its applications use. */
+/** The providers that the frontend's public and internal Nest applications share. */
 const shared = [SERVICE_SETTINGS, JsonLogger, HmacAuthenticator, Readiness, BeforeShutdown, CoherentCache];
 
 /**

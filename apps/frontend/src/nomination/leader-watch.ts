@@ -9,8 +9,8 @@ import { leaderReadiness } from './leader-readiness.js';
 export const heartbeatName = 'leader-heartbeat';
 
 /**
- * Tracks the order group's leader while the application runs. The directory finds or nominates a leader at startup and
- * after every failed heartbeat. It also does so by itself as soon as a request fails on a dead connection.
+ * Tracks the leader of the order replicas. `LeaderDirectory` finds the leader, or asks a replica to start an election,
+ * at startup, after every failed heartbeat, and as soon as a request fails on a dead connection.
  */
 @Injectable()
 export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdown {

@@ -7,13 +7,13 @@ import { traceTo } from './directory-trace.js';
 import { LeaderWatch } from './leader-watch.js';
 
 /**
- * After this time without a response, the directory checks whether the leader still leads, and gives it 250 ms to
- * confirm. The other replicas notice a paused leader within 1 s. A leader that confirms is only busy, and the order
- * keeps waiting for it.
+ * After an order has had no response for this long, `LeaderDirectory` gives the leader 250 ms to confirm that it still
+ * leads. The other replicas notice a paused leader within 1 s. A leader that confirms is only busy, and the order keeps
+ * waiting for it.
  */
 const attemptTimeoutMs = 750;
 
-/** Provides the `LeaderDirectory` of the order group, which finds the leader or nominates one, and keeps it current. */
+/** Provides the `LeaderDirectory`, which tracks the leader of the order replicas and triggers an election if needed. */
 @Module({
   providers: [
     {

@@ -7,7 +7,7 @@ import { CatalogModule } from '../catalog/catalog.module.js';
 import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
 import { NominationModule } from '../nomination/nomination.module.js';
 
-/** Gives the optional `Observer`, such as the lab page, read access to the cache and to both groups. */
+/** Gives the optional `Observer`, such as the /lab dashboard, read access to the cache, order replicas and catalogs. */
 @Module({ imports: [CatalogModule, NominationModule] })
 export class ObservationModule implements OnModuleInit {
   constructor(

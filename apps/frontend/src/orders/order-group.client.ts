@@ -10,7 +10,7 @@ interface Connected {
   readonly replica: OrderReplica;
 }
 
-/** Orders use a stream. Queries are rare and large, and use HTTP. */
+/** Orders are sent over a persistent stream connection. Queries are rare and large, and use plain HTTP requests. */
 const stream = {
   takes: ({ method, path }: Pick<TransportCall, 'method' | 'path'>) => method === 'POST' && path === orderRoutes.orders,
 };

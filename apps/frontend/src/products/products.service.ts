@@ -13,7 +13,7 @@ import { productView } from './product-mapping.js';
 import { SuggestionsService } from './suggestions.service.js';
 import { unknownProduct } from './unknown-product.js';
 
-/** A product or its absence, with the catalog's version. */
+/** A product or a "not found" result, with the catalog version at which it was read. */
 export type ProductResult = ReturnType<typeof versioned<ProductAnswer> | typeof absent>;
 
 /** Reads products from the catalog. Both methods report a failure by throwing a `ProblemError`. */
@@ -34,8 +34,8 @@ export class ProductsService {
   /**
    * Returns the product or a "not found" result, with the catalog's version, for `CacheInterceptor` to store.
    *
-   * With `hasMinimumVersion`, cached suggestions are bypassed, because the client may have seen a newer version than
-   * theirs.
+   * With `hasMinimumVersion`, cached "did you mean" suggestions are bypassed, because they may be older than the
+   * catalog version that the client requires.
    */
   async find(name: ProductName, { hasMinimumVersion = false } = {}): Promise<ProductResult> {
     const suggestion = hasMinimumVersion ? undefined : await this.suggestions.cached(name);

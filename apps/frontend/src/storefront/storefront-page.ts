@@ -2,7 +2,7 @@ import { type Page, readPage } from '@toystore/service/pages';
 import { applicationFolder } from '../application-folder.js';
 
 interface StorefrontOptions {
-  /** If false, the link to the lab page is left out. */
+  /** If false, the link to the /lab dashboard is left out. */
   readonly isObserved: boolean;
   /** A validated ISO 4217 code. It is written into the markup, so the page's ETag changes with it. */
   readonly currency: string;

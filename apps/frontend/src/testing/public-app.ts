@@ -70,7 +70,7 @@ function page(title: string): Page {
 interface PublicAppOptions {
   readonly catalog?: MemoryCatalog;
   readonly group?: OrderGroup;
-  /** What the order replicas report to the lab page. */
+  /** The status that the order replicas report to the /lab dashboard. */
   readonly members?: readonly MemberReport[];
   readonly logger?: JsonLogger;
   readonly env?: Readonly<Record<string, string>>;

@@ -57,7 +57,7 @@ class Nothing {
     return log;
   }
 
-  /** Appends consecutive slots. It does not retry, so every failed call is visible to the test. */
+  /** Returns a function that appends the next log entry. It does not retry, so the test sees every failed call. */
   function writerOn(log: SharedLog): () => Promise<string> {
     let slot = 0;
     return () => {
@@ -66,7 +66,7 @@ class Nothing {
     };
   }
 
-  /** Restarts the server with signed tokens, which are valid for `ttl` and until the users change. */
+  /** Restarts etcd with signed auth tokens, which are valid for `ttl` and until its users change. */
   async function signTokens(ttl: string): Promise<void> {
     const { publicKey, privateKey } = generateKeyPairSync('rsa', {
       modulusLength: 2048,

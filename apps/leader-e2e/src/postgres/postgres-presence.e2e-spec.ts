@@ -36,8 +36,8 @@ import { postgres } from '@quorumkit/leader/postgres';
   }
 
   /**
-   * Polls the presence until the result is not `held`, and returns that result. Failed polls are retried, because the
-   * server may be down.
+   * Polls the advisory lock that shows that the leader is alive (`presence`), and returns the first result other than
+   * `held`. Failed polls are retried, because the server may be down.
    */
   async function afterEnd(log: SharedLog, presence: Presence): Promise<PresencePoll> {
     for (; ; await sleep(20)) {
@@ -54,7 +54,7 @@ import { postgres } from '@quorumkit/leader/postgres';
     return rows[0]?.pid ?? NaN;
   }
 
-  it('is held until the leader closes its log, and polling reports new log entries before the presence state', async () => {
+  it("keeps its advisory lock until the leader closes its log, and a poll reports new log entries before the lock's state", async () => {
     const [leader, follower] = [await open('closed'), await open('closed')];
     const { presence } = await hold(leader);
     expect(await follower.pollPresence?.(presence, 1)).toBe('held');
@@ -70,7 +70,7 @@ import { postgres } from '@quorumkit/leader/postgres';
     ['the server recovers from a crashed backend', 'unknown', async () => process.kill(await holderPid(), 'SIGKILL')],
     ['the server restarts', 'unknown', () => server.restart()],
   ])(
-    'is seen as lost by its holder when %s, and other members then poll it as "%s"',
+    'notifies the leader that its advisory lock is lost when %s, and other members then poll the lock as "%s"',
     async (_when, expected, fault) => {
       const [leader, follower] = [await open('faults'), await open('faults')];
       const { presence, noticed } = await hold(leader);

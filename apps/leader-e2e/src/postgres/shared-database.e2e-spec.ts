@@ -129,7 +129,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
   });
 
   describe('alongside the previous release, which uses the schema public', () => {
-    it('finds its existing log in public, and adds auxiliary logs and other groups to the same tables', async () => {
+    it('finds its existing log in public, and stores its additional logs (SideLog) and other groups in the same tables', async () => {
       await startAsPreviousRelease();
 
       const log = await opened();
@@ -168,7 +168,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
       await expect(opened()).rejects.toThrow(SharedLogRefusedError);
     });
 
-    it('keeps its auxiliary logs in its own schema when another group uses public', async () => {
+    it('keeps its additional logs (SideLog) in its own schema when another group uses public', async () => {
       await opened();
       await opened('other', engineOf({ schema: 'public' }));
 
@@ -211,7 +211,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
       await expect(opened()).rejects.toThrow(/DATA LOSS.*"public"/);
     });
 
-    it('reports data loss instead of recreating the tables for an auxiliary log, even if all schemas were dropped', async () => {
+    it('reports data loss instead of recreating the tables for an additional log (SideLog), even if all schemas were dropped', async () => {
       const engine = engineOf();
       await opened('jobs', engine);
       await admin.query('DROP SCHEMA quorumkit, public CASCADE');

@@ -91,7 +91,7 @@ async function promote(standby: TestServer): Promise<void> {
 
     expect(await idsOf(2).catch(() => 'unknown')).toBe('unknown');
     expect(await append(2).catch(() => 'unknown')).toBe('unknown');
-    // An append with another id also has an unknown outcome, because the row in this slot is not replicated yet.
+    // A different entry for the same log position also has an unknown outcome: the existing row is not replicated yet.
     expect(await append(2, 'other').catch(() => 'unknown')).toBe('unknown');
   });
 
@@ -112,7 +112,7 @@ async function promote(standby: TestServer): Promise<void> {
   it('keeps every entry that was acknowledged or read when the standby is promoted', async () => {
     await standby.crash();
     expect(await appendAndCancel(4, 'lost')).toBe('unknown');
-    // After a crash, the unreplicated row looks like any other.
+    // Crash the primary, because after its restart the unreplicated row is indistinguishable from a replicated one.
     await primary.crash();
     await primary.restart(['-c', 'synchronous_standby_names=*']);
     expect(await idsOf(1).catch(() => 'unknown')).toBe('unknown');

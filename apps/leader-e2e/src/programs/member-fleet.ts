@@ -72,7 +72,7 @@ export class FleetMember {
     return response?.status === 200 ? (response.json as number) : 0;
   }
 
-  /** Proposes a step, and returns the term in which it was committed. Returns undefined if it was not acknowledged. */
+  /** Proposes a command, and returns the term in which it was committed, or undefined if it was not acknowledged. */
   async take(step: Step): Promise<number | undefined> {
     const headers = { 'content-type': 'application/json' };
     const response = await this.send({ method: 'POST', headers, body: JSON.stringify(step) }, 1000);
@@ -95,7 +95,6 @@ export class FleetMember {
   }
 }
 
-/** A response that confirms that a step was committed. */
 export interface Acknowledgement {
   readonly at: number;
   readonly term: number;
@@ -103,8 +102,8 @@ export interface Acknowledgement {
 }
 
 /**
- * A client that proposes one step after another. It tries the members in turn, with the same idempotency key, until the
- * step is acknowledged.
+ * A client that proposes one numbered command (`Step`) after another. It tries the members in turn, with the same
+ * idempotency key, until the command is acknowledged.
  */
 export class FleetClient {
   acknowledged = 0;
@@ -120,13 +119,13 @@ export class FleetClient {
     this.run = this.work();
   }
 
-  /** Stops the client, and resolves when the step in flight has been acknowledged. */
+  /** Stops the client, and resolves when the command in flight has been acknowledged. */
   async end(): Promise<void> {
     this.isEnding = true;
     await this.run;
   }
 
-  /** Stops the client without waiting for the step in flight to be acknowledged. */
+  /** Stops the client without waiting for the command in flight to be acknowledged. */
   async abandon(): Promise<void> {
     this.isAbandoned = true;
     await this.run;

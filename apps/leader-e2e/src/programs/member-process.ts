@@ -14,8 +14,8 @@ import {
 import { engineAt } from '@quorumkit/leader/internal/testing';
 
 /**
- * The ledger's command. Each client numbers its steps, and proposes the next one when the previous one has been
- * acknowledged.
+ * A command of the test's state machine. Each client numbers its commands, and proposes the next one when the previous
+ * one has been acknowledged.
  */
 export interface Step {
   readonly client: string;
@@ -25,10 +25,10 @@ export interface Step {
 /** A member's state. It is equal on all members that have applied the same number of commands. */
 export interface LedgerState {
   readonly applied: number;
-  /** A hash of all applied steps, in order. */
+  /** A hash of all applied commands, in order. */
   readonly digest: string;
   readonly last: Readonly<Record<string, number>>;
-  /** Descriptions of steps that were applied twice, or that follow an acknowledged step that is missing. */
+  /** Descriptions of commands that were applied twice, or that follow an acknowledged command that is missing. */
   readonly faults: readonly string[];
 }
 

@@ -46,8 +46,8 @@ export class AuditController {
   }
 
   /**
-   * Counts the orders that only the leader knows about. A newly elected leader does not yet know what its predecessors
-   * have sold, so it reports 1.
+   * Counts the orders that the leader is processing and that are not in the log yet. A newly elected leader does not
+   * yet know what its predecessors have sold, so it counts those possible sales as one order.
    */
   private unrecordedCount(role: string): number {
     return role === 'leader' && this.leadership.sales === undefined ? 1 : this.leadership.unrecordedCount;

@@ -3,6 +3,6 @@ import { OrdersModule } from '../orders/orders.module.js';
 import { AuditController } from './audit.controller.js';
 import { HoldController } from './hold.controller.js';
 
-/** The routes that `lab verify` and `lab export` read. */
+/** Serves the order figures and state that the operator commands `lab verify` and `lab export` read. */
 @Module({ imports: [OrdersModule], controllers: [AuditController, HoldController] })
 export class AuditModule {}

@@ -3,7 +3,7 @@ import { orderRoutes } from '@toystore/contracts';
 import { Leadership } from '@toystore/domain/order';
 import { ProblemError } from '@toystore/service';
 
-/** The maximum duration of a hold. With a longer one, waiting orders would reach their deadline. */
+/** How long `/audit/hold` may pause orders. With a longer pause, waiting orders would reach their deadline. */
 const holdMsMax = 5_000;
 
 /** `/audit/hold` pauses orders, so that the order log and the stock can be read in a consistent state. */
@@ -25,8 +25,8 @@ export class HoldController {
   }
 
   /**
-   * Ends the hold. Responds with 409 if orders have already resumed, because the data that was read may then be
-   * inconsistent.
+   * Resumes the paused orders. Responds with 409 if they have already resumed, because the data that the caller read
+   * during the pause may then be inconsistent.
    */
   @Delete()
   @HttpCode(204)

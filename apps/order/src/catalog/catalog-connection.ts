@@ -8,16 +8,16 @@ import { CATALOG_FAULTS } from '../faults/fault-tokens.js';
 
 export type TransportDecorator = (real: HttpTransport) => HttpTransport;
 
-/** One batch of orders is in flight at a time. The other connections serve probes and replace calls that hang. */
+/** One batch of orders is in flight at a time. The other connections serve health checks and replace hung calls. */
 const connections = 4;
 
 /**
- * A sale that takes longer than this may be waiting for an unresponsive cache or a dead catalog, so the directory
+ * A sale that takes longer than this may be waiting for an unresponsive cache or a dead catalog, so `LeaderDirectory`
  * checks which catalog leads.
  */
 const attemptTimeoutMs = 500;
 
-/** Whether a call is a sale or a debit. Every order waits for such a call, so these calls use a stream. */
+/** Whether a call deducts stock. Every order waits for such a call, so these calls use a persistent stream. */
 export function isSale({ method, path }: Pick<TransportCall, 'method' | 'path'>): boolean {
   return method === 'POST' && (path === catalogRoutes.sales || path === catalogRoutes.debits);
 }

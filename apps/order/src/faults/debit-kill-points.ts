@@ -4,7 +4,7 @@ import { isSale } from '../catalog/catalog-connection.js';
 import { withMethods } from '../replication/with-methods.js';
 
 /**
- * Adds the kill points `after-intent-commit` and `after-debit-answer` before and after each sale request to the
+ * Lets a test kill the process before (`after-intent-commit`) or after (`after-debit-answer`) each sale request to the
  * catalog.
  */
 export function withDebitKillPoints(real: HttpTransport, board: FaultBoard): HttpTransport {

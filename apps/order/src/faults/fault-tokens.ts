@@ -1,7 +1,7 @@
-// `FaultInjectionModule` provides these. It is imported only with FAULT_INJECTION, so inject them as optional.
+// `FaultInjectionModule` provides these tokens. It is imported only with FAULT_INJECTION, so inject them as optional.
 
-/** `PortDecorators` for the group's disk and network. */
+/** Injection token of the `PortDecorators` that inject faults into the replica's disk and Raft network. */
 export const PORT_FAULTS = Symbol('PORT_FAULTS');
 
-/** A `TransportDecorator` for the connection to the catalog. */
+/** Injection token of the `TransportDecorator` that injects faults into the connection to the catalog. */
 export const CATALOG_FAULTS = Symbol('CATALOG_FAULTS');

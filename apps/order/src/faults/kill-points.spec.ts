@@ -22,7 +22,7 @@ const batch = (...entries: object[]): Batch => ({ sequence: 1, entries, truncate
 const matched = (matchIndex: number) =>
   ({ kind: 'appendResponse', requestId: 1, term: 1, matchIndex }) as unknown as Envelope['message'];
 
-/** Ports that record their calls. An append resolves when the test releases it. */
+/** A fake log store and peer transport that record their calls. An append resolves when the test releases it. */
 class Ports {
   readonly sent: Envelope[] = [];
   readonly received: unknown[] = [];

@@ -8,9 +8,9 @@ type Message = Envelope['message'];
 type Batch = Parameters<LogStore['append']>[0];
 
 /**
- * Implements the kill points `before-send` and `before-commit`. It observes the leader's AppendEntries requests, the
- * followers' responses and the writes to the leader's own log. Only command entries trigger a kill point, because they
- * contain the orders.
+ * Lets a test kill the leader at the replication steps `before-send` and `before-commit`. It observes the leader's
+ * AppendEntries requests, the followers' responses and the writes to the leader's own log. Only command entries trigger
+ * a kill, because they contain the orders.
  */
 export class PeerKillPoints {
   /**
@@ -87,8 +87,8 @@ export class PeerKillPoints {
   private onResponse(message: Message): void {
     if (message.kind !== 'appendResponse' || message.matchIndex === undefined) return;
     const { matchIndex } = message;
-    // Only the first follower to acknowledge the entry triggers the kill point. In a group of three, the leader would
-    // commit the entry as soon as it processed this response.
+    // Only the first follower to acknowledge the entry triggers the injected crash. In a group of three, the leader
+    // would commit the entry as soon as it processed this response.
     if (matchIndex < this.sentIndex || this.matchedIndex >= this.sentIndex) return;
     this.matchedIndex = this.sentIndex;
     this.board.pass('before-commit', `a follower has entry ${this.sentIndex}, which is not committed here`);

@@ -4,7 +4,7 @@ import { FaultBoard } from '@toystore/service';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type Observable, tap } from 'rxjs';
 
-/** Adds the kill points `before-reply` and `after-reply` before and after the response to a placed order. */
+/** Lets a test kill the process just before (`before-reply`) or after (`after-reply`) it responds to a placed order. */
 @Injectable()
 export class ReplyKillPoints implements NestInterceptor {
   constructor(private readonly board: FaultBoard) {}

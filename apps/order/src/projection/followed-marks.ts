@@ -9,12 +9,12 @@ export interface FollowedMark {
   readonly bytes: number;
 }
 
-/** The marks are stored next to the CSV file, so that a restart does not have to verify the whole file. */
+/** Checkpoints are stored next to the CSV file, so that a restart does not have to verify the whole file. */
 function pathOf(path: string): string {
   return `${path}.marks`;
 }
 
-/** Returns the marks, oldest first. If they cannot be read, the list is empty and the whole CSV file is verified. */
+/** Returns the checkpoints, oldest first. If they are unreadable, it returns none and the whole CSV is verified. */
 export async function readMarks(path: string): Promise<readonly FollowedMark[]> {
   try {
     const marks = JSON.parse(await readFile(pathOf(path), 'utf8')) as unknown;

@@ -67,7 +67,6 @@ export class OrdersFile {
     return (await this.read(0, expected.length)).equals(expected);
   }
 
-  /** Makes everything that has been written so far durable. */
   sync(): Promise<void> {
     return this.file.datasync();
   }

@@ -2,6 +2,5 @@ import { Module } from '@nestjs/common';
 import { OrdersModule } from '../orders/orders.module.js';
 import { OrdersProjection } from './orders-projection.js';
 
-/** Writes `orders.csv`. */
 @Module({ imports: [OrdersModule], providers: [OrdersProjection] })
 export class ProjectionModule {}

@@ -9,9 +9,9 @@ import { PORT_FAULTS } from '../faults/fault-tokens.js';
 import { observedPorts } from './observed-ports.js';
 
 /**
- * How much log is written between two snapshots. That part of the log is held in memory and is applied again at startup.
- * A snapshot on local disk is small, because it only names the blocks of orders and keys. One for a database server
- * costs more, because it is sent over the network.
+ * How much log is written between two snapshots. That part of the log is held in memory and is applied again at
+ * startup. A snapshot on local disk is small, because it only refers to separately stored blocks of orders and
+ * idempotency keys. A snapshot for a database server costs more, because it is sent over the network.
  */
 const snapshotEveryBytes = { inFolder: 2 * 1024 * 1024, onServer: 16 * 1024 * 1024 };
 

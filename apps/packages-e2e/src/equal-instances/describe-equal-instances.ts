@@ -8,7 +8,7 @@ import { generatePrismaClient } from '../orm-packages.js';
 import { instancesProgram, linesOfTheManual, programWithOutsideWrites, trigger } from './manual-programs.js';
 import { Shop } from './shop.js';
 
-/** Three instances: a price is changed on one and read on all, before and after the leader is killed. */
+/** Asserts that a price change on one of three instances is visible on all, before and after the leader is killed. */
 export async function expectThreeToShowEachChange(application: string, program: string): Promise<void> {
   const shop = await Shop.open(application, program);
   try {

@@ -71,7 +71,7 @@ export class Shop {
     expect(await this.prices()).toEqual([price]);
   }
 
-  /** Returns false if there is no leader. */
+  /** Kills the leader with SIGKILL. Returns false if there is no leader. */
   async killLeader(): Promise<boolean> {
     for (const [url, instance] of this.running) {
       const status = await fetch(`${url}/leader/status`, { headers: { 'x-leader-secret': secret } });

@@ -141,7 +141,7 @@ function describeCachedApi(folder: () => string): void {
   });
 
   it('passes the tests that ship with it', async () => {
-    // The variable overrides a DATABASE_URL that the developer may have set for another database.
+    // Set DATABASE_URL explicitly, because the developer's environment may point it to another database.
     await run(folder(), 'env', `DATABASE_URL=${database.url}`, 'npm', 'test');
   });
 }

@@ -20,7 +20,7 @@ export class Comparison {
 
   constructor(private readonly blog: Blog) {}
 
-  /** While `work` runs, comparisons send these requests instead of `paths`. */
+  /** While `work` runs, cached and uncached responses are compared for the requests in `probes` instead of `paths`. */
   async using(probes: readonly Probe[], work: () => Promise<void>): Promise<void> {
     const previous = this.probes;
     this.probes = probes;

@@ -18,7 +18,7 @@ export interface BlogUnderTest {
   readonly random: Prng;
 }
 
-/** Starts a blog for the enclosing `describe`. The returned function is for use inside its tests. */
+/** Starts the test blog application for the enclosing `describe`. Its tests call the returned function to get it. */
 export function useBlog(application: () => string, stack: Stack, follow?: object): () => BlogUnderTest {
   let subject: BlogUnderTest;
   beforeAll(async () => {
@@ -146,7 +146,7 @@ export function describeBlog(subject: () => BlogUnderTest): void {
 
         await sharePromise(blog, sharers, async () => {
           await writes.toAllRows('categories');
-          // Each instance polls, and so learns of the write before the second request arrives.
+          // This request makes each cache poll the database, and so see the write before the promise is shared.
           await Promise.all(blog.cached.map((url) => request(`${url}/categories`)));
         });
 
@@ -155,7 +155,7 @@ export function describeBlog(subject: () => BlogUnderTest): void {
     });
   }
 
-  test('cached responses equal uncached ones after concurrent loads shared a batch and exhausted the connection pool', async ({
+  test('cached responses equal uncached ones after concurrent loads shared a batched query and exhausted the connection pool', async ({
     blog,
     comparison,
     writes,

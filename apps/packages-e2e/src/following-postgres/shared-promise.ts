@@ -3,9 +3,9 @@ import { untilTrue } from '../counting.js';
 import { type Blog, request } from './blog.js';
 
 export interface Sharers {
-  /** The URL path whose request starts the shared promise. */
+  /** The URL path of the first request, which creates the in-flight promise that two requests share. */
   readonly starter: string;
-  /** The URL path whose request awaits the same promise, after the promise's first query has ended. */
+  /** The URL path of the second request, which awaits the first one's promise after its first query has ended. */
   readonly joiner: string;
 }
 

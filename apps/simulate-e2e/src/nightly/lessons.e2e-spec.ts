@@ -4,7 +4,7 @@ import { lecture } from '@toystore/teach/lessons/lecture';
 import { findLesson } from '@toystore/teach/lessons/lessons';
 
 const limitMs = 300_000;
-/** The longest recording that a student can be expected to follow. */
+/** The maximum number of events in a Raft lesson's recording, so that a student can still follow it. */
 const eventsMax = 130;
 
 /** Messages that are recorded as lost in a run without faults, because the recording ended before they arrived. */
@@ -37,7 +37,7 @@ describe('a Raft lesson, which replays one schedule with and without a safety ru
   );
 
   it(
-    'is derived by shrinking a failing random schedule if the bug is not part of the prepared lecture',
+    'is derived by shrinking a failing random schedule if no schedule was prepared for the injected bug',
     async () => {
       const { output, exitCode } = await runTool(['rules', 'vote-asked-before-durable']);
 

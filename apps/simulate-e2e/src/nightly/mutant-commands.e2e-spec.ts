@@ -17,7 +17,7 @@ describe('a bug injected by the simulate command (a mutant)', () => {
   });
 });
 
-it('a new entry in the table of campaigns gets a command and a mutation run', async () => {
+it('adding a simulation to the `campaigns` table gives it a CLI command and includes it in mutation testing', async () => {
   const entry = `{
     name: 'snapshots',
     description: 'The consensus core with hardly any log.',

@@ -88,7 +88,7 @@ describe("the scripted scenarios that grade a student's Raft implementation", ()
   const lasting = scenarios.filter(({ promise }) => promise === 'Progress With a Majority');
 
   it.each(lasting.map((scenario) => [scenario.name, scenario] as const))(
-    'report in the scenario %s that a leader which waits for all nodes gets stuck at the commit',
+    'report in the scenario %s that a leader which waits for all nodes instead of a majority never commits',
     (_name, scenario) => {
       const failure = firstFailure([['this.isMajority(copies)', 'copies > this.host.peers.length']], [scenario]);
 

@@ -16,7 +16,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 /** These seeds are tried first to save time, because they expose the rarest mistakes. */
 const likelySeeds = { calm: [1], elections: [1, 2, 29, 34], replication: [1, 2, 6, 7, 8, 138] };
 
-/** Applies the changes to the solved exercise and returns the first violation that the stage finds. */
+/** Applies `changes` to the solved Raft exercise, and returns the first violation found in the grading stage. */
 function firstBreach(changes: readonly Change[], stage: Stage, schedules = 200): Breach | undefined {
   const file = join(folder, 'raft.ts');
   writeFileSync(file, starterWith([...solutions, ...changes]));

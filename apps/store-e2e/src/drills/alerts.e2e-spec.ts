@@ -14,7 +14,7 @@ const runbook = new Runbook();
 
 /** The factor by which Prometheus is sped up: it scrapes every 0.5 s, and a one-minute alert fires after 2 s. */
 const fast = 30;
-/** A speed-up factor that makes the alerts stricter: a disruption of one second counts as five. */
+/** A Prometheus speed-up factor that makes the alerts stricter: a disruption of one second counts as five. */
 const strict = 5;
 /** Longer than a failover after the leader is paused, and shorter than a shopper's timeout. */
 const orderDeadline = { ORDER_DEADLINE_MS: '3000' };
@@ -204,7 +204,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
         async () => (await prometheus.query('up == 1')).length === 5,
       );
 
-      // Order replicas that have only lost the catalog must not report an outage of the log server.
+      // Order replicas that have only lost the catalog must not report an outage of etcd, which stores their log.
       await sut.store.kill('catalog');
       await until('the order replicas are silent', async () => {
         const silent = await prometheus.query('min(leader_log_server_silent_seconds{group="orders"}) > 12');
@@ -216,7 +216,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
 
       await etcd.crash();
       try {
-        // A single catalog keeps serving product reads.
+        // No alert about product reads is expected, because a catalog without replicas serves them without etcd.
         await untilFiring(prometheus, ['ToystoreLogServerAway', 'ToystoreNoLeader', 'ToystoreOrdersRefused']);
       } finally {
         // The shoppers cannot stop until their pending orders are placed, which requires etcd.

@@ -115,7 +115,7 @@ const run = promisify(execFile);
     }, 60_000);
 
     it.each([true, false])(
-      'is repaired at startup when a failed restore has left a duplicate row in last_trim (install: %s)',
+      'is repaired at startup when a failed restore has duplicated the row of its bookkeeping table last_trim (install: %s)',
       async (install) => {
         psql(
           server,

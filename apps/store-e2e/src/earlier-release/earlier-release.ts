@@ -52,7 +52,7 @@ export class EarlierRelease {
     return { EARLIER_RELEASE: this.folder, NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
   }
 
-  /** Bundles a test program with each release. The returned function gives the bundle that a process must start now. */
+  /** Bundles a test program with both releases. The returned function maps a process name to its release's bundle. */
   async build(program: URL): Promise<(name: string) => string> {
     const tested = await bundleTestProgram(program);
     const earlier = await bundleTestProgram(program, join(this.folder, 'release'));

@@ -94,14 +94,14 @@ async function runsTheJob(member: Member): Promise<void> {
   await sendUnder(member, member, '/status', new RegExp(`"ticks":(?!${ticks}\\b)`));
 }
 
-/** Asserts that the history has exactly one row for every second. */
+/** Asserts that the job's run history has exactly one row for every second. */
 function expectNoGaps(history: string): void {
   const rows = JSON.parse(history) as JobRow[];
   const followers = rows.slice(1).map(({ dueAt, lastDueAt }) => new Date(lastDueAt ?? dueAt).getTime() + 1000);
   expect(rows.slice(0, -1).map(({ dueAt }) => new Date(dueAt).getTime())).toEqual(followers);
 }
 
-/** The ids of the schedules, as `leader` lists them while it leads. */
+/** Makes `leader` the leader, and returns the ids of the job schedules that it lists. */
 async function schedulesUnder(leader: Member): Promise<readonly string[]> {
   const jobs = JSON.parse(await sendUnder(leader, leader, '/jobs/all/list')) as JobStatus[];
   return jobs.flatMap(({ id }) => id ?? []);
@@ -140,8 +140,8 @@ for (const [place, isInstalled, startServer] of engines) {
       await sendUnder(first, first, '/schedule/user-7');
       await sendUnder(first, first, '/jobs/digest/history', /"outcome":"done"/);
       await sendUnder(first, old, '/schedule/to-new-leader');
-      // If a server stores the log, this request stays in the request log. The `/unschedule` request below, which
-      // undoes it, is not in that log.
+      // On PostgreSQL or etcd, this request stays in a separate log of schedule changes. The `/unschedule` request
+      // below bypasses that log, so applying the log again would wrongly restore the schedule.
       await sendUnder(first, second, '/schedule/withdrawn');
       expect(await schedulesUnder(first)).toContain('withdrawn');
       await sendUnder(first, old, '/unschedule/withdrawn');

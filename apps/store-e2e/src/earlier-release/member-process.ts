@@ -107,7 +107,7 @@ async function main(env: NodeJS.ProcessEnv): Promise<void> {
   })
   class MemberModule {}
 
-  // Otherwise, clients that keep their connections busy would prevent the process from exiting.
+  // Without `forceCloseConnections`, clients that keep their connections busy would prevent the process from exiting.
   const app = await NestFactory.create(MemberModule, { forceCloseConnections: true });
   app.enableShutdownHooks();
   await app.listen(Number(new URL(LEADER_URL).port), '127.0.0.1');

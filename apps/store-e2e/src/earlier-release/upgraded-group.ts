@@ -11,7 +11,7 @@ import { closing, jobName, type Ledger, type Step } from './ledger.js';
 
 const ledgerProgram = new URL('../../dist/earlier-release/member-process.js', import.meta.url);
 const thinkMs = 10;
-/** The pause between two steps while a member loads its code, which takes several times longer under full load. */
+/** A client's pause between commands while a member starts, because startup is several times slower under full load. */
 const startupThinkMs = 200;
 /** After this many entries, the other members have a new snapshot and have trimmed their logs (see member-process.ts). */
 const entriesUntilTrimmed = 300;
@@ -66,7 +66,7 @@ export class Member {
     return response?.status === 200 ? (JSON.parse(response.body.toString()) as Ledger) : undefined;
   }
 
-  /** Proposes a step, and returns whether it was acknowledged. */
+  /** Proposes a command, and returns whether it was acknowledged. */
   async take(step: Step): Promise<boolean> {
     const headers = { 'content-type': 'application/json' };
     return (await this.send({ method: 'POST', headers, body: JSON.stringify(step) }))?.status === 201;
@@ -84,7 +84,7 @@ export class Member {
   }
 }
 
-/** Three members of an earlier release that are upgraded one by one, while clients propose steps continuously. */
+/** Three members of an earlier release that are upgraded one by one, while clients propose commands continuously. */
 export class UpgradedGroup {
   private readonly clients: readonly Promise<readonly [name: string, acknowledged: number]>[];
   private isOpen = true;
@@ -113,7 +113,7 @@ export class UpgradedGroup {
     return new UpgradedGroup(folder, earlier, members);
   }
 
-  /** Resolves when every client and the job have completed a step that they began after this call. */
+  /** Resolves when every client and the leader's job have completed a command that they began after this call. */
   async progress(): Promise<void> {
     const { last: before } = await this.newest();
     await this.until('every client and the job have made progress', async () => {
@@ -139,7 +139,7 @@ export class UpgradedGroup {
     await this.progress();
   }
 
-  /** Stops the clients. Returns each client's last acknowledged step, and each member's final state. */
+  /** Stops the clients. Returns each client's last acknowledged command number, and each member's final state. */
   async end(): Promise<{ acknowledged: Readonly<Record<string, number>>; ledgers: readonly (Ledger | undefined)[] }> {
     this.isOpen = false;
     const acknowledged = Object.fromEntries(await Promise.all(this.clients));
@@ -188,7 +188,7 @@ export class UpgradedGroup {
     return [name, acknowledged];
   }
 
-  /** Tries the members in turn, regardless of which one leads, until the step is acknowledged. */
+  /** Tries the members in turn, regardless of which one leads, until the command is acknowledged. */
   private async take(step: Step): Promise<void> {
     for (let turn = step.number; !this.isGone; turn++) {
       if (await this.members[turn % this.members.length]?.take(step)) return;

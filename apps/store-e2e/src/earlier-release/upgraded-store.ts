@@ -92,7 +92,7 @@ export class UpgradedStore {
     return orderNumber;
   }
 
-  /** Places or replays an order without recording it. */
+  /** Places or replays an order without adding it to the test's list of acknowledged orders. */
   async send(order: OrderRequest): Promise<OrderPlaced> {
     const result = await this.under.shop.placeOrder({ ...order, include: 'cost', deadlineMs: 30_000 });
     if (result.kind !== 'placed') throw new Error(result.detail);

@@ -93,7 +93,6 @@ export class Pods {
   }
 }
 
-/** Resolves a port that is given by name or by number. */
 export function portOf({ name, container }: Pod, port: number | string): number {
   const found = typeof port === 'number' ? port : container.ports.find((named) => named.name === port)?.containerPort;
   if (found === undefined) throw new Error(`${name} has no port ${port}.`);

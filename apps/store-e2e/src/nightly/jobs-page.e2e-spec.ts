@@ -27,7 +27,7 @@ class Reports {
   }
 }
 
-// Browsers treat only the first host as trustworthy, and send `Sec-Fetch-Site` only to it.
+// Browsers send `Sec-Fetch-Site` to 127.0.0.1, which they treat as trustworthy, but not to shop.test.
 (hasBrowser ? describe : describe.skip).each(['127.0.0.1', 'shop.test'])(
   'the jobs admin page at %s, behind a proxy that changes path and host',
   (host) => {

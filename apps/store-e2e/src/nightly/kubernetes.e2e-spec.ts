@@ -12,7 +12,7 @@ import { namedBlock } from '../named-block.js';
 import { StallTolerantClient } from '../stall-tolerant-client.js';
 import { until } from '../store-under-test.js';
 
-/** Matches commands that need only the API server. The other commands on the page need nodes or Docker. */
+/** Matches the manual's commands that need only the API server. Its other commands need nodes or Docker. */
 const needsNoNode = /^kubectl (create|apply|rollout restart) /;
 /** Matches commands that run inside a pod. */
 const inPod = /^kubectl exec deployment\/frontend -- (.*)$/;
@@ -153,7 +153,7 @@ if (!isPossible)
       await expect(evict('catalog-1')).rejects.toThrow('disruption budget');
     });
 
-    it('deletes a pod in a rolling update although another is down, a state that the documented pre-check detects', async () => {
+    it("deletes a pod in a rolling update although another is down, which the manual's kubectl wait check would prevent", async () => {
       const check = `${/^kubectl wait .*(?= &&$)/m.exec(storeBlock('update'))?.[0]} --timeout=0`;
       await server.run(check);
       node.failing.add('order-0');

@@ -198,7 +198,7 @@ const timeoutMs = 60_000;
       data: { name: 'tux', quantity: 1 },
     });
 
-    // Once orders resume, the timeline mark also shows how long none was acknowledged.
+    // Once orders resume, the kill's label on the timeline also shows for how long no order was acknowledged.
     const notch = marked('kill', /^order-\d killed( \d+\.\d\d s)?$/);
     const [killed = ''] = /^order-\d/.exec(await take('Kill the leader while shoppers buy')) ?? [];
     await Promise.all([notch, marked('election', /^order-\d leads$/)]);

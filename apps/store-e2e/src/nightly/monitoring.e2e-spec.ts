@@ -44,7 +44,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
     await expect(run('promtool', ['test', 'rules', tests])).resolves.toMatchObject({ stderr: '' });
   });
 
-  it('alert on jobs with the rules of job-alerts.yml', async () => {
+  it('the job alerts in job-alerts.yml fire as the cases in job-alerts.test.yml specify', async () => {
     const tests = fileURLToPath(new URL('../monitoring/job-alerts.test.yml', import.meta.url));
 
     await expect(run('promtool', ['test', 'rules', tests])).resolves.toMatchObject({ stderr: '' });
@@ -117,13 +117,13 @@ describe('a running store', () => {
 
     expect(responses).toHaveLength(5);
     expect(names.length).toBeGreaterThan(10);
-    // Metrics that apply only to a log server have a TYPE line here, but no sample.
+    // Metrics that apply only if PostgreSQL or etcd stores the log have a TYPE line here, but no sample.
     expect(names.filter((name) => !new RegExp(`^(# TYPE )?${name}[ {]`, 'm').test(metrics))).toEqual([]);
   });
 
   it('can be inspected and repaired with the commands of the runbook [needs a POSIX shell]', async () => {
     const store = { port: port(), dataDir: sut.dataDir };
-    // This store has no log server.
+    // Skip the commands for etcd (port 2379), which this store does not use.
     const commands = new Set(runbook.commands().filter((command) => !command.includes(':2379')));
     expect(commands).toContain('npm run lab -- status');
 

@@ -23,7 +23,7 @@ import { taskGraph, workspace } from '../task-graph.js';
 
 jest.setTimeout(400_000);
 
-/** Copies the built services and the lab. Third-party packages are linked. */
+/** Copies the built services and the `lab` CLI. Third-party packages are linked. */
 function copyCheckout(copy: string): void {
   const filter = (path: string): boolean => !['bundle', 'test-results', 'spec'].includes(basename(path));
   const parts = ['apps/catalog', 'apps/order', 'apps/frontend', 'libs', 'tools/lab', 'data/toys.csv'];
@@ -54,7 +54,7 @@ function copyCheckout(copy: string): void {
   }
 }
 
-// The tests are the steps of one session. They run the commands of Nx's task graph in a copy of the checkout.
+// These tests run in order and share one `nx serve`. They run the commands of Nx's task graph in a checkout copy.
 describe('nx serve frontend [needs a POSIX shell]', () => {
   const tasks: ChildProcess[] = [];
   let copy: string;

@@ -56,7 +56,7 @@ describe('a store that runs the first release', () => {
 });
 
 describe('a store that runs the earlier release 0bb942a', () => {
-  it('makes a new replica report how to upgrade, and records costs once it is stopped and upgraded', async () => {
+  it('makes a single upgraded replica log why it cannot join, and records order costs once all processes are upgraded', async () => {
     const store = await UpgradedStore.start(release0bb942a, allProcesses);
     const log = (): Promise<string> => readFile(join(store.under.dataDir, 'order-1', 'service.log'), 'utf8');
     await store.place({ name: 'tux', quantity: 3, key: 'before' });
@@ -90,8 +90,8 @@ describe('a store that records order costs, rolled back to the release 0bb942a t
     })) as [OrderRequest, OrderRequest, OrderRequest, OrderRequest];
     await store.place(first);
     await store.orderUntilSnapshots(replicas, '"prices"');
-    // The catalog keeps the last sale open, as not yet recorded in the order log, until the next batch. Meanwhile,
-    // price changes of other toys fill its log until it takes a snapshot.
+    // The catalog treats its last sale as not yet recorded in the order log until the next batch of orders arrives.
+    // Price changes of other toys then fill its log until it takes a snapshot that contains this unfinished sale.
     await store.place(open);
     const others = Array.from({ length: 4_000 }, (_, count) => `${'toy '.repeat(12)}${count}`);
     let price = 0;

@@ -101,8 +101,8 @@ const foreign = writeRecording({
   );
 
   /**
-   * Opens a lesson. The returned function reads the texts that match a selector in each of the lesson's two runs, with
-   * and without the rule.
+   * Opens the page that demonstrates a Raft safety rule. The returned function reads the texts that match a selector in
+   * each of the page's two simulation runs, with and without the rule.
    */
   const openLesson = async (rule: string): Promise<(selector: string) => Promise<string[][]>> => {
     await page.goto(`${url}#${new URLSearchParams({ rule })}`);

@@ -1,7 +1,7 @@
 import { describe, it } from '@jest/globals';
 import { type ChaosCase, expectToSurvive } from '../chaos-run.js';
 
-// The chaos runs outside this folder mix these faults. Here, each run repeats one of them.
+// Each test here repeats a single kind of fault. The chaos tests outside `nightly/` mix several kinds.
 describe('a store whose processes are killed or paused under load', () => {
   it.each<ChaosCase>([
     { title: 'kill -9 of the leader', victims: ['leader'], pauseShare: 0, seed: 11 },

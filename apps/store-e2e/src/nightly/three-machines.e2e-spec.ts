@@ -80,7 +80,7 @@ if (!isPossible)
     await Promise.all(running.map((service) => (service.kill(signal), once(service, 'exit'))));
   }
 
-  /** Runs a Node.js program in the switch's network namespace, and resolves to its output. */
+  /** Runs a Node.js program in the network namespace that connects the simulated machines. Resolves to its output. */
   async function runAtSwitch(...args: readonly string[]): Promise<string> {
     const child = network.spawn(undefined, [process.execPath, ...args], { cwd: checkout });
     let output = '';

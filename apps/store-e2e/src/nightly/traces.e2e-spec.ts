@@ -86,8 +86,8 @@ function leadsThrough(spanId: string, [name, ...further]: readonly string[]): bo
 const isWhole = (spanId: string): boolean => spanPaths.every((path) => leadsThrough(spanId, path));
 const traceOf = (spanId: string): Span[] => spans.filter(({ traceId }) => traceId.startsWith(spanId));
 
-// The test repeats orders until one produces the expected trace. Streams open only on first use, and a frontend whose
-// lease expired during a stall receives no DELETE.
+// The test repeats orders until one produces the expected trace. The persistent streams between services open only on
+// first use, and a frontend whose cache lease expired during a machine stall receives no invalidation.
 it('an order produces a single OpenTelemetry trace across the frontend, the order service and the catalog', async () => {
   const orders: string[] = [];
   const streamedIn = (spanId: string): Span[] =>

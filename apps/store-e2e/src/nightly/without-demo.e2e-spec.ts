@@ -11,7 +11,7 @@ const hooks = moduleOf(`export function load(url, context, next) {
 const NODE_OPTIONS = `--enable-source-maps --import ${moduleOf(`(await import('node:module')).register('${hooks}');`)}`;
 
 describe('services that cannot load the demo library', () => {
-  it('sell a toy when the lab page and message tracing are off', async () => {
+  it('sell a toy when the /lab dashboard and Raft message tracing are off', async () => {
     const sut = await startStoreUnderTest({ env: { NODE_OPTIONS, LAB_PAGE: 'off', MESSAGE_TRACE: 'off' } });
     const { store } = sut;
     try {

@@ -11,7 +11,7 @@ function flagsOf(command, path) {
 }
 
 function printFlags() {
-  // `npm run chaos` is one command of a larger program.
+  // If the first argument names a subcommand, as with `npm run chaos`, print only that subcommand's flags.
   const tool = this.commands.find((command) => command.name() === process.argv[2]) ?? this;
   process.stdout.write(JSON.stringify(Object.fromEntries(flagsOf(tool, tool.name()))), () => process.exit(0));
   return new Promise(() => undefined);

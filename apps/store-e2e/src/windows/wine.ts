@@ -101,8 +101,8 @@ export class Wine {
       WINEDEBUG: '-all',
       // Keeps Wine from downloading Mono and Gecko, and from writing desktop menus.
       WINEDLLOVERRIDES: 'mscoree,mshtml,winemenubuilder.exe=',
-      // The quotes hide `--require` from `launch`, which would take it for a tracing agent and not use the services'
-      // bundles.
+      // The quotes hide `--require` from the services' launcher (`launch`), which would mistake it for a tracing agent
+      // and not load their bundles.
       NODE_OPTIONS: '"--require=C:/store/apps/store-e2e/src/windows/wine-preload.cjs"',
       npm_config_update_notifier: 'false',
     };

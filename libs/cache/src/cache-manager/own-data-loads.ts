@@ -68,8 +68,8 @@ export class OwnDataLoads {
 
     if (own?.kind === 'refresh') {
       if (isCurrent) return store();
-      // Later hits have joined this outdated refresh, and each of them is about to set the same value. Mark their reads
-      // as outdated too.
+      // Later cache hits share this outdated background refresh, and each of them is about to `set` the same value.
+      // Mark their reads as outdated too.
       sets.overtake(key);
       return false;
     }

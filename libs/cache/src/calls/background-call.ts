@@ -24,8 +24,8 @@ interface Registered {
 const setter = { set: (headers: Headers, name: string, value: string): void => void (headers[name] = value) };
 
 /**
- * Makes a call that belongs to no trace. Instrumentation in this process is suppressed. The headers name a parent that is
- * not sampled, so the receiver's default sampler drops its span too.
+ * Makes an HTTP call that belongs to no trace. Instrumentation in this process is suppressed. The headers name an
+ * unsampled parent span, so the receiver's default sampler drops its span too.
  */
 export function callInBackground(callee: HttpCaller, call: HttpCall): Promise<HttpResponse> {
   const { context, propagation } = registered();

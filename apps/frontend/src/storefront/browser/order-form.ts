@@ -72,7 +72,6 @@ export class OrderForm {
     this.buy.focus();
   }
 
-  /** Clears the form for the next purchase. */
   reset(): void {
     this.element.reset();
     const hadFocus = this.noteField?.contains(document.activeElement);
@@ -102,7 +101,7 @@ export class OrderForm {
             : 'Buy';
   }
 
-  /** Only `reset` hides the field again, so a hidden field is always empty and no note is sent unseen. */
+  /** Only `reset` hides the field for the order's note again, so the form never sends text that is hidden. */
   private showNote(shown: 'button' | 'field'): void {
     this.addNote?.toggleAttribute('hidden', shown !== 'button');
     this.noteField?.toggleAttribute('hidden', shown !== 'field');

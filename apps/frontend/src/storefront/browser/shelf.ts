@@ -65,7 +65,7 @@ export class Shelf {
     const names = new Set(products.map((product) => product.name));
     const sameToys = names.size === this.cards.size && [...names].every((name) => this.cards.has(name));
     for (const product of products) this.cardOf(product.name).show(product);
-    // An empty catalog must still replace the placeholders.
+    // An empty catalog must still be rendered, so that the loading placeholders disappear.
     if (sameToys && names.size > 0) return;
     for (const [name, { element }] of this.cards) {
       if (names.has(name)) continue;

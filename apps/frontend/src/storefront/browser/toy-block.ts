@@ -1,4 +1,4 @@
-/** The look of one toy's building block, derived from its name alone: the same toy always looks the same. */
+/** The look of the building block that serves as a toy's picture. It depends only on the toy's name. */
 export interface BlockLook {
   readonly hue: number;
   readonly letter: string;
