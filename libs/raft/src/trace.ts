@@ -45,8 +45,8 @@ export type TraceEvent =
       readonly why: string;
     }
   /**
-   * A member responded from a different store than the configuration lists. It does not count towards a quorum until it
-   * has rejoined.
+   * A member responded with a different `storeId` than the configuration lists, so it has lost its log. It does not
+   * count towards a quorum until it has rejoined.
    */
   | { readonly kind: 'memberLostStore'; readonly peer: ReplicaId; readonly storeId: number }
   | { readonly kind: 'snapshotSent'; readonly peer: ReplicaId; readonly index: LogIndex }

@@ -1,6 +1,6 @@
 import { fastify } from 'fastify';
 
-/** A baseline server: a bare Fastify route that sends the same response. Prints its port and runs until stopped. */
+/** A baseline server: bare Fastify routes with fixed responses. Prints its port and runs until stopped. */
 const body = Buffer.from(process.env['BODY'] ?? '{}');
 const server = fastify({ logger: false });
 server.get('/products/:name', (_request, reply) => reply.type('application/json; charset=utf-8').send(body));

@@ -104,8 +104,8 @@ async function measureGeneration(
 }
 
 /**
- * Returns the store's frontend as a DELETE target. The deleted product does not exist, so no entry is evicted, but the
- * rest of the work is the same.
+ * Returns the store's frontend as a target for cache invalidations (DELETE). The invalidated product does not exist, so
+ * no entry is evicted, but the rest of the work is the same.
  */
 function frontendOf(store: LocalStore): DeleteTarget {
   const frontend = store.services.find(({ name }) => name === 'frontend')?.spec;
@@ -125,7 +125,7 @@ async function requireSameBody(name: string, url: string, body: string): Promise
   }
 }
 
-/** Measures every contestant once per round, in rotating order, so that a slow period affects all of them. */
+/** Measures every server once per round, in rotating order, so that a slow period of the machine affects all. */
 async function runRounds(
   contestants: readonly Contestant[],
   { rounds, seconds }: { rounds: number; seconds: number },

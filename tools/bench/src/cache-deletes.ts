@@ -6,7 +6,7 @@ export interface DeleteTarget {
   readonly url: string;
   /** The node id of the target, to which the signed DELETE calls are addressed. */
   readonly receiver: string;
-  /** Returns the collection and name for the n-th DELETE, counted from 1. */
+  /** Returns the cache key (collection and name) that the n-th DELETE invalidates, counted from 1. */
   readonly key: (number: number) => string;
 }
 
@@ -18,18 +18,18 @@ export interface DeleteSamples {
   readonly latenciesMs: readonly number[];
 }
 
-/** The number of calls after which both processes have JIT-compiled most of their code. */
+/** The number of DELETE calls after which the sender and the cache process have JIT-compiled most of their code. */
 export const coldCount = 2_000;
-/** The number of warm-up calls, including the cold ones. It is the same for every target. */
+/** The number of warm-up calls to each target, including the first `coldCount` calls. */
 export const warmUpCount = 10_000;
 const deadlineMs = 5_000;
-/** A DELETE must carry a session id, but the caches accept any. */
+/** An invalidation (DELETE) must carry a session id, but the benchmarked caches accept any value. */
 const session = '0'.repeat(32);
 
 /**
- * Measures sequential signed DELETEs, sent with the owner's client, from signing to the 204 response. This is how long
- * a sale waits for a cache. The targets take turns, so that a slow period of the machine affects all of them. The first
- * calls are reported separately, because JIT compilation dominates their p99.
+ * Measures sequential cache invalidations (signed DELETEs), from signing to the 204 response, with the client that the
+ * catalog uses. This is how long a sale waits for a cache. The targets take turns, so that a slow period of the machine
+ * affects all of them. The first calls are reported separately, because JIT compilation dominates their p99.
  */
 export async function measureDeletes(
   targets: readonly DeleteTarget[],

@@ -17,7 +17,7 @@ export async function startNginxCache(upstream: string, path: string): Promise<S
   const port = await freePort();
   const configuration = join(folder, 'nginx.conf');
   await writeFile(configuration, nginxConfiguration({ folder, port, upstream }));
-  // nginx runs as one process, like the other contestants. `-e` keeps it from writing to the system's log folder.
+  // nginx runs as one process, like the other benchmarked servers. `-e` keeps it out of the system's log folder.
   const child: ChildProcess = spawn('nginx', ['-c', configuration, '-e', join(folder, 'error.log')], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });

@@ -4,7 +4,7 @@ import { median, quantile, round } from './figures.js';
 import type { LoadFigures } from './http-load.js';
 import type { Measurement } from './measurement.js';
 
-/** The display names of the baseline contestants. */
+/** The display names of the servers with which the cache is compared. */
 export const titles = {
   bare: 'bare Fastify, body only',
   store: "the store's frontend, all headers",
@@ -21,12 +21,12 @@ export interface ContestantRounds {
 }
 
 export interface CacheGeneration {
-  /** All contestants have the same number of rounds. */
+  /** The results of each benchmarked server. All have the same number of rounds. */
   readonly contestants: readonly ContestantRounds[];
   readonly deletes: readonly DeleteSamples[];
 }
 
-/** How many requests one contestant serves in the CPU time that another needs for one. */
+/** How many requests one benchmarked server handles in the CPU time that another needs for one. */
 interface Ratio {
   /** The median over all rounds. */
   readonly value: number;
@@ -109,7 +109,7 @@ function roundsIn({ contestants }: CacheGeneration, name: string): readonly Load
   return contestants.find((contestant) => contestant.name === name)?.rounds ?? [];
 }
 
-/** Computes the ratios round by round, so that a slow period of the machine affects both terms. */
+/** Computes the ratios round by round, so that a slow period of the machine affects both servers alike. */
 function ratiosIn(generation: CacheGeneration, name: string, other: string): readonly number[] {
   const others = roundsIn(generation, other);
   return roundsIn(generation, name).map(

@@ -35,7 +35,7 @@ const text = JSON.stringify(value);
 const version = { epoch: 1, sequence: 1 };
 const keyOf = (name: string): `products/${string}` => `products/${name}`;
 
-/** Every contestant that goes through Nest's pipeline runs this guard, at the same cost. */
+/** A guard that allows every request. All benchmarked modes that use Nest's pipeline run it, at the same cost. */
 class OpenGuard implements CanActivate {
   canActivate(): boolean {
     return true;

@@ -83,7 +83,7 @@ export async function killLeaderOnce(store: LocalStore, samples: OrderSample[]):
   await store.kill(name, 'SIGKILL');
   const first = await firstSentAfter(samples, { killedAtMs, offset });
   store.start(name);
-  // The restarted replica catches up before the next kill, or two of three would be down.
+  // Let the restarted replica catch up, or the next kill would leave two of the three replicas unavailable.
   await waitUntilCaughtUp(store, name);
   return {
     silentMs: longestGap(samples.slice(offset), { fromMs: killedAtMs, toMs: first.acknowledgedAtMs }),

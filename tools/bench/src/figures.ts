@@ -17,7 +17,7 @@ export function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);
 }
 
-/** Divides each round by the same round of the other series, so that a slow period of the machine affects both terms. */
+/** Divides each round's value by that of the same round in `to`, so that a slow period of the machine cancels out. */
 export function ratiosByRound(rounds: readonly number[], { to }: { readonly to: readonly number[] }): number[] {
   if (rounds.length !== to.length)
     throw new RangeError(

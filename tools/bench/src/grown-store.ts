@@ -8,12 +8,12 @@ import { benchProducts } from './bench-store.js';
 const dayMs = 24 * 60 * 60 * 1000;
 const salesPerEntry = 250;
 const term = 1;
-/** A placeholder of realistic length. These orders are never retried, so its value does not matter. */
+/** A placeholder of realistic length for an order's request hash. Only a retry would compare it, and there are none. */
 const fingerprint = '0123456789abcdef';
 
 /**
- * Writes the export file of a store with the given number of orders, spread over the given days until now. It applies
- * both logs with the services' state machines directly, which is much faster than running the services.
+ * Writes the export file of a store with the given number of orders, spread over the given days until now. It calls the
+ * catalog and order state machines directly, which is much faster than running the services.
  */
 export async function writeGrownStore(
   file: string,

@@ -18,7 +18,7 @@ class UncachedController {
   }
 }
 
-/** The best setup with cache-manager: all instances share one store, and a write calls `del` before it responds. */
+/** The best setup with cache-manager: all instances share one Redis, and a write calls `del` before it responds. */
 @Controller('redis')
 class RedisController {
   private readonly cache = createCache({ stores: [createKeyv(process.env['REDIS_URL'])], ttl: 1_000 });

@@ -33,7 +33,7 @@ interface Rounds {
 
 interface Bench {
   readonly five: PriceFleet;
-  /** A fleet with as many processes as `five`, in which each process has an independent cache. */
+  /** The baseline: as many processes as in `five`, but with independent caches that do not invalidate each other. */
   readonly alone: PriceFleet;
   readonly redis: RedisServer | undefined;
   readonly rounds: number;
@@ -71,7 +71,7 @@ async function measure({ five, alone, redis, rounds }: Bench): Promise<Rounds> {
   // V8 recompiles the hit path after a process has been idle, so each one is warmed up again.
   for (const fleet of [alone, five]) for (let at = 0; at < size; at += 1) await hitMicros(fleet, at);
   for (let count = 0; count < rounds; count += 1) {
-    // The contestants run back to back, because the speed of a shared machine changes within seconds.
+    // The caching setups are measured back to back, because the speed of a shared machine changes within seconds.
     for (const load of ['busy', 'quiet'] as const) {
       for (const each of contestants)
         each[load].push(await timePhase({ ports: five.ports, path: each.path, ...loads[load] }));

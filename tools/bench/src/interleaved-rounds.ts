@@ -1,8 +1,8 @@
 export interface Schedule {
   readonly rounds: number;
-  /** The measured duration of one round, for each contestant. */
+  /** How long each benchmarked variant is measured in one round. */
   readonly seconds: number;
-  /** The duration of the unmeasured load that each contestant receives first. */
+  /** The duration of the unmeasured load that each benchmarked variant receives first. */
   readonly warmUpSeconds: number;
 }
 

@@ -15,7 +15,7 @@ export interface LogEngine {
   dispose(): Promise<void>;
 }
 
-/** Starts every engine that is installed on this machine. */
+/** Starts every available log backend: embedded Raft, and PostgreSQL and etcd if they are installed. */
 export async function startLogEngines(): Promise<readonly LogEngine[]> {
   const engines: LogEngine[] = [{ name: 'Raft, three members', server: undefined, dispose: () => Promise.resolve() }];
   try {

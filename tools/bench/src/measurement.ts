@@ -15,7 +15,6 @@ export interface Measurement {
   readonly conditions: string;
   readonly columns: readonly string[];
   readonly rows: readonly (readonly (string | number)[])[];
-  /** Goals that were set for these figures, each met or missed. */
   readonly goals: readonly { readonly goal: string; readonly measured: string; readonly met: boolean }[];
   readonly chart?: Chart;
 }

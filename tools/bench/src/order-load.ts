@@ -26,7 +26,7 @@ export async function whileOrdering<T>(
   }
 }
 
-/** Places orders sequentially over one keep-alive connection, each with its own key, until `stop` is aborted. */
+/** Places orders one by one on a keep-alive connection, each with a new idempotency key, until `stop` is aborted. */
 async function orderUntil(url: string, stop: AbortSignal, samples: OrderSample[]): Promise<void> {
   const transport = new UndiciTransport({ baseUrl: url, receiver: 'store', connections: 1 });
   const store = new StoreClient(transport);

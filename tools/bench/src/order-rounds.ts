@@ -13,7 +13,7 @@ export interface OrderRound {
   readonly loadCpuMicros: number;
 }
 
-/** All rounds of one service at one number of connections. */
+/** The results of all benchmark rounds for one service at one connection count. */
 export interface OrderSeries {
   readonly service: string;
   readonly connections: number;

@@ -13,7 +13,7 @@ export interface OrderService {
   readonly url: string;
   /** Returns the CPU time that each of its processes has used so far, in µs. */
   cpuMicros(): Readonly<Record<string, number>>;
-  /** The current role of each process whose name does not already state it. */
+  /** Maps process names to their current roles, such as leader, for the processes whose role can change. */
   roles?(): Promise<Readonly<Record<string, string>>>;
   stop(): Promise<void>;
 }

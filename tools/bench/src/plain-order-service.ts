@@ -39,7 +39,7 @@ async function place(key: string, { name, quantity }: Order): Promise<Outcome> {
     const { rows } = await pool.query<{ number: number }>({ ...placeOrder, values: [key, name, quantity] });
     if (rows[0] !== undefined) return rows[0];
   } catch (error) {
-    // The key was used before. The statement was rolled back, and the first result is returned.
+    // A duplicate idempotency key means a retry. The statement was rolled back, so return the original result.
     if (!(error instanceof DatabaseError && error.constraint === 'orders_key_key')) throw error;
   }
   return recorded(key, { name, quantity });

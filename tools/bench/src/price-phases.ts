@@ -5,14 +5,14 @@ import { median } from './figures.js';
 
 const phaseMs = 600;
 /**
- * An untimed lead-in lets the effects of the previous load fade, such as the async context of `mutate` and its estimate
- * of write latency.
+ * The duration of unmeasured load before each measurement. It lets the cache's state from the previous load fade, such
+ * as the async context of `mutate` and the estimate of write latency.
  */
 const leadInMs = 700;
 const warmUpReadsMs = 4_000;
 const warmUpMsMax = 120_000;
 
-/** With fewer warm-up writes, JIT compilation dominates their latency. */
+/** The number of warm-up writes. With fewer, JIT compilation dominates the measured write latency. */
 export const warmUpChanges = 8_000;
 
 export interface Phase {

@@ -8,7 +8,7 @@ import { newFolder } from './scratch-folder.js';
 
 const proposerCounts = [1, 64, 256] as const;
 
-/** The rounds of one group, by the number of proposers. They are interleaved with the rounds of the other groups. */
+/** One replica group's benchmark results, by number of concurrent proposers. The groups are measured in turns. */
 interface Contestant {
   readonly engine: LogEngine;
   readonly group: LogGroup;

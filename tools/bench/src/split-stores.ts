@@ -70,7 +70,8 @@ async function buyTwo(stores: readonly StoreClient[]): Promise<readonly number[]
     const name = randomProduct();
     const store = stores[(first + item) % stores.length] as StoreClient;
     const startedAt = performance.now();
-    // The keys are derived from the purchase, so a client that crashes halfway can resend both orders safely.
+    // Idempotency keys are derived from the purchase id, so a client that crashes halfway can safely resend both
+    // orders.
     const outcome = await store.placeOrder({ name, quantity: 1, key: `${purchase}-${item}`, deadlineMs: 15_000 });
     if (outcome.kind !== 'placed') throw new Error(`An order of ${name} had the outcome ${outcome.kind}.`);
     latencies.push(performance.now() - startedAt);

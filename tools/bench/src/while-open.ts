@@ -7,7 +7,7 @@ interface StartCommand {
   readonly cwd: string;
 }
 
-/** Runs a command that starts a store, calls `use` as soon as it reports that the store is open, and then stops it. */
+/** Runs a command that starts a store, calls `use` once the command reports that the store is ready, and stops it. */
 export async function whileOpen<T>({ command, args, cwd }: StartCommand, use: (pid: number) => Promise<T>): Promise<T> {
   const child = spawn(command, args, { cwd, stdio: ['ignore', 'pipe', 'inherit'] });
   const ended = once(child, 'close');

@@ -22,15 +22,13 @@ export const products = [
 const endlessStock = 10_000_000;
 /** The highest restock level that the catalog accepts. */
 const restockLevelMax = 1_000_000;
-/**
- * The lease settings that the checks assume. `leaseMs` is passed to the catalog, whose `renewGuardMs` is a constant.
- */
+/** The cache lease settings that the checks assume. `leaseMs` is passed to the catalog; its `renewGuardMs` is fixed. */
 export const leaseTimes: LeaseTimes = { leaseMs: 2_000, renewGuardMs: 250 };
 
 export interface ChaosStore {
   readonly store: LocalStore;
   readonly frontends: readonly FrontendAddress[];
-  /** Initialized with the starting stock of every product. */
+  /** Checks the stock that reads return. It is initialized with the starting stock of every product. */
   readonly bound: StockBound;
 }
 

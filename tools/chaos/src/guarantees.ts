@@ -1,6 +1,6 @@
 import { orderRules } from '@toystore/simulate/orders/checks/order-rule';
 
-/** The guarantees that are checked once a live store is idle. */
+/** The guarantees about stored orders and stock that are checked after a chaos run, once the store is idle. */
 export const storedGuarantees = {
   'Acknowledged Stays': orderRules['Acknowledged Stays'],
   'Adds Up': orderRules['Adds Up'],

@@ -37,7 +37,7 @@ export interface CoherenceArguments extends RecordingOptions {
   readonly secondsMax: number;
   readonly seed: number;
   readonly gapMs: number;
-  /** The name of a bug to plant. */
+  /** The name of a deliberate bug to inject, which the run is expected to detect. */
   readonly without?: string;
   readonly keep?: boolean;
   readonly json?: boolean;
@@ -94,7 +94,7 @@ export async function coherence(options: CoherenceArguments): Promise<void> {
     print(report, coherenceLines(report), options);
     const again = `npm run chaos -- coherence --seed ${seed} --readers ${readers} --frontends ${frontends} --catalogs ${catalogs} --reads ${reads} --gap-ms ${gapMs}`;
     if (without === undefined) return { ok: report.ok, again };
-    // Only a stale read counts as catching the bug. Other violations do not.
+    // The injected bug counts as detected only if a read was stale. Other violations do not count.
     const found = report.stale > 0;
     const log = options.json === true ? console.error : console.log;
     log(`  without ${without}: ${found ? 'found' : 'NOT FOUND'}, ${report.stale} of ${report.checked} reads wrong`);

@@ -18,8 +18,8 @@ import { watchingCacheWaits } from './verdict/watch-cache-waits.js';
 export interface LiveOptions extends ChaosStoreOptions {
   readonly seed: number;
   /**
-   * Where the store's log lives. Default `raft`. For other engines, the run starts and stops a server, which can be the
-   * victim `server`.
+   * The backend of the store's log. Default `raft`. For PostgreSQL or etcd, the run starts and stops a server, which
+   * faults can target under the name `server`.
    */
   readonly engine?: EngineName;
   /** How much longer than a lease an order may take while a cache is unreachable, ms. Default 1000. */
@@ -34,14 +34,14 @@ export interface Shopping extends Pick<ChaosStore, 'frontends' | 'bound'> {
   readonly stop: AbortSignal;
 }
 
-/** The workload and the checks that are specific to one live campaign. */
+/** The workload and the checks that are specific to one kind of chaos test on real processes. */
 export interface LiveCampaign {
   readonly faults: FaultMix;
   /** Starts the shoppers. Each promise settles after `stop` fires. */
   shoppers(shopping: Shopping, random: Prng): readonly Promise<unknown>[];
   /** Polled a few times per second. */
   isDone(seconds: number, journal: ShoppingJournal): boolean;
-  /** The violations that the campaign's own checks found. */
+  /** Returns the violations found by the checks that are specific to this kind of chaos test. */
   violations?(): readonly string[];
 }
 

@@ -3,7 +3,7 @@ import { instanceGuarantees } from '@toystore/simulate/instances/guarantees';
 import { coherenceMutants } from './coherence/coherence-mutants.js';
 import { liveGuarantees, storedGuarantees } from './guarantees.js';
 
-/** The campaigns with real processes, which `npm run simulate` offers after its own. */
+/** The chaos tests on real processes, which `npm run simulate` lists after its simulated ones. */
 export const campaigns: readonly Campaign[] = [
   {
     name: 'instances-live',

@@ -6,14 +6,14 @@ import type { Recorder } from '@toystore/simulate/recording/recorder';
 /** The poll interval for message traces. Replicas retain only their latest messages. */
 const traceEveryMs = 100;
 const statusEveryMs = 250;
-/** Crashes and partitions are known locally, so polling them is cheap. */
+/** The poll interval for crashes and partitions. It is short, because reading them needs no network call. */
 const faultsEveryMs = 5;
 /** How long the recorder waits for a message's second trace entry (the sender's or the receiver's), in ms. */
 const pairingMs = 15_000;
 
 /**
- * Records a store of real processes by polling the same endpoints as the lab page. Messages have their own timestamps.
- * Roles, logs and commits have the time at which they were observed.
+ * Records a store of real processes by polling the same endpoints as the `tools/lab` dashboard. Messages have their own
+ * timestamps. Roles, logs and commits have the time at which they were observed.
  *
  * @returns a function that ends the recording. Await it before stopping the store.
  */
@@ -107,7 +107,7 @@ class MessagePairs {
       return;
     }
     this.halves.delete(key);
-    // The clocks of the two processes may differ slightly.
+    // Keep the receive time from preceding the send time, because the two processes' clocks may differ slightly.
     half.heardMs = Math.max(half.atMs, atMs);
     half.atMs = Math.min(half.atMs, atMs);
   }

@@ -29,7 +29,7 @@ describe('the examples in the cache manual', () => {
     expect(new Set(written.map(([name]) => name))).toEqual(new Set(programOf.keys()));
   });
 
-  it('show the tested output of explain()', async () => {
+  it('show the same output of the cache’s explain() method that the tests expect', async () => {
     const page = await readFile(new URL('debugging.md', manual), 'utf8');
     const [, shown = ''] = /^```json \[explain\]\n([^]*?)^```/m.exec(page) ?? [];
     const tested = await readFile(new URL('test/examples/explain.json', library), 'utf8');

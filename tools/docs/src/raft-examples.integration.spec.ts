@@ -22,13 +22,13 @@ describe('the simulate() examples in the manual', () => {
     return lines;
   }
 
-  it('run unchanged for the correct state machine', () => {
+  it('run as printed, and find no violation in the correct state machine', () => {
     expect(run('simulate')).toEqual([
       expect.stringMatching(/^\d+ operations, \d+ elections, \d+ faults: all sold once$/),
     ]);
   });
 
-  it('run unchanged for the faulty state machine and for the replay of its shrunk schedule', () => {
+  it('run as printed for the faulty state machine and for the replay of its minimized fault plan', () => {
     const [, ...lines] = run('simulate', 'replay');
 
     expect(lines).toHaveLength(2);

@@ -10,7 +10,7 @@ const generator = fileURLToPath(new URL('../dist/reference/main.js', import.meta
 const read = (folder: string, page: string): string =>
   readFileSync(join(folder, page), 'utf8').replaceAll('\r\n', '\n');
 
-describe('the reference', () => {
+describe('the generated reference in docs/reference', () => {
   const generated = mkdtempSync(join(tmpdir(), 'reference-'));
 
   beforeAll(() => {
@@ -39,7 +39,7 @@ describe('the reference', () => {
     expect(headings).toEqual(expect.arrayContaining(names));
   });
 
-  it('names no path of this machine', () => {
+  it('does not contain the absolute path of the repository', () => {
     expect(read(generated, 'commands.md')).not.toContain(join(committed, '../..'));
   });
 });

@@ -1,6 +1,6 @@
-// Loaded with `node --import` into every process that the lab starts. The lab holds the other end of the IPC channel:
-// when the lab is gone, even by SIGKILL, the channel closes and the process ends instead of living on unsupervised.
-// On Windows, the channel also carries the lab's requests to shut down (see send-signal.ts).
+// Loaded with `node --import` into every process that the `lab` supervisor starts. When the supervisor dies, even by
+// SIGKILL, the IPC channel closes and the process exits instead of running on unsupervised. On Windows, the channel
+// also carries the supervisor's shutdown requests (see send-signal.ts).
 import { constants } from 'node:os';
 import { setTimeout } from 'node:timers';
 import { isMainThread } from 'node:worker_threads';
@@ -17,7 +17,7 @@ function endWithTheLab() {
   raise('SIGTERM');
 }
 
-// Worker threads inherit `--import` but not the channel.
+// Worker threads inherit `--import`, but have no IPC channel to the parent process.
 if (isMainThread) {
   if (process.connected) {
     process.on('disconnect', endWithTheLab);

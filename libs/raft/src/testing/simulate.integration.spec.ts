@@ -167,7 +167,7 @@ describe('a shrunk (minimized) fault plan', () => {
     expect(errorOf({ ...checked, plan: first.plan }).failure).toEqual(first.failure);
   });
 
-  it('passes once the bug is fixed, and is the only schedule that runs', () => {
+  it('passes when it is replayed with the fixed state machine, and no other plan is run', () => {
     const { plan } = errorOf(broken);
 
     const report = simulate({ stateMachine: () => new Bank(), operations, plan, schedules: 50 });
@@ -176,13 +176,13 @@ describe('a shrunk (minimized) fault plan', () => {
     expect(report.operations).toBeGreaterThan(0);
   });
 
-  it.each([null, 7, {}, { seed: 1, faults: [] }])('that is invalid is rejected: %j', (plan) => {
+  it.each([null, 7, {}, { seed: 1, faults: [] }])('is rejected when it is malformed: %j', (plan) => {
     const run = () => simulate({ ...broken, plan: plan as unknown as SchedulePlan });
 
     expect(run).toThrow(/plan must be the `plan` of a SimulationError.*Nothing was run/);
   });
 
-  it('that is too long for the error message is still available as a property of the error', () => {
+  it('is available as error.plan when it is too long for the error message', () => {
     const first = errorOf(broken);
     const faults = Array.from({ length: 1_000 }, () => ({
       atMs: first.plan.faultsMs,
@@ -195,8 +195,8 @@ describe('a shrunk (minimized) fault plan', () => {
   });
 });
 
-describe('a nondeterministic failure', () => {
-  it('is reported as nondeterministic instead of being shrunk', () => {
+describe('a nondeterministic failure of a simulated run', () => {
+  it('is reported as nondeterministic, and its fault plan is not minimized', () => {
     let runs = 0;
     const { failure } = errorOf({
       stateMachine: () => new Bank(),
@@ -248,7 +248,7 @@ describe('simulate, with a group size and fault kinds chosen by the caller,', ()
     expect(report.elections).toBeGreaterThanOrEqual(8);
   });
 
-  it('has one election per schedule and injects nothing if no faults are chosen', () => {
+  it('has one election per simulated run and injects nothing if no faults are chosen', () => {
     const report = simulate({ stateMachine: () => new Bank(), operations, replicas: 3, faults: [], schedules: 5 });
 
     expect(report.faults).toBe(0);

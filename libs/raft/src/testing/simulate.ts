@@ -46,7 +46,7 @@ export interface SimulateOptions<C, R, Q, S> {
    * the schedule.
    */
   readonly check?: (run: FinishedRun<C, Q>) => void;
-  /** The number of schedules to run. Each schedule uses the next seed. The default is 100. */
+  /** The number of schedules (simulated runs). Each uses the next seed. The default is 100. */
   readonly schedules?: number;
   /** The seed of the first schedule. The default is 1. */
   readonly seed?: number;

@@ -141,7 +141,7 @@ export class SimulatedCluster {
       new LogMatching(),
       this.committed,
       this.reads,
-      // Check only this library's core for one response per request. Raft itself does not require that.
+      // `OneResponse` checks that each request gets one response. Raft does not require that, so skip other cores.
       ...(options.core === undefined ? [new OneResponse()] : []),
     ];
   }

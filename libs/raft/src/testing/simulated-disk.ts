@@ -125,8 +125,8 @@ export class SimulatedDisk {
   }
 
   /**
-   * Discards all data, as if the disk were replaced. The next process starts on a new store. A group cannot survive
-   * this on a majority of its voters.
+   * Discards all data, as if the disk were replaced. The next process starts with an empty log and a new `storeId`. A
+   * group cannot survive this on a majority of its voters.
    */
   wipe(): void {
     this.crash();

@@ -36,7 +36,7 @@ export interface ReplicaEnvironment {
 
 const noResults: readonly unknown[] = Object.freeze([]);
 
-/** One simulated process. It is a driver that carries out the core's `Effects` on a simulated disk and network. */
+/** One simulated process, which carries out the Raft core's `Effects` on a simulated disk and network. */
 export class SimulatedReplica {
   readonly disk: SimulatedDisk;
   readonly clock: LocalClock;
@@ -130,7 +130,7 @@ export class SimulatedReplica {
     this.wakeAt = Number.POSITIVE_INFINITY;
     const stored = this.disk.open();
     this.restore(stored.snapshot);
-    // Each incarnation uses a different seed, as real processes do.
+    // Each restart uses a different random seed, as real processes do.
     const options = { ...this.options, seed: this.options.seed + this.incarnation * 7919 };
     this.core = (this.around.core ?? startLibraryCore)(options, stored, this.clock.now);
     this.raft = this.core.raft;
@@ -224,8 +224,8 @@ export class SimulatedReplica {
   }
 
   /**
-   * Starts a leadership transfer as a driver with `driverHandsOver` would. Stopping the leader's work takes time,
-   * during which the decision may become stale.
+   * Starts a due leadership transfer if `driverHandsOver` leaves that to the core's host. A random delay simulates
+   * stopping the leader's work, during which the decision may become stale.
    */
   private considerHandOver(): void {
     if (this.options.driverHandsOver !== true || this.raft === undefined || this.isTransferring) return;

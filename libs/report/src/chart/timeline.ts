@@ -131,7 +131,6 @@ function shortened(name: string, lengthMax: number): string {
   return characters.length <= lengthMax ? name : `${characters.slice(0, lengthMax - 1).join('')}…`;
 }
 
-/** Renders a legend for the colours of the lanes. */
 export function legend(entries: readonly { readonly kind: string; readonly label: string }[]): Markup {
   return markup`<ul class="legend">${entries.map(
     ({ kind, label }) =>

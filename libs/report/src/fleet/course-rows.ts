@@ -5,8 +5,8 @@ import type { CourseSlice } from './run-course.js';
 const secondMs = 1_000;
 
 /**
- * Returns timeline rows for the throughput and latency that the shoppers observed. Time 0 is the start of the first
- * run.
+ * Returns timeline rows for the throughput and latency that the load test's clients observed. Time 0 is the start of
+ * the first run.
  */
 export function courseRows(runs: readonly RunReport[]): readonly TimelineRow[] {
   const startMs = startOf(runs);

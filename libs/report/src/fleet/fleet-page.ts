@@ -11,10 +11,10 @@ import { verdict } from './verdict.js';
 
 const problemsShownMax = 200;
 
-/** Renders the report of a fleet of shoppers as a self-contained HTML page. */
+/** Renders the report of a load test as a self-contained HTML page. */
 export function fleetPage(report: FleetReport): string {
   const { ok, runs, url, seed, requirements, failedRequests = [] } = report;
-  // `failedRequests` already includes the invalid responses, so they are listed separately only if it is empty.
+  // `failedRequests` already includes the invalid responses (`wrongAnswers`), so avoid listing them twice.
   const ungrouped = failedRequests.length > 0 ? runs.map((run) => ({ ...run, wrongAnswers: [] })) : runs;
   const series = [{ circumstance: '', runs }];
   return page({

@@ -20,7 +20,7 @@ export interface Mismatch {
   readonly unavailable?: boolean;
 }
 
-/** The combined results of all client sessions that ran with one order probability. */
+/** The combined results of all load test clients that ran with one probability of ordering after a product read. */
 export interface RunReport {
   readonly prob: number;
   readonly clients: number;
@@ -29,7 +29,7 @@ export interface RunReport {
   readonly notFound: number;
   readonly failedQueries: number;
   readonly orders: {
-    /** The number of visits in which the shopper intended to order. Each is also counted under its outcome. */
+    /** The number of product reads after which the client intended to order. Each is also counted under its outcome. */
     readonly wanted: number;
     /** Intended orders that were not sent because the toy was sold out. */
     readonly soldOut: number;
@@ -68,9 +68,9 @@ export interface FleetReport {
   readonly seed: number;
   /** The folder that contains the clients' files, or null if no files were kept. */
   readonly out: string | null;
-  /** Whether `FleetOptions.signal` stopped the fleet early. `runs` omits the probabilities that were not started. */
+  /** Whether `FleetOptions.signal` stopped the load test early. `runs` then omits the runs that never started. */
   readonly interrupted: boolean;
-  /** The planned number of visits, over all sessions and probabilities. */
+  /** The planned number of visits (a product read and possibly an order), over all clients and runs. */
   readonly visitsPlanned: number;
   readonly runs: readonly RunReport[];
   /** The result for each requirement, over all runs. Absent in the reports of earlier releases. */

@@ -5,7 +5,7 @@ import { table } from '../page/page.js';
 import type { LatencySummary, RunReport } from './fleet-report.js';
 import { shownPercentile } from './sample-size.js';
 
-/** Runs with different order probabilities under the same conditions. */
+/** Load test runs that differ only in the probability that a product read is followed by an order. */
 export interface RunSeries {
   /** Describes the conditions in chart titles, such as `with the cache`. Empty if there is only one series. */
   readonly circumstance: string;

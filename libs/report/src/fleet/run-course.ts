@@ -9,7 +9,6 @@ export interface RunCourse {
 }
 
 export interface CourseSlice {
-  /** The number of queries that completed in this slice. */
   readonly queries: number;
   readonly orders: number;
   readonly slowestQueryMs: number;

@@ -1,4 +1,4 @@
-/** The report's stylesheet, with the colours of the shop and the lab page. Printing always uses the light theme. */
+/** The report's stylesheet, with the colours of the store's web pages. Printing always uses the light theme. */
 export const pageStyle = `
 :root {
   color-scheme: light dark;

@@ -126,8 +126,7 @@ describe('HMAC-signed calls between processes', () => {
       send(new HmacAuthenticator({ self: 'lab', secret }), catalog.auth, { receiver: 'catalog' }),
     );
 
-    // One call is rejected: the sender that exceeded the session limit signed it for a challenge that had just been
-    // replaced.
+    // The last sender exceeds `sessionsMax`, so the receiver replaces its challenge and rejects that sender's call.
     expect(all.filter(({ isAccepted }) => !isAccepted)).toHaveLength(1);
     expect(send(new HmacAuthenticator({ self: 'lab', secret }), catalog.auth, { receiver: 'catalog' }).isAccepted).toBe(
       true,
@@ -235,7 +234,7 @@ class Release1 implements CallVerifier {
   }
 }
 
-describe('a process that supports only signature version 1', () => {
+describe('a process of an older release that supports only timestamp-based (version 1) signatures', () => {
   it('has each of its calls accepted by a current process, which rejects a replay', () => {
     const catalog = new Machine('catalog');
     const old = new Release1('order-1', () => catalog.wallMs);

@@ -3,7 +3,7 @@ import { readChallenge } from './www-authenticate.js';
 
 /** How to sign the retry of a call that was rejected with 401. */
 export type SecondTry =
-  /** Sign for the receiver's challenge, which has now been stored. */
+  /** Sign the retry with the challenge from the receiver's 401 response, which is now cached. */
   | 'for_challenge'
   /** Sign with a timestamp (version 1), because the responding process does not issue challenges. */
   | 'by_time'
@@ -17,7 +17,7 @@ const reportIntervalMs = 60_000;
 /** Stores the challenges that the receivers of this process's calls have issued. */
 export class ChallengeCache {
   private readonly challenges = new Map<string, string>();
-  /** When each message was last reported, in ms on the monotonic clock. */
+  /** When each rejection message was last passed to `report`, in ms on the monotonic clock. */
   private readonly reportedAt = new Map<string, number>();
 
   constructor(
@@ -38,8 +38,8 @@ export class ChallengeCache {
   learn(receiver: string, header: string): SecondTry {
     const parsed = readChallenge(header);
     if (parsed === undefined) {
-      // The response has no challenge. If one was stored, a version 1 process may have replaced the receiver that
-      // issued it. Otherwise the receiver has rejected a version 1 signature without giving a reason, so report that.
+      // The 401 has no challenge. If one was cached, the receiver may have been rolled back to a release without
+      // challenges. If none was, the receiver rejected a timestamp-based signature without a reason, so report that.
       if (!this.challenges.delete(receiver)) this.reportOnce(unexplainedRejection(this.self, receiver));
       return 'by_time';
     }

@@ -145,7 +145,7 @@ describe('HmacAuthenticator', () => {
     [5001, 'stale'],
     [3_600_000, 'stale'],
     [-5001, 'stale'],
-  ])('for a signature that is %d ms old gives the result: %s', (ageMs, expected) => {
+  ])('treats a signature that is %d ms old as %s', (ageMs, expected) => {
     const { clock, receiver, call } = pair();
     clock.nowMs += 10_000_000;
     const signed = call();

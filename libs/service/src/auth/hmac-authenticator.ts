@@ -45,9 +45,9 @@ export interface HmacAuthenticatorOptions {
   readonly self: string;
   /** The cluster secret, at least 32 characters or bytes. */
   readonly secret: string | Uint8Array;
-  /** The maximum difference between the signing time of a version 1 call and the local time, in ms. Default 5000. */
+  /** The maximum clock difference for timestamp-based (version 1) signatures, in ms. Default 5000. */
   readonly windowMs?: number;
-  /** The wall clock in ms since the Unix epoch, used only for version 1 calls. Default `Date.now`. */
+  /** The wall clock in ms since the Unix epoch, used only for timestamp-based signatures. Default `Date.now`. */
   readonly clockMs?: () => number;
   /**
    * Called with a message for the operator when a receiver permanently rejects this process's calls, for example
@@ -57,16 +57,16 @@ export interface HmacAuthenticatorOptions {
   readonly onRefused?: (message: string) => void;
 }
 
-/** The maximum number of tracked senders of version 1 calls. A cluster normally has only a few senders. */
+/** The maximum number of tracked senders of timestamp-based signatures. A cluster normally has only a few. */
 const sendersMax = 256;
 const secretBytesMin = 32;
-/** The first line of the input for key derivation. Signed calls begin with a different scheme name. */
+/** The first line of the key derivation input. It differs from that of signed calls, so no key is a signature. */
 const keyScheme = 'toystore-key-1';
 
 /**
- * A version 1 signature with this serial number or a higher one signals that the sender also supports challenges. A
- * receiver that supports only version 1 accepts it as usual. A newer receiver always rejects it, and responds with its
- * challenge.
+ * A timestamp-based (version 1) signature with at least this serial number signals that the sender also supports
+ * challenges. A receiver that supports only version 1 accepts it as usual. A newer receiver always rejects it, and
+ * responds with its challenge.
  */
 const probeSerialMin = 900_000_000_000_000;
 
@@ -95,8 +95,8 @@ export class HmacAuthenticator implements CallVerifier {
   private readonly startedMs: number;
   private readonly session = newRandomId();
   private serial = 0;
-  // Calls that request a challenge use a separate session. In a shared session, their high serial numbers would push
-  // all other calls out of the replay window.
+  // The session id for calls that request a challenge. Their serial numbers start at `probeSerialMin`, so in a shared
+  // session they would push all other calls out of the receiver's replay window.
   private readonly probeSession = newRandomId();
   private probeSerial = probeSerialMin;
   private readonly challenges: ChallengeCache;
@@ -146,8 +146,8 @@ export class HmacAuthenticator implements CallVerifier {
   }
 
   /**
-   * The `sign` and `deriveKey` methods, to pass to the libraries. The libraries do not verify calls, because the guard
-   * of an internal application does that.
+   * The `sign` and `deriveKey` methods, to pass to the `@quorumkit` packages. Those do not need `verify`, because
+   * `InternalCallGuard` verifies incoming calls.
    */
   get calling(): { readonly sign: HmacAuthenticator['sign']; readonly deriveKey: HmacAuthenticator['deriveKey'] } {
     return { sign: (call) => this.sign(call), deriveKey: (purpose) => this.deriveKey(purpose) };
@@ -189,8 +189,8 @@ export class HmacAuthenticator implements CallVerifier {
 
   private windowOf(sender: string): ReplayWindow | undefined {
     let window = this.windows.get(sender);
-    // Only holders of the secret reach this point. If one of them invents too many senders, the safe response is to
-    // reject the calls.
+    // At `sendersMax`, reject calls from new senders, because their replays could not be detected. Only holders of the
+    // secret reach this point.
     if (window === undefined && this.windows.size < sendersMax)
       this.windows.set(sender, (window = new ReplayWindow(this.windowMs)));
     return window;

@@ -15,7 +15,7 @@ const senderKey = Symbol('sender of an internal call');
  */
 export const OpenRoute = (): ClassDecorator & MethodDecorator => SetMetadata(openRouteKey, true);
 
-/** The authenticated sender of an internal call; `undefined` on open routes and public apps. */
+/** The authenticated sender of an internal call; `undefined` on `@OpenRoute()` routes and in public apps. */
 export function senderOf(request: object): string | undefined {
   return (request as { [senderKey]?: string })[senderKey];
 }
@@ -44,8 +44,8 @@ export class InternalCallGuard implements CanActivate {
     return true;
   }
 
-  // The result is cached. Metadata never changes after startup, and a lookup through the prototype chain costs as much
-  // as a hash.
+  // Whether the route has `@OpenRoute()`. The result is cached, because metadata never changes after startup and
+  // looking it up costs as much as computing a hash.
   private isOpenRoute(context: ExecutionContext): boolean {
     const controller = context.getClass();
     const handler = context.getHandler();

@@ -203,7 +203,7 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
     expect((await sendRaw(port, 'GET', '/health/ready'))?.status).toBe(200);
   });
 
-  it('responds with 404 to a route of the public API (case 94)', async () => {
+  it('responds with 404 to a route of the public API', async () => {
     expect((await sendRaw(port, 'GET', '/products/tux'))?.status).toBe(404);
   });
 

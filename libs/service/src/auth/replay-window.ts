@@ -10,8 +10,8 @@ interface Session {
 }
 
 /**
- * Tracks the accepted version 1 calls of one sender, so that no call is accepted twice. Its memory is bounded: at the
- * limit, it drops the sessions whose calls have all expired, and rejects new sessions if that frees no space.
+ * Tracks one sender's accepted calls with timestamp-based (version 1) signatures, to reject replays. At
+ * `sessionsPerSenderMax`, it drops the sessions whose calls have all expired, and rejects new ones if it is still full.
  */
 export class ReplayWindow {
   private readonly sessions = new Map<string, Session>();

@@ -8,7 +8,6 @@ export class UnauthenticatedCallError extends Error {
   constructor(
     readonly reason: RefusalReason,
     call?: RejectedCall,
-    /** The `WWW-Authenticate` header of the 401. */
     readonly wwwAuthenticate?: string,
   ) {
     super(`${explainRejection(reason, call)} Nothing was done.`);

@@ -3,8 +3,8 @@ import { type Field, identifier, optionalSecret, optionalText } from './field.js
 const path = { lengthMax: 4096 };
 
 /**
- * The settings that select where a process stores its log, and how it connects to that server. The catalog and all
- * order replicas use the same values.
+ * The settings that select where a process stores its replicated log, and how it connects to PostgreSQL or etcd. The
+ * catalog and all order replicas use the same values.
  */
 export const engineFields = {
   /**
@@ -24,9 +24,9 @@ export const engineFields = {
    * that value to run the same store from another machine.
    */
   storeName: identifier('STORE_NAME', { default: 'toystore' }),
-  /** The user name on that server. */
+  /** The user name on the `ENGINE` server. */
   engineUser: optionalText('ENGINE_USER'),
-  /** That user's password. It overrides `ENGINE_PASSWORD_FILE`. */
+  /** The password of `ENGINE_USER`. It overrides `ENGINE_PASSWORD_FILE`. */
   enginePassword: optionalSecret('ENGINE_PASSWORD', { lengthMin: 1 }),
   /** A file with the password on one line, in UTF-8 or in UTF-16 with a byte-order mark. */
   enginePasswordFile: optionalText('ENGINE_PASSWORD_FILE', path),

@@ -24,7 +24,7 @@ export class FaultRefusedError extends Error {
   readonly definite = true;
 }
 
-/** The delay before a `block` fault begins, in ms. It lets the response to the request be sent first. */
+/** The delay before a `block` fault stalls the event loop, in ms, so that the fault request gets its response. */
 const blockAfterMs = 20;
 
 /**
@@ -79,7 +79,7 @@ export class FaultBoard {
     return this.report();
   }
 
-  /** Disarms all faults. A block that has already begun is not interrupted. */
+  /** Disarms all faults. A `block` fault that is already stalling the event loop is not interrupted. */
   clear(): FaultReport {
     this.options.logger.warn('FAULT all cleared');
     this.armed.clear();
@@ -126,7 +126,7 @@ export class FaultBoard {
   }
 
   private block(ms: number): void {
-    // The fault may have been cleared before the block began.
+    // The fault may have been cleared during `blockAfterMs`. Do not block the event loop in that case.
     if (!this.armed.delete('block')) return;
     const { logger, block = sleepOnTheLoop } = this.options;
     logger.warn(`FAULT the event loop is blocked for ${ms} ms`);
@@ -141,7 +141,7 @@ function killItself(): void {
   process.kill(process.pid, 'SIGKILL');
 }
 
-// This sleeps instead of spinning, to leave the CPU to other processes.
+// Blocks the event loop by sleeping instead of spinning, to leave the CPU to other processes.
 function sleepOnTheLoop(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }

@@ -71,7 +71,7 @@ describe('a process with fault injection', () => {
     await app.close();
   });
 
-  it('logs a last line and kills itself only when it reaches the armed kill point for the requested nth time', async () => {
+  it('logs a last line and kills itself only on the nth pass through the code location that a kill fault names', async () => {
     await client.arm({ kind: 'kill', at: 'before-send', hit: 2 });
 
     board.pass('before-reply');
@@ -121,7 +121,7 @@ describe('a process with fault injection', () => {
     expect(died).toEqual([]);
   });
 
-  it('rejects a kill fault for an unsupported kill point, and lists the supported ones', async () => {
+  it('rejects a kill fault that names an unsupported code location, and lists the supported ones', async () => {
     expect(await client.arm({ kind: 'kill', at: 'after-debit-answer', hit: 1 })).toEqual({
       kind: 'refused',
       detail: expect.stringContaining('it has only before-send, before-reply'),

@@ -244,7 +244,7 @@ describe('a public HTTP app that receives raw requests', () => {
     expect(responses[0]?.headers['allow']).toBe(allow);
   });
 
-  it('responds to HEAD as to GET, without the body (case 47)', async () => {
+  it('responds to HEAD as to GET, without the body', async () => {
     const head = await exchangeRaw(port, `HEAD /products/tux HTTP/1.1\r\n${host}\r\n`, { isHead: true });
     const missing = await exchangeRaw(port, `HEAD /products/nope HTTP/1.1\r\n${host}Connection: close\r\n\r\n`, {
       isHead: true,
@@ -268,7 +268,7 @@ describe('a public HTTP app that receives raw requests', () => {
     expect(responses[0]?.body).toContain('must be percent-encoded');
   });
 
-  it('does not execute a request with an unsupported transfer encoding (case 54)', async () => {
+  it('does not execute a request with an unsupported transfer encoding', async () => {
     const { responses } = await exchangeRaw(port, framed('Transfer-Encoding: xchunked\r\n', order), { count: 2 });
 
     expect(responses[0]?.status).toBeGreaterThanOrEqual(400);
@@ -276,7 +276,7 @@ describe('a public HTTP app that receives raw requests', () => {
     for (const response of responses) expectProblem(response);
   });
 
-  it('supports Expect: 100-continue (case 67)', async () => {
+  it('supports Expect: 100-continue', async () => {
     const { responses } = await exchangeRaw(
       port,
       framed(`Content-Length: ${order.length}\r\nExpect: 100-continue\r\n`, order),
@@ -286,7 +286,7 @@ describe('a public HTTP app that receives raw requests', () => {
     expect(responses.map(({ status }) => status)).toEqual([100, 200]);
   });
 
-  it('responds to pipelined requests in order (case 75)', async () => {
+  it('responds to pipelined requests in order', async () => {
     const { responses } = await exchangeRaw(port, get('/products/tux') + get('/products/nope') + get('/products/tux'), {
       count: 3,
     });

@@ -65,10 +65,10 @@ export function createHardenedServer(handler: RequestHandler, { kind, limits, fa
       keepAliveTimeout: limits.keepAliveTimeoutMs,
       connectionsCheckingInterval: connectionsCheckingIntervalMs,
       maxHeaderSize: headerBytesMax,
-      // The gate rejects a missing `Host` instead, because Node's own response would have no body.
+      // `rejectAtGate` rejects a missing `Host` instead, because Node's own response would have no body.
       requireHostHeader: false,
-      // Otherwise Node keeps only the first of two `Host` or `Authorization` headers, and validation cannot see the
-      // duplicate.
+      // Without this option, Node keeps only the first of two `Host` or `Authorization` headers, and validation cannot
+      // see the duplicate.
       joinDuplicateHeaders: true,
       noDelay: true,
     },
@@ -87,7 +87,7 @@ export function createHardenedServer(handler: RequestHandler, { kind, limits, fa
     connections.open.add(socket);
     socket.once('close', () => connections.open.delete(socket));
   });
-  // Node silently drops headers beyond this count. Allowing one extra lets the gate detect that the limit is exceeded.
+  // Node silently drops headers beyond this count. One extra lets `rejectAtGate` detect that there are too many.
   server.maxHeadersCount = limits.headersMax + 1;
   server.on('checkExpectation', (_request: IncomingMessage, response: ServerResponse) => {
     respondWithProblem(response, {

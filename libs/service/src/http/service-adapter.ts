@@ -46,8 +46,8 @@ const limitsOf: Readonly<Record<ListenerKind, ServerLimits>> = {
 };
 const requestHook = /^(onRequest|preParsing|preValidation|preHandler|preSerialization|onSend|onResponse)$/;
 /**
- * `@quorumkit/cache` marks one of its Fastify hooks with this symbol. That hook matters only for cache misses, so it
- * does not count as middleware that a fast path would skip.
+ * `@quorumkit/cache` marks one of its Fastify hooks with this symbol. That hook matters only for cache misses, so
+ * `hasMiddleware` ignores it and cache hits may still bypass Fastify.
  */
 const notForHits = Symbol.for('quorumkit.cache.notForHits');
 const bodyBytesMaxOf = { public: 16 * 1024, internal: 8 * 1024 * 1024 } as const;
@@ -86,8 +86,8 @@ export class ServiceAdapter extends FastifyAdapter {
   }
 
   /**
-   * Whether the application has added middleware, a Fastify request hook, CORS or security headers, all of which a fast
-   * path would skip. Plugins can add hooks until Fastify is ready.
+   * Whether the application has added middleware, a Fastify request hook, CORS or security headers. A `FastPath`
+   * responds before Fastify and would skip them all. Plugins can add hooks until Fastify is ready.
    */
   get hasMiddleware(): boolean {
     return this.middlewareCount > 0;
@@ -103,7 +103,7 @@ export class ServiceAdapter extends FastifyAdapter {
       log.record(request, reply.statusCode, reply.elapsedTime, answerFacts?.(reply));
       done();
     });
-    // Do not count the logging hook as middleware, because a fast path writes its own log lines.
+    // Do not count the logging hook as middleware: a `FastPath` handler bypasses it, but logs its own requests.
     this.middlewareCount = middlewareCount;
   }
 

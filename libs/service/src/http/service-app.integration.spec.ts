@@ -107,7 +107,7 @@ describe('createServiceApp', () => {
     });
   });
 
-  it("preserves a library's 421 response with its leader hint", async () => {
+  it('preserves a 421 (not the leader) error that a library throws, including the leader that it names', async () => {
     const reply = await send('GET', '/follower');
 
     expect(JSON.parse(reply?.body ?? '')).toMatchObject({ status: 421, leader: 'order-3', term: 7 });

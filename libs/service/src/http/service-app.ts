@@ -19,7 +19,7 @@ import { ServiceAdapter, type ServiceAdapterOptions } from './service-adapter.js
 
 interface CommonAppOptions extends ServiceAdapterOptions {
   readonly logger: JsonLogger;
-  /** Translates the application's own errors to problems. Errors that it does not handle go to `problemOf`. */
+  /** Maps the application's own errors to problem+json responses. Errors that it does not handle go to `problemOf`. */
   readonly toProblem?: ProblemTranslation;
   /** Responds before the framework sees a request. No guard, filter or hook runs for such a response. */
   readonly fastPath?: FastPath;

@@ -43,8 +43,8 @@ export async function launch(mainUrl: string, importModules: () => Promise<Progr
 
 /**
  * Whether to run the compiled modules instead of the bundle. Debuggers, `node --watch` and preloaded hooks, such as
- * tracing agents, cannot see the modules inside a bundle. The lab's orphan guard is also preloaded, but does not need
- * to.
+ * tracing agents, cannot see the modules inside a bundle. The preloaded `orphan-guard.mjs` is exempt, because it
+ * inspects no modules.
  */
 export function areModulesWanted({ execArgv, env }: Pick<NodeJS.Process, 'execArgv' | 'env'>): boolean {
   const flags = [...execArgv, ...(env['NODE_OPTIONS'] ?? '').split(' ')];
@@ -96,7 +96,6 @@ export function areInputsUnchanged(project: string): boolean {
   });
 }
 
-/** Creates the entry for one file in a bundle's list of inputs: its path, modification time and digest. */
 export function describeInput(root: string, path: string): BundleInput {
   return [path, statSync(join(root, path)).mtimeMs, digestOf(join(root, path))];
 }

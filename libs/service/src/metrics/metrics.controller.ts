@@ -7,7 +7,7 @@ import { OpenRoute } from '../auth/internal-call.guard.js';
 /** Injection token of the prom-client registry that `/metrics` shows. */
 export const METRICS_REGISTRY = Symbol('METRICS_REGISTRY');
 
-/** `GET /metrics` in the text format of Prometheus. */
+/** Serves `GET /metrics` in the Prometheus text format. */
 @OpenRoute()
 @Controller('metrics')
 export class MetricsController {

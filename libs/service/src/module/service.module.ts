@@ -16,7 +16,7 @@ import { SERVICE_SETTINGS, type ServiceSettings } from './service-settings.js';
 export type ServiceModuleOptions = Pick<FactoryProvider<ServiceSettings>, 'inject' | 'useFactory'>;
 
 /**
- * Provides what every process of the store has once: `JsonLogger`, `HmacAuthenticator`, `Readiness`, `BeforeShutdown` and
+ * Provides the singletons of every store process: `JsonLogger`, `HmacAuthenticator`, `Readiness`, `BeforeShutdown` and
  * the `METRICS_REGISTRY`. Serves `/health/live`, `/health/ready` and `/metrics`. The module is global.
  */
 @Global()

@@ -10,7 +10,7 @@ export interface PageOptions {
   readonly connectTo?: string;
 }
 
-/** One page of the store, and the few files that it consists of. */
+/** Serves one static web page of the store, with its scripts, styles and images. */
 export class Page {
   private readonly policy: string;
 

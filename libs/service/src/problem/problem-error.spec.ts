@@ -11,7 +11,7 @@ describe('the HTTP error response for a rejected order', () => {
     [{ kind: 'overloaded', detail: 'd', retryAfterMs: 2500 }, 429, 2500],
     [{ kind: 'no_leader', detail: 'd', retryAfterMs: undefined }, 503, 1000],
     [{ kind: 'outcome_unknown', detail: 'd' }, 504, undefined],
-  ])('for %j has status %i and a retry delay of %s ms', (rejection, status, retryAfterMs) => {
+  ])('for the rejection %j has status %i and a retry delay of %s ms', (rejection, status, retryAfterMs) => {
     const problem = ProblemError.of(writeRefusal(rejection), { headers: { 'idempotency-key': 'k' } });
 
     expect(problem.status).toBe(status);

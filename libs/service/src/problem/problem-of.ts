@@ -49,9 +49,7 @@ const codeOfLibraryStatus: ReadonlyMap<number, ProblemCode> = new Map<number, Pr
 ]);
 
 const unavailableRetryMs = 1000;
-/**
- * The retry delay after an authentication failure between services, which lasts until an operator changes a setting.
- */
+/** The retry delay after an authentication failure between services. It is long, because an operator must act. */
 const rejectedRetryMs = 30_000;
 
 /**

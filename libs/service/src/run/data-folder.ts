@@ -50,7 +50,7 @@ export interface FolderOps {
   remove(path: string): Promise<void>;
 }
 
-/** The probe writes a whole file system block, because creating an empty file can succeed on a full disk. */
+/** The size of the test file: a whole block, because creating an empty file can succeed on a full disk. */
 const probeBytes = 4096;
 
 /**

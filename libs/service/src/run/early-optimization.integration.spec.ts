@@ -15,6 +15,6 @@ it.each([
   ['11.8.172.17-node.20', false],
   ['14.6.202.34-node.34', true],
   ['15.0.1', false],
-])('whether flagFor returns an optimization flag for V8 version %s is %s', (version, getsOne) => {
+])('flagFor returns an optimization flag only for tested V8 versions (version %s: %s)', (version, getsOne) => {
   expect(flagFor(version) !== undefined).toBe(getsOne);
 });

@@ -53,7 +53,7 @@ export class StreamRequest extends IncomingMessage {
     for (const name in headers) this.rawHeaders.push(name, String(headers[name]));
   }
 
-  /** The whole body is buffered. The inherited method would resume the connection, which other calls share. */
+  /** Does nothing, as the body is already buffered. The inherited method would resume the shared connection. */
   override _read(): void {
     return undefined;
   }

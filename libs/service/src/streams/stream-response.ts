@@ -54,7 +54,7 @@ export class StreamResponse extends ServerResponse {
   }
 
   override writeHead(status: number, messageOrHeaders?: string | Headers, headers?: Headers): this {
-    // Node validates the headers, makes them immutable, and sets `headersSent` and `statusMessage`. It writes nothing.
+    // The inherited method validates and freezes the headers, and sets `headersSent` and `statusMessage`, without I/O.
     super.writeHead(status, messageOrHeaders as string | undefined, headers);
     const given = typeof messageOrHeaders === 'string' ? headers : (headers ?? messageOrHeaders);
     const stored = this.getHeaders();
@@ -88,8 +88,8 @@ export class StreamResponse extends ServerResponse {
   }
 
   /**
-   * Over HTTP the caller would see a broken connection. Here it receives 500, which also leaves the outcome unknown.
-   * Middleware sees that 500 finish, because it would otherwise wait for the shared connection to close.
+   * Responds with 500 instead of breaking the shared connection. Either way, the caller cannot know the outcome. The
+   * response emits 'finish', because middleware would otherwise wait for the connection to close.
    */
   override destroy(): this {
     if (this.finished || this.destroyed) return this;
@@ -99,7 +99,7 @@ export class StreamResponse extends ServerResponse {
     return this;
   }
 
-  /** The response is buffered anyway. The inherited method would block the connection, which other calls share. */
+  /** Does nothing, as the response is buffered anyway. The inherited method would block the shared connection. */
   override cork(): void {
     return undefined;
   }

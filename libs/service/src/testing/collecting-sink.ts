@@ -8,7 +8,7 @@ export class CollectingSink implements LogSink {
   }
 
   flush(): void {
-    // Nothing is buffered.
+    // This sink buffers nothing, so there is nothing to flush.
   }
 
   /** The lines as objects; throws when one is not JSON. */

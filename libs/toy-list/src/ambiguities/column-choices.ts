@@ -21,7 +21,7 @@ import type { Choice } from '../toys-problem.js';
  * a column agree on its meaning. Otherwise these functions return undefined, and the user decides.
  */
 
-/** A column with the distinct values that it has in the rows that would be sold. */
+/** A CSV column with its distinct values in the rows that would be imported as toys. */
 export interface Column {
   readonly offset: number;
   readonly word: string;

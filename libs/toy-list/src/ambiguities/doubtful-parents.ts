@@ -8,7 +8,7 @@ import { cellOf, type ToyColumns } from '../table/toy-columns.js';
 import { toyNameOf } from '../rows/toy-name.js';
 import { quoted, type ToyProblem } from '../toys-problem.js';
 
-/** Only this many characters of a name or an identifier are searched for the name of a parent. */
+/** Only this many characters of a name or an identifier are searched for the name of a parent product. */
 const prefixLengthMax = 100;
 
 /**
@@ -40,7 +40,9 @@ export function suspectedParents(columns: ToyColumns, selection: RowSelection): 
   return references.length > 0 ? references : totalsOfSimilarRows(columns, selection.sold);
 }
 
-/** Finds the unused columns whose values all identify rows that have no stock of their own or are not for sale. */
+/**
+ * Finds unused columns that may name parent products: each value identifies a row without own stock or not for sale.
+ */
 function unusedReferences(columns: ToyColumns, { all, sold }: RowSelection): readonly ToyProblem[] {
   const { header, roles, dismissed, empty } = columns;
   if (roles.has('parent')) return [];
@@ -78,9 +80,9 @@ function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): 
     ({ row, kind }) =>
       kind === 'product' &&
       cellOf(row, columns, 'name') !== '' &&
-      // A row with a value in a known option column is a real variant, whatever its stock is.
+      // A row with a value in a variant option column, such as colour, is not a parent product, whatever its stock is.
       knownOptions.every((offset) => !row.cells[offset]) &&
-      // The store's own export has three columns and no parents, and must always be accepted.
+      // This store's own CSV export has three columns and no parent products, so its rows must never be suspected.
       (header.cells.length > 3 || stockOf(row, columns) === undefined),
   );
   const toyName = (each: ProductRow): string => Object.values(toyNameOf(each, columns)).join('');
@@ -128,7 +130,7 @@ function summaryFinder(
     const emptyOnce = optionLike.filter((offset) => rows.filter(({ cells }) => !cells[offset]).length === 1);
     return candidates.find(({ row }) => {
       const stock = stockOf(row, columns);
-      // If this is the only row without a colour or a size, a stock of zero or a matching total is enough evidence.
+      // The only row without a colour or a size is a summary if it has no stock, or as much as all others together.
       if (emptyOnce.some((offset) => !row.cells[offset])) return !stock || stock * 2 === total;
       if (!hasOneName && options.some((offset) => row.cells[offset])) return false;
       return stock === undefined ? stockedCount >= 2 : stockedCount >= 3 && stock * 2 === total;

@@ -77,7 +77,7 @@ describe('a CSV column that the toy import does not recognize', () => {
     ['Status', 'active|seasonal', []],
     ['Status', 'draft|draft', []],
   ])(
-    'gets a suggested import option only if its header "%s" and its values %s indicate the same meaning',
+    'gets a suggested command-line option only if its header (%s) and its values (%s) agree on what the column means',
     (header, values, suggestions) => {
       const list = listWith(header, values);
 

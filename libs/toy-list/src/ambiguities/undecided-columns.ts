@@ -12,7 +12,7 @@ import { samples, type ToyProblem } from '../toys-problem.js';
 
 type Likeness = 'status' | 'price' | 'quantity';
 
-/** A column with more distinct values is not a status. */
+/** A column with more distinct values than this is not treated as a product status column. */
 const statusValuesMax = 12;
 /** The most distinct values that are parsed to tell whether a column holds numbers. */
 const sampleMax = 200;
@@ -64,8 +64,8 @@ function likenessOf({ word, cells }: Column, columns: ToyColumns): Likeness | un
   const filled = cells.filter((cell) => cell !== '');
   if (filled.length === 0) return undefined;
   const isExempt = isHarmless(word, columns);
-  // A harmless or descriptive column with many distinct values holds identifiers or free text, so it is not searched
-  // for status words.
+  // A column with many distinct values whose header is unrelated to selling holds identifiers or free text, so it is
+  // not searched for status words such as "draft".
   const isFreeText = filled.length > sampleMax && (isExempt || suggests.descriptive.test(word));
   if (!isFreeText && filled.some(isExcludingWord)) return 'status';
   if (isExempt) return undefined;

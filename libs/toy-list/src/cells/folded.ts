@@ -12,7 +12,7 @@ export function folded(text: string): string {
   return plain.replace(/[\s_]+/g, ' ').trim();
 }
 
-/** Compares two folded texts. A `*` in the pattern matches any characters. */
+/** Compares two texts that `folded` has normalized. A `*` in the pattern matches any characters. */
 export function matchesPattern(pattern: string, text: string): boolean {
   if (!pattern.includes('*')) return pattern === text;
   const [first = '', ...inner] = pattern.split('*');

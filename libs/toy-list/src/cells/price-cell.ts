@@ -48,7 +48,7 @@ export function currencyCodeOf(text: string): string | undefined {
 
 const headerUnit = /(?: in | en | ?[([]| )([^ ()[\]]{1,4})[)\]]?$/;
 
-/** Returns the currency at the end of a folded header such as `price (eur)` or `preis in €`. */
+/** Returns the currency at the end of a normalized header such as `price (eur)` or `preis in €`. */
 export function currencyInHeader(word: string): string | undefined {
   const unit = headerUnit.exec(word)?.[1];
   if (unit === undefined || !(isCurrency(unit) || codeOfSign.has(unit))) return undefined;

@@ -9,7 +9,7 @@ import type { InvalidList } from './toys-csv.js';
 export function problemLines({ problems, reading }: InvalidList, howToPass: string): readonly string[] {
   const offered = new Set<string>();
   const lines = problems.flatMap(({ where, wanted, choices = [] }) => {
-    // Many rows often have the same problem, and their choices are listed only once.
+    // Many rows often have the same problem, so each suggested import option is listed only once.
     const fresh = choices.filter(({ options }) => !offered.has(options));
     for (const { options } of fresh) offered.add(options);
     return [

@@ -13,7 +13,7 @@ import { undecidedColumns } from '../ambiguities/undecided-columns.js';
 
 export type { Toy } from '../rows/toy-rows.js';
 
-/** A list that cannot be used. It has a `reading` if its columns could be assigned. */
+/** A toy list that cannot be imported. `reading` reports how its columns were interpreted, if that succeeded. */
 export interface InvalidList {
   readonly kind: 'invalid';
   readonly problems: readonly ToyProblem[];
@@ -35,7 +35,7 @@ const rowsMax = 5 * productsMax;
 
 /**
  * Reads a toy list from the bytes or the text of a CSV file. The list is invalid as a whole if a row cannot be read, or
- * if an unused column could change what is sold and no option decides about it.
+ * if an unused column could change what is sold and no import option says how to treat that column.
  */
 export function parseToys(list: Uint8Array | string, { encoding, options = {} }: ParseOptions = {}): ParsedList {
   try {

@@ -3,7 +3,7 @@ import { messageOf, readingOf, suggestionsFor, toysOf } from '../testing/read-li
 
 const csv = (rows: string): string => `${rows.replaceAll(' / ', '\n')}\n`;
 
-/** Follows every suggestion recursively. Returns each catalog that results, or the first line of each final message. */
+/** Retries the import with each suggested option, recursively. Returns each catalog or final error's first line. */
 function outcomesOf(list: string, options = ''): readonly string[] {
   const message = messageOf(list, options);
   if (message === '') return [toysOf(list, options).join(', ')];
@@ -89,7 +89,7 @@ describe('a CSV row for a parent product with variant rows, when no type column 
     expect(outcomesOf(csv(rows))).toEqual([expect.stringMatching(/^line 2: "Kite" .* lines 3, 4/)]);
   });
 
-  it('stops the import when the SKU column is given as the variant option', () => {
+  it('stops the import when the SKU column is chosen as the column that distinguishes the variants', () => {
     const list = csv('sku,name,price,qty / K,Kite,2,9 / A,Kite,2,4 / B,Kite,2,5');
 
     expect(suggestionsFor(list)).toEqual([]);

@@ -9,8 +9,8 @@ import { ToyListError } from '../toys-problem.js';
 const depthMax = 8;
 
 /**
- * Finds the parents that no type column declares. A row is a parent if another row refers to it, or if it lacks the
- * options that the other rows of its product have. The order of the rows does not matter.
+ * Finds the parent product rows that no type column declares. A row is a parent if another row refers to it, or if it
+ * lacks the options (such as size) that the other rows of its product have. The order of the rows does not matter.
  *
  * @throws ToyListError if the references form a cycle
  */
@@ -59,14 +59,14 @@ function ancestorsOf(row: Row, parentOf: ReadonlyMap<Row, Row>): readonly Row[] 
   return ancestors;
 }
 
-/** Links each row of one product to the row that has the same options except for the last ones. */
+/** Links each row of a product to the parent whose option values are a prefix of its own: (red, L) to (red). */
 function linksByOptions(product: readonly ProductRow[], columns: ToyColumns): readonly (readonly [Row, Row])[] {
   const nameOf = (row: Row): string => folded(cellOf(row, columns, 'name'));
   const [shortest = ''] = product.map(({ row }) => nameOf(row)).sort((a, b) => a.length - b.length);
   const described = describingOptions(columns);
   const offsets = described.length > 0 ? described : (columns.roles.get('option') ?? []);
   const values = new Set(product.flatMap(({ row }) => offsets.map((offset) => folded(row.cells[offset] ?? ''))));
-  // A parent may show a dash, or list the values of all its variants.
+  // In an option column such as size, a parent product's row may show a dash, or list all its variants' values.
   const isNoValue = (cell: string): boolean =>
     /^[-–]?$/.test(cell) || (/[,;|]/.test(cell) && cell.split(/[,;|]/).every((part) => values.has(part.trim())));
   const optionsOf = (row: Row): readonly string[] => {
@@ -92,7 +92,7 @@ function linksByOptions(product: readonly ProductRow[], columns: ToyColumns): re
   });
 }
 
-/** Returns the option columns that describe a variant. An identifier does not, because a parent has one too. */
+/** Returns the option columns that describe a variant, such as colour. Ids are excluded: parent rows have them too. */
 export function describingOptions({ header, roles }: ToyColumns): readonly number[] {
   const offsets = [...(roles.get('variant-name') ?? []), ...(roles.get('option') ?? [])];
   return offsets.filter((offset) => !identifierHeader.test(header.words[offset] ?? ''));

@@ -7,7 +7,7 @@ import { flagOf, isForSale, statusOf } from '../table/status-words.js';
 import { cellOf, cellsOf, type Role, type ToyColumns } from '../table/toy-columns.js';
 import { clipped, quoted } from '../toys-problem.js';
 
-/** The rows that become toys, and the others with the reason. */
+/** The CSV rows that become toys, and the skipped rows with the reason for skipping each. */
 export interface RowSelection {
   readonly all: readonly ProductRow[];
   readonly sold: readonly ProductRow[];
@@ -66,8 +66,8 @@ function whyNoToy(each: ProductRow, columns: ToyColumns): string | undefined {
 
 /**
  * Returns the cells of a column that determine whether a row is sold: the row's own or inherited cell, and those of
- * parents that are not sold themselves. An inferred parent passes on only a status, so that a filter on its name or id
- * does not remove its variants.
+ * parent product rows that are not sold themselves. A parent that no type column declares passes on only its status, so
+ * that a filter on its name or id does not remove its variants.
  */
 export function decidingCells(
   each: ProductRow,

@@ -42,7 +42,7 @@ function optionValues(cell: string): readonly string[] {
   return values.length > 0 ? values : [cell.replace(/^#[\da-f]{6}:/i, '')];
 }
 
-/** `Kite - red, L` mentions the option L, and `Lego` does not. */
+/** Whether the name has the option value as a whole word: `Kite - red, L` has the size L, and `Lego` does not. */
 function mentions(name: string, option: string): boolean {
   const wordsIn = (text: string): string => ` ${(text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [text]).join(' ')} `;
   return wordsIn(name).includes(wordsIn(option));
@@ -86,7 +86,7 @@ function truncate(text: string, room: number): string {
   return `${text.slice(0, space > end / 2 ? space : end).replace(/[\s,;:|/(–-]+$/u, '')}…`;
 }
 
-/** Counts code points, but only far enough to compare the result with the limit. */
+/** Counts code points, but only far enough to tell whether the text exceeds the maximum length of a name. */
 function lengthOf(text: string): number {
   return Array.from(text.slice(0, productNameLengthMax * 2 + 2)).length;
 }

@@ -19,7 +19,7 @@ export interface ToyRows {
   readonly toys: Toy[];
   readonly problems: ToyProblem[];
   readonly skipped: RowRemark[];
-  /** The rows whose toy differs from what their cells say. */
+  /** The rows whose values the import changed, for example by shortening the name. */
   readonly adjusted: RowRemark[];
 }
 
@@ -58,7 +58,7 @@ export function readToyRows(
     };
     const problems: ToyProblem[] = [];
     const sums = { quantity: quantity.value, priceCents: price.value };
-    // A row without a name or options of its own may be a total, although it inherits the name above it.
+    // A nameless row inherits the name above it, but may be a totals row. Check its own cell unless it is a variant.
     const ownName = parts[offset]?.suffix === '' ? cells.name : text;
     if (offset === rows.length - 1 && isTotalRow({ ...cells, name: ownName }, sums, result.toys)) {
       const where = `line ${line}: ${quoted(Object.values(cells).join(','))} looks like the total of the list`;

@@ -3,7 +3,7 @@
  * still checked by its values (see `undecided-columns.ts`).
  */
 
-/** Headers that are read without an option. For each role, an earlier pattern takes precedence over a later one. */
+/** The headers that are recognized automatically, by column role. An earlier pattern takes precedence. */
 export const headersOf = {
   name: [
     /^name$/,
@@ -47,7 +47,7 @@ export const optionHeader = /^(?:option ?\d value|option value \d|variant values
  */
 export const optionLikeHeader =
   /^(?:varia|option|opci|opcj)\p{L}*$|colou?r|couleur|farbe|kleur|kolor|size|taille|talla|maat|色|サイズ/u;
-/** Square repeats the option values of a variant in this column. */
+/** The column in which an export from Square repeats the option values of a variant, such as its size. */
 export const variantNameHeader = /^variation name$/;
 /**
  * Headers of columns that hold the option value on a variant's row, and the list of all values on its product's row.

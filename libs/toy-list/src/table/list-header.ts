@@ -6,9 +6,9 @@ const unsafe = /[\p{C}"'`$!\\‘’‚“”„]|%(?=.*%)/gu;
 /** Only this many characters of a header are compared. */
 const lengthMax = 200;
 
-/** The header row: resolves the column names in options, and writes options that can be pasted into a shell. */
+/** The CSV header row. It resolves the column names in import options, and formats such options for a shell. */
 export class ListHeader {
-  /** The headers in the form that the tables of known headers use. */
+  /** The headers, normalized for matching against the patterns in `column-words.ts`. */
   readonly words: readonly string[];
   private readonly names: readonly string[];
 

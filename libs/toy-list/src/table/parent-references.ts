@@ -3,7 +3,7 @@ import { groupBy } from '../group-by.js';
 import type { ListHeader } from './list-header.js';
 import type { Row } from './product-rows.js';
 
-/** The maximum number of identifier columns in which a reference is looked up. */
+/** The maximum number of identifier columns in which a variant's reference to its parent row is looked up. */
 const keyColumnsMax = 6;
 
 /** The rows by their value in one column. A value can occur in several rows. */
@@ -39,7 +39,7 @@ export function referencesIn(rows: readonly Row[], column: number, keys: readonl
     const references = new Map<Row, Row>();
     for (const [value, sources] of referring) {
       const matches = key.rows.get(value) ?? [];
-      // Variants may repeat the key of their parent. The parent is then the row that refers to nothing.
+      // Variants may have the same id as their parent. The parent is then the row whose parent reference is empty.
       const [target, other] = matches.length > 1 ? matches.filter((row) => keyIn(row, column) === '') : matches;
       if (target === undefined || other !== undefined) continue;
       for (const row of sources) if (row !== target) references.set(row, target);

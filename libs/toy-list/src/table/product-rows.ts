@@ -23,7 +23,7 @@ export interface ProductRow {
   readonly ancestors: readonly Row[];
 }
 
-/** The offsets of the columns that relate rows to each other, or -1. */
+/** The indexes of the columns that link variants to their products. A missing column has the index -1. */
 export interface RelatingColumns {
   readonly name: number;
   readonly product: number;

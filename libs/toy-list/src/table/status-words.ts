@@ -28,20 +28,20 @@ function plain(value: string): string {
   return /^[-−]?\d(?:[.,]0+)?$/.test(value) ? value.replace('−', '-').replace(/[.,]0+$/, '') : value;
 }
 
-/** Reads a folded cell as yes or no. Returns undefined for any other text. */
+/** Reads a normalized cell as yes or no. Returns undefined for any other text. */
 export function flagOf(value: string): boolean | undefined {
   return yes.has(plain(value)) ? true : no.has(plain(value)) ? false : undefined;
 }
 
-/** Returns whether a folded word such as `active` or `draft` means "for sale", or undefined for any other text. */
+/** Returns whether a normalized word such as `active` or `draft` means "for sale", or undefined for any other text. */
 export function statusOf(value: string): boolean | undefined {
   return forSale.has(value) ? true : notForSale.has(plain(value)) ? false : undefined;
 }
 
 /**
- * Returns whether a folded cell of a status column means "for sale", or undefined if the value is unknown.
+ * Returns whether a normalized cell of a status column means "for sale", or undefined if the value is unknown.
  *
- * @param word the folded header. In a column such as "Archived", yes means that the product is not for sale.
+ * @param word the normalized header. In a column such as "Archived", yes means that the product is not for sale.
  */
 export function isForSale(value: string, word: string): boolean | undefined {
   // 2 means "disabled" in Magento and "pending review" in WooCommerce.

@@ -22,17 +22,17 @@ export type RequiredRole = (typeof requiredRoles)[number];
 type DetectedRole = 'kind' | 'parent' | 'choice' | 'variant-name' | 'status';
 export type Role = AssignableRole | keyof typeof headersOf | DetectedRole;
 
-/** The folded values of `--only` or `--skip`, by the offset of their column. */
+/** The normalized values of the row filters `--only` or `--skip`, by column index. */
 export type RowFilter = ReadonlyMap<number, readonly string[]>;
 
 /** What each column of a list is used for. */
 export interface ToyColumns {
   readonly header: ListHeader;
-  /** The offsets of the columns of each role. */
+  /** The column indexes for each role, such as name, price or quantity. */
   readonly roles: ReadonlyMap<Role, readonly number[]>;
   readonly only: RowFilter;
   readonly skip: RowFilter;
-  /** The columns that an option ignores or replaces. They never stop an import. */
+  /** The columns that an import option such as `--ignore` excludes or replaces. They never stop an import. */
   readonly dismissed: ReadonlySet<number>;
   /** The columns that have no value in any row. */
   readonly empty: ReadonlySet<number>;
@@ -40,7 +40,7 @@ export interface ToyColumns {
   readonly isPlain: boolean;
 }
 
-/** Returns the columns that hold a required value: those that an option names, or else the best known header. */
+/** Returns the name, quantity or price columns: those that `--column` names, or else the best recognized header. */
 export function requiredColumns(header: ListHeader, role: RequiredRole, options: ListOptions): readonly number[] {
   const assigned = options.columns.filter((each) => each.role === role);
   if (assigned.length > 0) return assigned.flatMap(({ column }) => header.find(column));
@@ -116,7 +116,7 @@ export function assignColumns(header: ListHeader, rows: readonly Row[], options:
   detectOne('in-stock', (value) => flagOf(value) !== undefined || value === 'backorder');
   if (roles.has('sale-price')) detectOne('on-sale', (value) => flagOf(value) !== undefined);
   if (roles.has('discount')) detectOne('discount-mode');
-  // "Options" is too general a header to be trusted outside a list that marks its variants.
+  // The header "Options" is ambiguous, so it counts as a variant option only if the list has a row type column.
   const isOption = (offset: number): boolean => kind !== undefined || header.words[offset] !== 'options';
   detect('option', header.matching(optionHeader).filter(isOption));
   detect('variant-name', header.matching(variantNameHeader));

@@ -15,7 +15,7 @@ const separators = [',', ';', '\t'] as const;
 const separatorLine = /^"?sep=(.)"?[,;\t]*(?:\n|$)/i;
 /** The maximum number of rows above the header, such as a title or the date of the export. */
 const rowsAboveMax = 20;
-/** The maximum number of columns that are listed for a role without a known header. */
+/** The maximum number of candidates that an error lists when the name, quantity or price column is not found. */
 const candidatesMax = 8;
 
 export interface ToyTable {

@@ -24,7 +24,7 @@ export function messageOf(list: string, options = ''): string {
   return file.kind === 'invalid' ? problemLines(file, '').join('\n') : '';
 }
 
-/** Returns the options that the message about a list suggests. */
+/** Returns the import options that the error message for a rejected list suggests. */
 export function suggestionsFor(list: string, options = ''): readonly string[] {
   return messageOf(list, options).match(/(?<=^ {6})--.*(?= {3}\()/gm) ?? [];
 }

@@ -20,8 +20,8 @@ export function isBuilt(checkout: string): boolean {
 }
 
 /**
- * Starts a new store from each checkout, and stops both afterwards. Each store is started by the lab of its own
- * checkout, because releases differ in how they launch their services.
+ * Starts a new store from each checkout, and stops both afterwards. Each store is started by its own checkout's
+ * `tools/lab`, because releases differ in how they launch their services.
  */
 export async function withStorePair<T>(
   [current, baseline]: Pair<string>,

@@ -23,13 +23,19 @@ describe('compareReport, which compares benchmark results with a baseline', () =
     ['failover', 1200, true],
     ['failover', 1201, false],
     ['failover', Number.NaN, false],
-  ] as const)('checks the %s budget for a value of %p against a baseline of 1000 (met: %p)', (name, value, met) => {
-    const [table] = compareReport([{ name, current: [value], baseline: [1000], digits: 0, budget: budgets[name] }], '');
+  ] as const)(
+    'checks the performance budget for %s with a value of %p against a baseline of 1000 (met: %p)',
+    (name, value, met) => {
+      const [table] = compareReport(
+        [{ name, current: [value], baseline: [1000], digits: 0, budget: budgets[name] }],
+        '',
+      );
 
-    expect(table?.goals.map((goal) => goal.met)).toEqual([met]);
-  });
+      expect(table?.goals.map((goal) => goal.met)).toEqual([met]);
+    },
+  );
 
-  it('lists a metric that has no budget in a second table, without a verdict', () => {
+  it('lists a metric that has no performance budget in a second table, without a pass or fail result', () => {
     const cpu: Comparison = { name: 'µs', current: [30], baseline: [10], digits: 1 };
 
     const [, table] = compareReport([{ ...rates, budget: budgets.orders }, cpu], '');

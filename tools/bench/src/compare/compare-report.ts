@@ -6,7 +6,7 @@ const columns = ['measure', 'this checkout', 'baseline', 'ratio'];
 const legend =
   'Medians of all rounds. The ratio is this checkout ÷ baseline, computed round by round: median (minimum–maximum).';
 
-/** Reports the figures that have a budget with their verdicts, and the CPU times in a second table if there are any. */
+/** Reports whether each metric meets its performance budget, and any CPU times in a second table. */
 export function compareReport(comparisons: readonly Comparison[], conditions: string): readonly Measurement[] {
   const budgeted = comparisons.flatMap(({ budget, ...comparison }) => (budget ? [{ ...comparison, budget }] : []));
   const cpuTimes = comparisons.filter(({ budget }) => budget === undefined);

@@ -16,7 +16,7 @@ export interface CompareOptions extends Partial<Schedule> {
 export async function benchCompare({
   baseline,
   only = measureNames,
-  // An even number lets each side go first equally often.
+  // An even number of rounds lets each of the two checkouts be measured first equally often.
   rounds = 6,
   seconds = 2,
   warmUpSeconds = 20,

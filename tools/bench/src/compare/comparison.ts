@@ -8,7 +8,7 @@ export function isWithin(budget: Budget, ratio: number): boolean {
   return budget.kind === 'at least' ? ratio >= budget.ratio : ratio <= budget.ratio;
 }
 
-/** One figure of both checkouts, with a value for each round. */
+/** One metric, measured in each round for this checkout and for the baseline checkout. */
 export interface Comparison {
   /** What was measured, including the unit. */
   readonly name: string;
@@ -16,7 +16,7 @@ export interface Comparison {
   readonly baseline: readonly number[];
   /** Decimal places of the values in the report. */
   readonly digits: number;
-  /** A figure without a budget only helps to explain the others. */
+  /** The limit on the ratio to the baseline. A metric without a limit is only informational. */
   readonly budget?: Budget;
 }
 
@@ -31,6 +31,6 @@ export const budgets = {
   hits: { kind: 'at most', ratio: 1.05 },
   startup: { kind: 'at most', ratio: 1.5 },
   restart: { kind: 'at most', ratio: 1.5 },
-  // Failover must not get slower. Single kills vary widely, so a tolerance of 20 % is allowed.
+  // Failover must not get slower. Its duration varies widely between leader kills, so 20 % is tolerated.
   failover: { kind: 'at most', ratio: 1.2 },
 } as const satisfies Record<string, Budget>;

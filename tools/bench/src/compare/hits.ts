@@ -15,7 +15,7 @@ const platforms = ['Express', 'Fastify'] as const;
 const processPairs = 4;
 /** The warm-up is a number of hits instead of a duration, because V8 optimizes a function after a number of calls. */
 const warmUpHits = 20_000;
-/** Pipelining reduces the share of system calls, which would hide a difference in the cache. */
+/** Pipelining reduces the CPU share of system calls, which would mask a difference between the two cache versions. */
 const load = { connections: 8, pipelining: 4 } as const;
 
 /** Compares the CPU time of a hit on a guarded `@Cached()` route, in a minimal application. */

@@ -20,13 +20,13 @@ export const measureNames = ['orders', 'reads', 'hits', 'startup', 'restart', 'f
 export type MeasureName = (typeof measureNames)[number];
 
 export interface CompareSchedule extends Schedule {
-  /** The number of rounds of the failover measure. Each round kills each side's leader once. */
+  /** The number of rounds of the failover benchmark. Each round kills the leader of each compared store once. */
   readonly kills: number;
 }
 
 type Measure = (checkouts: Pair<string>, schedule: CompareSchedule) => Promise<Compared>;
 
-/** Each measure starts new processes, so its result does not depend on which other measures ran. */
+/** Each benchmark starts new processes, so its result does not depend on which other benchmarks ran. */
 export const measures: Readonly<Record<MeasureName, Measure>> = { orders, reads, hits, startup, restart, failover };
 
 const readConnections = 16;
@@ -47,7 +47,7 @@ async function orders(checkouts: Pair<string>, schedule: Schedule): Promise<Comp
 }
 
 async function reads(checkouts: Pair<string>, schedule: Schedule): Promise<Compared> {
-  // autocannon stops only at whole seconds. A hit runs far less code than an order, so it needs less warm-up.
+  // autocannon stops only at whole seconds. A cache hit runs far less code than an order, so it needs less warm-up.
   const seconds = Math.ceil(schedule.seconds);
   const warmUpSeconds = Math.ceil(schedule.warmUpSeconds / 4);
   const read = async (store: LocalStore, seconds: number): Promise<LoadFigures> => {
@@ -113,7 +113,9 @@ async function afterWarmUpRound<T>(
   return { current, baseline };
 }
 
-/** Runs the lab directly. `npm start` would build first, which may write to the baseline's checkout. */
+/**
+ * Times a store's startup through `tools/lab`. `npm start` would build first, and might modify the baseline checkout.
+ */
 async function secondsUntilOpen(checkout: string): Promise<number> {
   const dataDir = await newFolder('toystore-bench-');
   const args = [labMainOf(checkout), 'up', '--port', String(await findFreeBasePort()), '--data-dir', dataDir];

@@ -12,7 +12,7 @@ const followerUrls = setting('FOLLOWER_URLS').split(',');
 const followers = await Promise.all(followerUrls.map((url) => connectChannel<Appended, Entry>(url)));
 let frontend: Channel<Order, Placed> | undefined;
 
-// An order moves through these four stages. As in the store, one batch is sold while the previous one is replicated.
+// An order passes through these four queues. The catalog deducts stock for one batch while the previous is replicated.
 const waiting: Order[] = [];
 let selling: readonly Order[] = [];
 const sold: Order[] = [];
@@ -23,8 +23,8 @@ let durableCopies = 0;
 let nextNumber = 0;
 
 function sell(): void {
-  // Batch as the real store does: wait until the queue has at least half as many orders as are sold but not yet
-  // replicated.
+  // Batch as the real store does: call the catalog only when the queue has at least half as many orders as the catalog
+  // has confirmed and the followers have not yet replicated.
   const isWorthACall = waiting.length > 0 && waiting.length >= (sold.length + replicating.length) / 2;
   if (selling.length > 0 || !isWorthACall) return;
   selling = waiting.splice(0, batchMax);

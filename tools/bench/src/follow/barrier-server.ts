@@ -1,5 +1,5 @@
-// An instance that follows the tables in `TABLES`, or all of them. Prints its port and runs until stopped.
-// `GET /<seconds>` runs hits of `cache.wrap` for that long, each of which waits for one barrier.
+// A server whose cache tracks writes to the tables in `TABLES`, or to all. Prints its port and runs until stopped.
+// `GET /<seconds>` runs hits of `cache.wrap` for that long. Each waits for one poll of the change log (a barrier).
 import 'reflect-metadata';
 
 import { once } from 'node:events';

@@ -18,7 +18,7 @@ describe('logSizeReport', () => {
   });
 });
 
-describe('barrierReport', () => {
+describe('barrierReport, which reports how long a cache hit waits for its poll of the change log', () => {
   it('checks each benchmark scenario by the median of its per-round ratios to the first scenario', () => {
     const scenario = (name: string, values: readonly number[]) => ({
       name,

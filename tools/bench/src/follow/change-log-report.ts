@@ -14,8 +14,8 @@ export interface LogSample {
 
 const quarters = [1, 2, 3, 4] as const;
 /**
- * The maximum expected age of a change log row. Trims are 10 s apart and a row survives one of them, which gives 20 s.
- * The other 10 s allow for late timers.
+ * The maximum expected age of a change log row. Cleanup runs every 10 s and deletes a row on its second pass, which
+ * gives 20 s. The other 10 s allow for late timers.
  */
 const retainedSecondsMax = 30;
 

@@ -11,7 +11,7 @@ import { PrivateDatabase } from './private-database.js';
 
 const writesPerSecond = 500;
 const catchUpMsMax = 500;
-/** An instance verifies its triggers once a second, and each round has to include that cost. */
+/** The cache verifies its PostgreSQL triggers once a second, and each benchmark round has to include that cost. */
 const roundSeconds = 1;
 const tables = { written: 1, openTransaction: 2 } as const;
 
@@ -38,7 +38,7 @@ interface Running {
   readonly observer: pg.Client;
 }
 
-/** Samples the size of the change log under steady writes, and then measures the barrier while the writes continue. */
+/** Under steady writes, samples the size of the change log, and then times the poll that precedes each cache hit. */
 export async function benchFollowLog({ rounds = 6, seconds = 120 } = {}): Promise<readonly Measurement[]> {
   if (!hasPostgres) return [withoutPostgres('The change log')];
   return withScenarios(scenarios, [], async (running) => {
@@ -112,7 +112,7 @@ async function measure(
   ];
 }
 
-/** Takes one sample a second. The instance serves a few hits each time, which also warms it up. */
+/** Samples the change log's size once a second. The application serves a few cache hits each time, as a warm-up. */
 async function sampleLog({ observer, instanceUrl }: Running, seconds: number): Promise<readonly LogSample[]> {
   const samples: LogSample[] = [];
   const startedAtMs = performance.now();

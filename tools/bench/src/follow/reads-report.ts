@@ -21,9 +21,9 @@ export interface StaleCounts {
 }
 
 export interface RouteSeries {
-  /** The rounds at 16 connections. */
+  /** The results of the benchmark rounds with 16 concurrent connections. */
   readonly concurrent: readonly GetRound[];
-  /** The rounds at 1 connection. */
+  /** The results of the benchmark rounds with a single connection. */
   readonly sequential?: readonly GetRound[] | undefined;
   readonly stale?: StaleCounts | undefined;
 }

@@ -60,7 +60,7 @@ async function measure(database: PrivateDatabase, setup: Setup): Promise<Measure
   const client = await database.connect();
   await client.query(articlesSql);
   const routes = await startRoutes(database, setup);
-  // Warm up queries and hits separately, because the writes that accompany the queries would invalidate the hits.
+  // Warm up the database-querying routes first, because their writes would invalidate the other routes' cache entries.
   for (const kind of ['queries', 'hits']) await Promise.all(routes.filter(({ serves }) => serves === kind).map(warmUp));
   const concurrent = await interleavedRounds(routes, rounds, (route) => load(route, 16));
   const lists = routes.filter(({ path }) => path === '/list');
@@ -86,8 +86,8 @@ async function startRoutes(database: PrivateDatabase, { platform, typeormFolder,
   const [plain, following, hitting, floor, stock] = await Promise.all([
     start({ CACHE: 'none' }),
     start({ CACHE: 'following' }),
-    // Hits are measured in their own process, like the `floor` baseline, so that they do not pay for collecting the
-    // garbage of the other routes.
+    // Cache hits are measured in their own process, like the `FloorInterceptor` baseline, so that they do not pay for
+    // collecting the garbage of the other routes.
     start({ CACHE: 'following' }),
     start({ CACHE: 'floor' }),
     redis && start({ CACHE: 'redis', REDIS_URL: redis.url }),
@@ -124,7 +124,7 @@ async function warmUp(route: Route): Promise<void> {
 }
 
 async function load({ server: { url, pid }, path, beforeRequest }: Route, connections: number): Promise<GetRound> {
-  // The writes of an earlier round may have invalidated the entry.
+  // Refill the cache before measuring, because the writes of an earlier round may have invalidated the entry.
   await request('GET', url + path);
   return lightGetLoad({ url: url + path, pid, connections, seconds: roundSeconds, headers, beforeRequest });
 }

@@ -13,7 +13,7 @@ const title = 'Writes';
 const roundSeconds = 0.1;
 const warmUpSeconds = 1;
 const bulkRowCount = 5_000;
-/** The suffixes of the table names. */
+/** The name suffixes of the tables with and without the cache's triggers. */
 const tables = { watched: 0, unwatched: 1 } as const;
 const watchedNames = ['counters', 'bulk', 'audit'].map((name) => `${name}_${tables.watched}`);
 

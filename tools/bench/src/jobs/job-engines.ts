@@ -6,7 +6,7 @@ interface JobEngine {
   readonly server: string | undefined;
 }
 
-/** Runs `measure` with embedded Raft and with one server of each installed engine. */
+/** Runs `measure` with each available log backend: embedded Raft, and PostgreSQL and etcd if they are installed. */
 export async function withEngines<T>(measure: (engines: readonly JobEngine[]) => Promise<T>): Promise<T> {
   const servers = new Map<string, TestServer | undefined>([['folders', undefined]]);
   try {
@@ -18,7 +18,7 @@ export async function withEngines<T>(measure: (engines: readonly JobEngine[]) =>
   }
 }
 
-/** Starts a group on each engine, measures them side by side, and labels each result with its engine. */
+/** Starts a group on each log backend, measures the groups side by side, and labels each result with its backend. */
 export function onEachEngine<T>(
   setupOf: (engine: string) => Omit<GroupSetup, 'server'>,
   measure: (group: JobGroup, engine: string) => Promise<T>,

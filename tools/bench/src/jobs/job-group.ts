@@ -70,7 +70,7 @@ export class JobMember {
 
 export type GroupSetup = Pick<MemberSetup, 'server' | 'jobCount' | 'workload' | 'leaseMs' | 'callLog'>;
 
-/** A group of members, three by default, with the job calls that they have reported. */
+/** A leader election group of child processes, three by default, with the job executions that they have reported. */
 export class JobGroup {
   private constructor(
     readonly members: readonly JobMember[],

@@ -11,10 +11,10 @@ import type { Call } from './job-protocol.js';
 const secondMs = 1000;
 
 interface Findings {
-  /** The history rows by due time, as first seen with a final outcome. */
+  /** The job's run history by due time. Each row is stored when it is first seen with a final outcome. */
   readonly rows: Map<number, JobRow>;
   readonly faults: string[];
-  /** For each kill, the time from the next due time to the start of that run or a later one, in ms. */
+  /** For each leader kill, the delay in ms from the job's next due time until that run or a later one started. */
   readonly lateMs: number[];
 }
 

@@ -42,7 +42,7 @@ class EverySecond {
   }
 }
 
-/** Creates a job that is due once a minute. The first thousand offsets give distinct schedules. */
+/** Creates a job that is due once a minute. Each `offset` below 1000 gives a distinct second and time zone pair. */
 function everyMinute(offset: number): Type {
   const timeZone = Intl.supportedValuesOf('timeZone')[20 * Math.floor(offset / 60)] ?? 'UTC';
   class EveryMinute {
@@ -82,7 +82,7 @@ const options = {
   ...{ name: setup.group, nodeId, dataDir, clock, auth: sharedSecret('a-secret-for-measurements') },
   members: members.filter(({ id }) => server === undefined || id === nodeId),
   engine: await engine(),
-  // Frequent snapshots make restarted members recover from one.
+  // Take snapshots often, so that restarted members recover from a snapshot.
   limits: workload === undefined ? { snapshotEveryEntries: 100 } : {},
 };
 
@@ -93,8 +93,8 @@ const cache = CoherentCacheModule.forRoot({ instances: acrossInstances({ waitMs:
     LeaderModule.forRoot({ listen: {}, groups: [options], jobs: { schedulesMax: 100_000 }, metrics: false }),
     ...(workload === 'cache' ? [cache] : []),
   ],
-  // The `schedules` workload omits `Service`, because a group with an `@OnElected` hook does not count as one that only
-  // runs jobs.
+  // The `schedules` workload omits `Service`, because its `@OnElected` hook would disable the longer default lease that
+  // a group gets on PostgreSQL if it only runs jobs.
   providers: [...(workload === 'schedules' ? [] : [Service]), ...providers()],
 })
 class MemberModule {}

@@ -3,7 +3,7 @@ import type { Goal } from '../measurement.js';
 
 export const outcomeColumns: readonly string[] = ['done', 'of them retried', 'interrupted', 'missed'];
 
-/** Returns the cells for {@link outcomeColumns}. */
+/** Counts the job runs by outcome, in the order of {@link outcomeColumns}. */
 export function outcomeCounts(rows: readonly JobRow[]): readonly number[] {
   const count = (outcome: string, attemptMin = 0): number =>
     rows.filter((row) => row.outcome === outcome && row.attempt >= attemptMin).length;

@@ -4,10 +4,10 @@ export interface MemberSetup {
   readonly nodeId: string;
   readonly members: readonly { readonly id: string; readonly url: string }[];
   readonly dataDir: string;
-  /** The URL of the log server, or undefined for embedded Raft. */
+  /** The URL of the PostgreSQL or etcd server that stores the log, or undefined for embedded Raft. */
   readonly server: string | undefined;
   readonly group: string;
-  /** A single job is due every second. If there are more, each is due once a minute. */
+  /** The number of jobs. With 1, the job is due every second. With more, each is due once a minute. */
   readonly jobCount: number;
   readonly clockAheadMs: number;
   /** Runs a named workload from `job-workloads.ts` instead of the jobs that `jobCount` would create. */

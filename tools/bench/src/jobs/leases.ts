@@ -8,7 +8,7 @@ import { JobGroup, type JobMember } from './job-group.js';
 /** Taking the median of several windows excludes the server's background work, such as an autovacuum. */
 const windows = 5;
 const windowMs = 5000;
-/** The measurement window for a jobs-only group with the default lease. It spans three lease renewals. */
+/** The measurement window for a group that only runs jobs and has the default leader lease. It spans three renewals. */
 const defaultWindowMs = 20_000;
 const leasesMs = [1000, 5000, 15_000];
 

@@ -7,7 +7,7 @@ import { JobGroup } from './job-group.js';
 const warmUpMs = 5000;
 const windowMs = 10_000;
 
-/** Each load executes 100 job runs per second, so that only the number of schedules differs. */
+/** Each scenario executes 100 job runs per second, so that only the number of cron schedules differs. */
 const loads = [
   { count: 100, everySecond: 100, minutely: 0 },
   { count: 10_000, everySecond: 0, minutely: 6000 },

@@ -1,6 +1,6 @@
 import { mutantsIn } from '@toystore/simulate/mutants/mutant';
 
-/** Planted bugs that the readers of a live store must detect. */
+/** Deliberately injected bugs that the cache coherence test on real processes must detect as stale reads. */
 export const coherenceMutants = mutantsIn(
   'libs',
   { source: 'docs/cache/instances.md#invalidation-by-another-service', breaks: 'Fresh Reads' },

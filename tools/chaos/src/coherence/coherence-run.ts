@@ -17,7 +17,7 @@ export interface CoherenceOptions extends LiveOptions {
   readonly secondsMax: number;
   /** Mean time from recovery to the next fault, ms. */
   readonly meanGapMs: number;
-  /** The name of a bug that is planted in the store. */
+  /** The name of a bug from `coherenceMutants` to inject into the store. */
   readonly without?: string | undefined;
   /** Called a few times per second with the number of checked responses and of stale ones. */
   readonly onProgress?: (checked: number, stale: number) => void;
@@ -43,7 +43,7 @@ const stock = 12;
  * Runs readers at every frontend and one buyer per product while the catalog and the frontends are killed, paused and
  * partitioned. Each response is checked against the sales and restocks that were acknowledged before its request.
  *
- * Rejects before starting anything if the bug `without` cannot be planted.
+ * Rejects before starting anything if the bug that `options.without` names cannot be injected.
  */
 export async function runCoherence(options: CoherenceOptions): Promise<CoherenceReport> {
   const { readers, reads, secondsMax, meanGapMs, without } = options;

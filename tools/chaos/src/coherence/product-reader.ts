@@ -85,7 +85,7 @@ class ReaderConnection {
     const onStop = (): void => void this.socket.destroy();
     options.stop.addEventListener('abort', onStop);
     this.done = new Promise((resolve, reject) => {
-      // Killing a frontend is one of the injected faults. The requests that get no response are counted.
+      // Ignore socket errors, because frontends are killed on purpose. Requests without a response are counted.
       this.socket.on('error', () => undefined);
       this.socket.once('close', () => {
         clearInterval(this.stallCheck);

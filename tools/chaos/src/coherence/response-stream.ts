@@ -29,7 +29,7 @@ export class ResponseStream {
   // Decoded as Latin-1, so that byte lengths can be used as string offsets.
   private pending = '';
 
-  /** @throws UnreadableAnswerError */
+  /** @throws UnreadableResponseError */
   push(chunk: Buffer): ReadResponse[] {
     this.pending += chunk.toString('latin1');
     const responses: ReadResponse[] = [];

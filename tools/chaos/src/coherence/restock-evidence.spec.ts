@@ -3,8 +3,8 @@ import { StockBound } from '../verdict/stock-bound.js';
 import { RestockEvidence } from './restock-evidence.js';
 
 /**
- * Evidence for two products with restock level 3. Positions 0 to 3 precede the first restock, which leads to position
- * 4.
+ * Creates a `RestockEvidence` for two products with 3 units each. A position counts a product's sold units and
+ * restocks: 3 is sold out, and 4 is the first restock.
  */
 function evidence() {
   const bound = new StockBound();
@@ -42,7 +42,7 @@ describe('RestockEvidence, which infers from polled product lists which restocks
     note(10, { tux: 3, fox: 3 });
     note(14, { tux: 4 });
 
-    // The position of fox at sequence 14 is unknown, so it may have been restocked in the same round.
+    // The poll at sequence 14 has no data for fox, so fox may have been restocked in the same batch as tux.
     expect(note(15, { tux: 4, fox: 4 })).toEqual([]);
   });
 

@@ -4,7 +4,7 @@ import type { KnownStock, StockBound } from '../verdict/stock-bound.js';
 /** The state of all products at one catalog version. */
 export interface SeenList {
   readonly version: CatalogVersion;
-  /** The position of each product in its history. Products whose position is ambiguous are omitted. */
+  /** Each product's number of sold units plus restocks so far. A product is omitted if that number is ambiguous. */
   readonly positions: ReadonlyMap<string, number>;
 }
 
@@ -47,8 +47,8 @@ export class RestockEvidence {
       if (before === undefined) continue;
       const restockedTo = this.bound.restockingBefore(name, position);
       if (restockedTo <= before.position) continue;
-      // This restock was applied after `before`, so its round began after all rounds applied up to `before` had
-      // finished.
+      // This restock was applied after version `before`. Restock batches never overlap, so all batches applied up to
+      // that version have finished.
       roundsOverThrough = Math.max(roundsOverThrough, before.sequence);
       const known = { position: restockedTo, version: { epoch: version.epoch, sequence: before.sequence + 1 } };
       found.push({ name, known, appliedBy: version.sequence });

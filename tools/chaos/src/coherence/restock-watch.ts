@@ -19,7 +19,7 @@ const deadlineMs = 500;
 
 /**
  * Polls the product list, which frontends never cache, at each frontend in turn until it is stopped. Reports
- * acknowledged restocks to the stock bound, and resolves to their number.
+ * acknowledged restocks to the `StockBound` checker, and resolves to their number.
  */
 export async function watchRestocks(options: RestockWatchOptions): Promise<number> {
   const { frontends, bound, changeClock, stop } = options;

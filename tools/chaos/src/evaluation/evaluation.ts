@@ -1,10 +1,10 @@
 import type { VerifyReport } from '@toystore/lab';
 import type { RunReport } from '@toystore/report';
 
-/** The results of an evaluation, from which its page is rendered. Times are milliseconds since 1970. */
+/** The results of a performance evaluation, from which its HTML report is rendered. Times are ms since 1970. */
 export interface Evaluation {
   readonly format: 1;
-  /** Every order was read back as its shopper had recorded it, and every invariant held in both stores. */
+  /** True if every order was read back as recorded, and every invariant held in the cached and the uncached store. */
   readonly ok: boolean;
   readonly verdict: string;
   readonly exitCode: number;
@@ -18,13 +18,13 @@ export interface Evaluation {
   readonly machine: Machine;
   /** The same workload with and without a cache, with no faults. */
   readonly calm: readonly CalmPair[];
-  /** The same workload while replicas are killed. */
+  /** The results of the phase in which replicas are killed under load. */
   readonly disturbed: {
     readonly runs: readonly RunReport[];
     readonly kills: readonly Kill[];
     readonly sightings: readonly Sighting[];
   };
-  /** The data folders of both stores, which are kept if a check failed. */
+  /** The location of the data of the cached and the uncached store, which is kept if a check failed. */
   readonly evidence?: string;
   readonly stores: readonly { readonly name: string; readonly verify: VerifyReport }[];
 }

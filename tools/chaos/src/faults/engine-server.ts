@@ -4,7 +4,7 @@ export const engineNames = ['raft', 'postgres', 'etcd'] as const;
 /** Where the store's log lives: in its own processes, or on a server that the run starts, crashes and stops. */
 export type EngineName = (typeof engineNames)[number];
 
-/** Starts the server on a free local port. Returns undefined if the engine needs no server. */
+/** Starts PostgreSQL or etcd on a free local port. Returns undefined for embedded Raft, which needs no server. */
 export async function startEngineServer(engine: EngineName): Promise<TestServer | undefined> {
   if (engine === 'raft') return undefined;
   const { hasEtcd, hasPostgres, startEtcd, startPostgres } = await import('@quorumkit/leader/internal/testing');

@@ -24,13 +24,13 @@ export type Fault = {
   /** SIGSTOP: connections stay open, but the process does not respond. */
   | { readonly kind: 'pause' }
   /**
-   * An in-process fault: the victim crashes at a given point, stalls, or has a faulty disk. Never used for a frontend
-   * or the server.
+   * An in-process fault: the victim crashes at a given point, stalls, or has a faulty disk. Never used for a frontend,
+   * PostgreSQL or etcd.
    */
   | { readonly kind: 'suffer'; readonly ailment: ProcessFaults }
   /**
-   * With `refuse`, connections are reset and refused. Otherwise, traffic is dropped silently. It is always false for a
-   * one-way loss.
+   * A network partition. With `refuse`, connections are reset and refused, and without it traffic is dropped silently.
+   * `refuse` is always false for a one-way partition.
    */
   | { readonly kind: 'cut'; readonly from: Counterpart; readonly loss: Loss; readonly refuse: boolean }
 );
@@ -44,8 +44,8 @@ export interface FaultMix {
   /** Share of faults that are network partitions, 0 to 1. */
   readonly cutShare: number;
   /**
-   * Share of in-process faults, 0 to 1. Default 0. The remaining faults are kills. A frontend is killed instead of
-   * getting an in-process fault, and the server is only ever killed.
+   * Share of in-process faults (crash points, stalls, disk faults), 0 to 1. Default 0. The remaining faults are kills.
+   * A frontend is killed instead of getting an in-process fault, and PostgreSQL or etcd is only ever killed.
    */
   readonly sufferShare?: number;
 }

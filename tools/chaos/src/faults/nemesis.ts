@@ -39,7 +39,9 @@ export async function injectFaults(
   }
 }
 
-/** Crashes the server as a power failure would, so that acknowledged writes survive only if they were on its disk. */
+/**
+ * Crashes PostgreSQL or etcd as a power failure would, so that acknowledged writes survive only if they were on disk.
+ */
 async function crashServer(
   store: LocalStore,
   fault: Fault,
@@ -107,7 +109,7 @@ async function disarmFaults(store: LocalStore, name: string): Promise<void> {
   const ready = (): Promise<void> => store.waitUntilReady({ limitMs: recoveryLimitMs, names: [name] });
   while (!isDead()) {
     if (!(await unlessItDies(() => store.fault(name, { kind: 'clear' })))) await sleep(retryMs);
-    // A sync that failed just before may still end the process.
+    // An injected fsync failure from just before the faults were cleared may still crash the process.
     else if (await unlessItDies(ready)) return;
   }
   store.start(name);

@@ -2,7 +2,7 @@ import type { Fault as ProcessFault } from '@toystore/contracts';
 import type { Prng } from '@toystore/simulate/world/prng';
 import type { Victim } from './fault-plan.js';
 
-/** One or more of the lab's in-process faults, which are armed together. */
+/** Faults that are injected together inside one process, such as a crash point, a stall or a disk fault. */
 export type ProcessFaults = readonly ProcessFault[];
 
 const pointsOfTheLeader = [

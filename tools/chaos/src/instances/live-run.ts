@@ -47,7 +47,7 @@ const faults: Readonly<Record<string, (context: FaultContext) => Promise<void>>>
   },
 };
 
-/** Reads and writes prices under one fault after another. Every other round targets the leader. */
+/** Reads and writes prices while cycling through the faults. Every second cycle targets the leader. */
 export function runLive(options: LiveOptions, progress: (line: string) => void): Promise<LiveReport> {
   return PriceFleet.during({ ...options, canBeCut: true }, async (fleet) => {
     const random = new Prng(options.seed);
@@ -82,8 +82,8 @@ export function runLive(options: LiveOptions, progress: (line: string) => void):
 }
 
 /**
- * Returns the verdict of a run. A run with too few hits or writes is void, because an unused cache or unchanging data
- * can never be stale.
+ * Returns the verdict of a run. A run with too few cache hits or writes is inconclusive, because an unused cache or
+ * unchanging data can never be stale.
  */
 export function judge(
   { counts, firstStale }: Pick<PriceTraffic, 'counts' | 'firstStale'>,

@@ -14,7 +14,7 @@ export interface FleetOptions {
   /** Where the group stores its log. With `none`, there is no group and the caches are independent. */
   readonly engine: 'postgres' | 'folders' | 'etcd' | 'none';
   readonly size: number;
-  /** Routes the connections between instances, and those to the group's log, through relays. */
+  /** Routes the connections between instances, and to the log server, through TCP proxies that can be partitioned. */
   readonly canBeCut?: boolean;
   /** The script that each instance runs. It must call `servePrices`. */
   readonly program?: URL;
@@ -47,7 +47,7 @@ export class PriceFleet {
   /** Starts a fleet, runs `use` once every instance is caching, and then stops everything. */
   static async during<T>(options: FleetOptions, use: (fleet: PriceFleet) => Promise<T>): Promise<T> {
     const fleet = new PriceFleet(options, await mkdtemp(join(tmpdir(), 'instances-')));
-    // A paused process would not notice that its parent has exited.
+    // Kill the instances on exit, because a paused process would not notice that its parent has exited.
     const killAll = () => fleet.instances.forEach((instance) => instance.process?.kill('SIGKILL'));
     process.once('exit', killAll);
     try {

@@ -27,7 +27,6 @@ export class FrontendClients {
     this.at = first % frontends.length;
   }
 
-  /** The client of the frontend that the shopper currently uses. */
   get own(): FrontendClient {
     return this.clients[this.at] as FrontendClient;
   }

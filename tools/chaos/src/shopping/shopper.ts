@@ -6,11 +6,11 @@ import { type FrontendClient, FrontendClients } from './frontend-clients.js';
 import { callDeadlineMs, placeOrder, retryDelayMs } from './place-order.js';
 
 export type Behaviour =
-  /** Reads a random product at the next frontend and at its own, and then orders it. */
+  /** A shopper that reads a random product at another frontend and at its current one, and then orders the product. */
   | { readonly kind: 'browses'; readonly products: readonly string[] }
   /**
-   * Orders one product without reading it, each time at the next frontend. It pauses between orders so that others can
-   * read.
+   * A shopper that keeps ordering one product without reading it, rotating through the frontends. It pauses between
+   * orders so that other clients can read.
    */
   | { readonly kind: 'buys'; readonly product: string; readonly onSale: () => void };
 
@@ -20,7 +20,7 @@ export interface ShopperOptions extends Shopping {
   readonly behaviour: Behaviour;
 }
 
-/** The read at another frontend is optional, so it must not delay the shopper for long. */
+/** The timeout of a shopper's extra read at a second frontend. It is short, because that read is optional. */
 const glanceDeadlineMs = 1_500;
 const meanPauseMs = 60;
 /**

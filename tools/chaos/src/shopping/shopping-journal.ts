@@ -16,7 +16,7 @@ export class ShoppingJournal {
     this.onStaleRead?.(description);
   }
 
-  /** The longest time in which no order was acknowledged, ms. */
+  /** The longest time in which no order was acknowledged, in ms. */
   longestGapMs(): number {
     const times = this.sales.map(({ acknowledgedAtMs }) => acknowledgedAtMs);
     return times.reduce(

@@ -1,19 +1,21 @@
 import { type CacheWaits, timerAllowanceMs } from '@toystore/lab';
 import type { LeaseTimes } from './sale-delay.js';
 
-/** How long the catalog processes of one run waited for caches. Times are in ms. */
+/** How long the catalog processes of one run waited for caches to acknowledge invalidations. Times are in ms. */
 export interface CacheWaitVerdict {
   readonly waits: number;
   readonly longestMs: number;
-  /** The longest wait, excluding time in which the catalog was not running. The guarantee applies to this value. */
+  /**
+   * The longest wait for a cache, excluding time in which the catalog was paused. This is the value that is checked.
+   */
   readonly longestRunningMs: number;
   readonly boundMs: number;
   readonly violations: readonly string[];
 }
 
 /**
- * Checks that no sale or restock waited for caches longer than the lease plus the renewal guard. Only the last reading
- * of each catalog process is used, because the reported values never decrease.
+ * Checks that no sale or restock waited for cache invalidations longer than `leaseMs` plus `renewGuardMs`. Only the
+ * last metrics sample of each catalog process is used, because the reported values never decrease.
  */
 export function judgeCacheWaits(
   readings: readonly CacheWaits[],

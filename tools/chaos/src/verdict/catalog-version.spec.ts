@@ -10,9 +10,12 @@ describe('parseVersion', () => {
     ['"3"', undefined],
     ['3;1234567890123456', undefined],
     [undefined, undefined],
-  ])('returns the epoch and sequence, or undefined if there are none, for %j', (text, version) => {
-    expect(parseVersion(text)).toEqual(version);
-  });
+  ])(
+    'parses %j into the two numbers of a catalog version, or returns undefined if it is not a valid version',
+    (text, version) => {
+      expect(parseVersion(text)).toEqual(version);
+    },
+  );
 });
 
 describe('isOlder', () => {

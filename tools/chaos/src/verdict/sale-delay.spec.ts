@@ -62,7 +62,7 @@ describe('judgeSaleDelay, which checks how long an unreachable cache delays a sa
     ['that was sent to the frontend that was paused', sale(10_500, 4_500, 'frontend-2', 'frontend'), paused],
     ['through a frontend that the replicas could not reach', sale(10_500, 4_500, 'frontend-2'), cutFrom('orders')],
     ['while the leader was dead', sale(10_500, 4_500), leaderDead],
-  ])('does not blame the caches for a sale %s', (_, slow, during) => {
+  ])('does not attribute the delay to an unreachable cache for a sale %s', (_, slow, during) => {
     expect(judgeSaleDelay([slow], [during], lease)).toMatchObject({
       besideCaches: { sales: 0 },
       undisturbed: { sales: 0 },

@@ -20,7 +20,7 @@ export interface SaleDelay {
   readonly undisturbed: { readonly sales: number; readonly worstMs: number };
   /** Sales whose own request path was healthy while caches were down, paused or partitioned from the catalog. */
   readonly besideCaches: { readonly sales: number; readonly worstMs: number };
-  /** The latency limit for the sales in `besideCaches`. */
+  /** The latency limit for sales during which only a cache was unreachable (`besideCaches`). */
   readonly boundMs: number;
   readonly violations: readonly string[];
 }

@@ -83,7 +83,7 @@ describe('StockBound, which checks that the stock in a response is possible give
     }
   });
 
-  it('does not accept older stock again when a restock is reported late', () => {
+  it('still rejects stale stock when an earlier restock is reported late', () => {
     const bound = tux(3);
     sell(bound, 3);
     sell(bound, 2);
@@ -122,7 +122,7 @@ describe('StockBound, which checks that the stock in a response is possible give
     const known = bound.known('tux');
     bound.attempted('tux', 2);
 
-    // Position 3 is sold out, 4 is the following restock, and 5 and 6 are the units of the order in flight.
+    // A position counts sold units and restocks: 3 is sold out, 4 is the restock, and 5 and 6 are the order in flight.
     expect([0, 3, 2, 1].map((quantity) => bound.locate('tux', quantity, known))).toEqual([3, 4, 5, 6]);
     expect(bound.restockingBefore('tux', 6)).toBe(4);
     expect(bound.restockingBefore('tux', 3)).toBe(0);

@@ -2,10 +2,7 @@ import { type CatalogVersion, isOlder, versionText } from './catalog-version.js'
 
 /** The acknowledged writes that a read of the product must reflect. */
 export interface KnownStock {
-  /**
-   * The position in the product's history, in which each sold unit and each restock is one step. See {@link
-   * StockBound}.
-   */
+  /** The position in the product's history: the number of sold units plus restocks. See {@link StockBound}. */
   readonly position: number;
   /** The catalog's version at the last acknowledged write, if a response included it. */
   readonly version: CatalogVersion | undefined;
@@ -23,7 +20,7 @@ interface ProductBook {
   /** The number of units that shoppers have tried to order. */
   attempted: number;
   sold: number;
-  /** The latest position that an acknowledged sale or restock has reached. */
+  /** The number of sold units plus restocks, up to the latest acknowledged sale or restock. */
   position: number;
   version: CatalogVersion | undefined;
 }
@@ -62,12 +59,12 @@ export class StockBound {
   sold(name: string, quantity: number, version?: CatalogVersion): void {
     const book = this.book(name);
     book.sold += quantity;
-    // The restock after the last unit is a separate step, which the sale does not acknowledge.
+    // Count the sold units plus the restocks between them. Selling the last unit does not prove the next restock.
     const position = book.sold === 0 ? 0 : book.sold + Math.floor((book.sold - 1) / book.level);
     advance(book, { position, version });
   }
 
-  /** Records an acknowledged restock that led to `known.position`. */
+  /** Records an acknowledged restock. `known` is the product's state immediately after it. */
   restocked(name: string, known: KnownStock): void {
     advance(this.book(name), known);
   }
@@ -107,7 +104,7 @@ export class StockBound {
   }
 
   /**
-   * Finds a product's position in its history from the returned quantity. Undefined unless exactly one position fits.
+   * Infers the number of sold units plus restocks from a returned quantity. Undefined unless exactly one number fits.
    */
   locate(name: string, quantity: number, known: KnownStock): number | undefined {
     const book = this.book(name);
@@ -117,13 +114,12 @@ export class StockBound {
     return first <= latest && first + stepsAround(book) > latest ? first : undefined;
   }
 
-  /** The position that the last restock before `position` led to, or 0 if there was none. */
+  /** Rounds `position` (sold units plus restocks) down to the latest restock, or to 0 if there was none. */
   restockingBefore(name: string, position: number): number {
     const around = stepsAround(this.book(name));
     return Math.floor(position / around) * around;
   }
 
-  /** Whether there may be nothing left to sell. */
   mayBeSoldOut(name: string): boolean {
     const book = this.book(name);
     return quantityAt(book, book.position) === 0;
@@ -136,7 +132,7 @@ export class StockBound {
   }
 }
 
-/** The number of steps from one restock to the next. */
+/** The length of one restock cycle: one step for each sold unit, and one for the restock. */
 function stepsAround({ level }: ProductBook): number {
   return level + 1;
 }
@@ -145,14 +141,14 @@ function quantityAt(book: ProductBook, position: number): number {
   return book.level - (position % stepsAround(book));
 }
 
-/** The first position at or after `from` that has this quantity. */
+/** The first position (sold units plus restocks) at or after `from` at which the stock equals `quantity`. */
 function firstShowing(book: ProductBook, quantity: number, from: number): number {
   const around = stepsAround(book);
   const offset = book.level - quantity;
   return from + ((((offset - from) % around) + around) % around);
 }
 
-/** The furthest position that the attempted orders can have reached, including a restock after the last one. */
+/** The highest count of sold units plus restocks that the attempted orders allow, including a final restock. */
 function latestPosition({ attempted, level }: ProductBook): number {
   return attempted + Math.floor(attempted / level);
 }

@@ -18,7 +18,7 @@ export const sitePath = (page) => page.replace(/(^|\/)README\.md$/, '$1index.md'
  */
 export const stubs = ['alerts.md'];
 
-/** Stages README.md, the stubs and every page that they lead to. Returns their paths in the checkout. */
+/** Copies README.md, the `stubs` pages and all pages reachable from them for VitePress. Returns their source paths. */
 export function stagePages() {
   const pages = new Set(['README.md', ...stubs.map((page) => `docs/${page}`)]);
   for (const page of pages) {

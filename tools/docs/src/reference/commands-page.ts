@@ -4,7 +4,7 @@ import { jsonFromNode, readText } from './workspace.js';
 
 const tools = ['lab', 'client', 'simulate', 'bench'];
 
-/** The command lines of the tools, as their `--help` describes them. */
+/** Renders the command-line reference from the `--help` output of the tools. */
 export async function commandsPage(): Promise<string> {
   const { scripts } = JSON.parse(readText('package.json')) as { scripts: Record<string, string> };
   const programOf = (script: string): string => /\S+\/main\.js.*/.exec(scripts[script] ?? '')?.[0] ?? '';
@@ -46,11 +46,11 @@ export async function commandsPage(): Promise<string> {
     '## add-package',
     headerComment('tools/add-package.mjs'),
   );
-  // On Windows, the lab names npm's batch file in its help.
+  // On Windows, the help of `tools/lab` says `npm.cmd`. Normalize it, so that the page is the same everywhere.
   return page.replaceAll(/npm\.cmd(?= start| run)/g, 'npm');
 }
 
-/** A help text is plain text, except for what it puts in backticks. */
+/** Escapes a help text for Markdown, except for the parts in backticks. */
 function prose(text: string): string {
   return text.replaceAll(/`[^`]*`|https?:[^\s",)]+|[<*[]/g, (match) => {
     if (match.startsWith('`')) return match;

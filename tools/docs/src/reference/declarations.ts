@@ -77,7 +77,7 @@ export function typeOf(member: ts.Declaration, { checker }: Sources): string {
   const { type } = member as ts.PropertyDeclaration;
   if (type === undefined) {
     const inferred = checker.typeToString(checker.getTypeAtLocation(member)).replaceAll('"', "'");
-    // Types that come from dependencies are not known here.
+    // Dependencies are not parsed, so their types are inferred as `any`. Show an ellipsis instead.
     return inferred === 'any' ? '…' : inferred;
   }
   return textOf(type)

@@ -66,7 +66,7 @@ function proseOf(text: string, resolve: LinkResolver): string {
         return resolve(target, label) ?? label;
       })
       .replaceAll(/`[^`]*`|</g, (match) => (match === '<' ? '\\<' : match))
-      // Comments name a page of the manual by its path in the repository.
+      // Doc comments link to the manual from the repository root. Make those links relative to docs/reference.
       .replaceAll('](docs/', '](../')
   );
 }

@@ -13,7 +13,7 @@ export interface Entry {
   readonly heading: string;
   readonly section: string;
   readonly symbol: ts.Symbol;
-  /** The entry points that export it. A type that is only mentioned has none. */
+  /** The package entry points that export this item. Empty for a type that only appears in a signature. */
   readonly specifiers: readonly string[];
 }
 
@@ -49,7 +49,7 @@ export function entriesOf(folder: string, sources: Sources): readonly Entry[] {
         if (known?.specifiers.length) known.specifiers.push(specifier);
         else found.set(symbol, { name, specifiers: [specifier], isForTests });
       }
-    // The loop also visits the types that it adds.
+    // Map iteration includes keys that are added meanwhile, so this loop finds the mentioned types transitively.
     for (const symbol of found.keys())
       for (const node of [...overloadsOf(symbol), ...membersOf(symbol, sources)])
         for (const type of typesMentionedIn(node, sources))

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import ts from 'typescript';
 import { workspace } from './workspace.js';
 
-/** The parsed sources of the workspace. */
 export interface Sources {
   readonly checker: ts.TypeChecker;
   /** The export with this name of the file at `path`, which must be one of the parsed files. */

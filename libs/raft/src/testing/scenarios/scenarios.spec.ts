@@ -8,7 +8,7 @@ describe('the scripted Raft simulation scenarios', () => {
     expect(run).not.toThrow();
   });
 
-  it('report which expectation failed', () => {
+  it('throw an error that names the expectation that failed', () => {
     expect(() => expectThat(false, 'water flows uphill')).toThrow('Scenario: not so: water flows uphill');
   });
 });

@@ -29,7 +29,7 @@ export const slowLinks: readonly Scenario[] = [
       const chunks = sent('snapshotRequest');
       const distinct = new Set(chunks.map(({ offset, snapshotIndex }) => `${snapshotIndex}/${offset}`)).size;
       expectThat(distinct > 4, `a snapshot of ${distinct} chunks takes several`);
-      // The leader retransmits the first chunk until it has measured the round-trip time to r3.
+      // Allow a few duplicates: the leader resends the first snapshot chunk until it has measured r3's round trip.
       expectThat(chunks.length <= distinct + 6, `${chunks.length} chunks were sent for ${distinct}`);
     },
   },

@@ -3,7 +3,7 @@ import { generateFaults, recipes, type Recipe } from './generate-faults.js';
 import { calmNetwork, type NetworkConditions } from '../simulated-network.js';
 import type { GroupPlan, SchedulePlan } from './plan.js';
 
-/** The limits within which a random plan is generated. */
+/** The time limits for the simulation plan that `drawPlan` generates. */
 export interface DrawLimits {
   /** The duration of the fault phase, in virtual ms. By default, it is chosen at random between 1500 and 6000. */
   readonly faultsMs?: number;
@@ -12,9 +12,9 @@ export interface DrawLimits {
 }
 
 /**
- * Generates the plan of a schedule from a seed, for {@link runPlan}. The seed determines the group, the behavior of the
- * clients, the kinds of faults and their frequency. Each of these parts uses its own random number generator, so that a
- * change in how one part is generated does not affect the others.
+ * Generates the plan of one simulated run from a seed, for {@link runPlan}. The seed determines the group, the behavior
+ * of the clients, the kinds of faults and their frequency. Each of these parts uses its own random number generator, so
+ * that a change in how one part is generated does not affect the others.
  */
 export function drawPlan(seed: number, limits: DrawLimits = {}): SchedulePlan {
   const source = new Prng(seed);
@@ -41,8 +41,8 @@ export function drawPlan(seed: number, limits: DrawLimits = {}): SchedulePlan {
 }
 
 /**
- * The fault patterns under which leases remain valid. The list excludes leadership transfers, incorrect hints, restarts
- * of voters and clock faults.
+ * The fault patterns under which leader leases remain valid. The list excludes leadership transfers, false reports that
+ * the leader is gone, restarts of voters and clock faults.
  */
 const harmlessToLeases: readonly Recipe[] = [
   'pause',
@@ -123,7 +123,8 @@ function generateGroup(prng: Prng): GroupPlan {
 }
 
 /**
- * Sets `driverHandsOver`, as `@quorumkit/leader` does, in half of the groups that have automatic leadership transfers.
+ * In half of the groups with automatic leadership transfers, lets the code that hosts the Raft core start the transfers
+ * (`driverHandsOver`), as `@quorumkit/leader` does.
  */
 function generateHandOvers(prng: Prng, group: GroupPlan): GroupPlan {
   if (group.raft.priorityTakeoverStableMs === 0 || prng.chance(0.5)) return group;

@@ -48,11 +48,11 @@ export type Fault =
   | { readonly kind: 'failDisk'; readonly victim: Victim; readonly downMs: number }
   | { readonly kind: 'jumpClock'; readonly victim: Victim; readonly byMs: number }
   | { readonly kind: 'driftClock'; readonly victim: Victim; readonly speed: number; readonly forMs: number }
-  /** The victim receives a `peerGone` hint about a peer that may still be alive. */
+  /** The victim is notified that the process of `peer` has exited (`peerGone`), although it may still be alive. */
   | { readonly kind: 'wrongGone'; readonly victim: Victim; readonly peer: Victim }
   /**
-   * Nominates the victim. The observed term is `termOffset` plus the leader's term, or plus the victim's own term if
-   * there is no leader.
+   * Asks the victim to start an election immediately. The request's `observedTerm` is `termOffset` plus the leader's
+   * term, or plus the victim's own term if there is no leader.
    */
   | { readonly kind: 'nominate'; readonly victim: Victim; readonly termOffset: number }
   | { readonly kind: 'forgetLeader'; readonly victims: readonly Victim[]; readonly termOffset: number }

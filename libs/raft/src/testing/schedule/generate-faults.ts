@@ -169,7 +169,7 @@ class FaultGenerator {
 
   /**
    * Produces many concurrent candidates, which crash and restart while votes are in flight. The leader is killed or
-   * isolated, all replicas forget it, and they are nominated almost simultaneously, before their messages can reach
+   * isolated, all replicas forget it, and they start elections almost simultaneously, before their messages can reach
    * each other.
    */
   private addElectionStorm(): void {

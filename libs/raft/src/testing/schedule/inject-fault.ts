@@ -102,9 +102,9 @@ export class FaultInjector {
   }
 
   /**
-   * Returns whether the group can survive the loss of a store. It must have at least three voters, no member that is
-   * still recovering, and no pending membership change. The check uses the configuration of a leader that cannot have
-   * been replaced.
+   * Returns whether the group can survive the loss of one replica's disk. It must have at least three voters, no member
+   * that is still recovering, and no pending membership change. The check uses the leader's configuration, and fails if
+   * any replica has a higher term.
    */
   private canLoseOneStore(): boolean {
     const { leader, replicas } = this.cluster;
@@ -117,15 +117,15 @@ export class FaultInjector {
     return !voters.some((voter) => this.isLost(voter));
   }
 
-  /** Returns whether the member's store has been replaced, or will be replaced at its next start. */
+  /** Returns whether the member has lost its stored log, or will discard it as corrupt at its next start. */
   private isLost({ id, storeId }: Member): boolean {
     const { disk } = this.find(id);
     return disk.storeId !== storeId || disk.isDamaged;
   }
 
   private changeMembership(kind: MembershipChange['kind'], { id, options }: SimulatedReplica): void {
-    // Removing a voter while another voter's store is lost can leave too few voters to elect a leader, which is not a
-    // bug in Raft. The same can happen if the request waits for a paused leader and a store is lost in the meantime.
+    // Removing a voter while another voter has lost its disk can leave too few voters to elect a leader, which is not a
+    // bug in Raft. The same can happen if the removal waits for a paused leader and a disk is lost in the meantime.
     const { leader } = this.cluster;
     if (kind === 'remove' || kind === 'demote') {
       if (leader === undefined || leader.status.members.some((each) => this.isLost(each))) return;

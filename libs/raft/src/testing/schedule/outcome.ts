@@ -1,7 +1,7 @@
 import type { TraceEvent } from '../../trace.js';
 import type { FaultKind } from './fault.js';
 
-/** What happened in one schedule. Times are virtual milliseconds. */
+/** The statistics of one simulated run. Times are virtual milliseconds. */
 export interface ScheduleReport {
   readonly seed: number;
   /** A hash of the run. Runs of the same plan have the same hash. */

@@ -4,8 +4,8 @@ import type { ClientBehavior } from '../workload/simulated-client.js';
 import type { TimedFault } from './fault.js';
 
 /**
- * The complete description of one schedule, as plain data that can be saved as JSON. Running the same plan with the
- * same workload produces the same run.
+ * The complete description of one simulated run (a schedule), as plain data that can be saved as JSON. Running the same
+ * plan with the same workload produces the same run.
  */
 export interface SchedulePlan {
   /**
@@ -21,7 +21,7 @@ export interface SchedulePlan {
   };
   /** The duration of the phase with faults and client load, in virtual ms. */
   readonly faultsMs: number;
-  /** The time within which the group must recover after that phase, in virtual ms. */
+  /** The time within which the group must recover after the faults end, in virtual ms. */
   readonly recoveryMs: number;
   /** The faults to inject, ordered by time. */
   readonly faults: readonly TimedFault[];
@@ -37,8 +37,8 @@ export interface GroupPlan {
   /** The priorities of the initial voters, one per replica. */
   readonly priorities: readonly number[];
   /**
-   * The number of additional replicas that can be added to the group. Their names continue the sequence. The default is
-   * 0.
+   * The number of additional replicas that can be added to the group. They are numbered after the initial voters. The
+   * default is 0.
    */
   readonly spares?: number;
   readonly noticesGoneProcesses: boolean;

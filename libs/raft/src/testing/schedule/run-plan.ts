@@ -248,7 +248,7 @@ const againstLeases: ReadonlySet<Fault['kind']> = new Set<Fault['kind']>([
   'changeMembership',
 ]);
 
-/** Returns whether nothing in the plan can produce a new leader while another leader holds a lease. */
+/** Returns whether leader leases are safe under the plan: nothing in it can elect a leader during another's lease. */
 function leasesHold({ group, faults, outage }: SchedulePlan): boolean {
   if (outage?.fault === 'kill') return false;
   const { priorityTakeoverStableMs, storageStallMs, slowFsyncMs = 0 } = group.raft;

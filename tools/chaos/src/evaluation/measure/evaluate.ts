@@ -21,7 +21,7 @@ export interface EvaluationOptions {
   readonly clients: number;
   /** The probabilities that a query is followed by an order, in ascending order. */
   readonly probs: readonly number[];
-  /** The duration of the workload for each probability: with the cache, without it, and while replicas are killed. */
+  /** The duration of the workload per order probability: with the cache, without it, and while replicas are killed. */
   readonly calmSeconds: number;
   readonly disturbedSeconds: number;
   /** The mean time between a replica's recovery and the next kill. */
@@ -152,9 +152,7 @@ async function compare(
   return pairs;
 }
 
-/**
- * Runs the same workload, from the highest order probability to the lowest, while replicas are killed and restarted.
- */
+/** Runs the shoppers at each order probability, from highest to lowest, while replicas are killed and restarted. */
 async function disturb(
   store: LocalStore,
   { clients, seed, disturbedSeconds, meanGapMs, probs, stop }: EvaluationOptions,

@@ -15,7 +15,7 @@ function shopping(...orderedAfterMs: readonly number[]): RunReport {
   return { course: course.course() } as RunReport;
 }
 
-describe("the evaluation's kills of replicas", () => {
+describe('the replica kills in a performance evaluation', () => {
   it('are reported with the longest gap between orders while the replica was down, ignoring gaps before and after', () => {
     const runs = [shopping(0, 900, 990, 1_140, 1_150, 2_900, 3_010, 9_000)];
 

@@ -40,7 +40,7 @@ export function cacheRows(sightings: readonly Sighting[], startMs: number): read
   ];
 }
 
-/** Joins consecutive intervals until each has enough queries for a ratio. The remainder joins the last of them. */
+/** Merges consecutive intervals until each has enough queries for a hit ratio. Leftovers are merged into the last. */
 function hitRatioIntervals(steps: readonly Interval[]): readonly Interval[] {
   const isEnough = ({ sighting, next }: Interval): boolean => hasEnoughSamples(next.lookUps - sighting.lookUps);
   const joined: Interval[] = [];
