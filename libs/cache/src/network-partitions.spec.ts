@@ -282,7 +282,7 @@ describe('a data owner and a frontend cache under network faults', () => {
     expect(toFrontend.arrived.length).toBeGreaterThan(0);
   });
 
-  it('a restarted owner completes no write during its grace period, and the frontend drops its old entries', async () => {
+  it('a restarted owner completes no write until its earlier leases have expired, and the frontend drops its old entries', async () => {
     const stock = { sequence: owner.sequence, quantity: owner.quantity };
     startOwner(2, 2_000);
     Object.assign(owner, { ...stock, sequence: 0 });

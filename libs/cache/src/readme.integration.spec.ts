@@ -61,7 +61,7 @@ class Catalog {
   }
 }
 
-/** A fake of that service's log. */
+/** A fake of the durable log of the service that owns the data. */
 class Log {
   private readonly entries = new Map<string, number>();
   epoch = 1;
@@ -184,7 +184,7 @@ describe('the features that the cache manual describes', () => {
   it('the groups example invalidates all cached prices with one mutate() call', async () => {
     await get('/products/tux');
     await get('/products/fox');
-    // This invalidates as the publisher would, but without the network.
+    // A fake `CachePublisher` that invalidates the cache directly, without the network.
     const publisher = {
       mutate: async (
         keys: readonly [`${string}/${string}`, ...`${string}/${string}`[]],
@@ -204,7 +204,7 @@ describe('the features that the cache manual describes', () => {
     expect(cache.stats().keys).toEqual([]);
   });
 
-  it('the stale example serves an expired entry while it is reloaded, or when the load fails', async () => {
+  it('the stale-response example serves an expired entry while it is reloaded, or when the load fails', async () => {
     await get('/descriptions/tux');
     catalog.price = 11;
     catalog.sequence = 2;
@@ -226,7 +226,7 @@ describe('the features that the cache manual describes', () => {
     expect((await get('/descriptions/tux')).body).toMatchObject({ statusCode: 503 });
   });
 
-  it('the private example caches one entry per user and language, and invalidating the key removes them all', async () => {
+  it('the per-user example caches one entry per user and language, and invalidating the key removes them all', async () => {
     const send = (user: string, language: string) =>
       get('/recommendations/tux', { 'x-user': user, 'accept-language': language });
     const first = await send('ann', 'de');

@@ -119,7 +119,7 @@ interface Frontend {
     name: string,
     headers?: Record<string, string>,
   ): Promise<{ status: number; quantity: number | undefined; cacheStatus: string }>;
-  /** Makes the frontend unreachable for DELETE requests. Its outgoing calls still work. */
+  /** Makes the frontend unreachable for invalidation requests (DELETE). Its outgoing calls still work. */
   goDeaf(): Promise<void>;
   close(): Promise<void>;
 }
@@ -292,7 +292,7 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
     expect(owner.stock.reads).toBe(1);
   });
 
-  it('the owner sends one DELETE, with the newest version, for writes to one key in the same event loop tick', async () => {
+  it('the owner sends one invalidation, with the newest version, for writes to one key in the same event loop tick', async () => {
     const frontend = await startFrontend(owner);
     const { invalidations } = frontend.cache.runtime;
     // A heartbeat response may deliver the same invalidation, before or after the DELETE.
@@ -345,7 +345,7 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
       for (const name of ['tux', 'fox']) expect(await frontend.get(name)).toMatchObject({ quantity: 9 });
   });
 
-  it('a write in background mode does not wait for caches, and Min-Version still lets the writer read its write', async () => {
+  it('a write in background mode does not wait for caches, and the Min-Version header still lets the writer read it', async () => {
     const frontend = await startFrontend(owner);
     await frontend.get('tux');
     // This frontend is not notified of the sale, either by a DELETE or by a heartbeat response.
@@ -398,7 +398,7 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
     expect(await explain('/cache/explain/products/tux', {})).toMatchObject({ status: 401 });
   });
 
-  it('a frontend rejects a DELETE that is unsigned or signed for another receiver, and keeps the entry', async () => {
+  it('a frontend rejects an invalidation request that is unsigned or signed for another receiver, and keeps the entry', async () => {
     const frontend = await startFrontend(owner);
     await frontend.get('tux');
     const path = '/cache/products/tux?epoch=1&sequence=99';
@@ -411,7 +411,7 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
     expect((await frontend.get('tux')).cacheStatus).toContain('; hit;');
   });
 
-  it('a frontend responds to a late DELETE with 204 and keeps the newer entry', async () => {
+  it('a frontend responds to a late invalidation request with 204 and keeps the newer entry', async () => {
     const frontend = await startFrontend(owner);
     for (let sale = 0; sale < 3; sale += 1) await sellTux(owner);
     await frontend.get('tux');
@@ -423,7 +423,7 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
     expect(await frontend.get('tux')).toMatchObject({ quantity: 7, cacheStatus: expect.stringContaining('; hit;') });
   });
 
-  it('after the owner restarts, the frontend drops its entries, and no write completes during the grace period', async () => {
+  it('after the owner restarts, the frontend drops its entries, and no write completes until earlier leases have expired', async () => {
     const frontend = await startFrontend(owner);
     await frontend.get('tux');
     const port = Number(new URL(owner.url).port);

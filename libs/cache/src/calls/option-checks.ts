@@ -16,7 +16,7 @@ export class OptionChecks {
     return range.fallback;
   }
 
-  /** Returns a function that works like `integer`, but looks up the value in `options`. */
+  /** Returns a function that validates an option like `integer`, but reads its value from `options` by name. */
   integersIn<Options extends object>(options: Options): (name: keyof Options & string, range: Range) => number {
     return (name, range) => this.integer(name, options[name], range);
   }

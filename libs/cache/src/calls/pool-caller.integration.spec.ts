@@ -173,7 +173,7 @@ describe('PoolCaller, a pooled HTTP client that signs its requests', () => {
 
     for (let number = 0; number < 20; number += 1) await remove('tux');
 
-    // The margin allows for the few timers that the pool's connections have of their own.
+    // The margin of 10 allows for the timers that the pool's connections start themselves.
     expect(timers()).toBeLessThan(before + 10);
   });
 });

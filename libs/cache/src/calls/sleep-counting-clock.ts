@@ -1,6 +1,6 @@
 /**
- * The smallest jump between the two clocks that counts. Smaller differences come from rounding, or from gradual
- * adjustment of the wall clock.
+ * The smallest jump of the wall clock against the monotonic clock that counts as a machine suspension. Smaller
+ * differences come from rounding, or from gradual adjustment of the wall clock.
  */
 const noticeableMs = 20;
 

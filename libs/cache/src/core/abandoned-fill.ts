@@ -14,7 +14,7 @@ export function abandonFill<V>(cache: CoherentCacheState<V>, ticket: FillTicket)
   cache.fillsAbandoned += 1;
 }
 
-/** Call this when an abandoned load has finally resolved or rejected. */
+/** Frees the concurrency slot of a timed-out load (see `abandonFill`). Call this when that load has settled. */
 export function releaseFill<V>(cache: CoherentCacheState<V>): void {
   invariant(cache.fillsAbandoned > 0, 'a load must be abandoned before it is released');
   cache.fillsInFlight -= 1;

@@ -15,7 +15,7 @@ export type CacheKey = `${string}/${string}`;
 
 /**
  * The maximum length of a key, in UTF-16 code units. Longer keys are rejected where they enter the cache, which also
- * bounds the memory that `Floors` needs per key.
+ * bounds the memory needed to record a key's minimum version (`Floors`).
  */
 export const cacheKeyLengthMax = 512;
 
@@ -24,8 +24,8 @@ const groupPrefix = 'groups/';
 const plainGroupName = /^[\x20-\x7e]{1,128}$/;
 
 /**
- * Separates the base key from the variant. It is a control character, and names from a URL are checked for it before
- * they become keys.
+ * Separates a base key from its variant suffix, such as a user or a language. The separator is a control character, and
+ * names from a URL are checked for it before they become keys.
  */
 const variantMark = '\n';
 

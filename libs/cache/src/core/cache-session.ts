@@ -7,7 +7,7 @@ import { leaseEnd, leaseInForce, noLease, type Grant, type Lease } from './lease
 import { noteChangeOfEverything } from './recent-changes.js';
 import type { Version } from './version.js';
 
-/** An invalidation in a heartbeat response. Its epoch is the epoch of that response. */
+/** An invalidation in a heartbeat response. Its `Version` is the response's `epoch` with this `sequence`. */
 export interface PendingInvalidation {
   readonly key: CacheKey;
   readonly sequence: number;
@@ -26,8 +26,8 @@ export function flush<V>(cache: CoherentCacheState<V>): void {
 }
 
 /**
- * Empties the cache and starts a new session. Call this *before* the registration is sent, because the owner takes a
- * registration as proof that the old session's entries are gone.
+ * Empties the cache and starts a new session. Call this *before* registering with the service that owns the data,
+ * because that service takes a registration as proof that the old session's entries are gone.
  */
 export function beginSession<V>(cache: CoherentCacheState<V>, session: string): void {
   if (cache.rules.newSessionStartsEmpty()) flush(cache);
@@ -41,7 +41,7 @@ export function endSession<V>(cache: CoherentCacheState<V>): void {
 }
 
 /**
- * Applies the owner's response to a registration. The response is not a lease yet.
+ * Stores the data owner's response to this cache's registration (the grant). A grant is not a lease yet.
  *
  * Returns false and changes nothing if the session has ended or already has a grant. A session accepts only one grant,
  * so that its heartbeats belong to the registration that was sent with an empty cache, and not to a duplicate that
@@ -54,7 +54,7 @@ export function takeGrant<V>(cache: CoherentCacheState<V>, session: string, gran
   return true;
 }
 
-/** The owner's response to a heartbeat. */
+/** The response to a lease heartbeat, from the service that owns the data. */
 export interface LeaseResponse {
   readonly session: string;
   readonly epoch: number;
@@ -116,8 +116,8 @@ function extended<V>(
     marginMs: cache.rules.leaseMargin(cache.limits.leaseMarginMs),
   });
   if (lease.kind === 'held') return { ...lease, until: Math.max(end, lease.until) };
-  // This is the session's first lease. The session was not notified of earlier writes, and responses from a previous
-  // run of the owner may still be in flight.
+  // This is the session's first lease, so older values must not be stored. The session was not notified of earlier
+  // writes, and responses from before a restart of the data owner may still be in flight.
   const { epoch, sequence } = response;
   noteChangeOfEverything(cache.changes);
   if (cache.rules.firstLeaseRaisesFloor()) raiseGlobalFloor(cache.floors, { epoch, sequence });

@@ -68,15 +68,15 @@ export interface CoherentCacheState<V> {
   /** Cached "not found" results. They are stored separately, so that requests for unknown names cannot evict values. */
   readonly absences: Slots<CacheKey, Entry<V>>;
   readonly privates: Slots<CacheKey, Entry<V>>;
-  /** An index of the variants in `values`, `absences` and `privates`. */
+  /** Maps each base key to its cached variants (such as one per user) in `values`, `absences` and `privates`. */
   readonly heldVariants: HeldVariants;
   /** The cached keys of each group and each collection. */
   readonly members: Map<CacheKey, Set<CacheKey>>;
   readonly bytes: Record<EntryScope, number>;
   readonly changes: RecentChanges;
   /**
-   * The loads in flight that requests may join, at most one per key. They do not occupy slots, so that loads of rarely
-   * used keys cannot evict entries.
+   * The loads in flight that requests may share, at most one per key. They do not count against the cache's capacity,
+   * so that loads of rarely used keys cannot evict entries.
    */
   readonly flights: Map<CacheKey, FillTicket>;
   readonly lanes: Map<CacheKey, PrivateLane>;
@@ -84,20 +84,18 @@ export interface CoherentCacheState<V> {
   readonly overtakenRunning: Map<CacheKey, Set<FillTicket>>;
   readonly floors: Floors;
   lease: Lease;
-  /** Whether any variant has ever been loaded or stored. If not, an invalidation can skip the search for variants. */
+  /** Whether any key variant (see `variantOf`) was ever loaded or stored. If not, invalidations search for none. */
   hasVariants: boolean;
-  /** The number of loads in flight, including abandoned loads that are still running. */
+  /** The number of loads in flight, including those that have timed out but are still running. */
   fillsInFlight: number;
   /** The number of loads that have timed out and have not ended yet. */
   fillsAbandoned: number;
   lastTicketId: number;
-  /** The number of times that an entry has been stored. A `Miss` is valid for as long as this number is unchanged. */
+  /** Counts the entries stored so far. A recorded lookup miss (`Miss`) stays valid while the count is unchanged. */
   storedCount: number;
 }
 
-/**
- * Creates an empty cache. `policy` applies to shared values only. Absences and private entries always use LRU eviction.
- */
+/** Creates an empty cache. `policy` evicts shared values only. "Not found" and per-user entries always use LRU. */
 export function createCache<V>(
   limits: CacheLimits,
   rules: CoherenceRules = coherenceRules,

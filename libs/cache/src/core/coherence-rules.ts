@@ -12,8 +12,8 @@ export interface FillFacts {
   /** The version of the entry that is currently stored under the key. */
   readonly held: Version | undefined;
   /**
-   * Whether the key has a joinable load. That load may be a different one, so this is no substitute for checking the
-   * ticket. See `FillTicket`.
+   * Whether the key has a load in flight that requests may share. That may not be the load whose result is being
+   * stored, so the rules must still check `ticket`. See `FillTicket`.
    */
   readonly placeholderUnderKey: boolean;
 }
@@ -27,7 +27,7 @@ export type StoreRejection = 'private' | 'void' | 'session' | 'epoch' | 'floor' 
  * one at a time, and show a history in which the cache then serves a stale value.
  */
 export interface CoherenceRules {
-  /** The ordering of versions that the other rules and `Floors` use. */
+  /** The ordering of versions, used by the other rules and for the minimum versions of keys (`Floors`). */
   compare(a: Version, b: Version): number;
   mayServe(lease: Lease, now: number): boolean;
   /** Whether an expired entry may be served while it is reloaded, or after reloading it has failed. */
@@ -41,7 +41,7 @@ export interface CoherenceRules {
   /** Whether a cached entry survives a late or duplicate invalidation. */
   outlives(held: Version, invalidated: Version): boolean;
   mayJoin(lease: Lease, ticket: FillTicket, now: number): boolean;
-  /** Whether a request without a lease may join a load that other requests without a lease have already started. */
+  /** Whether a request may share a load that is already running while the cache has no valid lease. */
   mayJoinPrivate(): boolean;
   mayStore(fill: FillFacts): StoreVerdict;
   /** Whether the waiting callers may receive this load's result. If not, the load is repeated. */
@@ -57,11 +57,11 @@ export interface CoherenceRules {
    * Whether a load counts as started when its request arrived. A guard or a middleware may already have read the data.
    */
   countsFromArrival(): boolean;
-  /** Whether a load that was in flight during `forget` is checked for invalidated groups when it completes. */
+  /** Whether a completed load is checked for groups that were invalidated without a version while it ran. */
   judgesByGroups(): boolean;
   /** Whether a caller retries if it joined a load after one of the load's groups had been invalidated. */
   lateJoinerAsksAgain(): boolean;
-  /** Whether invalidating a key also invalidates its variants. */
+  /** Whether invalidating a key also invalidates its variants, such as its entries for each user or language. */
   reachesVariants(): boolean;
   floorOf(floors: Floors, key: CacheKey, groups: readonly CacheKey[]): Version;
   mergeFloor(global: Version, forgotten: Version): Version;
@@ -75,7 +75,7 @@ export interface CoherenceRules {
   firstLeaseRaisesFloor(): boolean;
   /** Whether the response to a request that was sent in `requestSession` applies to the session `own`. */
   isOfThisSession(own: string, requestSession: string): boolean;
-  /** Whether a response with `responseEpoch` comes from the run of the owner that the session registered with. */
+  /** Whether a response comes from the same run (epoch) of the data owner that the cache registered with. */
   isOfThisEpoch(registered: number, responseEpoch: number): boolean;
   leaseCountsFrom(sentAt: number, receivedAt: number): number;
   /** Returns the margin to subtract from each lease, given the configured margin. */
@@ -116,7 +116,7 @@ export function coherenceRulesOver(compare: CompareVersions): CoherenceRules {
   return Object.freeze<CoherenceRules>({
     compare,
 
-    // Without a lease, the owner may have acknowledged a write that this cache was not notified of.
+    // Hits need a lease. Without one, the data owner may have completed a write without notifying this cache.
     mayServe: leaseInForce,
 
     // An invalidated entry is removed immediately. An entry that has only expired is therefore still correct, provided
@@ -134,18 +134,18 @@ export function coherenceRulesOver(compare: CompareVersions): CoherenceRules {
     // A load that started before an invalidation was acknowledged must not serve requests that arrive after it.
     mayJoin: (lease, ticket, now) => leaseInForce(lease, now) && ticket.fate === 'live',
 
-    // The running load may have read before a write that has since been acknowledged, because the owner does not wait
-    // for a cache without a lease.
+    // Without a lease, requests must not share a running load. The data owner does not wait for a cache without a
+    // lease, so that load may have read before a write that has since been acknowledged.
     mayJoinPrivate: () => false,
 
     mayStore: storeRule(compare),
 
-    // A private load serves only callers that arrived before it started, so its result is new enough for all of them.
+    // An unshared load serves only callers that arrived before it started, so its result is always new enough.
     mayAnswer: (fill) => !fill.ticket.shared || compare(fill.version, fill.floor) >= 0,
 
     invalidationEndsFlight: () => true,
 
-    // Any load in flight may turn out to belong to the group.
+    // A load's groups are known only when it completes, so any load in flight may belong to the invalidated group.
     groupEndsFlights: () => true,
 
     countsFromArrival: () => true,
@@ -165,21 +165,21 @@ export function coherenceRulesOver(compare: CompareVersions): CoherenceRules {
 
     flushVoidsLoads: () => true,
 
-    // Invalidations that were lost between two sessions have not raised the minimum versions of their keys, and a value
-    // may come from a source other than a load of this session.
+    // A session's first lease raises the minimum version of all keys. Invalidations that were lost between sessions
+    // raised no minimum, and a value may come from a source other than a load of this session.
     firstLeaseRaisesFloor: () => true,
 
     isOfThisSession: (own, requestSession) => own === requestSession,
 
     isOfThisEpoch: (registered, responseEpoch) => registered === responseEpoch,
 
-    // The owner starts counting when the request arrives, which cannot be earlier than the time at which it was sent.
+    // Counting the lease from the heartbeat's send time is safe: the data owner counts from its later arrival.
     leaseCountsFrom: (sentAt) => sentAt,
 
-    // If the owner's clock runs faster, the lease expires earlier for the owner than for the cache.
+    // The margin covers clock drift: if the data owner's clock runs faster, the lease expires there first.
     leaseMargin: (configuredMs) => configuredMs,
 
-    // The owner stops waiting for an invalidation as soon as it is acknowledged, so it must have been applied by then.
+    // The data owner stops waiting once an invalidation is acknowledged, so the cache must apply it first.
     appliesAnswers: () => true,
   });
 }

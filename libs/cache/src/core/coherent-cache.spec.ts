@@ -256,7 +256,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(cache.values.size).toBe(0);
     });
 
-    it('when missing, lets requests share only a queued load that has not started yet', () => {
+    it('is needed to share a running load: without it, requests share only a queued load that has not started', () => {
       endSession(cache);
       const decisions = [1, 2, 3].map(() => serve(cache, tux, now));
       const [first, second, third] = decisions.map((decision) => (decision.kind === 'pass' ? decision : undefined));
@@ -307,7 +307,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(serve(cache, tux, now).kind).toBe('load');
     });
 
-    it('is not granted by registration alone, and duplicate registration responses are ignored', () => {
+    it('is not granted merely by subscribing to the data owner, and duplicate subscription responses are ignored', () => {
       beginSession(cache, 's.2');
 
       expect(takeGrant(cache, 's.1', { epoch: 1, number: 7 })).toBe(false);
@@ -329,7 +329,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(offer(cache, 'products/fox', value('new enough', 6), now)).toBe('stored');
     });
 
-    it('is not extended by a response for an ended session, and a response from another epoch is reported', () => {
+    it('is not extended by a heartbeat response for an ended session, and a response from a restarted owner is reported', () => {
       beginSession(cache, 's.2');
 
       expect(lease('s.1').kind).toBe('obsolete');
@@ -350,7 +350,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(fill(cache, before, value('before', 9), now)).toMatchObject({ verdict: 'void' });
     });
 
-    it('does not cover values from another epoch: they are not stored, and a newer epoch is reported as a restart', () => {
+    it('does not allow storing values from another run (epoch) of the owner, and a newer epoch is reported as a restart', () => {
       expect(fill(cache, load(), value('new life', 1, 2), now)).toMatchObject({
         kind: 'answer',
         verdict: 'epoch',

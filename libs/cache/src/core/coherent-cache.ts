@@ -71,9 +71,9 @@ export function serveHeld<V>(
   return held;
 }
 
-/** When a request arrived, and the groups that are known before its load has run. */
+/** When a request arrived, and the invalidation groups of its entry that are known before the load runs. */
 export interface Arrival {
-  /** The arrival time, on the logical clock of `RecentChanges`. */
+  /** The request's arrival time, on the logical clock that orders requests and invalidations (`RecentChanges`). */
   readonly since: number;
   readonly groups: () => readonly CacheKey[];
 }
@@ -281,8 +281,8 @@ interface LoadFacts {
   readonly version: Version;
   readonly groups?: readonly CacheKey[] | undefined;
   /**
-   * When each group's data was read, on the logical clock of `RecentChanges`. Groups that are not listed count as read
-   * at the ticket's `since`.
+   * The logical time (see `RecentChanges`) at which the load read each invalidation group's data. Groups that are not
+   * listed count as read when the load started (`FillTicket.since`).
    */
   readonly groupsReadAt?: ReadonlyMap<CacheKey, number> | undefined;
   readonly keep?: RetentionOptions | undefined;
@@ -296,8 +296,8 @@ export type LoadResult<V> =
 
 export type FillDecision<V> = {
   /**
-   * True if the owner returned an older version than it had invalidated before the load started. This indicates that
-   * the owner invalidates before it commits.
+   * True if the data owner returned a version older than an invalidation that it had sent before the load started. This
+   * indicates that the owner invalidates before it commits.
    */
   readonly regressed: boolean;
 } & (
@@ -311,7 +311,7 @@ export type FillDecision<V> = {
       readonly evictions?: number;
       /** True if every attempt of the load was invalidated while loading. */
       readonly overtaken: boolean;
-      /** True if the owner has restarted and this cache has not registered with its new run yet. */
+      /** True if the loaded version shows that the data owner has restarted since this cache registered with it. */
       readonly epochAhead: boolean;
     }
   /**
@@ -350,7 +350,7 @@ export function fill<V>(
   };
 }
 
-/** Whether one of the groups of a load was invalidated without a version after its request had arrived. */
+/** Whether one of the load's groups was invalidated without a version (`forget`) after its request arrived. */
 export function isInChangedGroup<V>(
   cache: CoherentCacheState<V>,
   { since }: FillTicket,
@@ -412,8 +412,8 @@ export function failFill<V>(cache: CoherentCacheState<V>, ticket: FillTicket): v
 }
 
 /**
- * Call this after `fill` or `failFill` of a private load. It returns the ticket of the queued load, if there is one,
- * which the caller must start now.
+ * Advances a key's queue of loads that run without a lease (`PrivateLane`). Call this after `fill` or `failFill` of
+ * such a load. It returns the ticket of the queued load, if there is one, which the caller must start now.
  */
 export function settleLane<V>(cache: CoherentCacheState<V>, ticket: FillTicket): FillTicket | undefined {
   const lane = cache.lanes.get(ticket.key);
@@ -476,7 +476,7 @@ function issueTicket<V>(
 
 function settleTicket<V>(cache: CoherentCacheState<V>, ticket: FillTicket): void {
   cache.fillsInFlight -= 1;
-  // A ticket removes only itself, because a later load may be registered under the key by now.
+  // Remove only this load from `flights`, because a later load may have replaced it under the key.
   if (cache.flights.get(ticket.key) === ticket) cache.flights.delete(ticket.key);
   const overtaken = cache.overtakenRunning.get(ticket.key);
   if (overtaken?.delete(ticket) === true && overtaken.size === 0) cache.overtakenRunning.delete(ticket.key);

@@ -9,7 +9,7 @@ export interface Coverage {
   readonly loading: readonly CacheKey[];
 }
 
-/** Entries are found through indexes. Only the loads in flight are scanned. */
+/** Finds what invalidating the key affects. Entries are found through indexes, and loads in flight by a scan. */
 export function coverageOf<V>(cache: CoherentCacheState<V>, key: CacheKey): Coverage {
   if (isGroup(key)) {
     return {

@@ -20,12 +20,12 @@ export type TicketFate = 'live' | 'overtaken' | 'void';
 export interface FillTicket {
   readonly id: number;
   readonly key: CacheKey;
-  /** The session in which the load started. A load that started before a flush is never stored. */
+  /** The cache's `Session` when the load started. A load from before the cache was emptied is never stored. */
   readonly session: string | undefined;
   readonly startedAt: number;
   /** The attempt number: 1 for the first load, and one more each time the load is repeated. */
   readonly attempt: number;
-  /** The key's minimum version when the load started. An owner that returns an older one has violated the protocol. */
+  /** The key's minimum version when the load started. The protocol forbids the data owner to return an older one. */
   readonly floorAtStart: Version;
   /**
    * False for a private load, such as one without a lease. It serves only callers that arrived before it started, and

@@ -18,7 +18,7 @@ describe('version floors (the oldest version that may still be cached for a key)
     expect(floorOf(floors, 'p/b')).toEqual(at(0, 0));
   });
 
-  it('compare versions by epoch first, and only then by sequence number', () => {
+  it('compare versions by epoch (the run of the data owner) first, and only then by write sequence number', () => {
     const floors = emptyFloors(10);
     raiseFloor(floors, 'p/a', at(1, 2));
 

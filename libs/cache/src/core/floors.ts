@@ -26,8 +26,8 @@ export function emptyFloors(max: number, compare: CompareVersions = compareVersi
 const noGroups: readonly CacheKey[] = Object.freeze([]);
 
 /**
- * Returns the effective floor of a key. This is the newest of the floors of the key, its base key, its collection and
- * its groups, and the global floor.
+ * Returns the oldest version that may be stored under a key (its floor). This is the newest of the floors of the key,
+ * its base key, its collection and its groups, and the cache-wide floor.
  */
 export function floorOf(floors: Floors, key: CacheKey, groups: readonly CacheKey[] = noGroups): Version {
   let floor = floors.global;
@@ -44,11 +44,11 @@ export function floorOf(floors: Floors, key: CacheKey, groups: readonly CacheKey
 }
 
 /**
- * Raises the floor of a key, and never lowers it.
+ * Raises the oldest version that may be stored under a key (its floor), and never lowers it.
  *
  * Returns false if nothing changed. Either the key's own floor was already at least as high, because the invalidation
- * is late or a duplicate, or the invalidation comes from an earlier run of the owner, whose values can no longer be
- * stored.
+ * is late or a duplicate, or the invalidation comes from an earlier run of the data owner, whose values can no longer
+ * be stored.
  */
 export function raiseFloor(floors: Floors, key: CacheKey, version: Version, merge: MergeFloor = newerOf): boolean {
   if (version.epoch < floors.global.epoch) return false;

@@ -139,7 +139,7 @@ describe('a variant of a cache key (such as one per user or language)', () => {
     expect(put(ann, 4)).toMatchObject({ kind: 'repeat' });
   });
 
-  it('counts against a separate capacity if it is private, so that it evicts no shared entry', () => {
+  it('counts against a separate capacity if it is private to one user, so that it evicts no shared entry', () => {
     for (const key of [tux, fox, owl]) put(key, 1);
     for (const user of ['ann', 'bob', 'cid']) put(variantOf(tux, user), 1, [], { scope: 'private' });
 

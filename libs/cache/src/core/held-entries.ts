@@ -38,8 +38,8 @@ export function removeAll<V>(cache: CoherentCacheState<V>): void {
 }
 
 /**
- * Picks the entry to evict when the cache exceeds `maxBytes`. It is a shared or a private entry, whichever kind uses
- * more memory, so that neither kind can displace the other completely.
+ * Picks the entry to evict when the cache exceeds `maxBytes`. It is a shared or a private (per-user) entry, whichever
+ * kind uses more memory, so that neither kind can displace the other completely.
  */
 function victimFor<V>({ bytes, values, privates }: CoherentCacheState<V>, newcomer: CacheKey): CacheKey | undefined {
   for (const slots of bytes.private > bytes.shared ? [privates, values] : [values, privates])

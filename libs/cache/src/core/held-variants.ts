@@ -1,6 +1,6 @@
 import { baseOf, isVariant, type CacheKey } from './cache-key.js';
 
-/** The cached variants of each base key. With this index, invalidating a key does not have to scan all entries. */
+/** The cached variants (such as one per user) of each base key, so that an invalidation need not scan all entries. */
 export type HeldVariants = Map<CacheKey, Set<CacheKey>>;
 
 export function addVariant(held: HeldVariants, key: CacheKey): void {

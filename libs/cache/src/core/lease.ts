@@ -8,8 +8,8 @@
 export type Lease =
   | { readonly kind: 'none' }
   /**
-   * The cache is registering. It has been emptied, and may not serve or store anything until a heartbeat obtains a
-   * lease.
+   * The cache is registering with the data owner. It has been emptied, and may not serve or store anything until a
+   * heartbeat obtains a lease.
    */
   | { readonly kind: 'asked'; readonly session: string; readonly grant: Grant | undefined }
   | {
@@ -20,7 +20,7 @@ export type Lease =
       readonly epoch: number;
     };
 
-/** The owner's response to a registration. The subscriber echoes it in every heartbeat. */
+/** The data owner's response when a cache registers as a subscriber. The cache echoes it in every heartbeat. */
 export interface Grant {
   readonly epoch: number;
   readonly number: number;

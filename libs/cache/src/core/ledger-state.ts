@@ -12,12 +12,12 @@ export interface LedgerLimits {
   readonly pendingKeysMax: number;
 }
 
-/** The data from a subscriber's registration. It has been validated before it reaches the ledger. */
+/** The validated data that a cache sent when it registered with the data owner as a subscriber. */
 export interface SubscriberFacts {
   readonly id: string;
   readonly session: Session;
   readonly callbackUrl: string;
-  /** The subscriber's secret. The owner sends it with every DELETE, so that the subscriber can recognize the owner. */
+  /** The subscriber's secret token. The data owner authenticates each invalidation request (DELETE) with it. */
   readonly capability: string | undefined;
 }
 
@@ -35,8 +35,8 @@ export interface PendingKey {
   readonly sessionName: string;
   readonly key: CacheKey;
   /**
-   * The invalidation whose DELETE is in flight. There is at most one, and invalidations that are announced meanwhile
-   * are queued for the next DELETE.
+   * The invalidation that is being sent to the subscriber in an HTTP DELETE request. There is at most one per key, and
+   * invalidations that are announced meanwhile are queued for the next request.
    */
   sent: Outstanding | undefined;
   queued: Outstanding | undefined;
@@ -47,8 +47,8 @@ export interface SubscribedSession {
   readonly name: string;
   readonly facts: SubscriberFacts;
   /**
-   * A number that is unique to this registration. A subscriber that echoes it has received the response to the
-   * registration.
+   * A unique number that the data owner returned when this subscriber registered. A heartbeat that echoes the number
+   * proves that the subscriber received that response.
    */
   readonly grant: number;
   /**
@@ -56,7 +56,7 @@ export interface SubscribedSession {
    * `neverLeased` until the first heartbeat.
    */
   leaseEndsAt: number;
-  /** True if the session has exceeded `pendingKeysMax`. Its lease is no longer renewed. */
+  /** True if the session's unacknowledged keys have exceeded `pendingKeysMax`. Its lease is no longer renewed. */
   condemned: boolean;
   readonly pending: Map<CacheKey, PendingKey>;
   /** The mutations that wait for this session's lease to expire, because no acknowledgement can release them. */
@@ -80,11 +80,11 @@ export interface SubscriberLedger {
   grants: number;
   /** The highest write sequence number that has been announced since the owning service started. */
   sequence: number;
-  /** The keys that have a queued invalidation and no DELETE in flight. */
+  /** The keys with a queued invalidation that can be sent now, because no request for that key is in flight. */
   readonly ready: Set<PendingKey>;
   /**
    * For each mutation, the number of events that it still waits for: acknowledgements, lease expiries, and the end of
-   * the grace period.
+   * the grace period in which leases from before a restart may be valid.
    */
   readonly blockers: Map<MutationId, number>;
   waitingForGrace: MutationId[];

@@ -5,17 +5,17 @@ import { supersedes, type Session } from './session.js';
  * a time, to show that each is needed.
  */
 export interface OwnerRules {
-  /** Whether a registration obtains a lease before the owner knows that its response reaches the subscriber. */
+  /** Whether a cache gets a lease on registering, before the data owner knows that its responses reach that cache. */
   registrationGetsLease(): boolean;
-  /** Whether a heartbeat that echoes the grant `echoed` proves that the subscriber received the grant `granted`. */
+  /** Whether the number in a heartbeat (`echoed`) proves receipt of the registration response with `granted`. */
   recognises(granted: number, echoed: number): boolean;
-  /** Whether a heartbeat was meant for the current run of the owner. */
+  /** Whether a heartbeat was meant for the current run (`epoch`) of the data owner, not one before a restart. */
   isOfThisLife(epoch: number, echoed: number): boolean;
   /** Whether a lease may be renewed while the subscriber's oldest unacknowledged invalidation has this age. */
   mayRenew(oldestOutstandingMs: number | undefined, renewGuardMs: number): boolean;
-  /** Whether a lease may be renewed after the session has exceeded `pendingKeysMax`. */
+  /** Whether a lease may be renewed after a subscriber's unacknowledged keys have exceeded `pendingKeysMax`. */
   mayRenewCondemned(): boolean;
-  /** Whether leases from an earlier run of the owner may still be valid. */
+  /** Whether leases that the data owner granted before it restarted may still be valid. */
   graceHolds(graceEndsAt: number, now: number): boolean;
   /** Whether a mutation must wait for a subscriber whose lease expires at `leaseEndsAt`. */
   mustWaitFor(leaseEndsAt: number, now: number): boolean;
@@ -25,9 +25,7 @@ export interface OwnerRules {
   forgetsWhoMissed(leaseEndsAt: number, now: number): boolean;
   /** Whether the registration of the session `later` proves that the session `earlier` no longer serves anything. */
   registrationEnds(later: Session, earlier: Session): boolean;
-  /**
-   * Whether the session `addressee` has ended, given that `responder` responded to a DELETE that was sent to it.
-   */
+  /** Whether the cache session `addressee` has ended, given that `responder` responded to its invalidation. */
   answerEnds(responder: Session, addressee: Session): boolean;
   /** Whether acknowledging the sequence `acknowledged` also acknowledges the sequence `announced`. */
   covers(acknowledged: number, announced: number): boolean;
@@ -38,14 +36,14 @@ export const ownerRules: OwnerRules = Object.freeze<OwnerRules>({
   // would wait for leases that are never used.
   registrationGetsLease: () => false,
 
-  // A duplicate of a registration may arrive after its session has ended with unacknowledged invalidations. The
-  // duplicate receives a different grant, so a cache that has missed an invalidation is not mistaken for an empty one.
+  // Each accepted registration gets a new number, which heartbeats must echo. A late duplicate of an ended session's
+  // registration therefore cannot make a cache that has missed an invalidation pass for an empty one.
   recognises: (granted, echoed) => granted === echoed,
 
   isOfThisLife: (epoch, echoed) => epoch === echoed,
 
-  // Without this limit, a subscriber could block mutations forever if its heartbeats arrive but the DELETEs to it, or
-  // its responses, are lost.
+  // Stop renewing once an invalidation is unacknowledged for over `renewGuardMs`. Otherwise a subscriber could block
+  // mutations forever if its heartbeats arrive but its invalidations or acknowledgements are lost.
   mayRenew: (oldestOutstandingMs, renewGuardMs) =>
     oldestOutstandingMs === undefined || oldestOutstandingMs <= renewGuardMs,
 
@@ -59,8 +57,8 @@ export const ownerRules: OwnerRules = Object.freeze<OwnerRules>({
 
   registrationEnds: supersedes,
 
-  // A response from a different process proves nothing about the process that holds the lease, so the owner keeps
-  // waiting for it.
+  // Only a response from a later session of the same process ends a session. A response from a different process proves
+  // nothing about the lease holder, so the data owner keeps waiting for the holder.
   answerEnds: supersedes,
 
   covers: (acknowledged, announced) => announced <= acknowledged,

@@ -13,9 +13,9 @@ const keysMax = 8192;
  */
 export interface RecentChanges {
   tick: number;
-  /** Every key is treated as invalidated at this tick. */
+  /** The logical time at which every key counts as invalidated, for example because the cache was emptied. */
   everythingAt: number;
-  /** The logical time at which a group of cache entries may last have been invalidated. */
+  /** The logical time of the latest invalidation of any group of entries, or of the whole cache. */
   anyGroupAt: number;
   newer: Map<CacheKey, number>;
   older: Map<CacheKey, number>;

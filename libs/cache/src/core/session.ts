@@ -9,7 +9,7 @@
 export interface Session {
   /** The random ID of the subscriber's process, as 32 lower-case hexadecimal digits. */
   readonly instance: string;
-  /** The number of this registration within the process, starting at 1. */
+  /** Counts the registrations of this process with the data owner, starting at 1. */
   readonly ordinal: number;
 }
 

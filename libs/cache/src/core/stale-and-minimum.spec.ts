@@ -130,7 +130,7 @@ describe('an expired entry', () => {
   });
 });
 
-describe('a request with a minimum version', () => {
+describe('a cache read that requires a minimum version (read-your-writes)', () => {
   it('is served an entry that is new enough, and reloads an older one', () => {
     put(5);
 
@@ -140,7 +140,7 @@ describe('a request with a minimum version', () => {
     expect(forecast(cache, tux, 1, at(6)).wouldServe).toBe('join');
   });
 
-  it("is compared with the entry's version by epoch first, and then by sequence number", () => {
+  it('compares versions by epoch (the run of the data owner) first, and then by write sequence number', () => {
     put(5);
 
     expect([serveHeld(cache, tux, 1, at(900, 0))?.kind, serveHeld(cache, tux, 1, at(0, 2))]).toEqual([

@@ -215,7 +215,7 @@ describe("the data owner's ledger of subscribed caches, their leases and unackno
     expect(beat()).toMatchObject({ leaseMs: 2_000 });
   });
 
-  it('completes no write during the grace period after a restart', () => {
+  it('completes no write after a restart until earlier leases must have expired (the grace period)', () => {
     ledger = openLedger(limits, { epoch: 5, graceEndsAt: now + 300 });
     mutate(1);
     expect(released()).toEqual([]);
@@ -226,7 +226,7 @@ describe("the data owner's ledger of subscribed caches, their leases and unackno
     expect(released()).toEqual([1]);
   });
 
-  it('completes a background write immediately, and still delivers its invalidation', () => {
+  it('completes a write in background mode without waiting for acknowledgements, and still delivers its invalidation', () => {
     join(facts('a', 'a'));
     mutate(1, [tux], false);
 
@@ -250,7 +250,7 @@ describe("the data owner's ledger of subscribed caches, their leases and unackno
     expect(beat()).toEqual({ kind: 'void' });
   });
 
-  it('ends the earlier sessions of an instance when it registers again, and rejects a superseded registration', () => {
+  it("ends a process's earlier sessions when it subscribes again, and rejects a delayed request for an older session", () => {
     join(facts('a', 'a', 1));
     mutate(1);
     expect(released()).toEqual([]);
@@ -280,14 +280,17 @@ describe("the data owner's ledger of subscribed caches, their leases and unackno
     },
     { answered: formatSession({ instance: instanceOf('c'), ordinal: 9 }), ends: false, who: 'another process' },
     { answered: 'none', ends: false, who: 'a cache without a session' },
-  ])('given a response to an invalidation from $who, ends the addressed session: $ends', ({ answered, ends }) => {
-    join(facts('a', 'a'));
-    mutate(1);
+  ])(
+    'drops a session only if its successor responds to its invalidation (response from $who, dropped: $ends)',
+    ({ answered, ends }) => {
+      join(facts('a', 'a'));
+      mutate(1);
 
-    recordResponder(ledger, a1, answered);
+      recordResponder(ledger, a1, answered);
 
-    expect(released()).toEqual(ends ? [1] : []);
-  });
+      expect(released()).toEqual(ends ? [1] : []);
+    },
+  );
 
   it('does not wait for a subscriber that has released its lease', () => {
     join(facts('a', 'a'));
@@ -313,7 +316,7 @@ describe("the data owner's ledger of subscribed caches, their leases and unackno
     expect(beat()).toEqual({ kind: 'void' });
   });
 
-  it("stops renewing a subscriber's lease when its unacknowledged keys exceed the limit, and stores no more keys", () => {
+  it("stops renewing a subscriber's lease when its unacknowledged keys exceed pendingKeysMax, and stores no more keys", () => {
     join(facts('a', 'a'));
     mutate(1, ['p/1', 'p/2', 'p/3']);
 
@@ -339,7 +342,7 @@ describe("the data owner's ledger of subscribed caches, their leases and unackno
     expect(ledger.sessions.size).toBe(3);
   });
 
-  it('makes writes that were waiting when the ledger is reopened wait for the new grace period', () => {
+  it('makes pending writes wait until earlier leases have expired when a new ledger replaces the old one', () => {
     join(facts('a', 'a'));
     mutate(1);
     const next = openLedger(limits, { epoch: 6, graceEndsAt: now + 2_000 });

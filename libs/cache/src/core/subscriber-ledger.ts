@@ -59,7 +59,7 @@ export function subscribe(ledger: SubscriberLedger, facts: SubscriberFacts, now:
 export interface Heartbeat {
   readonly subscriberId: string;
   readonly session: string;
-  /** The owner's epoch, as the subscriber received it in the registration response, together with `grant`. */
+  /** Identifies the data owner's run. The subscriber received it, together with `grant`, when it registered. */
   readonly epoch: number;
   readonly grant: number;
   /** The invalidations from earlier heartbeat responses that the cache has applied. */
@@ -75,8 +75,8 @@ export type HeartbeatDecision =
       readonly kind: 'known';
       readonly leaseMs: number;
       /**
-       * The highest sequence announced so far. Values that a cache stores under its first lease must be at least this
-       * new.
+       * The highest write sequence number announced so far. Values that a cache stores under its first lease must be at
+       * least this new.
        */
       readonly sequence: number;
       readonly invalidations: readonly PendingInvalidation[];
@@ -102,9 +102,9 @@ export function unsubscribe(ledger: SubscriberLedger, sessionName: string): void
 }
 
 /**
- * Handles a DELETE that was sent to one session but received a response from another. If the responding session is a
- * later one of the same instance, the original session has ended and is dropped. A response from another instance
- * proves nothing about the lease holder, so mutations keep waiting for it.
+ * Handles an invalidation that was sent to one cache session but received a response from another. If the responder is
+ * a later session of the same process, the original session has ended and is dropped. A response from another process
+ * proves nothing about the lease holder, so mutations keep waiting for the holder.
  */
 export function recordResponder(ledger: SubscriberLedger, sessionName: string, responderName: string): void {
   const session = ledger.sessions.get(sessionName);
@@ -118,7 +118,7 @@ export interface Announcement {
   readonly keys: readonly CacheKey[];
   /** The owner's write sequence number after the mutation. */
   readonly sequence: number;
-  /** If false, the invalidations are still delivered, but the mutation is released immediately. */
+  /** If false, the invalidations are still delivered, but the mutation does not wait for acknowledgements. */
   readonly awaited: boolean;
   /**
    * The sessions to skip, because they have already invalidated the keys, or because another process notifies them and
@@ -159,8 +159,8 @@ export interface Delivery {
 }
 
 /**
- * Returns the DELETEs to send now. All invalidations of a key since its last DELETE are merged into one, with the
- * highest sequence.
+ * Returns the invalidation requests (HTTP DELETE) to send now. All invalidations of a key since its last request are
+ * merged into one, with the highest sequence number.
  */
 export function takeDeliveries(ledger: SubscriberLedger): readonly Delivery[] {
   const deliveries: Delivery[] = [];
@@ -173,8 +173,8 @@ export function takeDeliveries(ledger: SubscriberLedger): readonly Delivery[] {
 }
 
 /**
- * Call this when a DELETE has failed or timed out. It returns the delivery to send instead, or undefined if none is
- * needed any more.
+ * Call this when an invalidation request to a subscriber has failed or timed out. It returns the delivery to send
+ * instead, or undefined if none is needed any more.
  */
 export function retryDelivery(ledger: SubscriberLedger, failed: Delivery, now: number): Delivery | undefined {
   expireLeases(ledger, now);
@@ -231,8 +231,8 @@ export function lastLeaseEnd(ledger: SubscriberLedger): number {
 }
 
 /**
- * Takes over the waiting mutations when the owner starts a new run within the same process. Mutations that waited for
- * the previous run's subscribers now wait for the end of the new run's grace period.
+ * Takes over the waiting mutations when the data owner opens a new ledger within the same process. Instead of waiting
+ * for the old ledger's subscribers, they now wait out the grace period in which those leases expire.
  */
 export function adoptWaiting(ledger: SubscriberLedger, previous: SubscriberLedger): void {
   ledger.released.push(...previous.released);

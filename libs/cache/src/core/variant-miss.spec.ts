@@ -59,7 +59,7 @@ describe('the Cache-Status miss reason for a key that has no entry', () => {
     expect(nothingHeld(cache, key)).toBe(because);
   });
 
-  it('is the generic miss when too many entries are cached to search them all for other variants', () => {
+  it('is "miss", not "uri-miss" or "vary-miss", when too many entries are cached to search for variants of the key', () => {
     const others = Array.from(
       { length: variantsScannedMax + 1 },
       (_, index) => [`products/${index}`, entry()] as const,

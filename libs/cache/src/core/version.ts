@@ -7,9 +7,9 @@
  * minimum version to many keys.
  */
 export interface Version {
-  /** Increases each time the owner starts. */
+  /** Increases each time the service that owns the data starts. */
   readonly epoch: number;
-  /** The number of writes that the owner has applied. */
+  /** The number of writes that the service that owns the data has applied. */
   readonly sequence: number;
 }
 

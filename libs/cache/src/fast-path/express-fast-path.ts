@@ -32,7 +32,7 @@ export class ExpressFastPath implements OnModuleInit {
     if (runtime.database === undefined || !runtime.config.fastPath || !this.hasStockAdapter()) return;
     const all = this.survey.cachedRoutes();
     const routes = new Set<object>(all.map(({ options }) => options));
-    // Controllers that inherit one handler share its options object, but may have different interceptors.
+    // Controllers that inherit a handler share its options but not their interceptors, so any one can exclude it.
     for (const route of all) if (this.needsValue(route)) routes.delete(route.options);
     const globalCount = this.application.getGlobalInterceptors().length;
     runtime.acceptsJson = (route, response) =>
@@ -42,7 +42,7 @@ export class ExpressFastPath implements OnModuleInit {
       this.serializesPlainly(response as ExpressResponse);
   }
 
-  /** A subclass of the adapter may override `reply` to transform the value. */
+  /** Whether the adapter is Nest's unmodified `ExpressAdapter`. An overridden `reply` may transform the value. */
   private hasStockAdapter(): boolean {
     const { httpAdapter } = this.adapterHost;
     return httpAdapter?.constructor.name === 'ExpressAdapter' && !Object.hasOwn(httpAdapter, 'reply');

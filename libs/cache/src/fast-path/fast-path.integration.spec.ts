@@ -262,8 +262,8 @@ describe("the fast path, which serves cache hits from a Fastify hook without run
     cache.invalidate('products/tux', { epoch: 1, sequence: 5 });
     await get('/products/tux');
 
-    // The handler returns version 4, which is older than the invalidation. The second request therefore runs it four
-    // times, and caches nothing.
+    // The handler returns version 4, which is older than the invalidation, so the second request runs the handler four
+    // times (`attemptsMax`) and caches nothing. The first request ran it once.
     expect(served.byHandler).toBe(5);
     expect(cache.stats()).toMatchObject({ overtaken: 1, keys: [] });
   });
@@ -334,7 +334,7 @@ describe("the fast path, which serves cache hits from a Fastify hook without run
     expect((await get('/bare/tux')).headers['cache-status']).toContain('; hit;');
   });
 
-  it('makes createRawFastPath throw for a guarded or unknown route of the application passed as `before`', async () => {
+  it('makes createRawFastPath throw if the given application guards the route or has no such cached route', async () => {
     const { app, cache } = await start([GuardedController, FastController], { fastPath: false });
     const build = (prefix: string) => () =>
       createRawFastPath(cache, { prefix, key: (name) => `products/${name}`, before: app });

@@ -49,7 +49,7 @@ export class FastifyFastPath implements OnModuleInit {
     this.mount('preHandler', optional);
   }
 
-  /** Returns whether the hook can do everything that Nest would do for a hit on this route. */
+  /** Returns whether the fast path's Fastify hook can do everything that Nest would do for a hit on this route. */
   private skipsNothing(route: CachedRoute, all: readonly CachedRoute[]): boolean {
     const { options, guards, handler } = route;
     // If two controllers inherit a handler, its routes share one options object but have different guards, so the hook

@@ -34,7 +34,7 @@ export interface Hit {
 
 /** The status and headers that the route and earlier hooks add to a cached entry. */
 export interface RouteResponse {
-  /** Additional headers, as a flat list of alternating names and values. It contains none of `headersOfHits`. */
+  /** Additional headers, as alternating names and values, without those that the cache sets (`headersOfHits`). */
   readonly moreHeaders: readonly (string | string[])[];
   /** The status code. The default is 200. */
   readonly status?: number;

@@ -281,7 +281,7 @@ describe('cache hits on routes with guards, served by the Fastify fast path', ()
     expect((await pending).headers['cache-status']).toBe('frontend; hit; ttl=60');
   });
 
-  it('add no extra lookup to a miss, which looks up its key once to serve and once to store', async () => {
+  it('do not make a miss cost an extra lookup: its key is looked up once to serve and once to store', async () => {
     const { get, cache } = await start([GuardedController]);
     const lookUps = jest.spyOn(cache.runtime.state.values, 'peek');
 

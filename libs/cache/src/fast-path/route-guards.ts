@@ -69,7 +69,7 @@ export function admit(
     try {
       verdict = guard.canActivate(context);
     } catch {
-      // The guard throws again in Nest's pipeline, where the application's exception filters handle the error.
+      // Leave the request to Nest, which runs the guard again and passes its error to the exception filters.
       return false;
     }
     if (typeof verdict !== 'boolean') return admitInTime(verdict, guards.slice(offset + 1), context);

@@ -351,7 +351,7 @@ describe('cache groups (tags for invalidating several entries together)', () => 
   });
 });
 
-describe('a request with a Min-Version header', () => {
+describe('a request with a Min-Version header, which names the oldest data version that the client accepts', () => {
   const seen = (sequence: number) => ({ 'min-version': formatMinimumVersion({ epoch: 3, sequence }) });
 
   it('is served from the cache if the entry is new enough, and reloads it otherwise', async () => {

@@ -21,7 +21,7 @@ interface Link {
 const started: InstanceInMemory[] = [];
 afterEach(() => started.splice(0).forEach(({ instance }) => instance.stop()));
 
-/** Starts two instances. The reader is the leader, and has cached `toys/tux`. */
+/** Starts a reading and a writing cache instance. The reader is the leader, and has cached `toys/tux`. */
 async function twoInstances(options: InstanceOptions = {}, link: Link = { calls: [] }) {
   const time = new ManualScheduler();
   const group = (isSelf: boolean): InstanceGroup => ({
@@ -106,7 +106,7 @@ describe('a cache instance that cannot reach the leader, which coordinates inval
     [false, 12],
     [true, expect.objectContaining({ code: 'cache_change_refused' })],
   ])(
-    'may write under a leader that runs without acrossInstances only if its own caching is off (serve: %s)',
+    'may write when the leader lacks the acrossInstances option only if this instance caches nothing (serve: %s)',
     async (serve, outcome) => {
       const { time, link, writer } = await twoInstances({ serve });
       link.failure = new LeaderTakesNoPartError('404');
@@ -199,7 +199,7 @@ describe('a cached value that is computed from another cached entry', () => {
   });
 });
 
-describe('a write to a collection whose earlier writes took 2 ms, so that it can be invalidated before it commits', () => {
+describe('a write that is expected to be fast (2 ms), so that other instances can invalidate its keys before it commits', () => {
   async function afterOneChange(options?: InstanceOptions, tookMs = 2) {
     const two = await twoInstances(options);
     const { time, writer, link } = two;
@@ -249,7 +249,7 @@ describe('a write to a collection whose earlier writes took 2 ms, so that it can
     [3, true],
     [25, false],
   ])(
-    'is announced and confirmed in two leader calls if the previous write took %i ms (starts immediately: %s)',
+    'calls the leader before and after it runs if the previous write took %i ms (runs without waiting: %s)',
     async (tookMs, isImmediate) => {
       const { link, writer } = await afterOneChange({}, tookMs);
       let hasWritten = false;
@@ -307,7 +307,7 @@ describe('a write to a collection whose earlier writes took 2 ms, so that it can
     ['crashes', 0, false, true, undefined],
     ['crashes a minute later', 61_000, false, true, 12],
   ])(
-    'clears the collection on other instances only if the writer crashes soon afterwards (the writer %s)',
+    "makes other instances drop its key's whole collection only if the writer crashes soon afterwards (the writer %s)",
     async (_, ms, leaves, ends, held) => {
       const { time, link, reader, follower, begin } = await afterOneChange();
       await Promise.all([begin(2), time.advance(30 + ms)]);

@@ -52,8 +52,8 @@ export class CacheInstance implements OtherInstances {
     const nextId = (): string => `${runtime.instance}.${(lastId += 1)}`;
     this.holdOffs = new HoldOffs(leaderScheduler, (key) => noteChange(runtime.state.changes, key));
     this.leader = new LeaderCalls(group, runtime.scheduler, (term, call) => this.handleCall(term, call));
-    // The leader registers without a URL so that it is never listed as a peer, because every write calls the leader
-    // anyway.
+    // The leader registers without a URL so that writers never send it a direct (peer) invalidation. Every write calls
+    // the leader anyway.
     const url = () => (group.leader()?.isSelf === true ? undefined : group.url?.());
     this.holder = new LeaseHolder(runtime, this.holdOffs, this.leader, config.serve, url);
     this.reports = new ChangeReports(runtime, this.leader, config);

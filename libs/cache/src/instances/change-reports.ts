@@ -33,9 +33,9 @@ export class ChangeReports {
   }
 
   /**
-   * Registers a write that is already running with the leader, without retrying. Resolves with true if the leader
-   * recorded it. If `ms` is given, true also means that every other lease holder, except for `peers`, has suspended
-   * caching of the keys for that long.
+   * Reports a running write to the leader, without retrying. Resolves with true if the leader recorded the write. If
+   * `ms` is given, true also means that every other lease holder has suspended caching of the keys for that long,
+   * except for `peers`, which the caller notifies directly.
    */
   async sendAhead(change: OpenChange, ms: number | undefined, peers: readonly string[]): Promise<boolean> {
     const session = sessionOf(this.runtime.state.lease);

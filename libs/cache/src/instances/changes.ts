@@ -10,7 +10,7 @@ import { bounded, type OpenChange } from './messages.js';
 import type { Overlap, Overlaps } from './overlaps.js';
 import type { StandingNotes } from './standing-notes.js';
 
-/** The maximum number of keys in all open writes of an instance. It is limited because every heartbeat carries them. */
+/** The maximum number of keys in all unconfirmed writes of an instance, because every heartbeat carries them. */
 const openKeysMax = 10_000;
 
 interface Change {
@@ -24,8 +24,8 @@ interface Change {
 }
 
 /**
- * The writer role of an instance. It registers a write's keys with the leader (a note), runs the write, and then sends
- * the invalidation to whichever instance is the leader by then.
+ * The writer role of an instance. It registers a write's keys with the leader (a `note` call), runs the write, and then
+ * sends the invalidation to whichever instance is the leader by then.
  */
 export class Changes {
   readonly counts: ChangeCounts = { acknowledged: 0, refused: 0, unacknowledged: 0 };
@@ -116,8 +116,8 @@ export class Changes {
     try {
       result = await this.context.run(change, async () => await write());
     } catch (error) {
-      // The write may have committed, or may have lost its connection during a commit that completes later. The write
-      // therefore stays registered with the leader.
+      // A write that threw may have committed, or may still commit after a lost connection. Do not report its ID as
+      // ended, so that the leader invalidates its keys again later.
       await this.end(change, []);
       throw error;
     }
@@ -131,7 +131,7 @@ export class Changes {
     for (const key of change.keys) dropKey(this.runtime, key, 'manual');
     const outer = running(change.outer);
     if (outer !== undefined) {
-      // The outer write may be a transaction that commits later, so it takes over the keys.
+      // The enclosing write may be a transaction that commits later, so the keys are invalidated when it ends.
       this.extend(outer, change.keys);
       if (outer.innerIds.length < openKeysMax) outer.innerIds.push(...ended);
       return undefined;

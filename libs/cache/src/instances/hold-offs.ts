@@ -11,8 +11,8 @@ export class HoldOffs {
 
   /**
    * @param clock - A clock that never runs fast.
-   * @param ended - Called when the hold-off of a key is found to have ended. The write may have committed at any time
-   * up to that call.
+   * @param ended - Called when a key's no-caching period is found to have ended. The write to that key may have
+   * committed at any time up to that call.
    */
   constructor(
     private readonly clock: Pick<Scheduler, 'now'>,
@@ -25,7 +25,7 @@ export class HoldOffs {
     this.endsAt.set(key, endsAt);
   }
 
-  /** Returns the active hold-offs of the given keys, or of all keys, with their remaining durations. */
+  /** Returns which of the given keys (by default, all) must not be cached now, and for how much longer. */
   remaining(keys: readonly CacheKey[] = [...this.endsAt.keys()]): readonly HoldOff[] {
     const now = this.clock.now();
     return keys.map((key) => ({ key, ms: (this.endsAt.get(key) ?? now) - now })).filter(({ ms }) => ms > 0);

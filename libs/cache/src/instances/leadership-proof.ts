@@ -1,21 +1,21 @@
 import type { InstanceGroup } from './instance-group.js';
 
 /**
- * The time for which a new leader grants no leases. Like `leaseMs`, it is not configurable, because all instances must
- * agree on it.
+ * The time after its election in which a new leader grants no leases. Like `leaseMs`, it is not configurable, because
+ * all instances must agree on it.
  */
 export const quietMs = 500;
 
 /**
- * How long a successful leadership check can be reused. It is shorter than `quietMs`, to leave room for `holdOffMsMax`
- * and for clock drift.
+ * How long a successful leadership check can be reused. It is shorter than a new leader's wait before granting leases
+ * (`quietMs`), to leave room for clock drift and for a write's no-caching period (`holdOffMsMax`).
  */
 const proofLastsMs = quietMs - 50;
 
 /**
- * Verifies leadership, and reuses the result for a short time. A successful proof shows that no successor was elected
- * before the proof began. For `quietMs` from then, no cache can hold a lease from a successor, so calls in that period
- * can share the proof. On PostgreSQL, a proof for each call would cost one commit per call.
+ * Verifies leadership, and reuses the result for a short time. A successful check shows that no successor was elected
+ * before the check began. A new leader grants no leases for `quietMs`, so calls in that period can share the check. On
+ * PostgreSQL, a check for each call would cost one commit per call.
  */
 export class LeadershipProof {
   private last: { readonly beganAt: number; readonly holds: Promise<boolean> } | undefined;

@@ -112,7 +112,7 @@ export class LeaseAuthority {
   }
 
   private async renew({ holder, open, ended = [] }: CallOf<'heartbeat'>): Promise<CallResponse> {
-    // Use one timestamp, because a write may be covered by several registrations, which must become due together.
+    // Use one timestamp, because several records may cover one write, and they must time out together.
     const receivedAt = this.scheduler.now();
     for (const change of open) this.noted.record(change, receivedAt);
     for (const id of ended) this.noted.ended(id);
@@ -147,9 +147,9 @@ export class LeaseAuthority {
   }
 
   /**
-   * Invalidates the keys of registered writes that are overdue, and everything once `voidsAt` has passed. This runs
-   * before each lease renewal instead of on a timer, so that no lease is granted without the invalidations that are
-   * due.
+   * Invalidates the keys of writes whose instance has stopped reporting them, and all keys once `voidsAt` has passed.
+   * This runs before each lease renewal instead of on a timer, so that no lease is granted without the invalidations
+   * that are due.
    */
   private announceDue(now: number): void {
     const due = bounded(this.noted.takeDue(now));
@@ -191,15 +191,15 @@ export class LeaseAuthority {
     this.settle();
   }
 
-  /** Responds to the writes and polls that no longer have to wait, and sets a timer for the ledger's next deadline. */
+  /** Responds to the writes and long polls that need not wait any more, and sets a timer for the next deadline. */
   private settle(): void {
     const { ledger } = this;
     for (const sequence of takeReleased(ledger, this.scheduler.now())) {
       this.confirmations.get(sequence)?.(done);
       this.confirmations.delete(sequence);
     }
-    // This only marks the invalidations as sent. A poll receives all unacknowledged invalidations, which compensates
-    // for lost responses.
+    // `takeDeliveries` only marks the invalidations as sent. Each long poll from an instance receives all of its
+    // unacknowledged invalidations, which compensates for lost responses.
     takeDeliveries(ledger);
     for (const [name, reply] of this.polls) {
       const session = ledger.sessions.get(name);

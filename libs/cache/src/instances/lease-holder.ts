@@ -29,7 +29,7 @@ export class LeaseHolder {
     private readonly url: () => string | undefined,
   ) {}
 
-  /** Sends one registration or heartbeat. */
+  /** Sends the leader one heartbeat, or a request to register this instance as a lease holder. */
   async renew(updates: NoteUpdates): Promise<Outcome> {
     const { state, scheduler } = this.runtime;
     const holder = this.registration;

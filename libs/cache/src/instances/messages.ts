@@ -13,17 +13,17 @@ export const heartbeatMs = 500;
 
 /**
  * The maximum duration of a hold-off, during which a key that is being written is not cached. A longer one would cost
- * readers more than it saves the writer. In addition, a hold-off plus the age of a leadership proof must fit into
- * `quietMs`, so that the hold-off ends before a successor grants leases.
+ * readers more than it saves the writer. A hold-off must also end before a new leader grants leases, so this duration
+ * plus the age of a reused leadership check must fit into `quietMs`.
  */
 export const holdOffMsMax = 5;
 
-/** The maximum number of keys in one message. A longer list is replaced by `everything`. */
+/** The maximum number of keys in one message. A longer list becomes `everything`, which invalidates all keys. */
 export const keysPerChangeMax = 1_000;
 
 /**
- * If more instances than this hold a lease, the leader lists no peers, because each writer would connect to all of
- * them.
+ * If more instances than this hold a lease, all invalidations go through the leader. Notifying the instances directly
+ * would make each writer connect to all of them.
  */
 export const holdersWithPeersMax = 16;
 
@@ -91,7 +91,7 @@ export type Call =
   | { readonly kind: 'poll'; readonly session: string; readonly acknowledged: readonly PendingInvalidation[] }
   | { readonly kind: 'leave'; readonly session: string }
   | { readonly kind: 'note'; readonly change: OpenChange }
-  /** Combines `note` and `tell`, and is sent before the commit. */
+  /** Sent before a commit. It registers the write, invalidates its keys, and suspends their caching for `ms`. */
   | ({ readonly kind: 'hold-off'; readonly change: OpenChange; readonly ms: number } & Exceptions)
   | ({
       readonly kind: 'tell';
@@ -115,11 +115,11 @@ export type CallResponse =
       readonly holdOffs?: readonly HoldOff[];
       readonly peers?: readonly Peer[];
     }
-  /** The session has ended, or its registration was rejected. */
+  /** The caller's lease session has ended, or the leader has rejected its request for a new one. */
   | { readonly kind: 'void' }
   | { readonly kind: 'not-leader' };
 
-/** Removes duplicate keys. If more than `keysPerChangeMax` remain, it returns `everything` instead. */
+/** Removes duplicate keys. If over `keysPerChangeMax` remain, it returns the key that invalidates everything. */
 export function bounded(keys: Iterable<CacheKey>): readonly CacheKey[] {
   const distinct = new Set(keys);
   return distinct.size > keysPerChangeMax ? [everything] : [...distinct];

@@ -8,8 +8,8 @@ interface Note {
 }
 
 /**
- * The leader's record of the writes in flight, with one note per write. The notes let the leader invalidate the keys of
- * an instance that crashes between its commit and its invalidation.
+ * The leader's record of the writes in flight. It lets the leader invalidate the keys of an instance that crashes
+ * between its commit and its invalidation.
  */
 export class NotedChanges {
   private readonly notes = new Map<string, Note>();
@@ -25,8 +25,8 @@ export class NotedChanges {
   }
 
   /**
-   * Returns the keys that have to be invalidated now. The keys of a note are due when its writer has been silent for
-   * one lease, and again after `changeMs`, when the write can no longer commit.
+   * Returns the keys that have to be invalidated now. A write's keys are due when its instance has not reported it for
+   * one lease duration, and again after `changeMs`, when the write can no longer commit.
    */
   takeDue(now: number): readonly CacheKey[] {
     const due: CacheKey[] = [];

@@ -5,23 +5,23 @@ import { holdOffMsMax, type NoteUpdates, type OpenChange, type Peer } from './me
 import type { Peers } from './peers.js';
 import type { StandingNotes } from './standing-notes.js';
 
-/** The fraction of a `HoldOff` period that the writer relies on. The rest is a margin for clock drift. */
+/** The fraction of a no-caching period (`HoldOff`) in which the write must end. The rest allows for clock drift. */
 const usableShare = 0.95;
 
-/** A call to the leader that is in flight while its write runs. */
+/** A call that registers a write with the leader, and is in flight while that write already runs. */
 export interface Overlap {
   readonly keys: readonly CacheKey[];
   readonly isConfirmed: Promise<boolean>;
   readonly holdOff?: {
-    /** The earliest time at which any instance may cache the keys again. */
+    /** The earliest time at which any instance may cache the written keys again. */
     readonly endsAt: number;
     readonly reachesPeers: Promise<boolean>;
   };
 }
 
 /**
- * Lets a fast write run while its registration with the leader (its note) is still in flight. A very fast write also
- * sends its invalidation with the note. The other instances then remove the keys and suspend caching of them briefly (a
+ * Lets a fast write run while the call that registers it with the leader is still in flight. A very fast write also
+ * sends its invalidation in that call. The other instances then remove the keys and suspend caching of them briefly (a
  * hold-off). If the write commits within the hold-off, it needs no second invalidation.
  */
 export class Overlaps {
@@ -51,15 +51,15 @@ export class Overlaps {
   }
 
   /**
-   * Completes an overlapped write, in place of `ChangeReports.invalidate`. Call it immediately after the write, with
-   * all keys that the write has by then.
+   * Completes a write that `begin` let run without waiting for the leader, in place of `ChangeReports.invalidate`. Call
+   * it immediately after the write, with all keys that the write has by then.
    */
   async end(overlap: Overlap, keys: readonly CacheKey[], ended: readonly string[]): Promise<Failure> {
     const { holdOff } = overlap;
     const isCovered = holdOff !== undefined && this.clock.now() <= holdOff.endsAt && keys === overlap.keys;
     if (!isCovered || !(await overlap.isConfirmed) || !(await holdOff.reachesPeers)) {
-      // Also wait for the call that registers the write. The write must stay open, and therefore in the heartbeats, for
-      // as long as that call can still get lost.
+      // Also wait for the call that registers the write with the leader. Heartbeats must keep reporting the write as in
+      // flight for as long as that call can still get lost.
       const [failure] = await Promise.all([this.invalidate(keys), overlap.isConfirmed]);
       if (failure !== undefined) return failure;
     }
@@ -67,15 +67,15 @@ export class Overlaps {
     return undefined;
   }
 
-  /** Returns the open and the ended writes for the next heartbeat. */
+  /** Returns the writes that the next heartbeat reports to the leader as in flight (`open`) and as ended. */
   updates(open: readonly OpenChange[]): NoteUpdates {
     for (const id of this.standing.takeIdle()) this.ended.add(id);
     return { open: [...open, ...this.standing.open], ended: [...this.ended] };
   }
 
   /**
-   * Records that a leader has responded to a heartbeat. The instance connects to peers only while `StandingNotes`
-   * tracks recent fast writes, because only fast writes use peers.
+   * Records that a leader has responded to a heartbeat. This instance connects to other followers (`peers`) only if it
+   * has recently made fast writes, because only those send their invalidations directly.
    */
   heartbeatAcknowledged({ open, ended = [] }: NoteUpdates, sentAt: number, peers: readonly Peer[] = []): void {
     this.standing.heartbeatAcknowledged(open, sentAt);
@@ -95,8 +95,8 @@ export class Overlaps {
 
   private async sendAhead(change: OpenChange, ms: number | undefined): Promise<boolean> {
     if (await this.reports.sendAhead(change, ms, this.peers.sessions)) return true;
-    // The leader may not know of this write, which may still commit even if it threw. Let the registrations of whole
-    // collections expire, so that the leader invalidates those collections.
+    // The leader may not know of this write, which may still commit even if it threw. Stop reporting the recently
+    // written collections in heartbeats, so that the leader invalidates them as it would after a crash.
     this.standing.abandon();
     this.ended.clear();
     return false;

@@ -29,7 +29,7 @@ export class Peers {
     private readonly scheduler: Scheduler,
   ) {}
 
-  /** The sessions that `invalidate` would currently notify. */
+  /** The session IDs of the peer instances that `invalidate` would currently notify. */
   get sessions(): readonly string[] {
     return this.proven.map(({ session }) => session);
   }

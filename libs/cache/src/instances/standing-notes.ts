@@ -3,8 +3,8 @@ import { collectionOf, isGroup, wholeCollection, type CacheKey } from '../core/c
 import { heartbeatMs, type OpenChange } from './messages.js';
 
 /**
- * How long the registration of a collection is valid: from sending one heartbeat until the response to the next is
- * expected.
+ * How long this instance may assume that the leader knows that it writes to a collection: from sending the heartbeat
+ * that reported the collection until the response to the next one is expected.
  */
 const trustedMs = heartbeatMs + 100;
 /** The duration below which a write counts as fast. For a slower write, the wait for the leader is negligible. */
@@ -40,8 +40,8 @@ export class StandingNotes {
   }
 
   /**
-   * Returns the expected duration of a write to the keys. Returns undefined if a key's collection is not currently
-   * registered with the leader, in which case the write must wait for its own registration.
+   * Returns the expected duration of a write to the keys. Returns undefined unless a recent heartbeat has reported all
+   * of their collections to the leader. The write must then wait until the leader has recorded it.
    */
   expectedMs(keys: readonly CacheKey[]): number | undefined {
     if (!this.isEnabled || keys.length === 0) return undefined;
@@ -74,15 +74,15 @@ export class StandingNotes {
     }
   }
 
-  /** Renews the registrations in `open`, after a leader has responded to the heartbeat that carried them. */
+  /** Marks the collections in `open` as known to the leader, which has responded to the heartbeat listing them. */
   heartbeatAcknowledged(open: readonly OpenChange[], sentAt: number): void {
     const ids = new Set(open.map(({ id }) => id));
     for (const note of this.byCollection.values()) if (ids.has(note.id)) note.trustedUntil = sentAt + trustedMs;
   }
 
   /**
-   * Removes the notes of idle collections, or all notes if standing notes are disabled. Returns their IDs, so that the
-   * leader can delete them too.
+   * Stops tracking the collections without a recent fast write, or all collections if `isEnabled` is false. Returns the
+   * IDs of their records, so that the leader can delete them too.
    */
   takeIdle(): readonly string[] {
     const now = this.clock.now();
@@ -92,8 +92,8 @@ export class StandingNotes {
   }
 
   /**
-   * Drops all standing notes without ending them. They no longer appear in heartbeats, so the leader invalidates their
-   * collections as it would after a crash.
+   * Stops tracking all collections without notifying the leader. They no longer appear in heartbeats, so the leader
+   * invalidates them as it would after a crash.
    */
   abandon(): void {
     this.byCollection.clear();

@@ -2,9 +2,9 @@ import type { CallHandler, ExecutionContext, NestInterceptor } from '@nestjs/com
 import type { Observable } from 'rxjs';
 
 /**
- * The class that the automatic binding adds to the interceptors of a route. That metadata is shared by all applications
- * of the process, but each application resolves the class in its own container. An application that follows a database
- * registers its `CacheInterceptor` under this class. Any other application gets this implementation, which does nothing.
+ * The placeholder that `AutomaticBinding` adds to a route's interceptor metadata. All applications of the process share
+ * that metadata, but each resolves the class in its own container. An application with the `database` option registers
+ * its `CacheInterceptor` under this class. Any other application gets this implementation, which does nothing.
  */
 export class AutomaticInterceptor implements NestInterceptor {
   intercept(_context: ExecutionContext, next: CallHandler): Observable<unknown> {

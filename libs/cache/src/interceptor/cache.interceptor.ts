@@ -169,15 +169,15 @@ export class CacheInterceptor implements NestInterceptor {
       this.statusHeader(because),
       ...routeHeaders(exchange.options, exchange.declaredCacheControl),
     ]);
-    // Skip `handlerResult` if the route has no other interceptor. It costs an async context, and only an inner
-    // interceptor needs `versioned()` results to be unwrapped that early.
+    // Skip `handlerResult`, which costs an async context, if the route has no other interceptor. It unwraps
+    // `versioned()` results right at the handler, which only an inner interceptor needs.
     const isAlone = this.cache.runtime.routesCachedAlone.has(exchange.options);
     return (isAlone ? next.handle() : handlerResult(exchange, next)).pipe(map((result) => bodyOf(exchange, result)));
   }
 
   /**
-   * Records the bypass for `explain`, under the key that the request would have had. A request without a valid key is
-   * not recorded.
+   * Records for `CoherentCache.explain` that a request bypassed the cache, under the key that it would have had. A
+   * request without a valid key is not recorded.
    */
   private noteBypass({ options, request }: Exchange, because: BypassReason): void {
     const key = because === 'name' ? undefined : sharedKey(options, request);

@@ -95,8 +95,8 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    */
   readonly ttlMs?: number;
   /**
-   * The time after which a cached absence expires, from 1 to 86,400,000. The module's `negative.ttlMs` is both the
-   * default and the upper limit.
+   * The time after which a cached "not found" result expires, from 1 to 86,400,000. The module's `negative.ttlMs` is
+   * both the default and the upper limit.
    */
   readonly negativeTtlMs?: number;
   /**

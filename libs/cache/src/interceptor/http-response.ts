@@ -38,7 +38,7 @@ export function routeHeaders(options: CachedOptions, declaredCacheControl?: stri
   return [['cache-control', cacheControlFor(options.scope ?? 'shared', declaredCacheControl)], ...varyHeader(options)];
 }
 
-/** Returns the headers of the response for an absence, which means that the owner has no value for the key. */
+/** Returns the response headers for a "not found" result, which means that the key has no value. */
 export function absenceHeaders(
   runtime: CacheRuntime,
   { entry, as }: Served,
@@ -48,7 +48,7 @@ export function absenceHeaders(
   return isStored(as) ? [...headers, ['age', ageOf(runtime, entry.readAt)]] : headers;
 }
 
-/** Builds the response for a served entry. Returns undefined if the entry is an absence. */
+/** Builds the response for a served entry. Returns undefined if the entry is a "not found" result. */
 export function responseOf(
   runtime: CacheRuntime,
   served: Served,

@@ -3,8 +3,8 @@ import type { Version } from '../core/version.js';
 const spelling = /^\s*"?(\d{1,15})[;.](\d{1,15})"?\s*$/;
 
 /**
- * The version that a malformed header is treated as. No entry is this new, so the request is served by a load and never
- * receives older data than the client has seen.
+ * The version that a malformed `Min-Version` header is treated as. No entry is this new, so the request is served by a
+ * load and never receives older data than the client has seen.
  */
 const beyondAnyVersion: Version = Object.freeze({ epoch: Number.MAX_SAFE_INTEGER, sequence: Number.MAX_SAFE_INTEGER });
 

@@ -17,7 +17,7 @@ import { pathKey } from './path-key.js';
  */
 export type BypassReason = 'method' | 'authorization' | 'cookie' | 'authenticated' | 'user' | 'name' | 'paused';
 
-/** A description of each reason, for the decision log. */
+/** A description of each reason to bypass the cache, for the messages of the `logDecisions` option. */
 export const bypassReasons = {
   method: 'only GET and HEAD are served from the cache.',
   authorization: 'the request carries Authorization and the route is neither public nor private.',
@@ -56,7 +56,7 @@ export function requestKey(runtime: CacheRuntime, options: CachedOptions, reques
   return key === undefined ? { kind: 'bypass', because: 'name' } : { kind: 'key', key };
 }
 
-/** Whether a guard or a middleware has set `user` on a request for a route that is neither public nor private. */
+/** Whether a guard or a middleware has set `request.user`, on a route without `public` or `scope: 'private'`. */
 export function isForUser(request: object, route: Pick<CachedOptions, 'public' | 'scope'>): boolean {
   if (route.public === true || route.scope === 'private') return false;
   // On Fastify, middleware sees only the Node.js request, so it sets `user` on `request.raw`.
@@ -86,7 +86,7 @@ function userOf(options: CachedOptions, request: IncomingRequest): string | unde
 
 /**
  * Returns the request's key, including the values of the `vary` headers. Returns undefined if the route has no valid
- * key for the request, or if the result of `key` could be mistaken for a variant.
+ * key for the request, or if the result of `key` contains the separator that `variantOf` uses.
  */
 export function sharedKey(options: CachedOptions, request: KeyedRequest): CacheKey | undefined {
   const key = options.key === undefined ? undefined : options.key(request.params, request.query ?? {});

@@ -19,8 +19,8 @@ import { CacheInterceptor } from './cache.interceptor.js';
 import { Cached } from './cached.decorator.js';
 
 /**
- * The data source for both interceptors. A read captures the quantity and its version in the same event loop turn. If
- * the test has queued a promise in `gates`, the read returns only when the test resolves it.
+ * The data source for the two cache interceptors under comparison. A read captures the quantity and its version in the
+ * same event loop turn. If the test has queued a promise in `gates`, the read waits until the test resolves it.
  */
 const stock = { quantity: 10, sequence: 0, gates: [] as Gate<void>[], reads: 0 };
 
@@ -65,7 +65,7 @@ class CoherentController {
 interface Implementation {
   readonly name: string;
   start(): Promise<NestFastifyApplication>;
-  /** Has the effect of a DELETE from the owner. When it resolves, the invalidation has been acknowledged. */
+  /** Invalidates the entry as a request from the data owner would, and resolves once that is acknowledged. */
   invalidate(app: NestFastifyApplication): Promise<void>;
 }
 

@@ -8,7 +8,7 @@ import type { InvalidationRequest } from './invalidation-request.js';
 
 export interface AppliedInvalidation {
   readonly applied: InvalidateOutcome['applied'];
-  /** The cache's current session. The owner counts the response as an acknowledgement for this session only. */
+  /** The ID of the cache's current `Session`. The data owner counts the acknowledgement for this session only. */
   readonly session: string;
 }
 

@@ -6,10 +6,10 @@ import type { Parsed, ShapeProblem } from '../protocol/shape.js';
 export const invalidationHeaders = {
   epoch: 'cache-epoch',
   sequence: 'cache-sequence',
-  /** In a request, the session that the owner addresses. In a response, the cache's current session. */
+  /** The header with a cache `Session` ID: the addressed session in a request, and the current one in a response. */
   session: 'cache-session',
   capability: 'cache-capability',
-  /** A response header with the effect of the invalidation: `dropped`, `raised` or `unchanged`. */
+  /** A response header with the invalidation's effect on the cache. See `InvalidateOutcome.applied`. */
   applied: 'cache-applied',
 } as const;
 
@@ -53,7 +53,7 @@ function readCount(request: IncomingRequest, name: 'epoch' | 'sequence', problem
   return undefined;
 }
 
-/** Builds the path of the owner's DELETE request. The version goes in the query, so that the signature covers it. */
+/** Builds the path of an invalidation request. The version goes in the query, so that the signature covers it. */
 export function invalidationPath(key: CacheKey, version: Version): string {
   const slash = key.indexOf('/');
   const collection = encodeURIComponent(key.slice(0, slash));

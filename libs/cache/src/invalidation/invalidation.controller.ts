@@ -12,9 +12,9 @@ import { invalidationHeaders, parseInvalidation } from './invalidation-request.j
 export const INVALIDATED_CACHE = Symbol.for('@quorumkit/cache:invalidated-cache');
 
 /**
- * Handles DELETE requests from the owner or an operator. The status 204 means that the cache serves no older data from
- * then on. The invalidation and the response happen in one synchronous step, unless other instances have to be notified
- * first.
+ * Handles invalidation requests (DELETE) from the data owner or an operator. The status 204 means that the cache serves
+ * no older data from then on. The invalidation and the response happen in one synchronous step, unless other instances
+ * have to be notified first.
  */
 @Controller('cache')
 @UseGuards(CallAuthGuard)

@@ -20,7 +20,7 @@ import { createTestingCache } from '../testing/coherent-cache-testing.module.js'
 import { CacheInvalidationModule } from './cache-invalidation.module.js';
 import { createRawInvalidation } from './raw-invalidation.js';
 
-/** Accepts each ticket only once, like a verifier that remembers nonces. */
+/** Accepts each value of the `x-ticket` header only once, like a verifier that remembers nonces. */
 class Tickets {
   readonly requests: string[] = [];
   private readonly used = new Set<string>();
@@ -34,12 +34,12 @@ class Tickets {
   };
 }
 
-/** An internal application, with or without the raw handler in front of it. */
+/** An application with the invalidation routes, with or without `createRawInvalidation` in front of it. */
 interface Side {
   readonly app: NestFastifyApplication;
   readonly cache: CoherentCache;
   readonly tickets: Tickets;
-  /** The requests that the raw handler responded to. */
+  /** The requests that the handler from `createRawInvalidation` responded to before they reached Nest. */
   readonly inFront: string[];
   readonly port: number;
 }

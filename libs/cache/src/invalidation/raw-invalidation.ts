@@ -45,8 +45,8 @@ export function createRawInvalidation(
     if (cache.runtime.instances !== undefined) return false;
     const invalidation = readInvalidation(request);
     if (invalidation === undefined) return false;
-    // Check the capability before `verify`. A call that `verify` has accepted must be handled here, because a second
-    // verification would reject it as a replay.
+    // Check the cache's secret token (`capability`) before `verify`. A call that `verify` has accepted cannot be passed
+    // on to the framework, because a second verification would reject it as a replay.
     const capability = request.headers[invalidationHeaders.capability];
     if (verify === 'none' && capability === undefined) return false;
     if (!isCapable(cache.runtime, capability)) return false;
@@ -60,8 +60,8 @@ export function createRawInvalidation(
 }
 
 /**
- * Matches the path exactly as the owner formats it. The pattern allows no character that needs decoding, so no router
- * can interpret a matching path differently.
+ * Matches an invalidation's path exactly as `invalidationPath` formats it. The pattern allows no character that needs
+ * decoding, so no router can interpret a matching path differently.
  */
 const target = /^\/cache\/([\w.~!*'()-]+)\/([\w.~!*'()-]+)\?epoch=(\d+)&sequence=(\d+)$/;
 
@@ -89,7 +89,7 @@ function isAuthorized(verify: NonNullable<CallAuthenticator['verify']>, request:
     verify({ method, path: url, headers, body: noBody });
     return true;
   } catch {
-    // The framework rejects the call again, so that its exception filters respond and its log records the failure.
+    // Leave the call to the framework, which rejects it again, logs the failure and runs its exception filters.
     return false;
   }
 }

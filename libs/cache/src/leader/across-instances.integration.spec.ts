@@ -24,7 +24,7 @@ async function start(others: DynamicModule[], options: InstanceOptions = {}, pro
 }
 
 describe('acrossInstances, which keeps the caches of several instances coherent through an elected leader', () => {
-  it('finds a LeaderModule that is not global, and with serve: false reports that option as why nothing is cached', async () => {
+  it('finds a LeaderModule that is not global, and reports the option serve: false as the reason why nothing is cached', async () => {
     const { app, metrics } = await start([LeaderTestingModule.forGroups({ isGlobal: false })], { serve: false });
     const cache = app.get(CoherentCache);
 

@@ -40,8 +40,8 @@ export class GroupMember implements InstanceGroup, OnModuleInit, OnApplicationSh
     const streams = new InstanceStreams(groups, group, this.runtime.config.name);
     const service = streams.service(instance);
     groups.memberStreams.add(group, streams.path, service);
-    // The instance must leave before leadership is transferred. No Nest lifecycle hook is early enough, because an
-    // application with jobs transfers it before the first `onModuleDestroy`.
+    // The cache must finish its writes and release its lease before leadership is transferred. No Nest hook is early
+    // enough, because an application with jobs transfers leadership before the first `onModuleDestroy`.
     group.beforeHandOver(() => instance.leave());
     const joined = (this.joined = { group, streams, state: group.election.state() });
     this.following = group.election.state$.pipe(distinctUntilChanged(namesSameLeader)).subscribe((state) => {
@@ -49,8 +49,8 @@ export class GroupMember implements InstanceGroup, OnModuleInit, OnApplicationSh
       instance.leaderChanged();
     });
     void groups.started.then(() => {
-      // An observer takes no lease. It is usually a script, which often exits without a shutdown, and writes would then
-      // have to wait for its lease to expire.
+      // An observer (a process that is not a member of the election group) takes no lease. It is usually a script,
+      // which often exits without a shutdown, and writes would then have to wait for its lease to expire.
       if (group.isObserver) void instance.leave();
       instance.start();
     });

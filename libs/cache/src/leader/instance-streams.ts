@@ -19,8 +19,8 @@ type CallReceiver = Pick<CacheInstance, 'handleCall' | 'handlePeerCall'>;
 const host = 'leader';
 const callBytesMax = 64 * 1024 * 1024;
 /**
- * The limit on calls in flight. It exceeds the number of writes that an instance may have open, because polls must
- * still get through while all of those writes are waiting.
+ * The limit on calls in flight. It exceeds the number of writes that an instance may have in flight, because the long
+ * polls that fetch invalidations must still get through while all of those writes are waiting.
  */
 const callsMax = 65_536;
 const nothing = Buffer.alloc(0);

@@ -47,8 +47,8 @@ export class LeaderConnection {
   }
 
   /**
-   * Sends a call to the leader. It fails with `LeaderTakesNoPartError` only on evidence from the leader itself, never
-   * on a status code alone.
+   * Sends a call to the leader. It fails with `LeaderTakesNoPartError` (the leader runs without `acrossInstances`) only
+   * on evidence from the leader itself, never on a status code alone.
    */
   call(body: Uint8Array, lane: Lane, onResponse: (body: Buffer) => void, failed: (error: Error) => void): void {
     if (this.stream?.isReady === true) this.stream.call(body, onResponse, failed);

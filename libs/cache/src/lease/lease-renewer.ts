@@ -57,7 +57,7 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
   private loop: Promise<void> | undefined;
   private stopping = false;
   private failing = false;
-  /** The epoch of the most recent session, or undefined before the first session. */
+  /** The data owner's epoch, which rises with each restart, at the last registration. Undefined before the first. */
   private lastEpoch: number | undefined;
   private wake: () => void = () => undefined;
 
@@ -111,7 +111,7 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     }
   }
 
-  /** Sends one registration or heartbeat. Returns the delay before the next one, in ms. */
+  /** Sends the data owner one registration request or heartbeat. Returns the delay before the next one, in ms. */
   private async turn(): Promise<number> {
     this.lastTurnAt = this.runtime.scheduler.now();
     try {
@@ -167,8 +167,8 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     ] += 1;
     this.lastEpoch = epoch;
     const grant = { epoch, number: granted.grant };
-    // If the renewer was stopped during the call, the grant has no effect, and the session is recorded only so that
-    // `stop` can release it.
+    // If the renewer was stopped while it was registering, `takeGrant` has no effect, and the session is recorded only
+    // so that `stop` can release it.
     takeGrant(state, session, grant);
     this.registered = { session, grant };
     this.heartbeatMs = Math.max(10, Math.min(heartbeatMs, granted.heartbeatMs));

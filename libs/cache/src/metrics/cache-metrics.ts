@@ -19,8 +19,8 @@ const requestResults = {
 } as const satisfies Record<string, keyof CacheCounters>;
 
 /**
- * The reasons for emptying the cache: its first registration, a new epoch of the owner, a lost session or connection,
- * DDL, and a call of `clear`.
+ * The reasons for emptying the cache: its first registration with the data owner, a restart of that owner, a lost
+ * session or connection, DDL, and a call of `clear`.
  */
 const flushReasons = {
   start: 'flushesAtStart',

@@ -8,7 +8,7 @@ import { AutomaticInterceptor } from '../interceptor/automatic-interceptor.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 
-/** Lets `@Cached()` work without `@UseInterceptors(CacheInterceptor)` when the cache follows a database. */
+/** Lets `@Cached()` work without `@UseInterceptors(CacheInterceptor)` when the cache has the `database` option. */
 @Injectable()
 export class AutomaticBinding {
   constructor(
@@ -19,8 +19,8 @@ export class AutomaticBinding {
   ) {}
 
   /**
-   * Adds the cache to each marked route, after the global interceptors and before all others. A global binding would
-   * make every route run Nest's interceptor chain. Call this before Nest registers the routes.
+   * Adds the cache interceptor to each `@Cached` route, after the global interceptors and before all others. A global
+   * binding would make every route run Nest's interceptor chain. Call this before Nest registers the routes.
    */
   bind(): void {
     const { cache, survey } = this;

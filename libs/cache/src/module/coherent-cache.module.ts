@@ -101,8 +101,7 @@ export class CoherentCacheModule implements NestModule {
         },
         { provide: RUNTIME, inject: [OPTIONS, ModulesContainer], useFactory: createCacheRuntime },
         { provide: INSTANCE, inject: [RUNTIME, ModuleRef], useFactory: connectSource },
-        // `CoherentCache` depends on `INSTANCE`, so that it cannot be injected before it can notify the other
-        // instances.
+        // Injecting `INSTANCE` delays the creation of `CoherentCache` until it can notify the other instances.
         {
           provide: CoherentCache,
           inject: [RUNTIME, INSTANCE],
@@ -130,16 +129,14 @@ function createCacheRuntime(given: GivenOptions, application: ModulesContainer):
   return runtime;
 }
 
-/** Returns the provider of the database or of the other instances, so that Nest calls its lifecycle hooks. */
+/** Connects the cache to its database or to the other instances. Nest calls the result's lifecycle hooks. */
 function connectSource(runtime: CacheRuntime, application: ModuleRef): object | null {
   const { database, instances } = runtime.config;
   if (database !== undefined) return (runtime.database = database.follow(runtime));
   return instances?.join(runtime, application) ?? null;
 }
 
-/**
- * Creates the lease renewer of a subscriber. An application that owns its data has no owner to request a lease from.
- */
+/** Creates the lease renewer if another service owns the data. Otherwise, no owner exists to grant a lease. */
 function createLeaseRenewer({ runtime }: CoherentCache): LeaseRenewer | undefined {
   const { subscription } = runtime.config;
   if (subscription === undefined) return undefined;

@@ -60,7 +60,7 @@ const keyGuard = {
   },
 };
 
-/** Like ClassSerializerInterceptor, it turns instances into plain objects. */
+/** An interceptor that turns class instances into plain objects, like ClassSerializerInterceptor. */
 const serializer: NestInterceptor = {
   intercept: (_: ExecutionContext, next: CallHandler) =>
     next.handle().pipe(map((value: unknown) => structuredClone(value))),
@@ -180,7 +180,7 @@ describe.each([
     ['middleware', 'middleware/'],
     ['grouped', cacheGroup('prices')],
   ])(
-    'does not cache a value that /%s read before the interceptor ran if a write happened in between',
+    'does not cache data that was read before the interceptor ran (route /%s) if a write happened in between',
     async (route, key) => {
       const middleware = (request: Request, __: unknown, next: () => void) =>
         void readEarly(request).then(() => next());

@@ -78,7 +78,7 @@ describe('a cache of the process’s own data', () => {
     expect((await get('/toys/tux', { 'if-none-match': String(after.headers['etag']) })).status).toBe(304);
   });
 
-  it('prevents a load that a write invalidated from being stored or joined', async () => {
+  it('neither stores a load that a write invalidated in flight, nor shares it with later requests', async () => {
     const { cache, get } = await start();
     const gate = (shop.gate = createGate());
     const early = [get('/toys/tux'), get('/toys/tux')];
@@ -192,7 +192,7 @@ describe('a cache of the process’s own data', () => {
     },
   );
 
-  it('does not let a client bypass the cache with Min-Version', async () => {
+  it('does not let a client bypass the cache by demanding a newer version in the Min-Version header', async () => {
     const { get } = await start();
     await get('/toys/tux');
 

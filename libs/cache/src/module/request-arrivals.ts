@@ -15,8 +15,8 @@ import type { FollowedDatabase } from '../serving/followed-database.js';
 import { routePredictor } from './route-predictor.js';
 
 /**
- * Marks the Fastify hook that records arrivals as unnecessary for cache hits. An application that disables its raw fast
- * path when request hooks exist can therefore ignore this hook.
+ * Marks the Fastify hook that records request arrival times as unnecessary for cache hits. An application that avoids
+ * `createRawFastPath` when it would skip request hooks can therefore ignore this hook.
  */
 const notForHits = Symbol.for('quorumkit.cache.notForHits');
 
@@ -39,7 +39,7 @@ export class RequestArrivals implements OnModuleInit {
   }
 
   onModuleInit(): void {
-    // Try again here, because a Nest testing module gets its HTTP adapter only after the providers were created.
+    // Try again to mount the hook, because a testing module gets its HTTP adapter only after creating providers.
     if (this.adapterHost.httpAdapter?.getType() === 'fastify') this.mountInFramework();
     const { runtime } = this.cache;
     if (runtime.database !== undefined) this.predictRoute = routePredictor(this.survey.cachedRoutes());
@@ -73,8 +73,8 @@ export class RequestArrivals implements OnModuleInit {
   }
 
   /**
-   * Starts a poll of the database when a request for a cached route arrives. If a later poll reported an earlier write,
-   * the cache could not know whether the guards and middleware had seen that write, and would have to discard the load.
+   * Polls the database's change log as soon as a request for a cached route arrives. If only a later poll reported an
+   * earlier write, the cache could not know whether guards and middleware had seen it, and would discard the load.
    */
   private pollBeforeGuards(database: FollowedDatabase, request: IncomingMessage): boolean | Promise<boolean> {
     const route = request.method === 'GET' ? this.predictRoute(request.url ?? '') : undefined;

@@ -93,7 +93,7 @@ describe.each([
     ]);
   });
 
-  it('warns once about each private route whose user function has never identified a user', async () => {
+  it('warns once about each per-user route whose `user` option has never identified a user', async () => {
     await start(Pages);
 
     for (const path of ['/orders', '/orders', '/drafts']) await get(path, { authorization: 'no-id' });
@@ -104,7 +104,7 @@ describe.each([
     ]);
   });
 
-  it('does not warn about an anonymous request once the private route has identified some user', async () => {
+  it('does not warn about an anonymous request once a per-user route has identified some user', async () => {
     await start(Pages);
 
     await get('/orders', { authorization: 'ann' });

@@ -1,17 +1,17 @@
 import { setImmediate } from 'node:timers/promises';
 
-/** When a poll started, on the logical clock of `RecentChanges` (`tick`) and on the monotonic clock (`now`). */
+/** When a change log poll started, on the cache's logical clock (`tick`) and on the monotonic clock (`now`). */
 export interface Moment {
   readonly tick: number;
   readonly now: number;
 }
 
 /**
- * Lets a request wait for a poll that started after it arrived. Waiting requests share one poll, as reads share a round
- * of heartbeats in Raft's ReadIndex (Ongaro's dissertation, section 6.4).
+ * Lets a request wait for a poll of the database's change log that started after the request arrived. Waiting requests
+ * share one poll, as reads share a round of heartbeats in Raft's ReadIndex (Ongaro's dissertation, section 6.4).
  */
 export class Barrier {
-  /** When the last poll started, or undefined unless it succeeded. */
+  /** When the last poll of the change log started, or undefined if that poll did not succeed. */
   private confirmed: Moment | undefined;
   private running: (Moment & { readonly done: Promise<boolean> }) | undefined;
   private next: Promise<boolean> | undefined;
@@ -34,7 +34,7 @@ export class Barrier {
     const { confirmed, running } = this;
     if (confirmed === undefined) return false;
     if (confirmed.tick > since || this.clock.now() - confirmed.now < maxStalenessMs) return true;
-    // A poll that was already in flight when the request arrived may have taken its snapshot before the last commit.
+    // Share the running poll only if it started after the request arrived. An older snapshot may lack a commit.
     if (running !== undefined && running.tick > since) return running.done;
     return this.nextPoll();
   }

@@ -17,8 +17,8 @@ export interface CachingBlocker {
 }
 
 /**
- * The watched tables that some names resolve to, and any reasons why a value that depends on those names must not be
- * cached.
+ * The result of resolving relation names: the tables behind them that the cache watches for writes, and any reasons why
+ * a value that depends on those names must not be cached.
  */
 export interface Resolution {
   readonly tables: Set<string>;

@@ -13,7 +13,7 @@ export const checkEveryMs = 1000;
 const pollTimeoutMs = 5000;
 const catalogTimeoutMs = 10_000;
 
-/** What `quorumkit_cache.poll` returns. */
+/** The result of the SQL function `quorumkit_cache.poll`, which reads the log of table writes. */
 interface Poll {
   readonly snapshot: string;
   /** Identifies the change log. The value changes after a restart, a failover, or a replacement of the log. */
@@ -58,7 +58,7 @@ export class ChangeFeed {
     private readonly now: () => number,
   ) {}
 
-  /** When the followed server started, as `extract(epoch from pg_postmaster_start_time())`. Unknown after a failed poll. */
+  /** When the PostgreSQL server started (`pg_postmaster_start_time()`, as Unix time). Unknown after a failed poll. */
   get serverStartedAt(): string | undefined {
     return this.previous?.log.split(' ')[0];
   }
@@ -68,7 +68,7 @@ export class ChangeFeed {
     return this.lastSeen !== undefined && this.now() - this.lastSeen.changedAt < checkEveryMs;
   }
 
-  /** Makes the next poll check the catalog. */
+  /** Makes the next poll of the change log also check the system catalog for schema and trigger changes. */
   expireCheck(): void {
     this.checkedAt = -Infinity;
   }
@@ -125,7 +125,7 @@ export class ChangeFeed {
     const poll = await connection.run<Poll>(`select quorumkit_cache.poll(${snapshot})`, pollTimeoutMs);
     this.previous = { ...poll, losses: connection.losses };
     this.polls += 1;
-    // A restore replaces the application's tables along with the log, and writes to them are logged under new oids.
+    // A replaced change log may mean a database restore, which gives the tables new oids, so recheck the catalog.
     if (previous !== undefined && previous.log !== poll.log) this.expireCheck();
     if (previous === undefined || previous.losses !== connection.losses || hasGap(previous, poll))
       return this.listener.changedEverything(this.polls === 1 ? 'start' : 'gap');

@@ -4,7 +4,7 @@ import { createServer, type AddressInfo, type Server, type Socket } from 'node:n
 
 import { Connection } from './connection.js';
 
-/** The messages AuthenticationOk and ReadyForQuery. */
+/** The PostgreSQL protocol messages AuthenticationOk and ReadyForQuery, which complete a login. */
 const greeting = Buffer.from('520000000800000000' + '5a0000000549', 'hex');
 
 describe.each([

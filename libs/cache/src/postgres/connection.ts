@@ -21,7 +21,7 @@ const closeTimeoutMs = 1000;
  */
 const asText = { getTypeParser: () => (text: string) => text };
 
-/** The cache's own connections: one for polls, and a second while maintenance overlaps with a poll. */
+/** The cache's own connections: one to poll the change log, and a second to install or trim it during a poll. */
 export class Connection {
   readonly server: string;
   /** The number of times that an idle connection has broken. That may be the only sign that the server has crashed. */

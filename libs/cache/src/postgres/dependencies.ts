@@ -15,16 +15,16 @@ export interface FinishedLoad {
    * `wrap`.
    */
   readonly scope: ReadScope;
-  /** The reads of the handler or function alone. */
+  /** The database reads of the route handler or `wrap` function alone, without those of guards and middleware. */
   readonly own: ReadScope;
   /** Whether the handler or function waited for I/O. If so, it may have read through a driver that is not tracked. */
   readonly hasWaited: boolean;
   /**
-   * Whether the request's middleware or guards ran outside the request's scope, so that their reads may be missing from
-   * it.
+   * Whether the request's middleware or guards ran outside the async context that tracks its queries, so that their
+   * reads may be missing from `scope`.
    */
   readonly isScopeUncertain: boolean;
-  /** The logical time at which untracked reads, such as those of declared tables, are assumed to have happened. */
+  /** The logical time assumed for reads that were not observed, such as those declared in the `tables` option. */
   readonly since: number;
   readonly declared: readonly string[] | undefined;
   /**
@@ -94,8 +94,8 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: S
     const named = load.isIgnoringMore && all.tables.size > 0 ? all.tables : new Set([anyTable]);
     add({ tables: named, blockers: all.blockers.filter(lacksTrigger).map(ofAnyTable) }, load.since);
   }
-  // An entry with too many groups would not be stored, so a load that reads many tables depends on `anyTable` instead.
-  // Half of the limit is reserved for the application's own groups.
+  // Each table becomes an invalidation group, and an entry over `groupsPerEntryMax` is not stored. A load that reads
+  // many tables therefore depends on `anyTable` instead. Half of the limit is left for the application's groups.
   if (tables.size > groupsPerEntryMax / 2) {
     const firstReadAt = [...tables.values()].reduce((one, other) => Math.min(one, other));
     tables.clear();
@@ -129,12 +129,12 @@ function resolveRead(
   const found = catalog.resolve(read.statement, ignored);
   if (found === undefined) return undefined;
   const { server, earlierWrites, transaction } = read;
-  // A statement that is still in flight has contributed no rows, and its server may not be identified yet.
+  // Skip a statement that is still in flight: it has contributed no rows, and its server may be unidentified.
   const isElsewhere = server.startedAt !== followed.startedAt && read.endedAt !== Infinity;
   if (server.address !== followed.address || isElsewhere) found.blockers.unshift(otherServer(server, followed));
   if (earlierWrites === 'certain')
     found.blockers.push({ reason: 'uncommitted', because: 'it reads inside a transaction that has written' });
-  // A function call may have written, which matters here only while its transaction is uncommitted.
+  // An earlier SQL function call may have written, which prevents caching while its transaction is uncommitted.
   if (earlierWrites === 'possible' && transaction?.isCommitted !== true)
     found.blockers.push({
       reason: 'uncommitted',

@@ -28,9 +28,9 @@ const flushCounters = { start: 'flushesAtStart', schema: 'flushesForSchema', gap
 type ScopedRequest = Record<symbol, ReadScope | undefined>;
 type Reported = Pick<Origin, 'route' | 'report'>;
 
-/** Connects a cache to PostgreSQL. Each table is a group of the cache, and each reported write invalidates that group. */
+/** Connects a cache to PostgreSQL. Entries are tagged with one group per table, which its writes invalidate. */
 export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstrap, OnApplicationShutdown {
-  /** The request property that holds its scope. Every request has one, and a WeakMap would slow garbage collection. */
+  /** The request property that holds its `ReadScope`. Every request has one, so a WeakMap would slow the GC. */
   private readonly scopeKey = Symbol('read scope');
   private readonly reports = new RouteReports();
   /** Maps the group of each table back to the table's name, because `cacheGroup` cannot be reversed for every name. */
@@ -69,7 +69,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     this.removeMetrics = registerPostgresMetrics(runtime.config, this.follower, this.reports);
   }
 
-  /** Starts following the database. By this stage, ORMs have loaded their drivers and created their tables. */
+  /** Starts polling the database for writes. By now, ORMs have loaded their drivers and created their tables. */
   onApplicationBootstrap(): Promise<void> {
     this.driver.attach();
     return this.tracker.runDetached(() => this.follower.start());
@@ -168,8 +168,8 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     this.routes.postponeCheck(entry, scheduler.now());
     const path = await compare();
     if (path === undefined) return true;
-    // Poll again. A write or DDL that committed since the request's poll would explain the difference, and the poll
-    // then removes the entry.
+    // The entry differs from a fresh load, so poll the change log again. A write or DDL that committed since the
+    // request's poll would explain the difference, and the new poll then removes the entry.
     this.follower.feed.expireCheck();
     const isConfirmed = await this.barrier(this.tick(), 0);
     const origin = this.routes.originOf(entry);
@@ -212,7 +212,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     return relevantHeaders(request, isIgnored);
   }
 
-  /** Updates the tables and the hit rate of a route with one of its loads. */
+  /** Records a finished load in its route's set of tables read and in the route's hit rate. */
   private learn(
     { route, report }: Reported,
     load: Pick<TrackedLoad<unknown>, 'readAt'> & {
@@ -227,8 +227,8 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     for (const table of load.ownTables) {
       if (route.tables.has(table)) continue;
       route.tables.add(table);
-      // Remove the route's entries that do not depend on this table. They may have received its rows from this load's
-      // query.
+      // The route reads this table for the first time. Remove its entries that are not tagged with the table, because
+      // they may have received the table's rows by sharing this load's query.
       const group = this.groupOf(table);
       this.routes.removeEntries(route, ({ groups }) => !groups.includes(group));
     }

@@ -14,7 +14,7 @@ const checkAfterMs = 5000;
  */
 const hitsBetweenChecks = 10;
 
-/** What the cache has learned about a route, or about a collection of `wrap`, in this process. */
+/** What this process has learned about a cached route, or about a key collection used with `CoherentCache.wrap`. */
 export interface FollowedRoute {
   /** Every table that the route has read itself. */
   readonly tables: Set<string>;
@@ -39,7 +39,7 @@ export interface Origin {
 export class FollowedRoutes {
   /** The key is the `@Cached` options object of a route, or the name of a collection. */
   private readonly routes = new Map<object | string, FollowedRoute>();
-  /** The key is an entry's `groups` array, which is the same object as in the result of its load. */
+  /** The route that loaded each entry, keyed by the `groups` array that the entry shares with its load's result. */
   private readonly origins = new WeakMap<readonly CacheKey[], Origin>();
 
   constructor(private readonly runtime: CacheRuntime) {}
@@ -57,7 +57,7 @@ export class FollowedRoutes {
     return route;
   }
 
-  /** Records the origin of a load's result, which may be stored next. */
+  /** Records which route produced a load's result, before that result may be stored. */
   loaded(
     key: CacheKey,
     groups: readonly CacheKey[],

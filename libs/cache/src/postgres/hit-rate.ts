@@ -1,6 +1,6 @@
 /**
- * A route's hit rate is evaluated after `observationMsMin` and this many lost loads, which are loads whose result is
- * not or no longer cached. After caching of the route was paused, fewer loads are enough.
+ * A route's hit rate is evaluated after `observationMsMin`, once this many of its loaded results were not stored or
+ * have left the cache. After caching of the route was paused, `lostLoadsMinAfterPause` applies instead.
  */
 const lostLoadsMin = 200;
 const observationMsMin = 5000;
@@ -22,19 +22,19 @@ export interface Loss {
   readonly hitRate: number;
   /** A header that has a new value in nearly every request. */
   readonly header: string | undefined;
-  /** The table whose writes invalidated the most loads, if writes caused at least half of the lost loads. */
+  /** The table whose writes invalidated the most results, if writes caused at least half of the discarded results. */
   readonly table: string | undefined;
   /** Whether at least half of the loads could not be cached at all. */
   readonly isUncacheable: boolean;
 }
 
-/** What has happened since a route was last evaluated. */
+/** A route's statistics since its hit rate was last evaluated. */
 class Observation {
   hits = 0;
   loads = 0;
   uncacheableLoads = 0;
   readonly lossesByTable = new Map<string, number>();
-  /** The distinct values of each header in the first `lostLoadsMin` loads. */
+  /** The distinct values of each request header, sampled from the first `lostLoadsMin` loads. */
   readonly headerValues = new Map<string, Set<string>>();
 
   constructor(

@@ -7,7 +7,7 @@ import type { ReadTracker } from './tracking/read-tracker.js';
 
 export interface LoadToTrack<T> {
   readonly terms: TrackedTerms;
-  /** The scope of the HTTP request, if the load is a route's handler and the request's arrival was seen. */
+  /** The database reads of the HTTP request, if the load is a route's handler and the request's arrival was seen. */
   readonly request: ReadScope | undefined;
   readonly startedAt: number;
   /**
@@ -23,7 +23,7 @@ export type ObservedLoad<T> = { readonly loaded: T } & Pick<
   'scope' | 'own' | 'hasWaited' | 'isScopeUncertain' | 'since'
 >;
 
-/** Runs a load in a scope of its own, and collects the reads that its value may be built from. */
+/** Runs a cache load in its own `ReadScope`, and collects the database reads that its value may be built from. */
 export async function observeLoad<T>(
   tracker: ReadTracker,
   { terms, request, startedAt, isFirst, load }: LoadToTrack<T>,
@@ -47,7 +47,7 @@ export async function observeLoad<T>(
   // Wait for queries that the load did not await. They reach the driver within one event loop turn if a connection is
   // free.
   if (isFirst || own.connectionsAwaited > 0) await setImmediate();
-  // The function may have used rows that its request had read already, for example through an ORM's identity map.
+  // A `wrap` function may use rows that its request read earlier, for example through an ORM's identity map.
   if (!isRoute && terms.tables === undefined && open !== undefined) own.borrow(open.outermost(tracker.background));
   for (const read of scope.reads.keys())
     if (read.kind === 'statement' && read.server.pending !== undefined) await read.server.pending;

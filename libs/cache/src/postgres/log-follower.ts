@@ -89,8 +89,8 @@ export class LogFollower {
     this.scheduleCheck();
     const { maintained, feed, barrier } = this;
     const isReachable = barrier.isUp || feed.catalog !== before;
-    // A new catalog makes maintenance due immediately, unless the change log was missing. In that state every check
-    // reloads the catalog, which is no reason to retry sooner.
+    // After the catalog was reloaded, install triggers and trim the change log immediately, unless the log was missing.
+    // In that state every check reloads the catalog, which is no reason to retry sooner.
     const hasChanged =
       maintained === undefined || (maintained.catalog !== feed.catalog && maintained.catalog.facts.hasChangeLog);
     const isDue = hasChanged || this.clock.now() - maintained.at >= maintainEveryMs;
@@ -108,11 +108,11 @@ export class LogFollower {
       await barrier.nextPoll();
     }
     this.maintained = { at: this.clock.now(), catalog: feed.catalog };
-    // Trim even if polls fail, because a trim removes the rows that a restore has added to the log.
+    // Trim the change log even if polls fail, because trimming removes the rows that a database restore added.
     if (!feed.catalog.facts.hasChangeLog) return;
     await maintenance.trim();
-    // The first trim after a server start makes the next poll empty the cache. Poll now, so that at application startup
-    // this happens before the first request.
+    // Trimming the change log for the first time after PostgreSQL starts makes the next poll empty the cache. Poll now,
+    // so that at application startup the cache is emptied before the first request.
     await barrier.nextPoll();
   }
 }

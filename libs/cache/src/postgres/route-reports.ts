@@ -54,7 +54,7 @@ export class RouteReports {
     this.logger.warn(`${route} is not cached, because ${because}`);
   }
 
-  /** Logs the first pause of a route. A route whose loads cannot be cached has logged its reason already. */
+  /** Logs the first time that a low hit rate pauses a route's caching. Uncacheable loads were logged already. */
   paused(report: RouteReport, hitRate: HitRate, loss: Loss): void {
     if (loss.isUncacheable) return;
     const because = `only ${Math.round(100 * loss.hitRate)} % of its requests were hits: ${causeOf(loss)}`;

@@ -10,7 +10,7 @@ export interface SubscribeRequest {
   /** The session ID, in the form `<instance>.<ordinal>`. See `Session`. */
   readonly session: string;
   readonly callbackUrl: string;
-  /** A random token that the owner sends back in the `Cache-Capability` header of every DELETE request. */
+  /** A random token with which the data owner authenticates its invalidations, in the `Cache-Capability` header. */
   readonly capability?: string | undefined;
 }
 

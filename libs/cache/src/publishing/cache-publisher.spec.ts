@@ -32,7 +32,7 @@ describe("CachePublisher, which sends a data owner's invalidations to subscribed
     }, config.deliveryTimeoutMs);
     return { counters, publisher: new CachePublisher({ config, scheduler: time, calls, counters }) };
   };
-  /** Registers a subscriber and obtains its lease. Returns the highest sequence that was announced before. */
+  /** Registers a subscriber and obtains its lease. Returns the highest write sequence number announced so far. */
   const join = (publisher: CachePublisher): number => {
     const session = { instance: 'a'.repeat(32), ordinal: 1 };
     const facts = { id: 'frontend-1', session, callbackUrl: 'http://127.0.0.1:1', capability: undefined };
@@ -99,7 +99,7 @@ describe("CachePublisher, which sends a data owner's invalidations to subscribed
     await publisher.mutate('products/tux', commit);
   });
 
-  it('still announces an invalidate() call beyond mutationsWaitingMax, but rejects instead of waiting for the caches', async () => {
+  it("still sends an invalidate() call's keys beyond mutationsWaitingMax, but rejects instead of waiting for the caches", async () => {
     const { publisher } = createPublisher({ mutationsWaitingMax: 1 });
     publisher.open(1, { graceMs: 1_000 });
     const first = publisher.invalidate('products/tux', 1);
@@ -117,7 +117,7 @@ describe("CachePublisher, which sends a data owner's invalidations to subscribed
     await first;
   });
 
-  it('versions a write with the epoch current at its commit, even if the publisher was reopened during the write', async () => {
+  it('versions a write with the epoch (run number) current at its commit, even if open() changed it during the write', async () => {
     const { publisher } = createPublisher();
     publisher.open(1, { graceMs: 0 });
     const committed = createGate<{ sequence: number; result: undefined }>();
@@ -166,7 +166,7 @@ describe("CachePublisher, which sends a data owner's invalidations to subscribed
       expect(opens).toBe(opened);
     });
 
-    it('rejects a write in flight with definite: false because it may have committed, and runs no further writes', async () => {
+    it('rejects a write in flight as possibly committed (definite: false), and runs no further writes', async () => {
       const { publisher } = createPublisher();
       publisher.open(1, { graceMs: 0 });
       const committed = createGate<{ sequence: number; result: undefined }>();

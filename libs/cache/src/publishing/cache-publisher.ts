@@ -103,7 +103,7 @@ export class CachePublisher implements OnApplicationShutdown {
   private inFlight = 0;
   private isStopped = false;
   private lastMutation = 0;
-  /** The sessions whose DELETE requests are currently failing. The set ensures that each outage is logged only once. */
+  /** The subscriber sessions whose invalidation requests are failing, so that each outage is logged only once. */
   private readonly failing = new Set<string>();
   private cancelWake: Cancel = () => undefined;
   private cancelShrink: Cancel = () => undefined;
@@ -167,8 +167,8 @@ export class CachePublisher implements OnApplicationShutdown {
     }: { readonly unrecordedMs?: number; readonly signal?: AbortSignal } = {},
   ): Promise<void> {
     const { config, scheduler } = this.parts;
-    // Cancel any scheduled lowering of the recorded lease duration first, because the value that is read must stay in
-    // the record until the new grace period has ended.
+    // Cancel any scheduled lowering of the recorded lease duration first. The duration that is read next must stay in
+    // the record until all leases from earlier runs have expired.
     this.cancelShrink();
     const recordedMs = await record.read();
     const { graceMs, longestMs, shrinks } = planLeases(config.leaseMs, { recordedMs, unrecordedMs });
@@ -192,7 +192,7 @@ export class CachePublisher implements OnApplicationShutdown {
     }
   }
 
-  /** The epoch with which the publisher was last opened, or `undefined` if it has not been opened. */
+  /** The number of this service's run, as last passed to `open` or `openRecorded`, or `undefined` before that. */
   get epoch(): number | undefined {
     return this.ledger?.epoch;
   }
@@ -233,7 +233,7 @@ export class CachePublisher implements OnApplicationShutdown {
     if (typeof keys !== 'function') checkKeys(listOf(keys), true);
     return this.counted(async () => {
       const { sequence, result } = await fn();
-      // The publisher may have been reopened while `fn` ran. The version of the write then has the new epoch.
+      // Read the epoch (the run number in the write's version) only now, because `open` may have run during `fn`.
       const { epoch } = this.ledgerAfterCommit();
       const changed = typeof keys === 'function' ? keys(result) : listOf(keys);
       const waitedMs = await this.publish(changed, sequence, options.mode ?? this.parts.config.mode);
@@ -303,7 +303,7 @@ export class CachePublisher implements OnApplicationShutdown {
 
   /**
    * Returns the number of subscribed sessions, the number of mutations that are waiting for acknowledgements, and the
-   * current epoch.
+   * epoch that was last passed to `open` or `openRecorded`.
    */
   stats(): { readonly subscribers: number; readonly mutationsWaiting: number; readonly epoch: number | undefined } {
     return { subscribers: this.ledger?.sessions.size ?? 0, mutationsWaiting: this.waiting.size, epoch: this.epoch };
@@ -370,8 +370,8 @@ export class CachePublisher implements OnApplicationShutdown {
   }
 
   /**
-   * Runs after every update of the ledger. It sends the invalidations that are due, resolves the mutations that no
-   * longer have to wait, and sets a timer for the next lease expiry.
+   * Runs after every update of the `SubscriberLedger`. It sends the invalidations that are due, resolves the mutations
+   * that no longer have to wait, and sets a timer for the next lease expiry.
    */
   private settle(): void {
     const ledger = this.openedLedger();
@@ -392,7 +392,7 @@ export class CachePublisher implements OnApplicationShutdown {
 
   private async deliver(ledger: SubscriberLedger, delivery: Delivery, attempt: number): Promise<void> {
     const outcome = await this.parts.calls.deliver(delivery, ledger.epoch);
-    // If the publisher was reopened during the request, the grace period of the new epoch covers this invalidation.
+    // If `open` ran again during the request, ignore the outcome: the write now waits for all old leases to expire.
     if (ledger !== this.ledger || this.isStopped) return;
     switch (outcome.kind) {
       case 'acknowledged':

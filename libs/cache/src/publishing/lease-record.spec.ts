@@ -14,7 +14,7 @@ describeLeaseRecord(
   { describe, it },
 );
 
-describe("planLeases, which derives a starting data owner's grace period from the recorded lease duration", () => {
+describe('planLeases, which computes how long a starting data owner waits for earlier leases to expire (the grace period)', () => {
   it.each([
     ['the first run', undefined, 0, { graceMs: 0, longestMs: 2_000, shrinks: false }],
     ['the first run with a record', undefined, 2_000, { graceMs: 2_000, longestMs: 2_000, shrinks: false }],
@@ -76,7 +76,7 @@ describe('a data owner that persists the longest lease duration it has granted (
     expect(record.read()).toBe(10_000);
   });
 
-  it('does not record a shorter duration while reopening, until the new grace period has passed', async () => {
+  it('does not record a shorter duration when its publisher is opened again, until earlier leases have expired', async () => {
     const record = new InMemoryLeaseRecord(10_000);
     const slow: LeaseRecord = {
       read: async () => {
@@ -96,7 +96,7 @@ describe('a data owner that persists the longest lease duration it has granted (
     expect(record.read()).toBe(2_000);
   });
 
-  it('waits the full grace period again if the previous process stopped during its own grace period', async () => {
+  it('waits the full time for earlier leases to expire again if the previous process stopped during that wait', async () => {
     const record = new InMemoryLeaseRecord(10_000);
     const second = await start(record, 2_000, 2);
     await second.opened;
@@ -137,7 +137,7 @@ describe('a data owner that persists the longest lease duration it has granted (
     expect(publisher.epoch).toBeUndefined();
   });
 
-  it('keeps the original grace period when it reopens during that period', async () => {
+  it('keeps its original wait for earlier leases to expire when its publisher is opened again during that wait', async () => {
     const { publisher, opened, time, waitOfSale } = await start(new InMemoryLeaseRecord(10_000), 2_000, 2);
     await opened;
     await time.advance(1_000);

@@ -20,13 +20,11 @@ export interface LeaseRecord {
 
 /** How long a restarted owner must wait for the leases that it granted before, and what it must record. */
 export interface LeasePlan {
-  /** The time for which leases of earlier runs may still be valid. */
+  /** The time for which leases that the data owner granted before it restarted may still be valid. */
   readonly graceMs: number;
-  /** The value that the record must contain before this run grants its first lease. */
+  /** The lease duration that the `LeaseRecord` must contain before this process grants its first lease. */
   readonly longestMs: number;
-  /**
-   * Whether `longestMs` exceeds this run's lease duration, so that the record can be lowered after the grace period.
-   */
+  /** Whether `longestMs` exceeds the current lease duration, so that the record can be lowered after `graceMs`. */
   readonly shrinks: boolean;
 }
 
@@ -42,8 +40,8 @@ export function planLeases(
   past: { readonly recordedMs: number | undefined; readonly unrecordedMs: number },
 ): LeasePlan {
   const graceMs = past.recordedMs ?? past.unrecordedMs;
-  // If this run crashes during its grace period, leases of both this run and earlier runs remain valid. The record
-  // therefore keeps the longer duration until the grace period ends.
+  // If this process crashes within `graceMs`, both its own leases and those from before its start may be valid. The
+  // record therefore keeps the longer duration until `graceMs` has passed.
   const longestMs = Math.max(graceMs, leaseMs);
   return { graceMs, longestMs, shrinks: longestMs > leaseMs };
 }

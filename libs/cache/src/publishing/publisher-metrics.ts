@@ -13,7 +13,7 @@ export interface PublisherCounters {
    */
   waitMsMax: number;
   runningWaitMsMax: number;
-  /** The sum of all waits in ms, excluding time in which this process was stalled. */
+  /** The total time in ms that writes waited for acknowledgements, excluding stalls of this process. */
   runningWaitMsTotal: number;
   observeWait(wait: { readonly waitedMs: number; readonly stalledMs: number }): void;
 }

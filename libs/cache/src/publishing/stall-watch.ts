@@ -9,8 +9,8 @@ const lateMs = 5;
 
 /**
  * Measures the time in which this process did not run, because it was paused, its event loop was blocked, or it got no
- * CPU time. A wait that ends late because of such a stall does not violate the bound on waits, so the metrics report
- * waits without their stalls as well.
+ * CPU time. Such a stall can make a write wait for acknowledgements longer than the protocol's bound, so the metrics
+ * also report waits without their stalls.
  *
  * The timer runs only while a wait is being measured. A stall shorter than 25 ms may go undetected.
  */

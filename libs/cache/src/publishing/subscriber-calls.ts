@@ -15,7 +15,7 @@ const responseCharactersMax = 300;
 
 export type OpenCaller = (subscriber: SubscriberFacts) => HttpCaller;
 
-/** Sends DELETE requests to subscribers. Each session has its own connections. */
+/** Sends invalidations (HTTP DELETE) to subscribed caches. Each subscriber session has its own connections. */
 export class SubscriberCalls {
   private readonly callers = new Map<string, HttpCaller>();
 

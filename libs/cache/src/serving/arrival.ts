@@ -2,8 +2,8 @@ import { nextTick } from '../core/recent-changes.js';
 import type { CacheRuntime } from './cache-runtime.js';
 
 /**
- * The property of a request that records its arrival. Every request gets one, and a property is cheaper than a WeakMap
- * entry. The stamps form a linked list, because an application may have several caches.
+ * The request property that records its logical arrival time. Every request gets one, and a property is cheaper than a
+ * WeakMap entry. Its value is a linked list of `Stamp`s, because an application may have several caches.
  */
 const stamp = Symbol('arrival');
 
@@ -15,7 +15,7 @@ interface Stamp {
 
 type Stamped = { [stamp]?: Stamp };
 
-/** Advances the logical clock of `RecentChanges`, and returns the start time for a load that begins to read now. */
+/** Advances the logical clock that orders loads and invalidations, and returns the start time for a new load. */
 export function arrive(runtime: CacheRuntime): number {
   // Remove expired hold-offs (periods in which a key must not be cached) first. The end of a hold-off is recorded as a
   // change of its key, and must not count as later than this arrival.

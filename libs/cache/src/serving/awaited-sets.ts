@@ -10,12 +10,12 @@ const keysMax = 10_000;
  */
 const lateMissesMax = 8;
 /**
- * After a recent miss has been evicted from the record, any `set` within this time is treated as if it might belong to
- * that miss.
+ * After a recent `get` miss has been evicted from `AwaitedSets`, any `set` within this time is treated as if it might
+ * store the value that was loaded for that miss.
  */
 const forgottenMissMs = 60_000;
 
-/** A call of `get`. If it misses, the caller may load the value and then call `set`. */
+/** A call of cache-manager's `get`. If it misses, the caller may load the value and then call `set`. */
 export interface Read {
   readonly key: CacheKey;
   readonly since: number;
@@ -39,15 +39,15 @@ export interface Read {
 export type SetVerdict = 'fresh' | 'overtaken' | 'late' | 'unasked';
 
 /**
- * Detects a `set` whose value was invalidated while it was loading. This class replaces fill tickets for clients such
- * as cache-manager, where a load consists of a `get` and a separate, later `set`.
+ * Detects a `set` whose value was invalidated while it was loading. Clients such as cache-manager load with a `get` and
+ * a separate, later `set`, so the cache cannot track their loads with a `FillTicket`.
  */
 export class AwaitedSets {
   /** For each key, the misses that have not been followed by a `set` yet, oldest first. */
   private readonly misses = new Map<CacheKey, readonly Read[]>();
-  /** For each key, collection and group, the value of `position` at its last invalidation. The oldest comes first. */
+  /** For each key, collection and group, the counter `position` at its last invalidation. The oldest comes first. */
   private readonly invalidatedAt = new Map<CacheKey, number>();
-  /** Every key is treated as invalidated at this position. It rises when a record is evicted from `invalidatedAt`. */
+  /** Reads with a lower `position` count as invalidated. It rises when a record is evicted from `invalidatedAt`. */
   private floor = 0;
   private position = 0;
   private isUnsureUntil = -Infinity;

@@ -4,16 +4,16 @@ import { collectionOf, isGroup, type CacheKey } from '../core/cache-key.js';
 import type { UncopyableError } from './response/copy.js';
 
 /**
- * An application normally has few collections. If it has this many, their names are probably generated from data, and
- * the warning about unknown collections is turned off. This also limits the number of warnings.
+ * The maximum number of key collections to remember, and of warnings to log. With this many collections, their names
+ * are probably generated from data, so the warning about writes to unknown collections is turned off.
  */
 const namesMax = 1000;
 
 /** Logs a warning for uses of the cache that are probably mistakes. Each warning is logged only once. */
 export class CacheAdvice {
-  /** Routes with a key function that has not run yet. Any of them may cache any collection. */
+  /** Routes whose `key` function has not run yet, so that the key collections that they cache are still unknown. */
   readonly unknownRoutes = new Set<object>();
-  /** The names of the private routes that have not received a request yet, by their options. */
+  /** The names of the per-user routes that have not received a request yet, keyed by their `@Cached` options. */
   readonly routesAwaitingUser = new Map<object, string>();
   private readonly logger = new Logger('CoherentCache');
   private readonly collections = new Set<string>();
@@ -52,7 +52,7 @@ export class CacheAdvice {
     );
   }
 
-  /** Warns if the first request for a private route identifies no user. Later requests cause no warning. */
+  /** Warns if the first request for a `scope: 'private'` route identifies no user. Later requests never warn. */
   privateRequest(options: object, user: string | undefined): void {
     const route = this.routesAwaitingUser.get(options);
     if (route === undefined) return;

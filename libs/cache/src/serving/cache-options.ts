@@ -287,7 +287,7 @@ export interface CacheConfig {
 /** The settings with which this process subscribes to the invalidations of the service that owns the data. */
 export interface SubscriptionConfig {
   readonly subscriberId: string;
-  /** The current address of the owner. */
+  /** The current address of the service that owns the data. */
   readonly origin: ServiceAddress;
   readonly callbackUrl: () => string;
   readonly auth: CallAuthentication;

@@ -12,7 +12,7 @@ export interface CacheStats {
    * comes first.
    */
   readonly keys: readonly CacheKey[];
-  /** The current number of cached absences. */
+  /** The current number of cached "not found" results. */
   readonly negativeEntries: number;
   readonly privateEntries: number;
   /** The current number of loads in flight, including those that have timed out but are still running. */
@@ -20,13 +20,13 @@ export interface CacheStats {
   /** The current number of keys whose latest invalidation is remembered individually. See `floorsMax`. */
   readonly floors: number;
   readonly hits: number;
-  /** The number of requests that were served from a cached absence. */
+  /** The number of requests that were served a cached "not found" result. */
   readonly negativeHits: number;
   /** The number of requests that were served an expired entry while it was being reloaded. */
   readonly staleHits: number;
   /** The number of requests that were served an expired entry because the load failed. */
   readonly staleOnError: number;
-  /** The number of requests whose minimum version was newer than the cached entry. */
+  /** The number of requests that required a newer version (`Min-Version`) than that of the cached entry. */
   readonly belowMinimum: number;
   readonly misses: number;
   /** The number of requests that shared another request's load. */
@@ -49,11 +49,11 @@ export interface CacheStats {
   /** The number of loads that were invalidated while loading on every attempt. */
   readonly overtaken: number;
   /**
-   * The number of loads that returned an older version than the owner had already invalidated. This indicates that the
-   * owner invalidates before it commits.
+   * The number of loads that returned a version older than an invalidation that the data owner had already sent. This
+   * indicates that the owner invalidates before it commits.
    */
   readonly regressions: number;
-  /** The number of sessions that the owner or the leader no longer recognized. */
+  /** How often this cache had to register again because the data owner or the leader no longer knew its session. */
   readonly sessionVoids: number;
   readonly heartbeatsFailed: number;
   /** The number of cache-manager `set` calls that were rejected because the value had no version. */
@@ -78,7 +78,7 @@ export interface CacheStats {
  */
 export interface CacheExplanation {
   readonly key: CacheKey;
-  /** What is cached under the key. */
+  /** What is cached under the key. `absence` is a cached "not found" result. */
   readonly held: 'value' | 'absence' | 'nothing';
   /** The version of the entry. */
   readonly version: Version | undefined;
@@ -99,7 +99,7 @@ export interface CacheExplanation {
   /**
    * What the cache would do for a request:
    *
-   * - `hit`, `negative-hit`: serve the cached value, or the cached absence.
+   * - `hit`, `negative-hit`: serve the cached value, or the cached "not found" result.
    * - `stale-hit`: serve the expired entry and reload it in the background.
    * - `join`: wait for the load that is in flight.
    * - `load`: start a load.
@@ -129,7 +129,7 @@ export interface CacheExplanation {
   readonly database?: DatabaseExplanation;
 }
 
-/** How a key relates to the tables of the followed database. Table names include their schema. */
+/** How a key relates to the tables that `followPostgres()` watches. Table names include their schema. */
 export interface DatabaseExplanation {
   /**
    * The route or call that loads the key, as `Controller.method` or `wrap(collection)`. It is undefined if the key was

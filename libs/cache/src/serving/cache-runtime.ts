@@ -35,24 +35,24 @@ export interface CacheRuntime {
   /** Whether the interceptor may return an entry's stored JSON instead of its value without changing the response. */
   acceptsJson?: (route: object, response: unknown) => boolean;
   /**
-   * The first host that sent a request. Its responses are stored under the plain keys, and those of other hosts under
-   * variants.
+   * The host name in the first request. Responses for that host are stored under the plain keys, and those for other
+   * hosts under keys with a host suffix (see `keyForHost`).
    */
   firstHost: string | undefined;
   /** Calls of `mutate` in this process that have not invalidated their keys yet. */
   writesInFlight: number;
-  /** A random ID of this process, which is the first part of its session names. */
+  /** A random ID of this process, which is the first part of its `Session` IDs (`<instance>.<ordinal>`). */
   readonly instance: string;
   /**
-   * A random secret of this process. It is sent to the owner at registration, and the owner presents it in each DELETE
-   * request.
+   * A random secret that this process sends to the data owner when it subscribes. The owner presents it in each
+   * invalidation request (DELETE).
    */
   readonly capability: string;
-  /** Called when the epoch of a loaded value shows that the owner has restarted. */
+  /** Called when the version of a loaded value shows that the service that owns the data has restarted. */
   onEpochAhead: () => void;
   /** Set if the cache uses `acrossInstances()`. */
   instances?: OtherInstances;
-  /** Set if the cache follows a database. */
+  /** Set if database writes invalidate the cache, as with `followPostgres()`. */
   database?: FollowedDatabase;
   /**
    * Set if cache-manager stores the application's own data in this cache. It must be notified of every invalidation.

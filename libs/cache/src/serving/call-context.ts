@@ -32,9 +32,9 @@ export class LoadScope {
   }
 
   /**
-   * Returns the version of the loaded value: the reported version, or that of the oldest entry that the load read if
-   * that is older. The owner sends one DELETE per key, so such an entry may have been outdated by the same write as the
-   * value while its own DELETE has not arrived yet.
+   * Returns the version of the loaded value: `reported`, or that of the oldest cached entry that the load read if that
+   * is older. The data owner invalidates each key separately, so the write that outdated this value may also have
+   * outdated such an entry, whose invalidation has not arrived yet.
    */
   versionOf(reported: Version): Version {
     return this.oldest !== undefined && compareVersions(this.oldest, reported) < 0 ? this.oldest : reported;
@@ -58,8 +58,8 @@ export interface WriteScope {
 }
 
 /**
- * One level of nested calls. A timer that outlives the call that created it still sees the call's frame, but with
- * `isOver` set.
+ * One level of nested cache calls, such as loads and writes, in the async context. A timer that outlives the call that
+ * created it still sees the call's frame, but with `isOver` set.
  */
 interface Frame {
   readonly scope: object;

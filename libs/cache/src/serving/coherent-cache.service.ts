@@ -183,7 +183,7 @@ export class CoherentCache {
 
   /**
    * Works like `fetch`, but returns the entry together with how it was served. A hit is returned synchronously if it
-   * needs no poll or verification. This method is meant for interceptors.
+   * needs no database poll and no comparison with a fresh load. This method is meant for interceptors.
    */
   lookUp(key: CacheKey, load: Load<unknown>, how: LookUp = {}): Served | Promise<Served> {
     return this.readThrough.lookUp(key, load, how);

@@ -8,7 +8,7 @@ import type { EvictionPolicy } from './slots.js';
 const names = Object.keys(evictionPolicies) as EvictionPolicyName[];
 for (const name of names) describeSlots(name, evictionPolicies[name], { describe, it });
 
-/** A model that uses a list with linear search. Index 0 is the oldest entry. */
+/** A reference model of an eviction policy, as a list with linear search. Index 0 is the oldest entry. */
 interface NaiveModel {
   readonly keys: string[];
   use(key: string): void;

@@ -20,8 +20,8 @@ export interface RelationFacts {
   readonly isPglogicalTarget: boolean;
   readonly parents: readonly string[];
   /**
-   * The relations that its view definition or its row-security policies refer to. `calls` lists the functions that they
-   * call, and the keywords with which they read the clock.
+   * The relations that this relation's view definition or row-security policies refer to. `calls` lists the functions
+   * that those definitions call, and the keywords with which they read the clock.
    */
   readonly uses: readonly string[];
   readonly calls: readonly string[];
@@ -36,7 +36,7 @@ export interface CatalogFacts {
   readonly relations: readonly RelationFacts[];
   /** Functions and operators that may read or write tables, or whose results can change without a write. */
   readonly opaqueCalls: readonly string[];
-  /** The opaque functions that can be called with the syntax of a column, as in `row.name`. */
+  /** The functions in `opaqueCalls` (unknown effects) that can be called like a column, as in `row.name`. */
   readonly opaqueAttributes: readonly string[];
 }
 
@@ -46,7 +46,7 @@ const firstUserOid = 16384;
 /** The keywords that read the clock, in the order of PostgreSQL's enum `SQLValueFunctionOp`. */
 const clockKeywords = [
   'CURRENT_DATE',
-  // These are listed twice, because the enum has a second form of each, with a precision.
+  // These keywords appear twice, because `SQLValueFunctionOp` has a second form of each, with a precision.
   ...['CURRENT_TIME', 'CURRENT_TIMESTAMP', 'LOCALTIME', 'LOCALTIMESTAMP'].flatMap((keyword) => [keyword, keyword]),
 ];
 
@@ -93,9 +93,9 @@ export const catalogFingerprint = `select to_json(concat_ws(' ', ${[
 ].join(', ')}))`;
 
 /**
- * A condition on `pg_proc p` that selects opaque functions. Functions of PostgreSQL and of extensions are trusted
- * according to their declared volatility, except those that report on the server or run a query. An application's own
- * functions are never trusted, because their volatility is often declared incorrectly.
+ * A condition on `pg_proc p` that selects functions whose effects are unknown. Functions of PostgreSQL and extensions
+ * are trusted according to their declared volatility, except those that report on the server or run a query. An
+ * application's own functions are never trusted, because their volatility is often declared incorrectly.
  */
 const isOpaqueFunction = `not case
   when p.oid < ${firstUserOid} then p.provolatile = 'i'

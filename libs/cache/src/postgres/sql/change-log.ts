@@ -38,7 +38,7 @@ export function hasTrigger(relation: string): string {
  */
 export const lockForInstall = `select pg_advisory_xact_lock(${installLock});`;
 
-/** Finds a table of the log without `to_regclass`, which needs a privilege on the schema. */
+/** Returns SQL that finds a table of the change log without `to_regclass`, which needs a privilege on the schema. */
 const logTable = (name: string): string =>
   `(select oid from pg_catalog.pg_class where relname = '${name}' and relnamespace = to_regnamespace('quorumkit_cache'))`;
 
@@ -77,8 +77,8 @@ function createFilters(table: string, isCopied: string): string {
  * through the functions, so they need no privileges. The text contains no question marks, which Knex would treat as
  * parameters.
  *
- * All versions have the same tables, columns and functions. With an additional column, an older subscriber would stop,
- * and with an additional table or function, `pg_restore --clean` of an older dump could not drop the schema.
+ * All versions have the same tables, columns and functions. A new column would stop logical replication to an older
+ * version. With a new table or function, `pg_restore --clean` of an older dump could not drop the schema.
  */
 export const createChangeLog = `${lockForInstall}
 

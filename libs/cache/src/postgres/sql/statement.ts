@@ -19,7 +19,7 @@ export interface Statement {
   readonly calls: Set<string>;
   /** Each `b` in `a.b`, which calls a function if `a` has no such column. */
   readonly attributes: Set<string>;
-  /** Whether a transaction block is open afterwards. Undefined if the text does not change that. */
+  /** Whether a transaction block is open after this SQL text. Undefined if the text neither opens nor ends one. */
   leavesTransactionOpen: boolean | undefined;
   /** Whether the text declares its transaction read-only before it accesses any data. */
   isReadOnly: boolean;

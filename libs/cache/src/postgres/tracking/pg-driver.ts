@@ -24,7 +24,7 @@ interface QueryConfig {
   readonly submit?: unknown;
 }
 
-/** What `PgDriver` needs to know about the followed database. */
+/** What `PgDriver` needs to know about the database whose writes invalidate the cache. */
 export interface DriverHost {
   tick(): number;
   followedServer(): ServerIdentity;
@@ -144,9 +144,9 @@ export class PgDriver {
   }
 
   /**
-   * Calls the driver while preserving the caller's scope. The driver completes a call in the async context of the code
-   * that opened the socket or released the client. Callbacks are therefore bound to the caller's scope, and the
-   * driver's own promises and sockets get no scope.
+   * Calls the driver so that reads stay attributed to the caller's `ReadScope`. The driver completes a call in the
+   * async context of the code that opened the socket or released the client. Callbacks are therefore bound to the
+   * caller's scope, and the driver's own promises and sockets get no scope.
    */
   private bound(parameters: unknown[], call: Call, end: () => void): unknown {
     const { tracker } = this;

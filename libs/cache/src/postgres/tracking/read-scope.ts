@@ -16,29 +16,29 @@ export type Read = { readonly startedAt: number; endedAt: number } & (
       /** Whether the transaction had written before this statement. */
       readonly earlierWrites: Writes;
     }
-  /** The result of `wrap`. */
+  /** A read of another cached value through `CoherentCache.wrap`, with the tables that the value depends on. */
   | { readonly kind: 'entry'; readonly tables: readonly string[]; readonly blockers: readonly CachingBlocker[] }
 );
 
 /**
- * The maximum number of reads in a scope. Beyond it, the oldest read is dropped, and a load that may depend on that
- * read is not cached.
+ * The maximum number of database reads that one `ReadScope` records. Beyond it, the oldest read is dropped, and a load
+ * that may depend on that read is not cached.
  */
 export const readsMax = 2000;
 
 const never = (): boolean => false;
 
-/** The reads of a request, of a load, or of all code that runs outside both. A scope includes those nested in it. */
+/** Collects the database reads of a request, a cache load or background code, including those of nested scopes. */
 export class ReadScope {
-  /** The reads of this scope. A read is `borrowed` if another scope made it. */
+  /** The database reads that this request or load depends on. A read is `borrowed` if another scope made it. */
   readonly reads = new Map<Read, 'own' | 'borrowed'>();
   /** The open transactions in which this scope has run statements. */
   readonly transactions = new Set<Transaction>();
-  /** The logical time at which the last read that was dropped because of `readsMax` ended, or 0 if none was dropped. */
+  /** The logical end time of the last read that was dropped to stay within `readsMax`, or 0 if none was dropped. */
   forgottenThrough = 0;
   /** The number of connections that the scope has requested from a pool, and has not received yet. */
   connectionsAwaited = 0;
-  /** Whether the request or load is still in flight. Its timers and sockets keep the scope after that. */
+  /** Whether this scope's request or load is still in flight. Its timers and sockets can use the scope afterwards. */
   isRunning: () => boolean = never;
   /** If set, it is called for each further read that this scope makes itself, but not for reads of other scopes. */
   onRead: ((read: Read) => void) | undefined;

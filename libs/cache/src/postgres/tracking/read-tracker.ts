@@ -3,7 +3,7 @@ import { promiseHooks } from 'node:v8';
 
 import { ReadScope } from './read-scope.js';
 
-/** Records that a promise awaits a promise of another scope, `lender`, and so depends on that scope's reads. */
+/** Records that a promise awaits one from another request or load (`lender`), and so depends on its SQL reads. */
 interface Loan {
   readonly lender: ReadScope;
   /** The logical time at which the awaited promise was created, or undefined if it had already settled. */
@@ -19,7 +19,7 @@ interface Loan {
  * the reads.
  */
 export class ReadTracker {
-  /** The scope of code that runs outside all requests and loads. */
+  /** Collects the database reads of code that runs outside all requests and cache loads. */
   readonly background = new ReadScope(0);
   /** Holds the current scope, or null inside `runDetached`. */
   private readonly storage = new AsyncLocalStorage<ReadScope | null | undefined>();
@@ -43,8 +43,8 @@ export class ReadTracker {
         if (parent === undefined || scope === background) return;
         const { [owner]: lender, [pendingSince]: since } = parent as Marked;
         if (lender === undefined || lender === scope) return;
-        // A background promise that has settled, such as that of an initialization, does not depend on current
-        // background reads.
+        // Inherit the database reads behind the awaited promise, unless it was created outside all requests and has
+        // already settled, as after an initialization. Such a promise does not depend on current reads.
         if (lender !== background || since !== undefined) (promise as Marked)[loan] = { lender, since };
       },
       settled: (promise: object) => {
@@ -64,7 +64,7 @@ export class ReadTracker {
     return this.storage.getStore() ?? this.background;
   }
 
-  /** The current scope, or undefined in the background scope. */
+  /** The `ReadScope` of the current request or load, or undefined outside of both. */
   get open(): ReadScope | undefined {
     return this.storage.getStore() ?? undefined;
   }
@@ -73,7 +73,7 @@ export class ReadTracker {
     return this.storage.run(scope, work);
   }
 
-  /** Runs `work` outside all scopes. Code that awaits the promises that it creates inherits no reads from them. */
+  /** Runs `work` outside every `ReadScope`. Code that awaits the promises of `work` inherits no database reads. */
   runDetached<T>(work: () => T): T {
     return this.storage.run(null, work);
   }
@@ -89,7 +89,7 @@ export class ReadTracker {
     }
   }
 
-  /** Enters a scope for the rest of the current call, and for all asynchronous work that the call starts. */
+  /** Attributes database reads to `scope` for the rest of the current call and all async work that it starts. */
   enter(scope: ReadScope): void {
     this.storage.enterWith(scope);
   }
@@ -100,8 +100,8 @@ export class ReadTracker {
   }
 
   /**
-   * Whether the running code is the listener of a socket to another service, such as Redis. It runs in the scope that
-   * opened the socket, but it delivers that service's data and not the rows that the scope has read.
+   * Whether the running code is the listener of a socket to another service, such as Redis. Such a listener runs in the
+   * `ReadScope` that opened the socket, but delivers that service's data and not the rows that the scope has read.
    */
   private isInSocketEvent(): boolean {
     return !this.isInDriverCallback && 'readStart' in executionAsyncResource();

@@ -37,8 +37,8 @@ export function identityOf(client: Address): ServerIdentity {
 }
 
 /**
- * Queries the start time on a connection that has the address of the followed server. It does so once for each start of
- * that server, because a connection to a pooler outlives a restart.
+ * Queries the server's start time on an application connection with the same address as the server that the cache
+ * polls. It does so once for each start of that server, because a connection to a pooler outlives a restart.
  */
 export function identify(
   client: Address,

@@ -1,12 +1,12 @@
 import type { Statement } from '../sql/statement.js';
 import type { ReadScope } from './read-scope.js';
 
-/** `possible` means that the transaction has run a function or a statement whose effect is not known. */
+/** Whether a transaction has written. `possible` means that it ran a function or statement with unknown effects. */
 export type Writes = 'none' | 'possible' | 'certain';
 
 export interface Transaction {
   readonly startedAt: number;
-  /** The scopes that have run statements in this transaction. */
+  /** The requests and cache loads that have run statements in this transaction. */
   readonly scopes: Set<ReadScope>;
   writes: Writes;
   isReadOnly: boolean;
