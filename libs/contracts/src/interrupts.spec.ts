@@ -36,7 +36,7 @@ describe('Interrupts (signal handling for command-line tools)', () => {
     expect(exit).not.toHaveBeenCalled();
   });
 
-  it('ignores a second SIGINT within one second, as npm forwards it, and exits at a later SIGINT', () => {
+  it('ignores a second SIGINT within one second, because npm forwards a duplicate, and exits at a later SIGINT', () => {
     const onFirst = jest.fn();
     new Interrupts({ onFirst });
 

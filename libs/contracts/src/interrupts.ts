@@ -49,7 +49,7 @@ export class Interrupts {
     this.stop.abort();
   }
 
-  /** Aborted by the first signal. */
+  /** Aborted by the first SIGINT or SIGTERM, or by `hangUp`. */
   get signal(): AbortSignal {
     return this.stop.signal;
   }

@@ -77,7 +77,7 @@ export const productPath = (name: string): string => `/products/${encodeURICompo
 /** Returns the path at which the frontend explains how its cache serves one product. */
 export const explainPath = (name: string): string => `/lab/explain/${encodeURIComponent(name)}`;
 
-/** The path at which the lab's control endpoint accepts commands. */
+/** The path at which the lab (the local process supervisor) accepts commands. */
 export const labCommandsPath = '/commands';
 
 /**

@@ -89,7 +89,7 @@ function reason(state: CoherentCacheState<Payload>, { key, held, prediction, min
   }
 }
 
-/** Explains why nothing is cached. An invalidation leaves a minimum version behind, but an eviction leaves no trace. */
+/** Explains why a key is not cached. An invalidation leaves a minimum version in `floors`; an eviction does not. */
 function nothingHeld({ floors }: CoherentCacheState<Payload>, key: CacheKey): string {
   for (const about of [key, baseOf(key), wholeCollection(collectionOf(key))]) {
     const floor = floors.byKey.get(about);

@@ -4,7 +4,7 @@ import type { RetentionOptions } from '../core/coherent-cache.js';
 import type { DatabaseExplanation } from './cache-report.js';
 import type { CacheRuntime } from './cache-runtime.js';
 
-/** Options of a route or of `wrap` that apply when the cache follows a database. */
+/** Options of a route or of `wrap` that apply when database writes invalidate the cache (`followPostgres`). */
 export interface DatabaseTerms {
   /**
    * Tables that the load reads in a way that the cache cannot detect, such as through a driver other than `pg` or
@@ -33,27 +33,27 @@ export interface TrackedTerms extends DatabaseTerms {
 
 export interface TrackedLoad<T> {
   readonly loaded: T;
-  /** The group of each table that the load depends on, and the logical time at which the table was first read. */
+  /** For each table that the load depends on, the table's invalidation group and the logical time of its first read. */
   readonly readAt: ReadonlyMap<CacheKey, number>;
   /** The result must be neither stored nor given to another caller. */
   readonly isUncacheable: boolean;
-  /** Call this with the groups of the result. The groups are used to attribute the stored entry to its route. */
+  /** Call this with the invalidation groups of the load's result, so that hits on it are attributed to its route. */
   storedAs(groups: readonly CacheKey[]): void;
 }
 
 /** The cache's interface to a database whose writes invalidate it. */
 export interface FollowedDatabase {
-  /** Whether the caller is inside a transaction that has written. */
+  /** Whether the calling code is inside a database transaction that has already modified data. */
   readonly isInWrite: boolean;
   readonly isInTransaction: boolean;
   /**
-   * Attributes the queries that `next` makes to the request. Without `next`, it attributes those of the rest of the
-   * current call.
+   * Attributes to the HTTP request the database queries that `next` runs or, without `next`, those that the calling
+   * code runs from here on.
    */
   enterRequest(request: object, response: object, next?: () => void): void;
-  /** The part of the key that represents the headers of a Node.js request, unless all of them are irrelevant. */
+  /** Returns the cache key suffix derived from the request's headers, or undefined if no header is relevant. */
   headerVariant(request: object, route: RouteOptions): string | undefined;
-  /** Whether a route, or the collection of a key of `wrap`, has had so few hits that it bypasses the cache for now. */
+  /** Whether caching is paused because of a low hit rate, for a route or for the collection of a `wrap` key. */
   isPaused(route: RouteOptions | CacheKey): boolean;
   /**
    * A read barrier. It yields true once every commit from before the logical time `since` has been applied to the
@@ -63,7 +63,7 @@ export interface FollowedDatabase {
   track<T>(key: CacheKey, terms: TrackedTerms, load: () => Promise<T>): Promise<TrackedLoad<T>>;
   /** Records a hit on the entry, for the hit rate of its route. */
   hit(entry: Entry<unknown>): void;
-  /** Whether a hit on the entry must first pass `check`. */
+  /** Whether the entry is due to be compared with a fresh load (see `check`) before it is served again. */
   isCheckDue(entry: Entry<unknown>, now: number): boolean;
   /**
    * Checks that the entry depends only on its key and its tables, and stops caching its route if it does not.

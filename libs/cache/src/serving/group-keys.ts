@@ -1,7 +1,7 @@
 import { cacheGroup, type CacheKey } from '../core/cache-key.js';
 import { UnusableGroupsError } from './cache-errors.js';
 
-/** The maximum number of groups of one entry. A value with more groups is served but not stored. */
+/** The maximum number of invalidation groups of one entry. A value with more groups is served but not stored. */
 export const groupsPerEntryMax = 1000;
 
 const none: readonly CacheKey[] = Object.freeze([]);

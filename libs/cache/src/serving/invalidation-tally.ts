@@ -30,7 +30,7 @@ export class InvalidationTally {
     return this.counts.get(`${source} ${outcome}`) ?? 0;
   }
 
-  /** The total number of versioned invalidations, which are those that came from the owner. */
+  /** The number of invalidations that came from the service that owns the data, which excludes manual ones. */
   get ofTheOwner(): number {
     const sources = invalidationSources.filter((source) => source !== 'manual');
     return sources.reduce(
@@ -40,7 +40,7 @@ export class InvalidationTally {
   }
 }
 
-/** Returns the source for an invalidation that arrived in its own call and not with a heartbeat. */
+/** Classifies an invalidation that did not arrive with a heartbeat by its target: a key, a group or a collection. */
 export function sourceOf(key: CacheKey): InvalidationSource {
   if (isGroup(key)) return 'group';
   return isWholeCollection(key) ? 'collection' : 'delete';

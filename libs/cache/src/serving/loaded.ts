@@ -9,7 +9,7 @@ import type { Version } from '../core/version.js';
 export type Loaded<T> = LoadedFacts & ({ readonly value: T; readonly absent?: false } | { readonly absent: true });
 
 interface LoadedFacts {
-  /** The epoch of the owner's version. `epoch` and `sequence` are ignored if the application owns the data itself. */
+  /** The data owner's incarnation number. `epoch` and `sequence` are ignored if the application owns the data. */
   readonly epoch?: number;
   readonly sequence?: number;
   /**
@@ -29,7 +29,7 @@ export class Versioned<T> {
 }
 
 /**
- * A handler's result for a resource that does not exist. It carries a version, so that the absence can be cached too.
+ * A handler's result for a resource that does not exist. It carries a version, so that "not found" can be cached too.
  * Create it with `absent`.
  */
 export class Absent {
@@ -44,11 +44,11 @@ export type CachedResult<T = unknown> = Versioned<T> | Absent;
 
 /** Additional information about a loaded value. */
 export interface LoadedDetails {
-  /** Groups that are known only from the loaded value. They are added to those that `@Cached` lists. */
+  /** Invalidation groups that are known only from the loaded value. They are added to those that `@Cached` lists. */
   readonly groups?: readonly string[];
 }
 
-/** A deliberately invalid version. If the cache requires a version, it treats this one as missing. */
+/** An invalid placeholder for an omitted version. A cache that requires versions treats it as missing. */
 const unknownVersion: Version = Object.freeze({ epoch: -1, sequence: -1 });
 
 /**

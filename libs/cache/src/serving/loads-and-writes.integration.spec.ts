@@ -24,7 +24,7 @@ function ownCache(options: OwnDataCacheOptions = {}): CoherentCache {
 }
 
 describe('a write through mutate() or invalidate()', () => {
-  it('makes a later caller run its own load if the write invalidated a group and the older, shared load fails', async () => {
+  it('makes a caller that joined a load from before a group invalidation run its own load if the shared load fails', async () => {
     const cache = ownCache();
     const mayFail = createGate();
     const early = cache.wrap('toys/tux', () => mayFail.passed.then(() => Promise.reject(new Error('not found'))));
@@ -95,7 +95,7 @@ describe('a load started by wrap()', () => {
     expect([load.mock.calls.length, cache.get('reports/daily')]).toEqual([1, 'report']);
   });
 
-  it('is not stored if its request arrived while another instance was writing the key, even if that has ended', async () => {
+  it('is not cached if its request arrived during another instance’s write of the key, even if that write has since ended', async () => {
     const cache = ownCache();
     const { runtime } = cache;
     const clock = { time: 0, now: () => clock.time };
@@ -112,7 +112,7 @@ describe('a load started by wrap()', () => {
     expect(cache.get('toys/tux')).toBe('read after it');
   });
 
-  it('runs the function of the last caller when several callers share a queued load without a lease', async () => {
+  it('runs the last caller’s load function when the cache has no lease and several callers wait for the same queued load', async () => {
     const cache = ownCache();
     const gate = createGate();
     cache.runtime.state.lease = noLease;
@@ -159,7 +159,7 @@ describe('cache entries', () => {
   });
 });
 
-describe('the cache under random interleavings of guards, nested loads and writes', () => {
+describe('the cache under random interleavings of reads in Nest guards, nested loads and writes', () => {
   /**
    * Returns the number of stale responses and of hits. The run uses promises and no timers, so each seed is
    * deterministic.

@@ -16,7 +16,7 @@ export interface LookUp extends DatabaseTerms {
    * passed to the caller.
    */
   readonly mayHide?: ((error: unknown) => boolean) | undefined;
-  /** The miss that the fast path has already found for this request. Only the interceptor sets this. */
+  /** The cache miss that the HTTP fast path has already found for this request. Only `CacheInterceptor` sets this. */
   readonly miss?: Miss | undefined;
   /** True if the load never uses its abort signal, which is expensive to create. Only the interceptor sets this. */
   readonly ignoresSignal?: boolean | undefined;

@@ -34,7 +34,7 @@ describe.each(['wrap', 'get', 'CACHE_MANAGER'])('a cached page whose load reads 
     ['before both invalidations', ['load', 'pages/tux', 'prices/tux']],
     ['between the two invalidations', ['pages/tux', 'load', 'prices/tux']],
     ['between the invalidations of its group and of the price', [cacheGroup('pages'), 'load', 'prices/tux']],
-  ])('is not stale after a write to both if the load runs %s', async (_, steps) => {
+  ])('is not stale after a write to the page and the price if the page’s load runs %s', async (_, steps) => {
     const { cache, owner, price, page, commit } = subscriber(readWith);
     await price();
 
@@ -44,7 +44,7 @@ describe.each(['wrap', 'get', 'CACHE_MANAGER'])('a cached page whose load reads 
     expect(await page()).toBe(12);
   });
 
-  it('is not stale after a write to both whose invalidations arrive while the load runs', async () => {
+  it('is not stale after a write to the page and the price whose invalidations arrive while the page loads', async () => {
     const { cache, owner, price, page, commit } = subscriber(readWith);
     const [hasRead, mayEnd] = [createGate(), createGate()];
     await price();

@@ -10,8 +10,8 @@ import type { CacheRuntime } from './cache-runtime.js';
 export const ownVersion: Version = Object.freeze({ epoch: 1, sequence: 0 });
 
 /**
- * Gives the cache a lease without an owner. By default it never expires, because a process that owns its data learns of
- * every write and can always serve.
+ * Gives a lease to the cache of an application that owns its data, and so has no other service to grant one. By default
+ * the lease never expires, because the process learns of every write and can always serve.
  */
 export function leaseToItself(
   { state, scheduler, instance }: CacheRuntime,

@@ -39,7 +39,7 @@ describe('options of the cache', () => {
     expect(Object.isFrozen(config)).toBe(true);
   });
 
-  it('default to no subscription and a higher maxTtlMs if the application owns the data', () => {
+  it('default to no invalidation subscription and a higher maxTtlMs if the application owns the cached data itself', () => {
     expect(parseCacheOptions({})).toMatchObject({
       subscription: undefined,
       capacity: 1_000,
@@ -48,7 +48,7 @@ describe('options of the cache', () => {
     });
   });
 
-  it('are rejected if only some of the subscriber options are set', () => {
+  it('are rejected if only some of the options for subscribing to another service’s invalidations are set', () => {
     const halfway = { origin: least.origin } as unknown as CoherentCacheOptions;
 
     expect(problemsOf(() => parseCacheOptions(halfway)).map((problem) => problem.split(' ')[0])).toEqual([

@@ -215,7 +215,7 @@ describe('the request history in CoherentCache.explain(), for HTTP requests', ()
   it.each<{ where: string; path: `${string}/tux` }>([
     { where: 'after the guards', path: 'products/tux' },
     { where: 'before the Nest pipeline', path: 'fast/tux' },
-  ])('records hits that the fast path serves $where', async ({ path }) => {
+  ])('records hits that the HTTP fast path serves $where', async ({ path }) => {
     await send(`/${path}`);
     await send(`/${path}`);
     await send(`/${path}`, { authorization: 'Bearer x' });
@@ -243,7 +243,7 @@ describe('the request history in CoherentCache.explain(), for HTTP requests', ()
     expect(counts('any/tux')).toEqual({ method: 1 });
   });
 
-  it("records the requests of all users of a private route under the route's key without the user", async () => {
+  it('records the requests to a route that is cached per user under one key that does not identify the user', async () => {
     await send('/mine/tux', { 'x-user': 'ann' });
     await send('/mine/tux', { 'x-user': 'ann' });
     await send('/mine/tux', { 'x-user': 'bob' });

@@ -68,9 +68,9 @@ export interface PastOutcome {
   readonly reason: OutcomeReason;
   /** The reason, as text for a person to read. */
   readonly because: string;
-  /** The number of such requests since the cache last started to track the key. */
+  /** The number of requests with this outcome and reason since the cache last started to track the key. */
   readonly count: number;
-  /** The time since the most recent of these requests, in milliseconds. */
+  /** The time since the last request with this outcome and reason, in milliseconds. */
   readonly lastAgoMs: number;
 }
 
@@ -117,7 +117,7 @@ export class PastRequests {
     }
   }
 
-  /** Returns the outcomes for the key, the most recent one first. */
+  /** Returns the outcomes of past requests for the key, the most recent one first. */
   of(requested: CacheKey, now: number): readonly PastOutcome[] {
     return [...(this.keys.get(baseOf(requested))?.tallies ?? [])]
       .sort(([, a], [, b]) => b.lastAt - a.lastAt)

@@ -76,8 +76,8 @@ interface LoadOutcome {
   /** True if one of the load's groups was invalidated after the load had started or had read that group's data. */
   readonly isInChangedGroup: boolean;
   /**
-   * True if even the last attempt returned an older version than had been acknowledged. This happens when the load
-   * returns data that a guard read earlier.
+   * True if even the last attempt to load returned a version older than an acknowledged invalidation. This happens when
+   * the load function returns data that a Nest guard read earlier.
    */
   readonly isBehind: boolean;
   /** True if the result must not be given to any other caller. */
@@ -92,9 +92,9 @@ interface ReadRequest {
   readonly since: number;
   /** How many times this request has waited for a load whose result turned out to be too old for it. */
   readonly staleJoins: number;
-  /** For a repeated load, the groups that its previous attempt reported. */
+  /** If the load is a retry, the invalidation groups that its previous attempt reported. */
   readonly knownGroups?: readonly CacheKey[] | undefined;
-  /** The followed database could not confirm that the cache is current. */
+  /** True if no poll of the database for recent writes has confirmed that the cache is up to date. */
   readonly isUnconfirmed?: boolean;
   /** The key's collection has had so few hits that it bypasses the cache, and the database is not polled for it. */
   readonly isPaused?: boolean;
@@ -103,14 +103,14 @@ interface ReadRequest {
 interface Forwarding {
   readonly because: MissReason;
   readonly collapsed: boolean;
-  /** The logical time at which the load that the caller has joined started. */
+  /** If the caller shares another caller's load, the logical time at which that load started. */
   readonly joinedSince?: number | undefined;
   readonly detail?: Extract<ServedAs, { kind: 'forward' }>['detail'];
 }
 
 /**
- * The verdicts that do not indicate a stale result: the value was stored, or it would not have been stored regardless
- * of its age.
+ * The outcomes of trying to cache a loaded value that do not indicate a stale value: it was stored, or it would not
+ * have been stored regardless of its age.
  */
 const harmless: ReadonlySet<StoreVerdict> = new Set(['stored', 'private', 'no-room']);
 
@@ -126,7 +126,7 @@ const neverAborted = new AbortController().signal;
 export class ReadThrough {
   private readonly outcomes = new Map<number, Promise<LoadOutcome>>();
   private readonly starters = new Map<number, () => void>();
-  /** For each queued ticket, the request whose load function will run. This is the request that arrived last. */
+  /** For each queued load, by ticket id, the request that arrived last. That request's load function will run. */
   private readonly latest = new Map<number, ReadRequest>();
 
   constructor(private readonly runtime: CacheRuntime) {}
@@ -155,10 +155,10 @@ export class ReadThrough {
    */
   private afterBarrier(database: FollowedDatabase, given: ReadRequest): Served | Promise<Served> {
     const isRoute = given.how.request !== undefined;
-    // For a route, the interceptor has already checked whether caching is paused.
+    // Caching may be paused because of a low hit rate. For a route, the interceptor has already checked that.
     const isPaused = !isRoute && database.isPaused(given.key);
     const barrier = !isPaused && (database.isInWrite || database.barrier(given.since, given.how.maxStalenessMs));
-    // The poll for a route's request starts when the request arrives, so it has usually completed by now.
+    // For a route, the database poll starts when the HTTP request arrives, so it has usually completed by now.
     if (isRoute && barrier === true) return this.respond(given);
     return Promise.resolve(barrier).then(async (isConfirmed) => {
       const tick = arrive(this.runtime);
@@ -260,7 +260,7 @@ export class ReadThrough {
     return isValid ? served : this.respond({ ...request, staleJoins: staleJoinsMax });
   }
 
-  /** Decides how to serve the request. If the decision is `pass`, `detail` gives the reason. */
+  /** Decides how to serve the request. If it bypasses the cache (the decision `pass`), `detail` gives the reason. */
   private decide(
     request: ReadRequest,
     now: number,
@@ -323,7 +323,8 @@ export class ReadThrough {
       const { entry, verdict, overtaken, ...load } = await pending;
       if (load.isUncacheable && load.since !== since)
         return await this.respond({ ...request, staleJoins: staleJoinsMax });
-      // The groups of a load are known only now. One of them may have been invalidated before this caller arrived.
+      // A load reports its invalidation groups only when it finishes. If one was invalidated before this caller joined
+      // the load, the result is too old for this caller.
       const isLate = load.isInChangedGroup && anyGroupAt > load.firstReadAt && rules.lateJoinerAsksAgain();
       if (load.since < since && (isLate || load.isBehind))
         return await this.respond({ ...request, staleJoins: request.staleJoins + 1 });
@@ -336,14 +337,14 @@ export class ReadThrough {
       };
     } catch (error) {
       const { state, scheduler, counters, database } = this.runtime;
-      // A failed load reports no groups, so they cannot be checked for invalidations. Its error, such as a 404, may
-      // predate the caller's arrival.
+      // The error of a shared load, such as a 404, may predate a write that this caller must see. A failed load reports
+      // no invalidation groups, so any group's invalidation counts.
       const mayBeStale =
         forwarding.joinedSince !== undefined && (database !== undefined || anyGroupAt > forwarding.joinedSince);
       if (mayBeStale && !(error instanceof UnshareableResponse || error instanceof FillTimeoutError))
         return await this.respond({ ...request, staleJoins: staleJoinsMax });
       const now = scheduler.now();
-      // Without a successful poll, even an unexpired entry may be stale, so serving it requires `staleIfErrorMs`.
+      // If the database poll failed, even an unexpired entry may be stale, so serving it requires `staleIfErrorMs`.
       const isAllowed = request.isUnconfirmed !== true || (how.keep?.staleIfErrorMs ?? 0) > 0;
       const held = isAllowed && how.mayHide?.(error) === true ? serveOnError(state, key, now, how.minimum) : undefined;
       if (held === undefined) throw error;
@@ -363,9 +364,9 @@ export class ReadThrough {
   }
 
   /**
-   * Queues a load without a lease, which starts when the running load of the key ends. It uses the load function of the
-   * caller that arrived last, because only that caller's guards and middleware read their data after all the other
-   * callers had arrived.
+   * Queues a load that bypasses the cache, as when there is no lease. It starts when the running load of the key ends.
+   * It uses the load function of the caller that arrived last, because only that caller's guards and middleware read
+   * their data after all the other callers had arrived.
    */
   private queue(ticket: FillTicket, request: ReadRequest): Promise<LoadOutcome> {
     const turn = new Promise<void>((resolve) => this.starters.set(ticket.id, resolve));
@@ -451,7 +452,7 @@ export class ReadThrough {
     }
   }
 
-  /** Keeps a timed-out load counted until it ends. The cache cannot stop a handler that ignores its abort signal. */
+  /** Counts a timed-out load towards `fillsInFlightMax` until it ends, because it may ignore its abort signal. */
   private abandon(ticket: FillTicket, loading: Promise<unknown>): void {
     const { state } = this.runtime;
     abandonFill(state, ticket);

@@ -12,8 +12,8 @@ import type { CacheRuntime } from './cache-runtime.js';
 import type { Payload } from './response/payload.js';
 
 /**
- * The time to wait before reporting a mismatch. Within it, the invalidation for a write that has just committed
- * arrives, or the lease expires.
+ * How long to wait before reporting that a cached value differs from a fresh load. If a write that has just committed
+ * is the cause, its invalidation arrives or the cache's lease expires within this time.
  */
 const invalidationMsMax = 3000;
 

@@ -13,9 +13,9 @@ import { holdLease } from './hold-lease.js';
 /** The options of a cache for tests. */
 export interface TestingCacheOptions extends Partial<CoherentCacheOptions> {
   readonly scheduler?: Scheduler;
-  /** The epoch of the lease that the cache holds from the start. The default is 1. */
+  /** The data owner's epoch (incarnation number) in the lease that the test cache starts with. The default is 1. */
   readonly epoch?: number;
-  /** The duration of that lease, in ms. By default, it never expires. */
+  /** The duration of the lease that the test cache starts with, in ms. By default, the lease never expires. */
   readonly leaseMs?: number;
   readonly isGlobal?: boolean;
 }

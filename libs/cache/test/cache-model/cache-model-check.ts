@@ -20,7 +20,7 @@ import type { Version } from '../../src/core/version.js';
 import { initialState, NaiveStore, type Change, type KeyState } from './naive-store.js';
 
 export const keys: readonly CacheKey[] = Array.from({ length: 5 }, (_, index): CacheKey => `products/${index}`);
-/** The group that contains every second key. The cache learns that a key is a member only with the key's value. */
+/** An invalidation group of every second key. The cache learns that a key is a member only when it loads the key. */
 const even = cacheGroup('even');
 const membersOfEven = keys.filter((_, index) => index % 2 === 0);
 const groupsOf = (key: CacheKey): readonly CacheKey[] => (membersOfEven.includes(key) ? [even] : []);
@@ -292,8 +292,8 @@ export class CacheModelCheck {
     takeGrant(this.cache, session, { epoch: this.naive.epoch, number: this.sessions });
     this.renewLease(session);
     this.naive.recency = [];
-    // The owner no longer waits for the session that has ended, so all writes up to now count as acknowledged for later
-    // requests.
+    // The data owner no longer waits for the cache's previous session to acknowledge invalidations, so later reads must
+    // reflect all writes up to now.
     for (const [key, { change }] of this.naive.states) this.acknowledge(key, change);
   }
 

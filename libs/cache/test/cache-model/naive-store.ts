@@ -18,7 +18,7 @@ export const initialState: KeyState = { change: 0, present: true };
  */
 export class NaiveStore {
   changes = 0;
-  /** The owner's epoch and sequence. The sequence restarts at 0 in each epoch. */
+  /** The data owner's version: `epoch` counts its restarts, and the sequence counts writes from 0 in each epoch. */
   epoch = 1;
   sequence = 0;
   readonly states = new Map<CacheKey, KeyState>();

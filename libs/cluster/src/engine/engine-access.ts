@@ -1,6 +1,6 @@
 /**
- * The credentials and TLS files for the server that stores the logs of a store's groups. Each setting overrides the
- * corresponding part of the server's URL.
+ * The credentials and TLS files for the PostgreSQL or etcd server that stores the replicated logs. Each setting
+ * overrides the corresponding part of the server's URL.
  */
 export interface EngineAccess {
   readonly engineUser?: string | undefined;

@@ -9,8 +9,8 @@ import type { EngineAccess } from './engine-access.js';
  */
 export function etcdArgumentsOf(address: string, access: EngineAccess): [url: string, options: EtcdOptions] {
   const { engineUser, enginePassword, enginePasswordFile, engineCaFile, engineCertFile, engineKeyFile } = access;
-  // The credentials extend to the last @. Otherwise part of a password that contains an @ could appear as a host in an
-  // error message.
+  // The credentials extend to the last @ of the address. Splitting at an earlier @ could make part of the password
+  // appear as a host in an error message.
   const [, scheme = '', login = '', hosts = ''] = /^(\w+:\/\/)(?:(.*)@)?(.*)$/s.exec(address.trim()) ?? [];
   const [user = '', ...rest] = login.split(':');
   const username = engineUser ?? decoded(user);

@@ -6,14 +6,14 @@ import { type LogServer, storeEngine, type StoreEngineSettings } from './store-e
 
 interface Member {
   readonly group: string;
-  /** The path of the CSV copy of the group's state, which the process writes regardless of the engine. */
+  /** The CSV file to which the process exports its replicated state, wherever its log is stored. */
   readonly csvPath: string;
 }
 
-/** What a data folder shows about the store that has used it. */
+/** Evidence in a data folder of where earlier runs stored their log: on the local disk or on a database server. */
 interface Traces {
   readonly hasLocalLog: boolean;
-  /** Whether the process has applied entries of a log that is not in the folder. */
+  /** Whether the folder has applied state but no Raft log, which shows that the log was on a database server. */
   readonly hasUsedServer: boolean;
   /**
    * The store name that `npm start` uses on the log server, read from the `store-name` file next to the data folder.
@@ -59,7 +59,7 @@ export async function engineOfMember(
   return requiringLog(server, member.group, hasLocalLog ? localStore : missingStore);
 }
 
-/** Returns an engine that throws `error` when it opens the log of `group` and finds it empty. */
+/** Wraps the log server so that opening the log of `group` throws `error` if that log is empty. */
 function requiringLog(server: LogServer, group: string, error: Error): LogServer {
   return {
     ...server,
@@ -69,7 +69,7 @@ function requiringLog(server: LogServer, group: string, error: Error): LogServer
       const openLog = log.open.bind(log);
       log.open = async (): Promise<void> => {
         await openLog();
-        // Trimming never removes the last slot, so only a log that no member has written to ends at slot 0.
+        // Compaction never removes the last record, so a length of 0 means that no member has ever written to the log.
         if ((await log.read(1, 1)).length === 0) throw error;
       };
       return log;
@@ -80,7 +80,7 @@ function requiringLog(server: LogServer, group: string, error: Error): LogServer
 async function tracesIn(folder: string, { group, csvPath }: Member): Promise<Traces> {
   const files = (await unlessMissing(() => readdir(folder))) ?? [];
   const hasLocalLog = files.some((file) => file.startsWith(`${group}.`) && file.endsWith('.wal'));
-  // A member of embedded Raft that has lost its log keeps its identity file, and recovers from the other members.
+  // The identity file identifies an embedded Raft member that has lost its log, and will recover it from its peers.
   const isRaftMember = hasLocalLog || files.includes(`${group}.identity`);
   return {
     hasLocalLog,
@@ -89,7 +89,7 @@ async function tracesIn(folder: string, { group, csvPath }: Member): Promise<Tra
   };
 }
 
-/** Whether a CSV file continues after its header. The header is written before the log has been opened. */
+/** Whether a CSV file has data rows. The header alone proves nothing, as it is written before the log is opened. */
 async function hasRows(path: string): Promise<boolean> {
   const file = await open(path);
   try {
@@ -104,7 +104,7 @@ async function unlessMissing<T>(read: () => T | Promise<T>): Promise<T | undefin
   try {
     return await read();
   } catch (error) {
-    // A folder that cannot be used at all is reported by `openDataFolder`, with advice.
+    // Treat an unusable path as missing here. `openDataFolder` reports an unusable data folder with a helpful error.
     if (['ENOENT', 'ENOTDIR', 'EISDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
     throw error;
   }

@@ -22,11 +22,11 @@ describe('etcdArgumentsOf', () => {
     ['etcd://ada:100%@db', {}, { username: 'ada', password: '100%' }],
     ['etcd://ada:old@db', { enginePassword: 'new' }, { username: 'ada', password: 'new' }],
     ['etcd://db', { engineUser: 'ada', enginePassword: 'p/w' }, { username: 'ada', password: 'p/w' }],
-  ])('derives from the URL %s and the settings %j the credentials %j', (address, access, credentials) => {
+  ])('given the URL %s and the settings %j, returns the credentials %j', (address, access, credentials) => {
     expect(etcdArgumentsOf(address, access)).toEqual(['etcd://db', { tls: {}, ...(credentials && { credentials }) }]);
   });
 
-  it('passes on the certificate paths, and the password file’s path instead of its content so that it can change', () => {
+  it('passes on the paths of the certificates and the password file, not their contents, so that the password can be rotated', () => {
     const files = { engineCaFile: 'ca.pem', engineCertFile: 'app.pem', engineKeyFile: 'app.key' };
 
     expect(etcdArgumentsOf('etcds://app@db1,db2:1', { enginePasswordFile, ...files })).toEqual([

@@ -11,7 +11,7 @@ export interface StoreEngineSettings extends EngineAccess {
    * disks.
    */
   readonly engine: string | undefined;
-  /** The prefix of the store's group names, which lets several stores share a server. */
+  /** The prefix of the names of this store's replication groups, which lets several stores share a database server. */
   readonly storeName: string;
 }
 

@@ -2,13 +2,13 @@ import type { PortDecorators } from '@quorumkit/leader';
 import type { KillPoint } from '@toystore/contracts';
 import { FaultBoard, type JsonLogger } from '@toystore/service';
 
-/** A fault board, and the decorator that applies its disk faults to a group's files. */
+/** The registry of a process's injected faults, and a wrapper that applies the disk faults to its file operations. */
 export interface InjectedFaults {
   readonly board: FaultBoard;
   readonly files: NonNullable<PortDecorators['files']>;
 }
 
-/** Sets up fault injection for one process, and warns about it. The faulty disk's code is loaded only now. */
+/** Sets up fault injection for one process, and logs a warning. The code for disk faults is imported lazily. */
 export async function injectedFaults(points: readonly KillPoint[], logger: JsonLogger): Promise<InjectedFaults> {
   logger.warn('FAULT INJECTION IS ON: any caller with the cluster secret can make this process lose data and crash.');
   const { FaultDisk } = await import('@quorumkit/leader/internal/testing');

@@ -15,7 +15,7 @@ import { traceRequests } from '../tracing/call-spans.js';
 /** How long callers have to receive their responses before a stream is closed, in ms. */
 const drainMs = 1_000;
 
-/** Accepts streams on the application's HTTP server, and dispatches their calls through Nest. */
+/** Accepts streams (persistent connections that multiplex calls), and dispatches their calls through Nest. */
 @Injectable()
 export class IncomingCalls implements OnModuleInit, BeforeApplicationShutdown {
   private streams: StreamHost | undefined;
@@ -45,7 +45,7 @@ export class IncomingCalls implements OnModuleInit, BeforeApplicationShutdown {
     });
   }
 
-  /** Without this, `app.close()` would wait forever: a server does not close while it has a stream. */
+  /** Closes the peers' persistent connections. While one is open, `app.close()` would wait forever for the server. */
   beforeApplicationShutdown(): Promise<void> {
     return this.drain();
   }

@@ -4,7 +4,6 @@ import { AxiosTransport, type HttpTransport } from '@toystore/contracts';
 import { HmacAuthenticator, SERVICE_SETTINGS, type ServiceSettings } from '@toystore/service';
 import { StreamTransport, type StreamTransportOptions } from '../streams/stream-transport.js';
 
-/** Another process of the store. */
 export interface Peer {
   readonly id: string;
   readonly url: string;
@@ -13,7 +12,7 @@ export interface Peer {
 interface ConnectionOptions {
   /** The maximum number of HTTP connections to the peer. Further calls wait for a free one, within their deadline. */
   readonly connections: number;
-  /** Which calls use a stream whenever one is open. Default: none. */
+  /** Which calls use the multiplexed connection (`StreamTransport`) instead of HTTP while it is open. Default: none. */
   readonly stream?: Pick<StreamTransportOptions, 'takes' | 'sendsAtOnce'>;
 }
 
@@ -26,7 +25,7 @@ export class PeerConnections {
     @Inject(SERVICE_SETTINGS) private readonly settings: ServiceSettings,
   ) {}
 
-  /** Connects lazily. The caller closes the transport. */
+  /** Returns a transport to the peer, which connects lazily. The caller must close the transport. */
   open({ id, url }: Peer, { connections, stream }: ConnectionOptions): HttpTransport {
     const { sign, deriveKey } = this.authenticator.calling;
     const peer = { baseUrl: url, receiver: id };

@@ -58,7 +58,7 @@ describeHttpTransport(
   async (script, options) => {
     const [peer, byHttp] = [new StreamingPeer(script), new LoopbackPeer(script)];
     const baseUrl = await peer.start();
-    // The cases with options test signatures and limits, which apply only to HTTP.
+    // Conformance tests that pass options cover request signing and size limits, which apply only to HTTP.
     const isStreamed = Object.keys(options).length === 0;
     const http = new UndiciTransport({ ...options, baseUrl: await byHttp.start(), receiver: 'peer' });
     const transport = new StreamTransport({

@@ -11,7 +11,7 @@ import { isTracing } from '@toystore/domain/tracing';
 import { traceCall } from '../tracing/call-spans.js';
 import { Deadlines } from './deadlines.js';
 
-/** Part of the stream's handshake, so that the key for one kind of stream cannot open another kind. */
+/** A label in the stream's authentication handshake, so that the key for one kind of stream cannot open another. */
 export const callStreamPurpose = 'calls of the store';
 export const callStreamPath = '/calls/stream';
 
@@ -27,9 +27,7 @@ export interface StreamTransportOptions {
   readonly takes: (call: Pick<TransportCall, 'method' | 'path'>) => boolean;
   /** If true, each call is sent immediately, instead of together with the other calls of the same event loop turn. */
   readonly sendsAtOnce?: boolean;
-  /**
-   * The transport for all other calls, and for every call while no stream is open. It is closed with this transport.
-   */
+  /** The transport for calls that `takes` declines, and for all while no stream is open. `close` closes it too. */
   readonly http: HttpTransport;
 }
 
@@ -44,7 +42,7 @@ const nothing = Buffer.alloc(0);
  */
 const notServed = 0;
 
-/** Sends calls to one process on a stream, with the same responses and errors as over HTTP. */
+/** Multiplexes calls to one process on a persistent connection, with the same responses and errors as over HTTP. */
 export class StreamTransport implements HttpTransport {
   private readonly stream: StreamCaller;
   private respondedAt = -Infinity;

@@ -24,7 +24,7 @@ class DeniedFilter implements ExceptionFilter {
   }
 }
 
-/** A middleware, a guard, an interceptor, a pipe and a filter, as a contributor would add them, that record their calls. */
+/** A Nest middleware, guard, interceptor, pipe and filter that record their calls, so tests can check that they run. */
 export class PipelineProbe {
   /** The names of the components that ran, such as `guard` and `pipe`, in the order in which they ran. */
   readonly seen: string[] = [];
@@ -55,7 +55,7 @@ export class PipelineProbe {
 
   readonly filter: ExceptionFilter = new DeniedFilter(this.seen);
 
-  /** Returns a root module that imports `application` and registers the probe's five components globally. */
+  /** Returns a root module that adds the recording middleware, guard, interceptor, pipe and filter to `application`. */
   around(application: Type): Type {
     const { seen } = this;
     @Module({

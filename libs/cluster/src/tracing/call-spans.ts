@@ -66,7 +66,7 @@ export function traceRequests(server: Server): void {
       else
         span.setStatus({ code: SpanStatusCode.ERROR, message: 'The caller disconnected before the response.' }).end();
     });
-    // The body arrives in events of the connection, which run outside this context unless the request is bound to it.
+    // The request's body events come from the socket, and would run outside the trace context without this binding.
     context.bind(inside, request);
     return context.with(inside, serve);
   });
@@ -82,7 +82,7 @@ function parentIn(headers: object): Context {
 
 /**
  * Starts a span, or returns undefined if the call is not on the request path of an order. Only an order starts a new
- * trace, so the DELETE requests of a restock are not traced.
+ * trace, so the cache invalidations of a restock are not traced.
  */
 function startSpan(
   call: Call,

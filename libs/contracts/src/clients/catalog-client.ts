@@ -52,17 +52,17 @@ export type SessionResult =
   | {
       readonly kind: 'till';
       readonly till: SessionView;
-      /** The catalog's version, which already reflects every sale that is returned with the session. */
+      /** The catalog's data version, which already reflects every earlier sale that this result hands to the leader. */
       readonly version?: string | undefined;
     }
-  /** The catalog, or one of its standbys, runs a release that does not support sales sessions. */
+  /** The catalog, or one of its standbys, runs a release that is too old to support `openSession` and `sell`. */
   | { readonly kind: 'no_tills' }
   | { readonly kind: 'stale_term'; readonly term: number }
   | Unavailable;
 
 export type LogVersionResult =
   | { readonly kind: 'raised' }
-  /** A catalog does not support the version, and `detail` identifies it. Nothing was changed. */
+  /** A catalog replica does not support the log format version. `detail` names the replica. Nothing was changed. */
   | { readonly kind: 'refused'; readonly detail: string }
   | Unavailable;
 
@@ -73,14 +73,14 @@ export type SalesBatchResult =
       /** The catalog's version after the batch. */
       readonly version?: string | undefined;
     }
-  /** A newer session has been opened, possibly by a duplicate of the caller's own request. Nothing was changed. */
+  /** A later `openSession` call, possibly a duplicate of the caller's own, closed this session. Nothing was changed. */
   | { readonly kind: 'till_closed' }
   | { readonly kind: 'stale_term'; readonly term: number }
   | Unavailable;
 
 export type ToyImportResult =
   | { readonly kind: 'report'; readonly report: ToyImportReport }
-  /** The list was rejected. Nothing was changed. */
+  /** The catalog rejected the imported toy list. Nothing was changed. */
   | { readonly kind: 'refused'; readonly detail: string }
   | Unavailable;
 
@@ -182,7 +182,7 @@ export class CatalogClient {
     return unavailableOrThrow(problem, target);
   }
 
-  /** Opens the sales session of a new leader. It is always safe to retry, because only the latest session is valid. */
+  /** Opens a new order leader's session for `sell` calls. A retry is safe, as only the latest session is valid. */
   async openSession(term: number, options: CallOptions = {}): Promise<SessionResult> {
     const { response, target } = await this.sender.post(catalogRoutes.sessions, { term }, withAllFields(options));
     if (response.status === 200) {
@@ -283,8 +283,8 @@ export class CatalogClient {
   }
 
   /**
-   * Returns the stock accounting from the local state of the called process, whether or not it is the leading catalog.
-   * The epoch is 0 if it is not.
+   * Returns the stock accounting from the local state of the called catalog replica, whether or not it is the leader. A
+   * replica that is not the leader reports `epoch: 0`.
    */
   auditCopy(options: CallOptions = {}): Promise<CatalogAuditResult> {
     return this.books(catalogRoutes.auditCopy, options);

@@ -74,7 +74,7 @@ describe('CatalogClient', () => {
     ['a rejected term', problem('stale-fence', { extensions: { term: 9 } }), { kind: 'stale_term', term: 9 }],
     ['a rejected term without the newer term', problem('stale-fence'), { kind: 'stale_term', term: 8 }],
     ['a 503', problem('unavailable'), { kind: 'unavailable', detail: 'why', retryAfterMs: undefined }],
-  ])('maps a debit response with %s to the matching result', async (_label, response, expected) => {
+  ])('maps the response to a stock debit with %s to the matching result', async (_label, response, expected) => {
     await expect(new CatalogClient(playing(response)).debit(batch)).resolves.toEqual(expected);
   });
 

@@ -29,7 +29,7 @@ export class FaultClient {
     return resultOf(await this.sender.get(faultRoutes.faults, options));
   }
 
-  /** Disarms all faults. It does not undo the effects that they have already had. */
+  /** Removes all injected faults. It does not undo the effects that they have already had. */
   async clear({ deadlineMs }: CallOptions = {}): Promise<FaultResult> {
     return resultOf(await this.sender.send({ method: 'DELETE', path: faultRoutes.faults }, { deadlineMs }));
   }

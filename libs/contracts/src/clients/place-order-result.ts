@@ -72,7 +72,7 @@ const codeOfRejection = {
   outcome_unknown: 'outcome-unknown',
 } as const satisfies Record<PlaceOrderRefusal['kind'], ProblemCode>;
 
-/** Converts an unsuccessful order result to a problem. Clients parse it with `readRejection` and `readNotLeader`. */
+/** Converts a failed order to an RFC 9457 error response. Clients parse it with `readRejection` and `readNotLeader`. */
 export function writeRefusal(rejection: PlaceOrderRefusal | NotLeader): ProblemToSend {
   const { kind, detail } = rejection;
   switch (kind) {

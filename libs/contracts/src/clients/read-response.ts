@@ -55,7 +55,7 @@ export function unexpected(problem: ProblemResponse, target: CallTarget): Unexpe
   return new UnexpectedAnswerError(target, { status, reason, ...(isSecond && { definite: false }) });
 }
 
-/** Handles an error response for which a call has no result of its own: 503 is `Unavailable`, and any other throws. */
+/** Handles an error response that the client method has not mapped: 503 is `Unavailable`, and any other throws. */
 export function unavailableOrThrow(problem: ProblemResponse, target: CallTarget): Unavailable {
   if (problem.status !== 503) throw unexpected(problem, target);
   return { kind: 'unavailable', detail: problem.detail, retryAfterMs: problem.retryAfterMs };

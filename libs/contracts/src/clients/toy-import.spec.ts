@@ -3,7 +3,7 @@ import { MemoryTransport } from '../testing/memory-transport.js';
 import { CatalogClient } from './catalog-client.js';
 
 const report = { applied: true, added: [], repriced: [], unchanged: 1, unlisted: 0 };
-/** A catalog that imports on `/toys`, ignores the options in the query, and has no other route. */
+/** A fake catalog of an earlier release. Its only route is the import at `/toys`, which ignores query options. */
 const earlierCatalog = (): CatalogClient =>
   new CatalogClient(
     new MemoryTransport(({ path }) =>

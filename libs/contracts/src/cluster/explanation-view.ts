@@ -15,7 +15,7 @@ export const servings = ['hit', 'negative-hit', 'stale-hit', 'join', 'load', 'pa
 export type Serving = (typeof servings)[number];
 
 const sentenceLengthMax = 1024;
-/** An upper bound on the number of distinct ways in which a request can be served. */
+/** The maximum length of `pastRequests`, which has one item for each combination of cache outcome and reason. */
 const waysMax = 32;
 
 /** A group of past requests for one product that had the same outcome for the same reason. */

@@ -3,7 +3,7 @@ import { IntegerProperty, ListProperty, OneOfProperty } from '../validation/prop
 import { type KillPoint, killPoints } from './fault.js';
 import { FaultRequest } from './fault-request.js';
 
-/** The number of times that a process has reached a kill point. */
+/** How often a process has passed a kill point, a place in the code at which a crash can be injected. */
 export class PointPassages {
   @OneOfProperty(killPoints)
   point!: KillPoint;

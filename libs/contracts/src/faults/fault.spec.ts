@@ -23,7 +23,7 @@ describe('parseFault', () => {
     expect(read(fault)).toEqual(fault);
   });
 
-  it('defaults a kill fault to hit: 1, and a disk-full fault to bytes: 0', () => {
+  it('defaults a kill fault to the first time its crash point is reached, and a disk-full fault to 0 remaining bytes', () => {
     expect(read({ kind: 'kill', at: 'after-reply' })).toEqual({ kind: 'kill', at: 'after-reply', hit: 1 });
     expect(read({ kind: 'disk-full' })).toEqual({ kind: 'disk-full', bytes: 0 });
   });

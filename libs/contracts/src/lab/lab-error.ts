@@ -1,6 +1,6 @@
 /**
- * The reason why a lab command was rejected or failed. `not-available` and `invalid-command` are errors of the caller.
- * The other codes concern the state of the store.
+ * Why a command to the lab (the local process supervisor) was rejected or failed. `not-available` and `invalid-command`
+ * are errors of the caller. The other codes concern the state of the store.
  */
 export type LabErrorCode =
   | 'invalid-command'

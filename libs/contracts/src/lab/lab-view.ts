@@ -10,7 +10,7 @@ export interface LabProcess {
   readonly url: string;
 }
 
-/** The information about a store that only its lab has. */
+/** The information about a running store that only the lab (its local process supervisor) has. */
 export interface LabView {
   readonly processes: readonly LabProcess[];
   /** Whether the lab can partition the network and inject faults into processes. */
@@ -27,10 +27,10 @@ export interface Breakage {
   /** The keyboard shortcut, a single letter. */
   readonly key: string;
   readonly title: string;
-  /** What will happen, in one sentence. */
+  /** One sentence that describes to the user what the fault or repair will do. */
   readonly what: string;
-  /** The equivalent shell command for this particular store. */
+  /** The shell command that triggers the same fault or repair in this store. */
   readonly command: string;
-  /** The command to send to the lab. */
+  /** The request body that makes the lab (the local process supervisor) perform this action. */
   readonly order: Readonly<Record<string, unknown>>;
 }

@@ -4,7 +4,7 @@ export interface TourStep {
   readonly title: string;
   /** What the user should watch during the step. */
   readonly look: string;
-  /** Why the store tolerates the action. */
+  /** Explains to the user why the store keeps working despite this step's action. */
   readonly why: string;
 }
 

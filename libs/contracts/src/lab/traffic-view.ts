@@ -22,7 +22,7 @@ export interface TrafficMark {
    * for harmless events.
    */
   readonly silentMs: number | null;
-  /** Whether that outage is still in progress. */
+  /** Whether the outage that `silentMs` measures is still in progress. */
   readonly isSilent: boolean;
 }
 
@@ -36,7 +36,7 @@ export interface TrafficCheck {
   readonly checked: number;
   readonly lost: number;
   readonly doubled: number;
-  /** Sentences that describe other problems, and name the replicas that could not be queried. */
+  /** Messages about problems other than lost or duplicated orders, and about replicas that could not be queried. */
   readonly remarks: readonly string[];
   /** Whether the check found no problem. */
   readonly ok: boolean;

@@ -39,17 +39,14 @@ describe('parseIdempotencyKey', () => {
   });
 });
 
-describe('an empty idempotency key, as sent by a client with an unset variable', () => {
-  it.each(['', '""', '"', "''", ' ', '"   "', `"''"`, '"\\"\\""'])(
-    'is rejected with a message about empty keys: %j',
-    (key) => {
-      expect(parseIdempotencyKey(key)).toBeUndefined();
-      expect(describeKeyProblem(key)).toMatch(/is empty, so all clients that send it would share one order/);
-    },
-  );
+describe('the error message for an empty idempotency key, as sent by a client with an unset variable', () => {
+  it.each(['', '""', '"', "''", ' ', '"   "', `"''"`, '"\\"\\""'])('is returned for the key %j', (key) => {
+    expect(parseIdempotencyKey(key)).toBeUndefined();
+    expect(describeKeyProblem(key)).toMatch(/is empty, so all clients that send it would share one order/);
+  });
 
   it.each(['a b', 'x'.repeat(256), '"", ""', '"a", "a"', undefined])(
-    'is not given as the reason for rejecting %j, which is invalid in another way',
+    'is not returned for the key %j, which is invalid for another reason',
     (key) => {
       expect(describeKeyProblem(key)).toMatch(/must be sent once, as/);
     },

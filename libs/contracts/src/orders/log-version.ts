@@ -2,18 +2,19 @@ import { IntegerProperty } from '../validation/property.js';
 
 import { optionalFields } from './order-content.js';
 
-/** The lowest log version that a process must support to run alongside this release. It introduced sales sessions. */
+/**
+ * The lowest log format version that a process must support to run alongside this release. From this version on, the
+ * catalog sells an order before the order is logged.
+ */
 export const logVersionMin = 2;
 
 /**
- * The first log version that includes the cost of an order. Processes advertise it, but no log is ever raised to it:
- * earlier releases can apply entries with costs, and ignore the costs.
+ * The first log format version that includes the cost of an order. Processes advertise support for it, but no log ever
+ * requires it, because earlier releases can apply entries with costs, and ignore the costs.
  */
 export const logVersionWithCosts = 4;
 
-/**
- * The version to which the catalog's log is raised by the first correction of a toy. The order log is not raised to it.
- */
+/** The format version that the catalog's log (not the order log) requires once an operator has corrected a toy. */
 export const logVersionWithCorrections = 5;
 
 /** The highest log version that this release supports. */

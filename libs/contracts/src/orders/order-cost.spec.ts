@@ -43,7 +43,7 @@ describe('validation of an order request', () => {
     [{ include: 'price' }, false],
     [{ include: '' }, false],
     [{ include: ['cost', 'cost'] }, false],
-  ])('for the query %j returns ok = %s', (query, ok) => {
+  ])('given the query parameters %j, returns ok = %s', (query, ok) => {
     expect(parseDto(OrderQuery, query).ok).toBe(ok);
   });
 

@@ -22,7 +22,7 @@ export function publicOrderView(order: OrderView, { include }: OrderQuery): Orde
   return { number, ...contentOf(order), ...(include === 'cost' && cost !== undefined && { cost }) };
 }
 
-/** The order as a replica returns it: with only the fields that the caller's `Log-Version` header covers. */
+/** The order as a replica returns it: with only the fields that the caller's release (`Log-Version`) supports. */
 export function internalOrderView(order: OrderView, logVersionHeader: string | undefined): OrderView {
   const { number, cost } = order;
   const content = contentOf(order, { version: Number(logVersionHeader ?? 0) });

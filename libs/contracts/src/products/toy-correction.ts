@@ -10,7 +10,7 @@ import {
 
 import { StockItem } from './stock-view.js';
 
-/** The highest stock that a correction can set. A toy list has the same limit. */
+/** The highest stock that an operator can set for a toy. The CSV import has the same limit. */
 export const correctedQuantityMax = 999_999_999;
 
 /**
@@ -34,7 +34,7 @@ export class ToyCorrection {
   priceCents?: number;
 }
 
-/** What a correction changed. A retry receives the report of the first attempt. */
+/** What a manual change of a toy's stock or price, or its removal, did. A retry receives the first attempt's report. */
 export class ToyCorrectionReport {
   @MessageProperty(StockItem)
   before!: StockItem;

@@ -30,8 +30,8 @@ function columnList(columns: readonly string[]): string {
 }
 
 /**
- * Lists up to `rowsShownMax` rows. One row for each kind of reason is picked first, so that hundreds of skipped image
- * rows do not hide a skipped draft product.
+ * Lists up to `rowsShownMax` skipped or adjusted CSV rows. One row per reason is picked first, so that a frequent
+ * reason (a row with only an image) does not hide a rare one (a draft product).
  */
 function rowLines(title: string, rows: readonly RowRemark[], count: number): readonly string[] {
   if (count === 0) return [`${title}: none.`];

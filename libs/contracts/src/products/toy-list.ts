@@ -54,7 +54,7 @@ export class RowRemark {
   reason!: string;
 }
 
-/** How the catalog read a toy list. */
+/** How the catalog interpreted the columns and rows of an imported CSV file of toys. */
 export class ToyListReading {
   @ListProperty(UsedColumn, { countMax: toyListColumnsMax })
   columnsUsed!: UsedColumn[];

@@ -15,17 +15,17 @@ export interface Rule {
   readonly promise: string;
 }
 
-/** One schedule of events that is run twice: without a rule and with it. */
+/** A demonstration of why a protocol rule is needed: the same simulated events, run without the rule and with it. */
 export interface Lesson {
   readonly rule: Rule;
-  /** Why the rule is needed, explained with this schedule as the example. */
+  /** Why the protocol rule is needed, explained with this lesson's events as the example. */
   readonly why?: string;
   /** A description of the events that the two recordings omit. */
   readonly leftOut?: string;
   /** One sentence that describes how this schedule of events was found. */
   readonly found: string;
-  /** The recording of the run without the rule, as text. It contains a `broken` event. */
+  /** The serialized recording of the run without the rule. It contains a violated guarantee (a `broken` event). */
   readonly withoutRule: string;
-  /** The recording of the run with the rule, as text. It contains no `broken` event. */
+  /** The serialized recording of the run with the rule. It contains no violated guarantee (no `broken` event). */
   readonly withRule: string;
 }

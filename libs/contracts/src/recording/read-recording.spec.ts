@@ -54,13 +54,16 @@ describe('readRecording (parses a recorded simulation run)', () => {
     ['"atMs":3', '"atMs":0', 4, 'Line 4 goes back from 2 ms to 0 ms'],
     ['"nodes"', '"lanes"', 4, 'Line 1: "nodes" is missing'],
     [/^.*\n/, '', 4, 'Line 1 is not the header'],
-  ])('when %s is changed to %s, returns %i events and reports the problem', (from, to, count, problem) => {
-    const read = readRecording(text.replace(from, to));
+  ])(
+    'returns, for a file in which %s is replaced with %s, %i events and a description of the problem',
+    (from, to, count, problem) => {
+      const read = readRecording(text.replace(from, to));
 
-    expect(read.recording?.events).toHaveLength(count);
-    expect(read.recording?.nodes).toEqual(recording.nodes);
-    expect(read.problems.join()).toContain(problem);
-  });
+      expect(read.recording?.events).toHaveLength(count);
+      expect(read.recording?.nodes).toEqual(recording.nodes);
+      expect(read.problems.join()).toContain(problem);
+    },
+  );
 
   it.each(['', 'name,price\ntux,3', '[]', '{"seed":1}'])(
     'returns no recording and a hint about --record for the file content %j',

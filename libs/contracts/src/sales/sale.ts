@@ -4,9 +4,7 @@ import { IntegerProperty, ListProperty, OneOfProperty } from '../validation/prop
 
 export const salesPerBatchMax = 1024;
 
-/**
- * The maximum number of open sales in a session. A sale is open until the leader confirms that it is in the order log.
- */
+/** The maximum number of sales that the catalog holds until the order leader confirms that it has logged them. */
 export const openSalesMax = 8192;
 
 export const saleOutcomes = ['sold', 'insufficient_stock', 'unknown_product'] as const;
@@ -16,8 +14,8 @@ const CostCentsProperty = (): PropertyDecorator =>
   IntegerProperty({ optional: true, description: 'price × quantity at the time of sale; absent unless sold' });
 
 /**
- * The body of `POST /tills`, with which the leader of this term opens its sales session and closes all earlier ones.
- * The catalog responds with 412 if it has already seen a higher term.
+ * The body of `POST /tills`, with which an order leader opens a session for sending orders to the catalog, and closes
+ * all earlier sessions. The catalog responds with 412 if it has already seen a higher term.
  */
 export class SessionRequest {
   @IntegerProperty({ description: "the leader's term, used as the fencing token" })
@@ -37,8 +35,8 @@ export class OpenSale extends OrderForSale {
 }
 
 /**
- * A newly opened sales session, with those sales of earlier sessions that may still be missing from the order log.
- * Messages and logs call a session a `till`.
+ * An order leader's new session with the catalog, and those sales of earlier sessions that may still be missing from
+ * the order log. Messages and logs call a session a `till`.
  */
 export class SessionView {
   @IntegerProperty({ min: 1, description: 'the session number, which each sale of the session includes' })
@@ -86,7 +84,7 @@ export class SaleResults {
   results!: SaleResult[];
 }
 
-/** Open sales or sale results as the catalog returns them: with costs only if the caller's `Log-Version` header covers them. */
+/** Omits the costs from the sales in a response, unless the caller's release (`Log-Version`) supports them. */
 export function internalSaleViews<T extends SaleResult>(
   sales: readonly T[],
   logVersionHeader: string | undefined,

@@ -9,7 +9,7 @@ describe('listenerUrl', () => {
     ['::1', 'http://[::1]:8080'],
     ['0.0.0.0', 'http://127.0.0.1:8080'],
     ['::', 'http://[::1]:8080'],
-  ])('returns for the bind address %s the URL %s', (host, url) => {
+  ])('converts the bind address %s to the URL %s', (host, url) => {
     expect(listenerUrl(host, 8080)).toBe(url);
   });
 });

@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { readEnvironmentFile } from './environment-file.js';
 
 /**
- * Added to the environment of a process whose launcher has chosen its settings. The process then reads no file, so it
- * cannot disagree with its launcher, and a temporary store cannot pick up the `ENGINE` of the user's own store.
+ * Environment variables that disable `.env` files in a child process. The child then cannot disagree with its parent's
+ * settings, and a temporary store cannot pick up the database URL (`ENGINE`) of the user's own store.
  */
 export const withoutSettingsFiles = { TOYSTORE_SETTINGS_FILES: 'off' } as const;
 
@@ -25,7 +25,7 @@ export function loadSettingsFiles(checkout: URL, env: NodeJS.ProcessEnv = proces
   const sources = new Map<string, string>();
   if (env['TOYSTORE_SETTINGS_FILES'] === withoutSettingsFiles.TOYSTORE_SETTINGS_FILES) return sources;
   const files = settingsFilesIn(checkout)
-    // A folder named `.env` is usually a Python environment.
+    // Skip directories: a directory named `.env` is usually a Python virtual environment.
     .filter((path) => statSync(path, { throwIfNoEntry: false })?.isDirectory() === false)
     .map((path) => ({ path, settings: readEnvironmentFile(path, 'dotenv') }));
   for (const { path, settings } of files)

@@ -244,7 +244,7 @@ const behaviours: Record<string, Behaviour> = {
       {
         peer: ({ method }) => (method === 'POST' ? { kind } : { kind: 'answer', status: 200, body: new Uint8Array() }),
         body: async ({ transport }) => {
-          // The first call loads the client and connects. On a busy machine, that alone can outlast the deadline.
+          // Warm up first: on a busy machine, loading the HTTP client and connecting can outlast the deadline.
           await transport.request(get('/'));
 
           await assertFailure(

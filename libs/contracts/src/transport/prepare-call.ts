@@ -22,7 +22,7 @@ export interface PreparedCall {
   readonly headers: Record<string, string>;
 }
 
-/** Returns the definite failure of a call that must not be sent, or `undefined` if it may be sent. */
+/** Returns the error with which a call must fail before it is sent, or `undefined` if the call may be sent. */
 export function errorBeforeSending(
   { signal, deadlineMs }: TransportCall,
   target: CallTarget,

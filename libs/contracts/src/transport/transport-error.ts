@@ -1,4 +1,3 @@
-/** Identifies a call in error messages. */
 export interface CallTarget {
   readonly method: string;
   readonly path: string;

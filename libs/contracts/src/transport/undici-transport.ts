@@ -160,7 +160,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     if (this.settled || this.isRepeated) return false;
     const { controller } = this;
     this.isRepeated = true;
-    // The rejected request had no effect, so any failure is definite until the retry is sent.
+    // The request that got the 401 had no effect, so a failure counts as "not executed" until the retry is sent.
     this.controller = undefined;
     if (this.resend(this.headers)) {
       this.chunks.length = 0;

@@ -12,7 +12,7 @@ interface MessageShape {
   readonly type: MessageClass;
   readonly byName: ReadonlyMap<string, PropertySpec>;
   readonly requiredCount: number;
-  /** False when the class has no property decorators of this library, or has other class-validator decorators too. */
+  /** Whether the fast path can validate the class: it has this library's decorators and no other validation rules. */
   readonly isCompilable: boolean;
 }
 

@@ -32,7 +32,7 @@ export interface PropertySpec {
   readonly docs: PropertyDocs;
 }
 
-/** Marks the class-validator rules that a `PropertyRule` generates. */
+/** Tags the class-validator rules that a `PropertyRule` generates, to distinguish them from a class's other rules. */
 export const ruleContext: object = Object.freeze({});
 
 const specsOf = new Map<MessageClass, PropertySpec[]>();

@@ -3,9 +3,9 @@ import { isLab, type LabAccess, parseLabAccess } from './lab-control.js';
 const storageKey = 'lab-access';
 
 /**
- * Finds the lab's address and token for this tab, in the URL fragment or else in storage. The token is removed from the
- * URL immediately, so that it is neither shown nor bookmarked. A link replaces the stored token only if the lab accepts
- * the new one.
+ * Finds the address and token of the lab (the local process supervisor) in the URL fragment, or else in browser
+ * storage. The token is removed from the URL immediately, so that it is neither shown nor bookmarked. A link replaces
+ * the stored token only if the lab accepts the new one.
  */
 export async function findLabAccess(): Promise<LabAccess | undefined> {
   const given = location.hash;
@@ -37,6 +37,6 @@ function storeFragment(fragment: string): void {
   try {
     sessionStorage.setItem(storageKey, fragment);
   } catch {
-    // The browser blocks storage. The only consequence is that the buttons disappear after a reload.
+    // The browser blocks storage, so the token is lost on reload, and the page then hides its process control buttons.
   }
 }

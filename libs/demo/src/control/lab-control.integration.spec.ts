@@ -61,7 +61,7 @@ describe("the demo page's client for the control endpoint of the lab (the local 
     expect(await fetchBreakages({ url: earlier.url, token })).toEqual([]);
   });
 
-  it("fetches the lab's state, and can send a command for the simulated shoppers in the same request", async () => {
+  it("fetches the lab's state, and can start or stop the simulated shoppers in the same request", async () => {
     const { url, heard: received } = await lab(200, '{"hasFaults":false}');
 
     const responses = [await fetchLabView({ url, token }), await fetchLabView({ url, token }, 'stop')];

@@ -29,23 +29,23 @@ export const commandsFor: Readonly<Record<LabProcess['state'], readonly ProcessC
   dead: ['start'],
 };
 
-/** Whether a lab responds at the address and accepts the token. */
+/** Whether the lab (the local process supervisor) responds at the address and accepts the token. */
 export async function isLab(access: LabAccess): Promise<boolean> {
   return (await post(access, { kind: 'status' }))?.status === 200;
 }
 
-/** Sends a process command to the lab. Never rejects. */
+/** Requests that the lab (the local process supervisor) kill, pause, resume or start a process. Never rejects. */
 export function command(access: LabAccess, kind: ProcessCommand, name: string): Promise<LabResponse<{ pid: number }>> {
   return sendCommand(access, kind === 'kill' ? { kind, name, signal: 'KILL' } : { kind, name });
 }
 
-/** Fetches the faults that the page can offer. Only the lab knows which ones its store supports. */
+/** Fetches from the lab (the local process supervisor) the faults that can be injected into this store. */
 export async function fetchBreakages(access: LabAccess): Promise<readonly Breakage[]> {
   const response = await sendCommand<{ readonly breakages: readonly Breakage[] }>(access, { kind: 'suggestions' });
   return response.kind === 'done' ? response.body.breakages : [];
 }
 
-/** Fetches the lab's view of the store, after starting or stopping the shoppers if that is requested. */
+/** Fetches the process supervisor's view of the store. `settings` first starts or stops the simulated shoppers. */
 export function fetchLabView(access: LabAccess, settings?: TrafficWish | 'stop'): Promise<LabResponse<LabView>> {
   return sendCommand(access, settings === undefined ? { kind: 'watch' } : { kind: 'traffic', wish: settings });
 }
@@ -54,10 +54,10 @@ export type LabResponse<T> =
   | { readonly kind: 'done'; readonly body: T }
   /** The lab rejected the command and changed nothing. */
   | { readonly kind: 'refused'; readonly why: string }
-  /** The lab does not respond, or has been replaced by one with another token. */
+  /** The lab (the local process supervisor) does not respond, or has been restarted with another token. */
   | { readonly kind: 'unanswered' };
 
-/** Sends a command to the lab and classifies the response. Never rejects. */
+/** Sends a command to the lab (the local process supervisor) and classifies the response. Never rejects. */
 export async function sendCommand<T>(
   access: LabAccess,
   order: object,

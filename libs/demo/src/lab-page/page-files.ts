@@ -15,10 +15,10 @@ const folders = {
 };
 type Folder = keyof typeof folders;
 
-/** The routes of the player's page, below `/lab`. */
+/** The routes of the page that replays recorded runs, below `/lab`. */
 export const playerRoutes = ['play', 'rules'];
 
-/** The routes of all files, below `/lab`. */
+/** The routes of the demo pages' static files, below `/lab`. */
 export const fileRoutes = Object.keys(folders).map((folder) => `${folder}/:file`);
 
 /** The files of the lab's pages. A folder is read on its first request, because most processes never serve one. */
@@ -39,7 +39,7 @@ export class PageFiles {
     if (page === undefined) {
       page = readPage(
         folders[name].map((folder) => new URL(folder, project)),
-        // The page may connect to the lab's control endpoint, which requires its own token.
+        // The content security policy lets the page call the local process supervisor, which requires its own token.
         { connectTo: 'http://127.0.0.1:*', edit: this.edit },
       );
       this.read.set(name, page);

@@ -11,7 +11,10 @@ export interface RuleSource {
 
 const cachedResponsesMax = 32;
 
-/** Responds to the rules page without waiting for a search. It runs one search at a time and caches the results. */
+/**
+ * Searches in the background for simulated runs that show why a safety rule is needed, while the page polls. It runs
+ * one search at a time and caches the results.
+ */
 export class Lessons {
   private readonly responses = new Map<string | undefined, LessonsResponse>();
   private isSearching = false;

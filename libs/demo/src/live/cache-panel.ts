@@ -45,7 +45,7 @@ export class CachePanel {
     showFigures(figures, cache);
   }
 
-  /** Marks the slot of the toy that is being explained. */
+  /** Highlights the cache entry of the toy that is selected in the explanation panel. */
   mark(picked: string): void {
     this.picked = picked;
     for (const [name, { button }] of this.tiles) button.setAttribute('aria-pressed', String(name === picked));

@@ -3,7 +3,7 @@ import type { ClusterView } from '@toystore/contracts';
 import { cache, member, unresponsive, view, withReplica } from '../testing/views.js';
 import { ClusterStory, entriesBehind } from './cluster-story.js';
 
-/** Returns the events that are reported for all views after the first. */
+/** Feeds successive cluster states to a `ClusterStory`, and returns its messages for all but the first. */
 function reportedEvents(...views: readonly ClusterView[]): string[] {
   const story = new ClusterStory();
   story.next(view());

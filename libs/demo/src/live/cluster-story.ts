@@ -16,13 +16,13 @@ const missedViewsMin = 2;
  */
 export class ClusterStory {
   private before: ClusterView | undefined;
-  /** The members that were reported as lost, with the reported state. */
+  /** The members that were reported as down: `gone` refuses connections, and `silent` does not respond in time. */
   private readonly lost = new Map<string, 'gone' | 'silent'>();
-  /** The number of consecutive views in which each member has not responded. */
+  /** The number of consecutive polls to which each member has not responded. */
   private readonly missed = new Map<string, number>();
   /** Members that came back behind the others and have not caught up yet. */
   private readonly behind = new Set<string>();
-  /** The catalog's last known epoch. A view has no epoch while the frontend has no session. */
+  /** The catalog's last known epoch, which changes on a restart. Views lack it while the cache is disconnected. */
   private epoch: number | null = null;
 
   /** Returns the events since the previous view, in the order in which they should be displayed. */
@@ -67,7 +67,7 @@ export class ClusterStory {
     if (answer === 'status') return this.present(now, group);
     this.behind.delete(id);
     const reported = this.lost.get(id);
-    // A dead member stays dead, even if its port, or a proxy in front of it, times out once.
+    // A member reported as dead is not reported again as unresponsive when its port, or a proxy for it, times out once.
     if (reported === 'gone' || reported === answer || (answer === 'silent' && missed < missedViewsMin)) return [];
     this.lost.set(id, answer);
     return [

@@ -2,7 +2,6 @@ import type { LabView } from '@toystore/contracts';
 import { byId, element } from '../picture/page-elements.js';
 import { whenPressed } from './process-buttons.js';
 
-/** The commands that create and heal a partition. */
 export type CutCommand =
   | { readonly kind: 'cut'; readonly a: string; readonly b: string; readonly oneWay: boolean; readonly refuse: false }
   | { readonly kind: 'heal'; readonly pair: { readonly a: string; readonly b: string } };

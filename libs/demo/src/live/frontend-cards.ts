@@ -10,7 +10,7 @@ const badges: Readonly<Record<LabProcess['state'], { readonly badge: string; rea
   dead: { badge: 'down', tone: 'dead' },
 };
 
-/** Shows one card per frontend, with the process state that the lab reports. */
+/** Shows one card per frontend, with the process state that the lab (the local process supervisor) reports. */
 export class FrontendCards {
   private readonly cards = new Map<string, HTMLElement>();
 

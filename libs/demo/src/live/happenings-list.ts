@@ -5,7 +5,7 @@ const shownMax = 60;
 
 /** Lists the events since the page was opened, latest first. */
 export class HappeningsList {
-  /** @param latest repeats the latest event for layouts in which the list is out of view */
+  /** @param latest an element that repeats the latest event, for layouts in which the list is out of view */
   constructor(
     private readonly list: HTMLElement,
     private readonly latest: HTMLElement,

@@ -4,7 +4,7 @@ import type { ClusterView, ExplanationView, ProductView } from '@toystore/contra
  * The timeout of the page's requests. It is longer than the time for which the frontend waits for the members' status.
  */
 const timeoutMs = 2_500;
-/** A product request from the page waits as long as a shopper would. */
+/** The timeout of the page's product requests, which imitate a shopper and so wait longer than status requests. */
 const shopperTimeoutMs = 10_000;
 
 /** The outcome of a product request, taken from the response headers. */

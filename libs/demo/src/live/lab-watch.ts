@@ -3,7 +3,7 @@ import { fetchLabView, type LabAccess } from '../control/lab-control.js';
 
 const pollMs = { busy: 200, idle: 1_000 } as const;
 
-/** Polls the lab's view: several times a second while shoppers are running, and not at all while the page is hidden. */
+/** Polls the process supervisor: several times a second during simulated traffic, never while the page is hidden. */
 export class LabWatch {
   private timer: ReturnType<typeof setTimeout> | undefined;
   private latestRequest = 0;

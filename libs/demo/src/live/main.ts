@@ -123,7 +123,7 @@ document.addEventListener('visibilitychange', () => {
 void watch();
 if (access && lab && onCommand) await offerToBreak({ access, lab, onCommand });
 
-/** Sets up the controls that need the lab: shoppers, frontend buttons and faults. */
+/** Sets up the controls that need the process supervisor: simulated shoppers, frontend buttons and fault injection. */
 async function offerToBreak({
   access,
   lab,

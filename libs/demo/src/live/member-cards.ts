@@ -17,7 +17,7 @@ interface Card {
 export class MemberCards {
   private readonly cards = new Map<string, Card>();
 
-  /** @param onCommand undefined if the page has no access to the lab, in which case the cards have no buttons */
+  /** @param onCommand undefined if the page has no access to the process supervisor. The cards then have no buttons. */
   constructor(
     private readonly list: HTMLElement,
     private readonly onCommand: OnCommand | undefined,
@@ -36,7 +36,6 @@ export class MemberCards {
     );
   }
 
-  /** Shows the last entries of each given log. */
   showLogs(logs: readonly MessageTrace[]): void {
     for (const log of logs) {
       const card = this.cards.get(log.replica);
@@ -44,7 +43,7 @@ export class MemberCards {
     }
   }
 
-  /** Shows the buttons for each process. Only the lab knows if an unresponsive one is paused, partitioned or dead. */
+  /** Shows each process's buttons. Only the supervisor knows if an unresponsive one is paused, partitioned or dead. */
   offerCommands(processes: readonly LabProcess[]): void {
     for (const { name, state } of processes) {
       const card = this.cards.get(name);
@@ -67,7 +66,7 @@ export class MemberCards {
   }
 }
 
-/** Screen readers skip the picture and its label, because the card has the same figures as text. */
+/** Labels a graphic of the member's log. Screen readers skip both, because the card has the same numbers as text. */
 function labelPicture(picture: HTMLElement, label: string): void {
   const row = element('div', 'log-picture');
   row.setAttribute('aria-hidden', 'true');

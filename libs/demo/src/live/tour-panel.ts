@@ -39,7 +39,6 @@ export class TourPanel {
     offerNext(this.list.firstElementChild);
   }
 
-  /** Opens the tour and focuses the next step. */
   open(): void {
     this.details.open = true;
     const next = this.list.querySelector('[data-step="next"]') ?? this.list.firstElementChild;
@@ -67,7 +66,7 @@ export class TourPanel {
   }
 }
 
-/** Marks a step that has not run yet as the next one, which reveals its hint. */
+/** Highlights a tour step that has not run yet as the next one, which reveals its hint about what to watch. */
 function offerNext(row: Element | null): void {
   if (row instanceof HTMLElement && row.dataset['step'] === undefined) row.dataset['step'] = 'next';
 }

@@ -13,7 +13,7 @@ const delayMs = 700;
 const lostAfterMs = 400;
 const linesMax = 12;
 
-/** Shows the tails of the replicas' logs and, when opened, their messages: live, slowed or of the last election. */
+/** Shows the tails of the replicas' logs and, when expanded, their messages: live, slowed or of the last election. */
 export class TracePanel {
   private readonly details = byId<HTMLDetailsElement>('trace');
   private readonly speed = byId<HTMLSelectElement>('trace-speed');
@@ -68,7 +68,6 @@ export class TracePanel {
     );
   }
 
-  /** Returns the time span to show. */
   private window(liveMs: number): { readonly fromMs: number; readonly toMs: number } {
     if (this.election !== undefined) {
       const { fromMs, toMs } = this.election;

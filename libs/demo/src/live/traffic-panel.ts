@@ -16,7 +16,6 @@ export class TrafficPanel {
     this.button.addEventListener('click', () => this.toggle());
   }
 
-  /** Starts the shoppers, or stops them if they are running. */
   toggle(): void {
     if (this.state === 'leaving') return;
     if (this.state === 'shopping') return this.onChange('stop');

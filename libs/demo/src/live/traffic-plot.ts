@@ -1,11 +1,11 @@
-/** The plot's width in ticks, and its height in SVG units. */
+/** The plot's width in sampling intervals (ticks), and its height in SVG units. */
 export const plotWidth = 300;
 export const plotHeight = 100;
 
 /** The range of the logarithmic latency axis. */
 const latencyMs = { least: 2, most: 5_000 } as const;
 
-/** Applies a moving average, because a tick has so few orders that a difference of one is noise. */
+/** Applies a moving average, because one sampling interval has so few orders that a difference of one is noise. */
 export function smoothed(figures: readonly number[], reach = 3): readonly number[] {
   return figures.map((_, at) => {
     const around = figures.slice(Math.max(0, at - reach), at + reach + 1);

@@ -3,7 +3,7 @@ import type { TrafficCheck, TrafficMark, TrafficView } from '@toystore/contracts
 /** A gap shorter than this is the normal interval between two orders, not an outage. */
 const outageMsMin = 50;
 
-/** Describes how long no order was acknowledged after an action. The text is empty if the gap was negligible. */
+/** Describes how long no order was acknowledged after an injected fault. The text is empty for a negligible gap. */
 export function describeOutage({ silentMs, isSilent }: Pick<TrafficMark, 'silentMs' | 'isSilent'>): string {
   if (silentMs === null || silentMs < outageMsMin) return '';
   return `${seconds(silentMs)}${isSilent ? ' …' : ''}`;
@@ -18,7 +18,7 @@ export function checkLine(check: TrafficCheck): string {
 export interface TrafficFigure {
   readonly name: string;
   readonly value: string;
-  /** The technical term for the value, or how it is counted. */
+  /** An explanation of the displayed statistic: its technical name, or how it is counted. */
   readonly term: string;
 }
 

@@ -4,7 +4,7 @@ import type { NodeState } from './run-state.js';
 const messagesShownMax = 6;
 
 /**
- * Fills a card with the client's requests and responses. They are numbered, because a lesson may be about their order.
+ * Fills a card with a client's requests and responses, numbered because their order can be what violates a guarantee.
  */
 export function showClient(card: HTMLElement, name: string, { messages }: NodeState): void {
   const responseCount = messages.filter(({ to }) => to === name).length;

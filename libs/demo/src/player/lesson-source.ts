@@ -3,7 +3,7 @@ import { sendCommand } from '../control/lab-control.js';
 import type { LessonsResponse } from '../control/lessons-response.js';
 import { serverGone } from './notices.js';
 
-/** Requests the lesson for a rule, or the list of rules if `name` is undefined. Never rejects. */
+/** Fetches the example runs for the safety rule `name`, or the list of rules if `name` is undefined. Never rejects. */
 export type LessonSource = (name: string | undefined) => Promise<LessonsResponse>;
 
 export const fetchFromServer: LessonSource = (name) =>
@@ -15,7 +15,7 @@ const withoutLab =
   'This page needs the lab to remove a rule, but cannot reach it. Open the address that npm start prints and follow “Rules” ' +
   'there, or run in a clone of the repository: npm run simulate -- rules --watch';
 
-/** Searches run in the lab and not in the frontend, because the frontend may be publicly reachable. */
+/** The local process supervisor runs the simulations for lessons, because the frontend may be publicly reachable. */
 export const fetchFromLab: LessonSource = async (name) => {
   const access = await findLabAccess();
   const response = access && (await sendCommand<LessonsResponse>(access, { kind: 'rules', name }));

@@ -19,7 +19,7 @@ const broken: Happening = { kind: 'broken', promise: 'Leader Completeness', text
 const committedByA = [leads('a', 3), has('a', 1), commits('a', 1)];
 
 describe("the replay player's table of Raft logs", () => {
-  it('still marks an entry as once committed after the only replica that knew of the commit has crashed', () => {
+  it('still shows that an entry was committed after the only replica that knew of the commit has crashed', () => {
     const state = after(...committedByA, { kind: 'process', node: 'a', state: 'dead' });
 
     expect(cellOf(state, 'a', 1)).toMatchObject({ isCommitted: false, wasCommitted: true });
@@ -47,7 +47,7 @@ describe("the replay player's table of Raft logs", () => {
     expect(cellOf(state, 'b', 1)).toMatchObject({ isCompacted: true, lacks: undefined });
   });
 
-  it("marks an entry as once committed only for a leading replica's commit, not a follower's or the catalog's", () => {
+  it('records an entry as committed only when the leading replica commits it, not a follower or the catalog service', () => {
     const state = after(has('b', 1), commits('b', 1), leads('catalog', 1), has('catalog', 1), commits('catalog', 1));
 
     expect(state.onceCommitted.size).toBe(0);

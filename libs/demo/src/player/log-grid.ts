@@ -9,7 +9,7 @@ export interface LogCell {
   readonly isCommitted: boolean;
   /** A leader has committed this entry, whether or not any replica still knows that. */
   readonly wasCommitted: boolean;
-  /** The committed entry that this replica must have here and does not. Set only after a guarantee has broken. */
+  /** The committed entry that this replica wrongly lacks at this index. Set only after a safety violation. */
   readonly lacks: LogEntry | undefined;
 }
 

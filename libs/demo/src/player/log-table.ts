@@ -3,7 +3,7 @@ import { element } from '../picture/page-elements.js';
 import { cellOf, type LogCell } from './log-grid.js';
 import type { LogEntry, RunState } from './run-state.js';
 
-/** Draws the replicas' logs as rows with one column for each index, below a row of all that was ever committed. */
+/** Draws the replicas' logs as rows with one column per index, below a row of every entry that was ever committed. */
 export function showLogs(
   table: HTMLElement,
   state: RunState,

@@ -5,7 +5,7 @@ import { differs, isHeartbeat, isLandmark, isMove, type Step, stepsOf, formatTim
 
 const movesListedMax = 30;
 
-/** Plays one run, or two side by side. The display is a function of the step number. */
+/** Replays one recorded run, or two side by side. What is displayed depends only on the current step number. */
 export class Player {
   private readonly root = byId('player');
   private readonly slider = byId<HTMLInputElement>('position');

@@ -8,11 +8,11 @@ import type { Player } from './player.js';
 
 const pollMs = 200;
 
-/** Shows the list of rules, or with `#rule=<name>` the lesson in which that rule is disabled. */
+/** Shows the protocol's safety rules or, with `#rule=<name>`, a simulated run in which that rule is disabled. */
 export class RulesPage {
   private rules: readonly Rule[] = [];
   private chosen: Rule | undefined;
-  /** Counts navigations, so that the result of a search is ignored once the user has left its page. */
+  /** Counts navigations, so that a simulation result that arrives after the user has moved on is ignored. */
   private visit = 0;
 
   constructor(
@@ -81,7 +81,7 @@ export class RulesPage {
     this.player.open(read.flatMap(({ heading, recording }) => (recording ? [{ heading, recording }] : [])));
   }
 
-  /** Polls until the search has finished. Resolves to undefined if the user has navigated elsewhere. */
+  /** Polls until the simulator has finished its search. Resolves to undefined if the user has navigated elsewhere. */
   private async poll(name: string | undefined): Promise<LessonsResponse | undefined> {
     for (const { visit } = this; visit === this.visit; await new Promise((resolve) => setTimeout(resolve, pollMs))) {
       const response = await this.source(name);
@@ -108,7 +108,7 @@ function listRules(rules: readonly Rule[]): void {
   byId('subjects').replaceChildren(...[...lists].flatMap(([subject, list]) => [element('h2', '', subject), list]));
 }
 
-/** Formats a rule's source, with a documentation anchor converted to its heading. */
+/** Formats the citation of the paper or page that states a rule, with a Markdown anchor converted to its heading. */
 function sourceOf({ source }: Rule): string {
   return source.replace(/\.md#([\w-]+)/, (_all, anchor: string) => `.md, “${anchor.replaceAll('-', ' ')}”`);
 }

@@ -20,7 +20,7 @@ export class RunChart {
   private readonly arrows: readonly Arrow[];
   private readonly spans: readonly Span[];
 
-  /** @param events one for each step */
+  /** @param events this run's event at each playback step */
   constructor(
     private readonly lanes: readonly string[],
     private readonly events: readonly (PlayedEvent | undefined)[],

@@ -10,7 +10,7 @@ function after(...events: Happening[]): RunState {
 const node = 'a';
 
 describe('the state of a node during playback', () => {
-  it('replaces the log from the index of an entries event onwards, even if that leaves a gap', () => {
+  it('has its log overwritten from the index at which recorded entries start, even if that leaves a gap', () => {
     const state = after(
       { kind: 'entries', node, index: 1, terms: [1, 1, 1] },
       { kind: 'entries', node, index: 2, terms: [2] },

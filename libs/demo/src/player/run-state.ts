@@ -13,7 +13,6 @@ export interface CommittedEntry extends LogEntry {
   readonly inTerm: number;
 }
 
-/** The state of one node after some events. */
 export class NodeState {
   process: 'running' | 'paused' | 'dead' = 'running';
   role: string | undefined;

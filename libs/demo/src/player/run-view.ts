@@ -27,7 +27,7 @@ export class RunView {
   /** The log indexes of all runs. If there are only a few, the table shows all of them from the first step on. */
   private readonly indexes: readonly number[];
 
-  /** @param side the position of this run in each step's `events` */
+  /** @param side which of the side-by-side runs this is, as an index into each step's `events` */
   constructor({ heading, recording: { nodes, events } }: Run, steps: readonly Step[], side: number) {
     const lanes = nodes.map(({ name }) => name);
     this.events = steps.map((step) => step.events[side]);
@@ -83,7 +83,7 @@ export class RunView {
     if (this.chart instanceof SequenceChart) this.chart.draw(at);
     else this.chart.draw(part<SVGSVGElement>(this.element, 'svg'), at);
 
-    // A finished run keeps showing its violation or its last event.
+    // After a run has ended, keep showing the guarantee that it violated or, if there is none, its last event.
     const last = past.at(-1);
     const shownEvent = last?.kind === 'end' ? (past.find(({ kind }) => kind === 'broken') ?? last) : event;
     const now = part(this.element, '.now');

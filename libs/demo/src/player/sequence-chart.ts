@@ -11,17 +11,17 @@ type Row =
 
 type Fate = 'received' | 'lost' | 'delayed';
 
-/** One run of a pair as a sequence diagram. Time runs downwards, so that every arrow has room for its label. */
+/** Draws one of two compared runs as a sequence diagram. Time runs downwards, so every arrow has room for its label. */
 export class SequenceChart {
   private readonly list = element('ol', 'sequence');
   private readonly lanes: readonly string[];
   private readonly rows: readonly { readonly at: number; readonly row: Row; readonly isDifferent: boolean }[];
 
-  /** @param side the position of this run in each step's `events` */
+  /** @param side which of the side-by-side runs this is, as an index into each step's `events` */
   constructor(within: HTMLElement, names: readonly string[], steps: readonly Step[], side: number) {
     const arrivals = steps.flatMap(({ events }) => events.filter((event) => event?.kind === 'arrival'));
     const delayed = new Set(arrivals.map(({ message }) => message));
-    // Both runs get the same lanes.
+    // Collect the nodes of both compared runs, so that the two diagrams have the same lanes.
     const used = new Set(steps.flatMap(({ events }) => events.flatMap((event) => lanesOf(rowOf(event, delayed)))));
     this.lanes = names.filter((name) => used.has(name));
     this.rows = steps.flatMap((step, at) => {

@@ -16,9 +16,9 @@ export interface Step {
   readonly events: readonly (PlayedEvent | undefined)[];
 }
 
-/** A message counts as delayed if it takes `times` the median delay, and at least `msMin`. */
+/** A message counts as delayed if it takes the median delay multiplied by `times`, and at least `msMin` ms. */
 const late = { times: 8, msMin: 10 };
-/** How many events ahead the other run is searched for a matching event. */
+/** When two runs are aligned side by side, how many events to look ahead in one for a match with the other. */
 const matchDistanceMax = 20;
 
 /** Returns the steps of one run, or of two runs merged by time. Step 0 is before the first event. */
@@ -26,7 +26,7 @@ export function stepsOf(
   runs: readonly Recording[],
   { withHeartbeats }: { readonly withHeartbeats: boolean },
 ): readonly Step[] {
-  // Both runs share one threshold, so that they agree on which messages are delayed.
+  // Compute one delay threshold for both compared runs, so that they agree on which messages count as delayed.
   const delays = runs
     .flatMap(({ events }) => events.flatMap((event) => delayOf(event) ?? []))
     .sort((one, other) => one - other);
@@ -86,12 +86,12 @@ export function isHeartbeat(event: RecordedEvent): boolean {
   return event.kind === 'message' && event.topic === 'heartbeat';
 }
 
-/** Whether the event is the note that announces a move, which is one action in a lesson's schedule. */
+/** Whether the event is a caption of the form "Move 3: …", which announces a scripted action of the simulation. */
 export function isMove(event: PlayedEvent | undefined): event is Extract<PlayedEvent, { kind: 'note' }> {
   return event?.kind === 'note' && /^Move \d+:/.test(event.text);
 }
 
-/** Whether a step has a move, a fault, a new leader or a violated guarantee. */
+/** Whether a playback step has a scripted action (see `isMove`), a fault, a new leader or a violated guarantee. */
 export function isLandmark({ events }: Step): boolean {
   return events.some((event) =>
     event?.kind === 'role'

@@ -1,3 +1,3 @@
-// Browsers cannot resolve package names. When they request this file, they are served the package's folder (see
-// page-files.ts).
+// Browser code imports this file because it cannot resolve package names. The server responds with the files of
+// `@toystore/contracts/recording` in its place (see page-files.ts).
 export { describeEvent, nodesOf, readRecording, recordingLimits } from '@toystore/contracts/recording';

@@ -7,18 +7,18 @@ export interface PlayerOptions {
   readonly port?: number | undefined;
   /** The text of a recording, which has not been validated. If it is omitted, the rules page opens. */
   readonly recording?: string | undefined;
-  /** The name of the rule whose lesson opens first. */
+  /** The name of the safety rule whose example runs the page shows first. */
   readonly rule?: string | undefined;
   readonly rules: RuleSource;
 }
 
 export interface ServedPlayer {
-  /** The page to open. */
+  /** The URL to open in a browser. */
   readonly url: string;
   close(): Promise<void>;
 }
 
-/** Serves the player and the page of rules on loopback, without a store. */
+/** Serves the replay player and the page about the safety rules on loopback. No store has to be running. */
 export async function servePlayer({ port = 0, recording, rule, rules }: PlayerOptions): Promise<ServedPlayer> {
   const files = new PageFiles((markup) => markup.replace('data-served="by-store"', 'data-served="alone"'));
   const page = await files.folder('player');

@@ -15,7 +15,7 @@ import {
 } from './tour-actions.js';
 
 export interface Step extends TourStep {
-  /** Texts that replace the default ones if a server stores the log. */
+  /** Texts that replace the step's default ones if the replicated log is stored in PostgreSQL or etcd. */
   readonly onServer?: Partial<Omit<TourStep, 'id'>>;
   /** Rejects if the store does not meet the step's preconditions. */
   readonly run: (store: TouredStore) => Promise<TourResult>;

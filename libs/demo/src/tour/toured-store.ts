@@ -1,6 +1,6 @@
 import type { Traffic } from '../traffic/traffic.js';
 
-/** What the tour needs of a store. The lab's `LocalStore` is one. */
+/** The operations that the guided tour performs on a running store. `LocalStore` implements this interface. */
 export interface TouredStore {
   readonly url: string;
   readonly hasFaults: boolean;

@@ -3,10 +3,10 @@ import type { TrafficMark, TrafficView } from '@toystore/contracts';
 export const tickMs = 100;
 const ticksMax = 300;
 const marksMax = 40;
-/** A tick's percentiles cover the orders in this period before its end. */
+/** The latency percentiles of each chart point cover the orders of this many preceding milliseconds. */
 const latencyWindowMs = 1_000;
 
-/** An action on the store, with the times at which it started and took effect, on the record's clock. */
+/** An action such as killing a process, with the monotonic times at which it started and took effect. */
 export interface LabAction {
   readonly kind: TrafficMark['kind'];
   readonly text: string;
@@ -28,7 +28,7 @@ interface Tick {
 
 const harmful: ReadonlySet<TrafficMark['kind']> = new Set(['kill', 'pause', 'cut', 'fault']);
 
-/** Records the shoppers' results per tick, and how long no order was acknowledged after each action on the store. */
+/** Records the simulated traffic per interval, and how long no order was acknowledged after each injected fault. */
 export class ShoppingRecord {
   private readonly ticks: Tick[] = [];
   /** Orders of the last second, for the percentiles. */
@@ -59,7 +59,7 @@ export class ShoppingRecord {
     for (const action of this.actions) {
       if (!action.isSilent || atMs < action.fromMs) continue;
       action.silentMs = Math.max(action.silentMs, atMs - Math.max(before, action.fromMs));
-      // Only an order sent after the action ends the outage, because responses of a dead leader may still be in flight.
+      // Only an order sent after the fault ends the outage, because responses of a dead leader may still be in flight.
       if (sentAtMs >= action.doneMs) action.isSilent = false;
     }
   }
@@ -84,7 +84,7 @@ export class ShoppingRecord {
     if (this.actions.length > marksMax) this.actions.shift();
   }
 
-  /** Ends the record, which does not change afterwards. */
+  /** Stops recording. The statistics do not change afterwards. */
   end(atMs: number): void {
     this.closeTicks(atMs);
     this.endedAtMs = atMs;
@@ -129,7 +129,7 @@ export class ShoppingRecord {
   }
 
   private closeTicks(nowMs: number): void {
-    // After a stall that is longer than the record, skip the ticks that would be dropped anyway.
+    // After a stall that is longer than the retained history, skip the intervals that would be dropped anyway.
     const missed = Math.floor((nowMs - this.tickEndMs) / tickMs) - ticksMax;
     if (missed > 0) this.tickEndMs += missed * tickMs;
     while (nowMs >= this.tickEndMs) {

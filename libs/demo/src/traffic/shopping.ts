@@ -12,7 +12,7 @@ import {
 import { arrivedAfter, isOrder } from './arrivals.js';
 import { ShoppingRecord } from './shopping-record.js';
 
-/** The `source` of the orders that were acknowledged to the simulated shoppers. */
+/** The value of `AcknowledgedOrder.source` for the orders of the simulated shoppers. */
 export const shoppersName = 'the shoppers';
 
 export interface AcknowledgedOrder extends OrderContent {
@@ -129,7 +129,7 @@ export class Shopping {
         return;
       }
       if (response?.kind === 'insufficient_stock') {
-        // This outcome is final, so the shopper tries another toy as a new order.
+        // A rejection for insufficient stock is final, so the shopper tries another toy as a new order.
         this.soldOutAtMs.set(request.name, performance.now());
         if (this.toys.length === 0) return;
         request = { name: this.anyToy(), quantity: 1, key: randomUUID() };

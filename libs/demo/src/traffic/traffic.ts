@@ -60,7 +60,7 @@ export class Traffic {
     };
   }
 
-  /** Performs an action on the store, and marks it in the record of the running shoppers. */
+  /** Performs an action such as killing a process, and marks it on the traffic chart if shoppers are running. */
   async noted<T>(kind: TrafficMark['kind'], action: () => T | Promise<T>, text: (result: T) => string): Promise<T> {
     const fromMs = performance.now();
     const result = await action();
@@ -68,7 +68,7 @@ export class Traffic {
     return result;
   }
 
-  /** Marks an event that the lab did not cause, such as an election. */
+  /** Marks on the traffic chart an event that the store caused itself, such as an election. */
   note(kind: TrafficMark['kind'], text: string): void {
     const nowMs = performance.now();
     this.shopping?.record.note({ kind, text, fromMs: nowMs, doneMs: nowMs });

@@ -74,8 +74,8 @@ function isPlain({ status, headers }: CachedResponse): boolean {
 
 function etagOf(key: CacheKey, version: Version, contents: string | readonly (string | Uint8Array)[]): string {
   const hash = createHash('sha256');
-  // The host is left out of the digest. An ETag is scoped to one URL anyway, and instances may differ in which host has
-  // the plain key.
+  // The host is left out of the digest, so that all instances compute the same ETag: each omits the first host that it
+  // sees from its cache keys. An ETag is scoped to one URL anyway.
   const variant = variantIn(key).replace(/(^|\n)host=[^\n]*$/, '');
   if (typeof contents === 'string') hash.update(JSON.stringify([variant, contents]));
   else for (const chunk of [JSON.stringify([variant]), ...contents]) hash.update(chunk);

@@ -32,7 +32,7 @@ interface Change {
 }
 
 /**
- * A violation of one of the ledger's guarantees. `promise` names the guarantee, and the message describes the
+ * A violation of a guarantee of `SubscriberLedger`. `promise` names the guarantee, and the message describes the
  * violation.
  */
 export class LedgerViolation extends Error {
@@ -56,7 +56,7 @@ export class LedgerModelCheck {
   private sequence = 0;
   private instances = 0;
   private readonly changes = new Map<number, Change>();
-  /** For each key, the highest sequence of a write that the ledger has released. */
+  /** For each key, the sequence number of the latest write that no longer waits for any cache to be invalidated. */
   private readonly acknowledged = new Map<CacheKey, number>();
   /** The cache processes, including those whose address a newer process has taken over. */
   private caches: ModelledCache[] = [];
@@ -91,8 +91,8 @@ export class LedgerModelCheck {
   }
 
   /**
-   * Checks that no write waits forever: even if no cache responds any more, the ledger releases every write by its
-   * deadline.
+   * Checks that no write waits forever: even if no cache responds any more, `SubscriberLedger` lets every write
+   * complete by its deadline.
    */
   finish(): void {
     this.messages = [];
@@ -265,7 +265,7 @@ export class LedgerModelCheck {
     }
   }
 
-  /** Checks that, once the owner has seen a session, the ledger contains no earlier session of the same process. */
+  /** Checks that `SubscriberLedger` holds no earlier session of a cache process once it has seen a newer one. */
   private checkEarlierGone({ instance, ordinal }: Session): void {
     for (const { name, facts } of this.ledger.sessions.values()) {
       if (facts.session.instance === instance && facts.session.ordinal < ordinal)

@@ -6,7 +6,7 @@ import { walkLedger } from './walk-ledger.js';
 const onlySeed = process.env['CACHE_LEDGER_SEED'];
 const seedCount = Number(process.env['CACHE_LEDGER_SEEDS'] ?? 1_000);
 
-describe("the data owner's subscriber ledger, model-checked with random walks against simulated caches", () => {
+describe('SubscriberLedger (tracks which caches a write must wait for), model-checked with random walks', () => {
   it(`upholds every coherence guarantee in ${onlySeed === undefined ? `${seedCount} walks` : `the walk of seed ${onlySeed}`}`, () => {
     const seeds =
       onlySeed === undefined ? Array.from({ length: seedCount }, (_, index) => index + 1) : [Number(onlySeed)];

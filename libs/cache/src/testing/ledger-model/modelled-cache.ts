@@ -15,7 +15,7 @@ export interface ModelledResponse {
  */
 export class ModelledCache {
   readonly held = new Map<CacheKey, number>();
-  /** Undefined until the response to the registration arrives. */
+  /** The data owner's epoch and the number that it gave this subscription. Undefined until the owner responds. */
   granted: { readonly epoch: number; readonly grant: number } | undefined;
   acknowledge: readonly PendingInvalidation[] = [];
   private ordinal = 0;
@@ -52,7 +52,7 @@ export class ModelledCache {
     return now < this.leaseUntil;
   }
 
-  /** Loads the keys that are not cached. `sequence` is the owner's current sequence. */
+  /** Loads the keys that are not cached. `sequence` is the sequence number of the data owner's latest write. */
   load(keys: readonly CacheKey[], sequence: number): void {
     for (const key of keys) if (!this.held.has(key)) this.held.set(key, sequence);
   }

@@ -6,8 +6,8 @@ import { LedgerModelCheck, LedgerViolation } from './ledger-model-check.js';
 const stepsOfWalk = 400;
 
 /**
- * Runs one random walk of the ledger. Returns the violated guarantee and the step at which it was violated, or
- * undefined if all guarantees held.
+ * Runs one random sequence of steps against `SubscriberLedger`. Returns the violated guarantee and the step at which it
+ * was violated, or undefined if all guarantees held.
  */
 export function walkLedger(
   seed: number,

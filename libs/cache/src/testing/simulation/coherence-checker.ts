@@ -37,7 +37,7 @@ export class CoherenceChecker {
   reads = 0;
   hits = 0;
   staleHits = 0;
-  /** The number of loads that revealed that the owner invalidates before it commits. */
+  /** The number of loads that returned a version older than an invalidation, which was thus sent before its commit. */
   regressions = 0;
   orders = 0;
   longestWaitMs = 0;
@@ -84,8 +84,8 @@ export class CoherenceChecker {
   }
 
   /**
-   * Records that a frontend has responded to a DELETE request. From now on, reads from that frontend must return at
-   * least this revision.
+   * Records that a frontend has acknowledged an invalidation. From now on, its reads of the key must return the data of
+   * commit number `revision` or newer.
    */
   invalidationAcknowledged(frontend: string, key: CacheKey, revision: number): void {
     const revisions = this.invalidated.get(frontend) ?? new Map<CacheKey, number>();

@@ -4,7 +4,7 @@
  */
 export class EventQueue {
   now = 0;
-  /** Sorted so that the next event is the last element. Most new events are due soon, and move few others. */
+  /** Sorted latest first. Most new events are due soon, so inserting one near the end shifts few elements. */
   private readonly events: { readonly at: number; readonly happen: () => void }[] = [];
 
   schedule(dueAt: number, happen: () => void): void {

@@ -6,7 +6,7 @@ import { simulate } from './sim-world.js';
 /** The result of testing one mutant. */
 export interface MutantResult {
   readonly mutant: string;
-  /** The number of schedules up to and including the first that violated a guarantee, or undefined if none did. */
+  /** The number of simulated runs up to and including the first that violated a guarantee, or undefined if none did. */
   readonly schedules: number | undefined;
   readonly promise: string;
   /** A description of the first violation. */

@@ -19,7 +19,7 @@ describe('the cache simulation with an injected bug', () => {
   );
 
   it.each(redundantRules.map((rule) => [rule.alone.name, rule] as const))(
-    'finds no violation if the cache %s, unless the redundant rule that covers this is removed too',
+    'finds no violation if the cache %s, unless a second safeguard against that bug is removed too',
     (_name, rule) => {
       const { alone, together } = testRedundantRule(rule, { alone: 50, together: seedsForMutants });
 

@@ -18,7 +18,7 @@ export class NodeClock {
     return this.worldNow() * this.rate;
   }
 
-  /** Returns the world time at which this clock reaches `reading`. */
+  /** Returns the simulation's global time at which this clock reaches `reading`. */
   worldTimeOf(reading: number): number {
     return this.rate === 1 ? reading : reading / this.rate + timerResolutionMs;
   }

@@ -3,8 +3,8 @@ import { compareVersions } from '../../core/version.js';
 import { mutant, type Mutant } from './mutants.js';
 
 /**
- * A rule that another rule backs up. Removing it alone violates nothing in any schedule, but removing both rules
- * violates a guarantee.
+ * A rule of the cache protocol that a second rule backs up. Removing it alone causes no violation in any simulated run,
+ * but removing both rules violates a guarantee.
  */
 export interface RedundantRule {
   readonly alone: Mutant;

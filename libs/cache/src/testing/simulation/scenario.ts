@@ -14,11 +14,11 @@ export interface Scenario {
   readonly floorsMax: number;
   readonly leaseMs: number;
   /**
-   * Exactly the margin that the clock drift requires: the difference of the clock rates, multiplied by the lease
-   * duration.
+   * The safety margin of a lease, set to exactly what the clock drift requires: the difference of the clock rates,
+   * multiplied by the lease duration.
    */
   readonly leaseMarginMs: number;
-  /** The rates of the clocks. The slower of the two matches world time. */
+  /** The clock rates of the data owner and the frontends. The slower clock matches the simulation's global time. */
   readonly clockRates: { readonly owner: number; readonly frontends: number };
   readonly renewGuardMs: number;
   readonly heartbeatMs: number;
@@ -67,7 +67,7 @@ const themes: readonly Partial<Scenario>[] = [
     background: false,
   },
   {},
-  // Duplicates of old calls arrive after the sessions and epochs that they refer to have ended.
+  // Duplicated messages arrive so late that their cache session has ended or the data owner has restarted.
   {
     partitions: true,
     longCuts: true,
@@ -88,7 +88,7 @@ export function scenarioOf(seed: number): Scenario {
 
 /**
  * About every third seed has clock rates that differ by 10%. That is far more than real clocks drift, so that the
- * margin is a significant part of the lease.
+ * safety margin for drift (`leaseMarginMs`) is a significant part of the lease.
  */
 function clocksOf(seed: number): Pick<Scenario, 'leaseMarginMs' | 'clockRates'> {
   const random = new Prng(seed ^ 0xc10c);

@@ -91,7 +91,7 @@ export class SimFrontend {
     }
   }
 
-  /** Returns the revision of the cached entry, as the checker numbers revisions. */
+  /** Returns the revision of the cached entry: the number of the commit that it reflects, for `CoherenceChecker`. */
   heldRevision(key: CacheKey): number | undefined {
     const entry = heldUnder(this.state, key);
     if (entry === undefined) return undefined;
@@ -114,7 +114,7 @@ export class SimFrontend {
     });
   }
 
-  /** Handles a DELETE request. It applies the invalidation and returns the session for the response in one step. */
+  /** Applies an invalidation from the data owner, and returns the cache's session id for the acknowledgement. */
   invalidate(key: CacheKey, version: Version): string {
     invalidate(this.state, key, version);
     this.world.checker.bounds(this.state);
@@ -165,7 +165,7 @@ export class SimFrontend {
     const waiting = this.waiters.get(ticket.id) ?? [];
     this.waiters.delete(ticket.id);
     if (decision.kind === 'answer') {
-      // A cached "not found" entry has no value that could hold its revision, so record the revision for the checker.
+      // A simulated value is its commit number. A "not found" entry has no value, so record its number separately.
       this.world.rememberAbsence(this.name, ticket.key, decision.entry, revision);
       if (decision.verdict === 'stored') this.world.checker.heldBecame(ticket.key, before, revision, revision);
       for (const { read, joined } of waiting) {

@@ -26,11 +26,11 @@ import { responseLabel, requestLabel } from './witness.js';
 export interface OwnerFlaws {
   /** The owner takes the version of a response when it sends the response, instead of when it reads the value. */
   readonly versionAtSend: boolean;
-  /** The owner sends DELETE requests before it commits the write. */
+  /** The owner sends the invalidations (DELETE requests) to the caches before it commits the write. */
   readonly deleteBeforeCommit: boolean;
   /** The owner keeps the same epoch after a restart, so its runs cannot be distinguished. */
   readonly noEpochs: boolean;
-  /** The owner acknowledges writes immediately after a restart, without a grace period. */
+  /** The owner acknowledges writes immediately after a restart, without waiting for earlier leases to expire. */
   readonly noGrace: boolean;
 }
 
@@ -63,7 +63,7 @@ export interface DurableStock {
   incarnations: number;
 }
 
-/** One run of the owner process. It commits writes, and drives the real ledger over the simulated network. */
+/** One incarnation of the data owner. It commits writes, and runs the real `SubscriberLedger` over `SimNetwork`. */
 export class SimOwner {
   readonly epoch: number;
   dead = false;
@@ -114,7 +114,7 @@ export class SimOwner {
   }
 
   /**
-   * Commits a write to `keys`. `announced` lists what the DELETE requests name: the keys themselves, their group or
+   * Commits a write to `keys`. `announced` lists what the caches must invalidate: the keys themselves, their group or
    * their collection.
    */
   order(keys: readonly CacheKey[], announced: readonly CacheKey[]): void {
@@ -160,8 +160,8 @@ export class SimOwner {
 
   private release(mutation: MutationId): void {
     const order = this.waiting.get(mutation);
-    // A mutation is released before its commit only with the flaw `deleteBeforeCommit`. It is then acknowledged when it
-    // commits.
+    // With the planted bug `deleteBeforeCommit`, the wait for the caches can end before the write has committed. The
+    // write is then acknowledged when it commits.
     if (order === undefined) return this.releaseAtCommit(mutation);
     this.waiting.delete(mutation);
     const { checker, scenario } = this.world;

@@ -110,9 +110,7 @@ export class SimWorld {
     });
   }
 
-  /**
-   * Delivers a DELETE request to a frontend. Returns the session in its response, or undefined if the frontend is down.
-   */
+  /** Delivers an invalidation to a frontend. Returns its cache's session id, or undefined if the frontend is down. */
   invalidateAt(name: NodeName, key: CacheKey, version: Version, revision: number | undefined): string | undefined {
     const frontend = this.frontends.get(name);
     if (frontend === undefined) return undefined;
@@ -126,7 +124,7 @@ export class SimWorld {
     return session;
   }
 
-  /** Records the revision of a cached "not found" entry for the checker, because such an entry has no value. */
+  /** Records which commit a cached "not found" entry reflects. Other entries have that number as their value. */
   rememberAbsence(frontend: NodeName, key: CacheKey, entry: Entry<number>, revision: number): void {
     if (entry.kind === 'absence') this.absences.set(absenceName(frontend, key, entry), revision);
   }
@@ -232,7 +230,7 @@ export class SimWorld {
 
   /**
    * Restarts a frontend. Sometimes its link is also partitioned at about the time at which it starts, in order to
-   * interrupt its registration.
+   * interrupt its attempt to subscribe to invalidations.
    */
   private restartFrontend(name: NodeName): void {
     this.frontends.get(name)?.crash();

@@ -23,7 +23,7 @@ export class WaitMeter {
     private readonly report: (detail: string) => void,
   ) {}
 
-  /** Updates the sums. It must be called after every update of the ledger. */
+  /** Updates the total wait time of each partition. Call it after every change of the `SubscriberLedger`. */
   look(ledger: SubscriberLedger, now: number): void {
     for (const [instance, name] of this.blockers) {
       this.add(`${instance}, nothing arriving there`, this.network.cutSince('owner', name), now);

@@ -9,7 +9,7 @@ export interface MessageLabel {
 export interface Witness {
   now: () => number;
   declare(kind: 'catalog' | 'frontend', names: readonly string[]): void;
-  /** Registers a callback that reports the current state. The witness calls it whenever it needs that state. */
+  /** Registers a callback that reports the simulation's state. The recorder calls it whenever it needs that state. */
   watch(sample: () => void): void;
   /** Records that a message was sent, and returns the function to call when the message arrives. */
   send(from: string, to: string, label: MessageLabel): () => void;
@@ -30,7 +30,7 @@ export const responseLabel = (text: string, topic: MessageLabel['topic'] = 'cach
   text,
 });
 
-/** Reports a sent message to the witness, and returns a version of `arrive` that also reports the message's arrival. */
+/** Records a sent message with `Witness.send`, and returns a wrapper of `arrive` that also records the arrival. */
 export function witnessed(
   witness: Witness | undefined,
   [from, to, label]: readonly [from: string, to: string, label: MessageLabel],

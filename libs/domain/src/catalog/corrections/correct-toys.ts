@@ -13,7 +13,7 @@ export type CorrectionOutcome =
   | (CorrectionVerdict & { readonly replayed: boolean })
   /** The idempotency key was already used for a different correction. Nothing was changed. */
   | { readonly kind: 'key_reused' }
-  /** `obstacle` names the catalogs that may not support corrections. Nothing was changed. */
+  /** `obstacle` names the catalog replicas whose release may be too old for corrections. Nothing was changed. */
   | { readonly kind: 'unsupported'; readonly obstacle: string }
   /**
    * The correction may be in the log, and the caches may not be invalidated yet. The caller retries with the same key.
@@ -36,9 +36,9 @@ export class CorrectToys {
    * @param deadline - The deadline of the proposal, as for `ReplicatedLog.propose`.
    */
   async correct(correction: Correction, key: string, deadline?: number): Promise<CorrectionOutcome> {
-    // A mistyped name must not raise the log version, so it is rejected here. Once the version is raised, the
-    // correction is proposed even for a missing toy, because an earlier attempt with this key may have removed that
-    // toy.
+    // The first correction raises the log format version, which a mistyped name must not do, so an unknown toy is
+    // rejected here. Once the version is raised, a correction is proposed even for a missing toy, because an earlier
+    // attempt with this idempotency key may have removed that toy.
     if (this.logVersion.current < logVersionWithCorrections && this.machine.ledger.find(correction.name) === undefined)
       return { kind: 'unknown', replayed: false };
     const obstacle = await this.logVersion.obstacleTo(logVersionWithCorrections);
@@ -64,7 +64,7 @@ export class CorrectToys {
     }
   }
 
-  /** The entry itself raises the log version, so the version never rises without a correction. */
+  /** Appends the correction to the log. The same entry raises the log format version, so it never rises needlessly. */
   private async propose(correction: Correction, key: string, deadline?: number): Promise<CorrectionOutcome> {
     const { result, replayed } = await this.log.propose(
       { kind: 'correct', correction, removedMax: removedProductsMax },
@@ -76,8 +76,8 @@ export class CorrectToys {
 }
 
 /**
- * A retry invalidates again, because the first attempt may have ended before the caches acknowledged. A removal invalidates
- * all products, because the entries of other names may suggest the removed toy.
+ * A retry invalidates again, because the first attempt may have ended before the caches acknowledged. A removal
+ * invalidates all products, because cached 404s for similar names may suggest the removed toy.
  */
 function keysToInvalidate({ action, name }: Correction, { kind }: CorrectionOutcome): readonly CacheKey[] {
   if (kind === 'corrected' && action === 'set') return [productKey(name)];

@@ -27,8 +27,8 @@ export class TakeDebits {
 
   async take(request: DebitRequest): Promise<TakenDebits> {
     const { term } = this.machine.ledger;
-    // The ledger makes the same check when it applies the entry. Checking here avoids a write for each attempt of a
-    // deposed leader.
+    // `StockLedger` also rejects an old term when it applies the entry. Checking here avoids a log write for each
+    // attempt of a deposed order leader.
     if (request.term < term) return { kind: 'fenced', term };
     const { result, version } = await this.publisher.mutate<StockResult>(
       (committed) => keysToInvalidate(request, committed),

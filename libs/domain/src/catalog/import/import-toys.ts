@@ -26,8 +26,8 @@ export class ImportToys {
    * @param deadline - The deadline of the proposal, as for `ReplicatedLog.propose`.
    */
   async import(products: readonly InitialProduct[], deadline?: number): Promise<ImportOutcome> {
-    // One DELETE invalidates all products. It is sent even if nothing changed, because an earlier attempt may have
-    // ended before the caches acknowledged it.
+    // One request per cache invalidates all products. It is sent even if nothing changed, because an earlier attempt
+    // may have ended before the caches acknowledged it.
     const { result } = await this.publisher.mutate<StockResult>(wholeCollection(productCollection), async () => {
       const { index, result } = await this.log.propose({ kind: 'import', products, productsMax }, { deadline });
       return { sequence: index, result };

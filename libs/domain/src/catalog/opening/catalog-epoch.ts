@@ -14,8 +14,8 @@ export class CatalogEpoch {
   }
 
   /**
-   * The current epoch. It is undefined while the log is still being applied and while another catalog is the leader.
-   * During that time, this process must not read or sell stock.
+   * The Raft term in which this process began to serve. It is undefined while the log is still being applied and while
+   * another catalog is the leader. During that time, this process must not read or sell stock.
    */
   get current(): number | undefined {
     return this.epoch;
@@ -25,7 +25,7 @@ export class CatalogEpoch {
     this.epoch = epoch;
   }
 
-  /** Ends the epoch, because another catalog may now become the leader and begin its own epoch. */
+  /** Clears the epoch, so that this process stops serving stock, because another catalog may now become the leader. */
   end(): void {
     this.epoch = undefined;
   }

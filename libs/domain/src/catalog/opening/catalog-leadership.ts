@@ -47,8 +47,8 @@ export class CatalogLeadership {
   }
 
   /**
-   * Ends the epoch, because the next leader begins its own. A catalog without standbys keeps the epoch that its caches
-   * already know.
+   * Ends the `CatalogEpoch` when leadership is lost, because the next leader issues cache versions under its own. A
+   * catalog without standbys keeps the epoch that its caches already know.
    */
   @OnDeposed('catalog')
   leave(): void {

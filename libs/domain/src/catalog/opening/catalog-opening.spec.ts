@@ -30,8 +30,8 @@ function catalog({ hasStandBys }: { hasStandBys: boolean }) {
 
 const inTerm = (term: number) => [{ group: 'catalog', term }, new AbortController().signal] as const;
 
-describe('a catalog that becomes the leader again', () => {
-  it('starts a new cache epoch if another catalog may have led, and waits for the old epoch’s leases to expire', async () => {
+describe('the cache epoch (the generation of valid cache entries) of a catalog that becomes the leader again', () => {
+  it('changes if another catalog may have led, and the catalog waits for the old epoch’s leases to expire', async () => {
     const { epoch, leadership, opening, openings } = catalog({ hasStandBys: true });
     await opening.open(...inTerm(2));
 
@@ -47,7 +47,7 @@ describe('a catalog that becomes the leader again', () => {
     ]);
   });
 
-  it('keeps its cache epoch when a leadership transfer fails and the term continues', async () => {
+  it('is unchanged when a leadership transfer fails and the term continues', async () => {
     const { epoch, leadership, opening, openings } = catalog({ hasStandBys: true });
     await opening.open(...inTerm(2));
 
@@ -58,7 +58,7 @@ describe('a catalog that becomes the leader again', () => {
     expect(openings).toHaveLength(1);
   });
 
-  it('keeps its cache epoch when it has no standby replicas, so that the caches keep their entries', async () => {
+  it('is unchanged when the catalog has no standby replicas, so that the caches keep their entries', async () => {
     const { epoch, leadership, opening, openings } = catalog({ hasStandBys: false });
     await opening.open(...inTerm(2));
 

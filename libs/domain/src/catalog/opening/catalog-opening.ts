@@ -44,8 +44,8 @@ export class CatalogOpening {
   @OnElected('catalog')
   async open({ term }: Fence, signal: AbortSignal): Promise<void> {
     if (this.epoch.isOpen) return;
-    // A leadership transfer was attempted and no member took over. The term is unchanged, so no other catalog can have
-    // been the leader.
+    // This process is resuming in the same term, after a leadership transfer in which no member took over. No other
+    // catalog can have been the leader, so the cached entries remain valid.
     if (this.publisher.epoch === term) {
       this.epoch.begin(term);
       return;

@@ -14,7 +14,7 @@ function shop(stock: Readonly<Record<string, number>>, { open = true } = {}) {
   return { restock, catalog, proposals, invalidated, quantities };
 }
 
-describe('Restock', () => {
+describe('Restock (the periodic job that refills sold-out products)', () => {
   it('restocks and invalidates only the products that are out of stock', async () => {
     const { restock, invalidated, quantities } = shop({ tux: 0, fox: 3 });
 
@@ -33,7 +33,7 @@ describe('Restock', () => {
     expect(proposals).toEqual([]);
   });
 
-  it('restocks in the next round when a round has failed', async () => {
+  it('restocks in the next run when a run has failed', async () => {
     const { restock, catalog, quantities } = shop({ tux: 0 });
     catalog.beforeCommit = () => Promise.reject(new Error('the disk is full'));
     expect(await restock.round(100)).toEqual({ kind: 'failed', error: new Error('the disk is full') });
@@ -44,7 +44,7 @@ describe('Restock', () => {
     expect(quantities()).toEqual({ tux: 100 });
   });
 
-  it('invalidates the products that a failed round may have restocked without notifying the caches', async () => {
+  it('invalidates the products that a failed run may have restocked without notifying the caches', async () => {
     const { restock, catalog, invalidated, quantities } = shop({ tux: 0 });
     catalog.beforeInvalidation = () => Promise.reject(new Error('the response was lost'));
     await restock.round(100);
@@ -56,7 +56,7 @@ describe('Restock', () => {
     expect(invalidated).toMatchObject([{ keys: ['products/tux'] }]);
   });
 
-  it('skips a round while the previous round is still running', async () => {
+  it('skips a run while the previous run is still in progress', async () => {
     const { restock, proposals, catalog } = shop({ tux: 0 });
     let release = (): void => undefined;
     const held = new Promise<void>((resolve) => (release = resolve));
@@ -71,7 +71,7 @@ describe('Restock', () => {
     expect(proposals).toHaveLength(1);
   });
 
-  it('skips a round when the catalog is not yet serving', async () => {
+  it('skips a run when the catalog is not yet serving', async () => {
     const { restock, proposals } = shop({ tux: 0 }, { open: false });
 
     expect(await restock.round(100)).toEqual({ kind: 'skipped' });

@@ -7,19 +7,19 @@ import type { StockCommand, StockResult } from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
 
 export type RestockRound =
-  /** The previous round is still running, or the catalog is not open. */
+  /** The previous restock is still running, or the catalog is not serving. */
   | { readonly kind: 'skipped' }
   /** `names` is empty when nothing was out of stock. */
   | { readonly kind: 'restocked'; readonly names: readonly string[] }
-  /** The round failed. The next round retries whatever this one may have left incomplete. */
+  /** The restock failed. The next periodic run retries whatever this one may have left incomplete. */
   | { readonly kind: 'failed'; readonly error: unknown };
 
-/** Restocks the products that are out of stock, and leaves all others unchanged. Rounds do not overlap. */
+/** Restocks the products that are out of stock, and leaves all others unchanged. Its periodic runs do not overlap. */
 @Injectable()
 export class Restock {
   /**
-   * The products of the running round and of failed rounds. A failed round may have restocked them without invalidating
-   * the caches.
+   * The products whose cache entries still have to be invalidated: those of the restock in progress, and those that a
+   * failed restock may have changed.
    */
   private readonly unannounced = new Set<string>();
   private isRunning = false;

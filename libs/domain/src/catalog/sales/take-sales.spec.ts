@@ -9,7 +9,7 @@ function newCatalog() {
 
 const order = (key: string, name = 'tux', quantity = 2) => ({ key, fingerprint: '00000000000000aa', name, quantity });
 
-/** Opens a sales session for a leader, and returns a function that sells in it. */
+/** Opens a session with the catalog as the order leader of `term`, and returns a function that sends it orders. */
 async function openSession({ takeSales }: ReturnType<typeof newCatalog>, term = 1) {
   const opened = await takeSales.openSession(term);
   if (opened.kind !== 'till') throw new Error(`The session is ${opened.kind}.`);
@@ -21,7 +21,7 @@ async function openSession({ takeSales }: ReturnType<typeof newCatalog>, term = 
   };
 }
 
-describe('TakeSales (the catalog’s sales session with an order leader)', () => {
+describe('TakeSales (sells stock to the order batches that an order leader sends within a session)', () => {
   it('executes a resent batch only once and returns the same outcomes, even if the stock has run out since', async () => {
     const catalog = newCatalog();
     const { sell } = await openSession(catalog);

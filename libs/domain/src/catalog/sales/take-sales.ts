@@ -25,8 +25,9 @@ export class TakeSales {
   ) {}
 
   /**
-   * Opens a sales session for the order leader of `term`. The products of the open sales are invalidated again, because
-   * the previous leader may never have received confirmation that all caches were invalidated.
+   * Opens the session in which the order leader of `term` sends its orders. Products whose sales may be missing from
+   * the order log are invalidated again, because the previous leader may never have received confirmation that all
+   * caches were invalidated.
    */
   async openSession(term: number): Promise<OpenedSession> {
     const { ledger } = this.machine;
@@ -41,8 +42,8 @@ export class TakeSales {
 
   async take(batch: Omit<SalesCommand, 'kind'>): Promise<TakenSales> {
     const { term } = this.machine.ledger;
-    // The ledger makes the same check when it applies the entry. Checking here avoids a write for each attempt of a
-    // deposed leader.
+    // `StockLedger` also rejects an old term when it applies the entry. Checking here avoids a log write for each
+    // attempt of a deposed order leader.
     if (batch.term < term) return { kind: 'fenced', term };
     const { result, version } = await this.commit({ kind: 'sales', ...batch }, (taken) =>
       taken.kind === 'sold' ? batch.orders.filter((_, offset) => taken.outcomes[offset] === 'sold') : [],
@@ -59,8 +60,8 @@ export class TakeSales {
     const keys = (result: StockResult): readonly CacheKey[] =>
       [...new Set(soldIn(result).map(({ name }) => name))].map(productKey);
     return this.publisher.mutate<StockResult>(keys, async () => {
-      // Every entry that opens a session declares the log version that it needs, because it may be the first such
-      // entry. A catalog that is too old stops at that entry, before it reaches any sale.
+      // Any `till` entry (which opens an order leader's session) may be the first, so each declares the log format
+      // version that it needs. A catalog that is too old then stops applying the log before it reaches any sale.
       const { index, result } = await this.log.propose(
         command,
         command.kind === 'till' ? { needs: logVersionMin } : {},

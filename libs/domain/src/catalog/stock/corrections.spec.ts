@@ -5,7 +5,7 @@ import { StockLedger } from './stock-ledger.js';
 
 const toy = (name: string, quantity = 10, priceCents = 100): InitialProduct => ({ name, quantity, priceCents });
 
-/** A stock ledger that has loaded its products and has an open sales session, whose number is 2. */
+/** A stock ledger that has loaded its products and accepts sales from an order leader under session number 2. */
 class Catalog {
   ledger = new StockLedger();
 

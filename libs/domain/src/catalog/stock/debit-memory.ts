@@ -31,8 +31,8 @@ export class DebitMemory {
     if (debit.intent <= this.watermark) return { kind: 'answer', answer: settled(debit.intent) };
     const record = this.records.get(debit.intent);
     if (record === undefined) return { kind: 'execute' };
-    // An id identifies one debit. A different debit with the same id must come from a different order log, so it would
-    // be wrong either to execute it or to confirm it.
+    // A debit that reuses a recorded id with other contents must come from a different order log. It would be wrong
+    // either to execute it or to return the recorded outcome.
     if (record.name !== debit.name || record.quantity !== debit.quantity) {
       return { kind: 'answer', answer: settled(debit.intent) };
     }
@@ -44,7 +44,7 @@ export class DebitMemory {
     return replyOf(record);
   }
 
-  /** Raises the watermark and deletes the records up to it. A delayed batch with an older watermark has no effect. */
+  /** Deletes the debit records with ids up to `watermark`. A lower watermark, from a delayed batch, has no effect. */
   settleThrough(watermark: number): void {
     if (watermark <= this.watermark) return;
     this.watermark = watermark;

@@ -11,7 +11,7 @@ function apply(machine: StockStateMachine, command: StockCommand): StockResult {
   return machine.apply({ index: machine.ledger.sequence + 1, term: 1, time: 0, command });
 }
 
-/** A catalog with two open sales, after which the price has changed. */
+/** A catalog that has made two sales that are not yet in the order log, and has then changed the price. */
 function catalogWithOpenSales(): StockStateMachine {
   const machine = new StockStateMachine();
   apply(machine, { kind: 'load', products: [{ name: 'tux', quantity: 10, priceCents: 2_599 }] });

@@ -1,18 +1,18 @@
 import { type SaleResult, withoutCost } from '@toystore/contracts';
 import type { OpenSale, RecordedOutcome } from './stock-command.js';
 
-/** The sales session as it is stored in a snapshot. `till` is the session number, as in log entries and messages. */
+/** The state of `SalesSessions` in a snapshot. `till` is the session number, as in log entries and messages. */
 export interface SessionContents {
   readonly till: number;
   readonly recordedThrough: number;
   /**
-   * The open sales, without their costs. Earlier releases restore these sales verbatim, and send them to leaders that
-   * reject unknown fields.
+   * The sales that may not be in the order log yet. Their costs are omitted, because earlier releases restore these
+   * sales verbatim, and send them to leaders that reject unknown fields.
    */
   readonly open: readonly OpenSale[];
 }
 
-/** The cost of each open sale in cents, or null for a sale without one. */
+/** The cost in cents of each sale that may not be in the order log yet, or null for a sale without a cost. */
 export type OpenCosts = readonly (number | null)[];
 
 /**
@@ -36,30 +36,28 @@ export class SalesSessions {
     return this.sales.length;
   }
 
-  /**
-   * Opens a session and returns the open sales. From now on, batches that were sent to an earlier session are rejected.
-   */
+  /** Opens a session, which fences off all earlier ones, and returns the sales that the order log may still lack. */
   open(session: number): { readonly till: number; readonly first: number; readonly open: readonly OpenSale[] } {
     this.session = session;
     return { till: session, first: this.recordedThrough + 1, open: [...this.sales] };
   }
 
   /**
-   * Whether a batch is accepted: it must belong to the current session, and either continue or repeat the open sales. A
-   * batch that starts with a sale that the order log already contains is a delayed duplicate, and no caller is waiting
-   * for its response.
+   * Whether a batch is accepted: it must belong to the current session, and its sale numbers must continue or repeat
+   * those stored here. A batch that starts with a sale that the order log already contains is a delayed duplicate, and
+   * no caller is waiting for its response.
    */
   takes({ till, first }: { readonly till: number; readonly first: number }): boolean {
     const next = this.recordedThrough + this.sales.length + 1;
     return till === this.session && first > this.recordedThrough && first <= next;
   }
 
-  /** Returns the outcome of the open sale with this number, or undefined if there is no such sale. */
+  /** Returns the outcome of the sale with this number, or undefined if that sale is not (or no longer) stored. */
   outcomeOf(number: number): RecordedOutcome | undefined {
     return this.sales[number - this.recordedThrough - 1]?.outcome;
   }
 
-  /** Returns the result that a repeated batch receives for this sale, or undefined if there is no such open sale. */
+  /** Returns the result that a resent batch receives for this sale, or undefined if the sale is not stored. */
   resultOf(number: number): SaleResult | undefined {
     const outcome = this.outcomeOf(number);
     if (outcome === undefined) return undefined;
@@ -84,7 +82,7 @@ export class SalesSessions {
     return { till: this.session, recordedThrough: this.recordedThrough, open: this.sales.map(withoutCost) };
   }
 
-  /** Returns the costs of the open sales, which `contents` omits. */
+  /** Returns the costs of the sales that the order log may still lack. `contents` omits these costs. */
   openCosts(): OpenCosts {
     return this.sales.map(({ costCents }) => costCents ?? null);
   }

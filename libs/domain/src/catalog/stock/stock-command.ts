@@ -34,8 +34,8 @@ export interface InitialProduct {
 }
 
 /**
- * A batch of debits from the order leader of `term`. That leader will never again send an intent at or below
- * `settledThrough`.
+ * A batch of stock decrements from the order leader of `term`. That leader will never again send a debit whose id is at
+ * or below `settledThrough`.
  */
 export interface DebitCommand {
   readonly kind: 'debit';
@@ -51,8 +51,8 @@ export interface StockDebit {
 }
 
 /**
- * Opens a sales session for the order leader of `term`, and closes all earlier sessions. The entry's index is the
- * session number.
+ * Opens the session in which the order leader of `term` sends its orders, and closes all earlier sessions. The entry's
+ * log index is the session number.
  */
 export interface SessionCommand {
   readonly kind: 'till';
@@ -89,8 +89,8 @@ export interface ImportCommand {
   readonly kind: 'import';
   readonly products: readonly InitialProduct[];
   /**
-   * The maximum number of products after the import. If it would be exceeded, nothing is imported. It is logged because
-   * the limit may change.
+   * The maximum number of products after the import. If it would be exceeded, nothing is imported. The log entry
+   * carries the limit, because a later release may change it.
    */
   readonly productsMax: number;
 }
@@ -101,13 +101,13 @@ export type Correction =
   | { readonly action: 'remove'; readonly name: string };
 
 /**
- * Applying this command twice would undo the sales in between, so it is always proposed with an idempotency key. It needs
- * `logVersionWithCorrections`.
+ * Logs an operator's `Correction`. Setting the stock twice would undo the sales in between, so this command is always
+ * proposed with an idempotency key. It needs `logVersionWithCorrections`.
  */
 export interface CorrectCommand {
   readonly kind: 'correct';
   readonly correction: Correction;
-  /** The maximum number of removed products after the correction. It is logged because the limit may change. */
+  /** The limit on the number of removed products. The log entry carries it, because a later release may change it. */
   readonly removedMax: number;
 }
 
@@ -149,9 +149,9 @@ export type StockResult =
   | { readonly kind: 'debited'; readonly answers: readonly DebitReply[] }
   /** `open` lists the sales that may be missing from the order log, numbered from `first`. */
   | { readonly kind: 'till'; readonly till: number; readonly first: number; readonly open: readonly OpenSale[] }
-  /** `results` has the same outcomes, each with its cost. */
+  /** A batch of sales was processed. `results` repeats `outcomes`, and adds the cost of each sale. */
   | { readonly kind: 'sold'; readonly outcomes: readonly RecordedOutcome[]; readonly results: readonly SaleResult[] }
-  /** A later session has been opened, or the batch's numbers do not fit the open sales. Nothing was executed. */
+  /** Nothing was executed: an order leader has opened a later session, or the sale numbers are out of sequence. */
   | { readonly kind: 'closed' }
   /** The catalog has already seen an order leader of the later term `term`. Nothing was executed. */
   | { readonly kind: 'fenced'; readonly term: number }

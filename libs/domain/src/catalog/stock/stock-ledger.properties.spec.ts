@@ -4,10 +4,10 @@ import type { StockCommand } from './stock-command.js';
 import { StockLedger } from './stock-ledger.js';
 
 /**
- * Goal: stock is conserved and each intent is executed at most once, whatever batches are repeated, delayed or sent by
- * competing leaders. A snapshot at any point is equivalent to the log before it.
+ * Goal: stock is conserved and each debit id is executed at most once, whatever batches are repeated, delayed or sent
+ * by competing leaders. A snapshot at any point is equivalent to the log before it.
  *
- * Method: random logs over a few products and intents, checked against sums that are computed outside the ledger.
+ * Method: random logs over a few products and debit ids, checked against sums that are computed outside the ledger.
  */
 const names = ['tux', 'fox', 'unicorn'] as const;
 
@@ -92,7 +92,7 @@ describe('StockLedger with any sequence of commands', () => {
     );
   });
 
-  it('stores no debit record whose id is at or below the settledThrough watermark', () => {
+  it('keeps no deduplication record for a debit that the order leader has reported as finished (settledThrough)', () => {
     fc.assert(
       fc.property(log, (commands) => {
         const ledger = new StockLedger();

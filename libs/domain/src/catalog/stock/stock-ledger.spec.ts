@@ -126,7 +126,7 @@ describe('the debit command of StockLedger', () => {
     expect(outcomesOf(result)).toEqual(['unknown_product', 'unknown_product']);
   });
 
-  it('adds a sale to the digest once, and leaves rejected debits out of it', () => {
+  it('adds a sale to the checksum of all sales once, and leaves rejected debits out of that checksum', () => {
     const { ledger, load, debit } = ledgerWithLog();
     load();
     const sale = { intent: 7, name: 'tux', quantity: 1 };

@@ -24,8 +24,8 @@ import { type OpenCosts, SalesSessions, type SessionContents } from './sales-ses
 /** The ledger's contents as JSON. */
 export interface StockSnapshot {
   /**
-   * The snapshot format. Version 2 adds the sales session. Version 3 adds corrections, and is written only after the
-   * first correction.
+   * The snapshot format. Version 2 adds the state of `SalesSessions`. Version 3 adds operators' manual corrections, and
+   * is written only after the first correction.
    */
   readonly version: 1 | 2 | 3;
   readonly sequence: number;
@@ -39,9 +39,9 @@ export interface StockSnapshot {
   /** The longest cache lease duration. Absent until a duration has been recorded in the log. */
   readonly longestLeaseMs?: number;
   readonly till?: SessionContents;
-  /** The costs of `till.open`, in a field that earlier releases ignore. */
+  /** The costs of the sales that the order log may lack (`till.open`), in a field that earlier releases ignore. */
   readonly openCosts?: OpenCosts;
-  /** The figures of removed products. Present if and only if `version` is 3. */
+  /** The stock accounts of removed products. Present if and only if `version` is 3. */
   readonly removed?: readonly ProductFigures[];
 }
 
@@ -54,7 +54,7 @@ export interface StockSnapshot {
 export class StockLedger {
   /** A `Map` preserves the order of the stock file, which is the order in which the catalog lists products. */
   private readonly products = new Map<string, ProductFigures>();
-  /** The figures of removed products, which account for their orders. No name is in both maps. */
+  /** The stock accounts of removed products, kept because their orders still exist. No name is also in `products`. */
   private readonly removed = new Map<string, ProductFigures>();
   private readonly similarNames = new SimilarNames();
   private readonly debits = new DebitMemory();
@@ -111,7 +111,7 @@ export class StockLedger {
     return this.lastIndex;
   }
 
-  /** The highest term of a leader that sent debits or opened a session. */
+  /** The highest term seen from an order leader. Requests with a lower term are rejected. */
   get term(): number {
     return this.highestTerm;
   }
@@ -129,8 +129,8 @@ export class StockLedger {
   }
 
   /**
-   * A digest of the intent, name and quantity of every sale. When no order is in flight, it equals the order ledger's
-   * digest.
+   * A digest of the id, product name and quantity of every sale. When no order is in flight, it equals the order
+   * ledger's digest.
    */
   get soldDigest(): string {
     return this.digest;
@@ -162,7 +162,7 @@ export class StockLedger {
     return this.similarNames.search(name, countMax);
   }
 
-  /** The figures of the products that were removed and not imported again. Their stock is 0. */
+  /** The stock accounts of the products that were removed and not imported again. Their stock is 0. */
   listRemoved(): readonly ProductFigures[] {
     return [...this.removed.values()];
   }
@@ -259,8 +259,7 @@ export class StockLedger {
   }
 
   private debit(command: DebitCommand): StockResult {
-    // Correctness depends on the intent ids, not on the term. The term check only stops a deposed leader from
-    // continuing.
+    // Deduplication by debit id is what prevents double sales. This term check only stops a deposed leader early.
     if (command.term < this.highestTerm) return { kind: 'fenced', term: this.highestTerm };
     this.highestTerm = command.term;
     this.debits.settleThrough(command.settledThrough);

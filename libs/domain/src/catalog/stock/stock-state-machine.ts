@@ -5,7 +5,7 @@ import { type Observable, Subject } from 'rxjs';
 import type { StockCommand, StockResult } from './stock-command.js';
 import { StockLedger } from './stock-ledger.js';
 
-/** The stock as the state machine of the group `catalog`. */
+/** Adapts `StockLedger` as the replicated state machine of the `catalog` replication group. */
 @ReplicatedStateMachine('catalog')
 export class StockStateMachine implements StateMachine<StockCommand, StockResult> {
   readonly ledger = new StockLedger();

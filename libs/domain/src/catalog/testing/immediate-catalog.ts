@@ -5,7 +5,7 @@ import { StockStateMachine } from '../stock/stock-state-machine.js';
 
 type Keys = CacheKey | readonly CacheKey[];
 
-/** The stock on a log that applies proposals immediately, with a publisher that records what it invalidates. */
+/** A fake catalog whose log applies proposals immediately, and whose cache publisher records the invalidations. */
 export class ImmediateCatalog {
   readonly machine = new StockStateMachine();
   readonly proposals: StockCommand[] = [];

@@ -34,8 +34,8 @@ const requestTimeout = 408;
  */
 export function failureKindOf(error: unknown): FailureKind {
   if (error instanceof NotLeaderError) return 'notLeader';
-  // A rejection that is not part of the contract, such as one for a wrong secret. A retry would be rejected in the same
-  // way.
+  // The replica rejected the call for a reason outside the order API, such as a wrong cluster secret. A retry would be
+  // rejected in the same way.
   if (error instanceof UnexpectedAnswerError && error.definite && error.status !== requestTimeout) return 'final';
   const { definite } = Object(error) as { readonly definite?: unknown };
   if (definite === true) return 'unreachable';

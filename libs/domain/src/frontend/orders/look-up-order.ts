@@ -63,6 +63,6 @@ export class LookUpOrder {
 function notFoundOut(error: unknown): FoundOrder {
   if (error instanceof BackpressureError) return { kind: 'overloaded' };
   if (failureKindOf(error) !== 'final') return { kind: 'no_leader' };
-  // This is a fault in the store, such as an unexpected response or a bug. It must not be reported as a missing leader.
+  // Any other error, such as an unexpected response or a bug, must not be reported as a missing leader.
   throw error;
 }

@@ -15,8 +15,8 @@ export interface SubmitOrderOptions {
   /** The maximum time for which a shopper waits for a response, in ms. */
   readonly deadlineMs: number;
   /**
-   * The maximum number of orders in flight. Further orders are rejected immediately. By default, only the group's limit
-   * applies.
+   * The maximum number of orders in flight. Further orders are rejected immediately. By default, only the limit of the
+   * `OrderGroup` client applies.
    */
   readonly ordersMax?: number;
 }
@@ -45,8 +45,8 @@ export class SubmitOrder {
   ) {}
 
   async execute(request: OrderRequest): Promise<SettledRequest> {
-    // Rejecting an order here costs almost nothing. Rejecting it later would take time from the orders that are being
-    // placed.
+    // Shed excess load in the frontend, where it costs almost nothing. A later rejection would take time from the
+    // orders that are being placed.
     if (this.inFlight >= (this.options.ordersMax ?? Infinity))
       return { outcome: tooMany, attempts: 0, leader: undefined };
     this.inFlight += 1;
@@ -92,8 +92,8 @@ export class SubmitOrder {
   }
 
   /**
-   * Returns the outcome when no attempt got a final response. The group throws an indeterminate error if and only if an
-   * attempt may have had an effect.
+   * Returns the outcome when no attempt got a final response. `OrderGroup.call` throws an indeterminate error if and
+   * only if an attempt may have had an effect.
    */
   private outcomeOf(error: unknown): OrderOutcome {
     const waitedSeconds = this.options.deadlineMs / 1000;
@@ -111,8 +111,7 @@ export class SubmitOrder {
           detail: `The order was sent, but no response arrived within ${waitedSeconds} s. It may have been placed; send it again with the same Idempotency-Key to learn its outcome.`,
         };
       case 'final':
-        // This is a fault in the store, such as an unexpected response or a bug. It must not be reported as a missing
-        // leader.
+        // Any other error, such as an unexpected response or a bug, must not be reported as a missing leader.
         throw error;
     }
   }

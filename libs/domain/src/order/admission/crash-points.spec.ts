@@ -34,14 +34,14 @@ async function groupOfThree({ isIntent } = { isIntent: false }) {
   group = new ScriptedGroup(catalog);
   const [one, two, three] = [group.addReplica('order-1'), group.addReplica('order-2'), group.addReplica('order-3')];
   await group.elect(one);
-  // Wait for the first sales session, so that the injected faults hit the order and not the opening of the session.
+  // Wait until the leader has opened its session with the catalog, so that the injected faults hit only the order.
   await untilSessionIsOpen(one);
   return { catalog, one, two, three, isIntent };
 }
 
 type Setup = Awaited<ReturnType<typeof groupOfThree>>;
 
-/** Returns a hook that runs the action the first time that a point is reached. */
+/** Runs `act` the first time that an order reaches the step `point` of its request path. */
 function onceAt({ catalog }: Setup, point: Point, act: () => void | CatalogFate | Promise<void>): void {
   let isDone = false;
   const reach = async (reached: Point): Promise<CatalogFate> => {

@@ -19,7 +19,7 @@ afterEach(() => group.end());
 const orderOf = (key: string) => ({ key, name: 'tux', quantity: 1 });
 const noted = (key: string, note = 'for Ada') => ({ ...orderOf(key), note });
 
-describe('an order with a note', () => {
+describe('an order with a shopper’s note (an optional field that earlier releases do not support)', () => {
   it('raises the log format version of the order service and the catalog once, unlike orders without a note', async () => {
     await group.elect(one);
     await Promise.all([one.place(orderOf('a')), one.place(noted('empty', ''))]);
@@ -86,7 +86,7 @@ describe('an order with a note', () => {
     expect(two.machine.ledger.findOrder(0)?.note).toBe('for Ada');
   });
 
-  it('is replayed for a repeated idempotency key only if the request has the same note', async () => {
+  it('gets its original response for a repeated idempotency key only if the request has the same note', async () => {
     await group.elect(one);
     await Promise.all([one.place(noted('a')), one.place(orderOf('b'))]);
 

@@ -10,7 +10,7 @@ import type { LogVersion } from '../../upgrade/log-version.js';
  * are therefore known to have it.
  */
 export class FieldGate {
-  /** The running attempts to raise the logs, by version. Orders that arrive during an attempt share it. */
+  /** The running attempts to raise the log format version, by version. Orders that arrive during one share it. */
   private readonly attempts = new Map<number, Promise<string | undefined>>();
 
   constructor(
@@ -22,9 +22,7 @@ export class FieldGate {
     return version <= this.logVersion.current;
   }
 
-  /**
-   * Raises both logs to `version`. Resolves to undefined on success, and otherwise to a description of the obstacle.
-   */
+  /** Raises the format version of the catalog and order logs. Resolves to the reason for a failure, or to undefined. */
   openFor(version: number): Promise<string | undefined> {
     const attempt = this.attempts.get(version) ?? this.raiseBoth(version).finally(() => this.attempts.delete(version));
     this.attempts.set(version, attempt);

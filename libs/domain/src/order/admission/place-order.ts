@@ -124,7 +124,7 @@ export class PlaceOrder {
       const blocker = await fields.openFor(version);
       if (blocker !== undefined && leadership.isServing) return fieldNotKnown(order, blocker);
     } else await sales.untilOpen(deadline);
-    // Look up the key again, because an earlier leader or another request may have sold the order during the wait.
+    // Look up the idempotency key again: during the wait, an earlier leader or another request may have sold the order.
     return leadership.isServing ? this.placeAdmitted(order, deadline) : leadership.notLeader();
   }
 

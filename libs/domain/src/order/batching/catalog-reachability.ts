@@ -6,7 +6,7 @@ const failuresToGiveUp = 2;
 
 /**
  * Tracks whether the catalog is reachable, based on the leader's own calls. While it is considered unreachable, new
- * orders are rejected before anything is written, because they and their shoppers could only wait.
+ * orders are rejected before anything is written, because they could not be completed until the catalog is back.
  */
 export class CatalogReachability {
   private failures = 0;

@@ -77,8 +77,8 @@ export class LeaderTerm {
         await this.ports.log.propose(command, options);
         return;
       } catch (error) {
-        // If leadership is really lost, the signal is aborted and the loop ends. The next leader then recovers what was
-        // not committed.
+        // Retry after a `LeaderError`. If leadership is really lost, the term's abort signal ends the loop, and the
+        // next leader recovers what was not committed.
         if (!(error instanceof LeaderError)) throw error;
         if (!(error instanceof NotLeaderError))
           this.ports.logger.warn(`${what} are not in the log yet: ${error.message}`);
@@ -87,7 +87,6 @@ export class LeaderTerm {
     }
   }
 
-  /** Waits for the retry delay after a failed call. */
   pause(): Promise<void> {
     return this.pauseAfter(Math.max(1, this.ports.reachability.consecutiveFailures));
   }

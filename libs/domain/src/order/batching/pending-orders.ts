@@ -72,16 +72,16 @@ export class PendingOrders {
     return taken;
   }
 
-  /** Removes an order that is still in the `waiting` stage. */
+  /** Removes an order that is still waiting to be sent to the catalog. */
   remove({ key }: PendingOrder): void {
     this.byKey.delete(key);
     this.waiting.delete(key);
   }
 
   /**
-   * Adopts the open sales that the catalog returned for a new session. They are all the sales of earlier sessions that
-   * may be missing from the log, and they become pending here, whichever leader accepted them. An order that was sent
-   * but is not among them was not sold, and returns to the queue.
+   * Adopts the sales that the catalog returned when this leader opened a session with it. They are all the earlier
+   * sales that may be missing from the log, and they become pending here, whichever leader accepted them. An order that
+   * was sent but is not among them was not sold, and returns to the queue.
    */
   takeOver({ first, items }: Numbered<RecordedSale>, recordedThrough: number): void {
     this.sold = items.slice(Math.max(0, recordedThrough + 1 - first));

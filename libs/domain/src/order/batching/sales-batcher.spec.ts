@@ -29,7 +29,7 @@ describe('the order leader’s batching of sales to the catalog', () => {
     ]);
   });
 
-  it('looks a new idempotency key up only once unquoted and once quoted, because lookups are expensive', async () => {
+  it('looks up a new idempotency key only once in each spelling (quoted and unquoted), because lookups are expensive', async () => {
     const lookup = jest.spyOn(one.machine.ledger, 'lookup');
 
     const placed = one.place(orderOf('a'));

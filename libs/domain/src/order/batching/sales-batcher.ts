@@ -16,12 +16,12 @@ import { type PendingOrder, PendingOrders } from './pending-orders.js';
 import { SalesHold } from './sales-hold.js';
 
 /**
- * No new batch is sent while this many sales are waiting to be recorded. The catalog stores those sales too, and
- * returns them to the next leader in a single response.
+ * No new batch is sent while this many sales are waiting to be written to the order log. The catalog stores those sales
+ * too, and must return them all to the next leader in a single response.
  */
 const unrecordedMax = 4 * salesPerBatchMax;
 
-/** The interval at which `hold` checks whether all sales are recorded, in ms. */
+/** How often `SalesBatcher.hold`, which pauses sales, checks whether all sales are in the order log, in ms. */
 const holdPollMs = 2;
 
 /**
@@ -40,7 +40,7 @@ export class SalesBatcher {
   private readonly pending = new PendingOrders();
   private readonly spans = new BatchSpans(this.pending);
   private readonly work = new Condition();
-  /** Notified when the session opens, and when it becomes clear that it will not open soon. */
+  /** Notified when this leader's session with the catalog opens, or when it is clear that it will not open soon. */
   private readonly opening = new Condition();
   private readonly salesHold = new SalesHold(() => this.work.notify());
   private session: number | undefined;
@@ -59,7 +59,7 @@ export class SalesBatcher {
     term.signal.addEventListener('abort', () => this.end(), { once: true });
   }
 
-  /** Opens a session and sends batches until the term is over. */
+  /** Opens a session with the catalog, and sends it batches of orders until this leader's term is over. */
   async run(): Promise<void> {
     while (!this.term.isOver) {
       if (this.session === undefined) await this.call((call) => this.requestSession(call));
@@ -69,15 +69,16 @@ export class SalesBatcher {
   }
 
   /**
-   * Whether a session is open. Until then, the sales of earlier leaders are unknown, so new orders wait in `untilOpen`.
+   * Whether this leader has opened its session with the catalog, which reveals the sales that earlier leaders did not
+   * log. Until then, new orders wait in `untilOpen`.
    */
   get isOpen(): boolean {
     return this.session !== undefined;
   }
 
   /**
-   * The number of orders that are not in the log yet. Until the session is open, the unknown sales of earlier leaders
-   * count as one more order.
+   * The number of orders that are not in the log yet. Until the catalog has reported the sales that earlier leaders did
+   * not log, one is added to represent them.
    */
   get unrecordedCount(): number {
     return this.pending.count + (this.isOpen ? 0 : 1);
@@ -85,8 +86,8 @@ export class SalesBatcher {
 
   /**
    * Suspends sales for up to `forMs`, during which new orders wait. Resolves to true once every sale is in the log, or
-   * to false if the hold ends first. After true, the order log and the stock are consistent with each other until the
-   * hold ends.
+   * to false if sales resume first. After true, the order log and the stock are consistent with each other until sales
+   * resume.
    */
   async hold(forMs: number): Promise<boolean> {
     this.salesHold.begin(forMs);
@@ -95,16 +96,14 @@ export class SalesBatcher {
     return this.salesHold.isOn;
   }
 
-  /**
-   * Resumes sales. Returns true if the hold was still active, which means that nothing was sold since `hold` resolved.
-   */
+  /** Resumes sales. Returns true if they were still suspended, so that nothing was sold since `hold()` resolved. */
   release(): boolean {
     return this.salesHold.end();
   }
 
   /**
-   * Resolves when the session opens or fails to open, at the deadline, or when the term is over. The deadline is a
-   * `performance.now()` timestamp in ms.
+   * Resolves when this leader's session with the catalog opens or fails to open, at the deadline, or when the term is
+   * over. The deadline is a `performance.now()` timestamp in ms.
    */
   untilOpen(deadline: number): Promise<void> {
     return this.opening.wait(deadline);
@@ -184,8 +183,8 @@ export class SalesBatcher {
 
   private async begin({ till, first, open }: SessionView): Promise<void> {
     const { ledger } = this.term.ports;
-    // The first `sales` entry is empty, and records the number at which sales start. A member that is too old to
-    // support sales stops at this entry.
+    // The log's first `sales` entry is empty, and records the first sale number. A replica whose release is too old for
+    // `sales` entries stops applying the log here.
     if (ledger.salesThrough === undefined)
       await this.term.commit({ kind: 'sales', first, sales: [] }, 'The first sales', { needs: logVersionMin });
     if (this.term.isOver) return;

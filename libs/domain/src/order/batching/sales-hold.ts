@@ -16,7 +16,7 @@ export class SalesHold {
     this.timer = setTimeout(() => this.end(), forMs);
   }
 
-  /** Ends the hold, and returns whether it was still active. */
+  /** Ends the suspension of sales, and returns whether it was still in effect. */
   end(): boolean {
     const wasOn = this.isOn;
     clearTimeout(this.timer);

@@ -19,7 +19,7 @@ afterEach(() => group.end());
 
 const orderOf = (key: string) => ({ key, name: 'tux', quantity: 1 });
 
-/** Records the intent ids of each debit call, and injects the given faults into the first calls. */
+/** Records the debit ids in each call to the catalog, and injects the given faults into the first calls. */
 function watchDebits(...fates: 'break'[]) {
   const calls: number[][] = [];
   catalog.at = (point, batch) => {
@@ -44,7 +44,7 @@ describe('orders that an earlier release has logged but not yet debited from the
     expect(catalog.stock.get('tux')).toBe(4_998);
   });
 
-  it('are sent to the catalog in batches, oldest first, with retries, and the catalog deletes finished records', async () => {
+  it('are sent to the catalog in batches, oldest first, with retries, and their deduplication records are then deleted', async () => {
     const ids = Array.from({ length: 300 }, (_, offset) => offset + 1);
     for (const id of ids) group.leaveIntent(orderOf(`k${id}`));
     const calls = watchDebits('break');
@@ -68,7 +68,7 @@ describe('orders that an earlier release has logged but not yet debited from the
     expect(calls).toEqual([[1]]);
   });
 
-  it('stay unfinished if the catalog claims to have deleted their records, and block no other order', async () => {
+  it('stay unfinished if the catalog reports that it no longer stores their outcomes, and block no other order', async () => {
     const body = JSON.stringify({ term: 0, settledThrough: 1, debits: [] });
     await catalog.transport.request({ method: 'POST', path: '/debits', body, deadlineMs: 60_000 });
     for (const key of ['strange', 'old']) group.leaveIntent(orderOf(key));
@@ -81,8 +81,8 @@ describe('orders that an earlier release has logged but not yet debited from the
   });
 });
 
-describe('a catalog that does not support sales sessions', () => {
-  it('is named in the log, and nothing is written until it is upgraded', async () => {
+describe('an order leader whose catalog runs a release that is too old for the current sales protocol', () => {
+  it('logs a warning, and rejects orders without writing any entry until the catalog is upgraded', async () => {
     const warn = jest.spyOn(Logger.prototype, 'warn');
     catalog.knownVersion = 0;
     await group.elect(one);
@@ -98,17 +98,20 @@ describe('a catalog that does not support sales sessions', () => {
   });
 });
 
-describe('a replica', () => {
-  it.each([0, 2, 3])('is not ready until a member that supports only log version %d is stopped', async (version) => {
-    await group.elect(one);
-    await shop(group, orderOf('a'));
-    two.knownVersion = version;
+describe('the readiness check of an order replica', () => {
+  it.each([0, 2, 3])(
+    'fails until a member that supports only the outdated log format version %d is stopped',
+    async (version) => {
+      await group.elect(one);
+      await shop(group, orderOf('a'));
+      two.knownVersion = version;
 
-    await one.logVersion.obstacleTo(logVersionMax);
-    expect(one.logVersion.readiness).toEqual({ ready: false, reason: expect.stringMatching('order-2 is too old') });
+      await one.logVersion.obstacleTo(logVersionMax);
+      expect(one.logVersion.readiness).toEqual({ ready: false, reason: expect.stringMatching('order-2 is too old') });
 
-    group.crash(two);
-    await one.logVersion.obstacleTo(logVersionMax);
-    expect(one.logVersion.readiness).toEqual({ ready: true });
-  });
+      group.crash(two);
+      await one.logVersion.obstacleTo(logVersionMax);
+      expect(one.logVersion.readiness).toEqual({ ready: true });
+    },
+  );
 });

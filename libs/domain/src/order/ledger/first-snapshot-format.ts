@@ -12,13 +12,13 @@ export interface PlainContents {
   readonly orders: readonly PlacedOrder[];
   readonly open: readonly OpenIntent[];
   readonly finished: readonly FinishedKey[];
-  /** Undefined if no leader has opened a sales session yet. */
+  /** The number of the last catalog sale in the log. Undefined until the first `sales` entry is applied. */
   readonly salesThrough: number | undefined;
 }
 
 /**
- * The snapshot format of releases that do not support sales sessions. It stores every order and key in flat rows. The
- * ledger writes this format until the first session is opened, because until then a member may run such a release.
+ * The snapshot format of releases that predate `SalesCommand`. It stores every order and key in flat rows. The ledger
+ * writes this format until it applies the first such command, because until then a member may run such a release.
  */
 export interface FirstFormat {
   /** Version 2 adds `salesThrough`. The current release reads version 2 but does not write it. */

@@ -42,7 +42,7 @@ export class KeyBlock {
   private slots = new Uint32Array(small.slots);
   private end = firstOffset;
   private keys = 0;
-  /** The most recent epoch that was written in full, and its offset. */
+  /** The `<epoch>` prefix of a catalog version written last, and the offset by which later records reuse it. */
   private epoch: { readonly text: string; readonly offset: number } | undefined;
 
   private constructor(private fields: PackedFields) {}

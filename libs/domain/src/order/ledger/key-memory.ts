@@ -7,7 +7,7 @@ export interface FinishedKey {
   readonly key: string;
   readonly fingerprint: string;
   readonly settlement: Settlement;
-  /** The log time of the outcome, in ms. */
+  /** The timestamp of the log entry that recorded the order's outcome, in ms. */
   readonly finishedAt: number;
 }
 
@@ -20,11 +20,11 @@ export interface KeyContents<Block> {
 }
 
 /**
- * Stores the finished idempotency keys, oldest first. Keys expire by log time, so every replica removes the same keys
- * at the same entry, regardless of its own clock.
+ * Stores the idempotency keys of finished orders, oldest first. Keys expire by the timestamps of log entries, so every
+ * replica removes the same keys at the same entry, regardless of its own clock.
  */
 export class KeyMemory {
-  /** Log time never decreases, so the oldest key is always in the first block. */
+  /** Log timestamps never decrease, so the oldest key is always in the first block. */
   private blocks: KeyBlock[] = [];
   /** The offset of the oldest unexpired key in the first block. */
   private oldest = KeyBlock.start;

@@ -6,7 +6,7 @@ export interface OpenIntent extends KeyedOrder {
   readonly intent: number;
 }
 
-/** The intents without an outcome, by id and by key. Ids are log indexes, so insertion order is id order. */
+/** The logged orders without an outcome, by id and by key. Ids are log indexes, so insertion order is id order. */
 export class OpenIntents {
   private readonly byId = new Map<number, OpenIntent>();
   private readonly byKey = new Map<string, OpenIntent>();
@@ -24,7 +24,7 @@ export class OpenIntents {
     this.byKey.set(intent.key, intent);
   }
 
-  /** Removes and returns the intent. Returns undefined if it is not open. */
+  /** Removes and returns the pending order with this id, or returns undefined if there is none. */
   close(id: number): OpenIntent | undefined {
     const intent = this.byId.get(id);
     if (intent === undefined) return undefined;

@@ -15,7 +15,7 @@ export interface IntentCommand extends KeyedOrder {
   readonly kind: 'intent';
 }
 
-/** The outcomes that the catalog returned for the intents of one call. */
+/** The outcomes that the catalog returned for one batch of orders that were logged as `IntentCommand`s. */
 export interface OutcomesCommand {
   readonly kind: 'outcomes';
   readonly outcomes: readonly IntentOutcome[];
@@ -63,7 +63,7 @@ export type Settlement =
 /** The result of applying a command, which is returned to the replica that proposed it. */
 export type OrderCommandResult =
   | { readonly kind: 'opened'; readonly intent: number }
-  /** The key already has an open intent with the same content. The caller waits for that intent. */
+  /** An identical order with this idempotency key is pending under the id `intent`. The caller waits for it. */
   | { readonly kind: 'joined'; readonly intent: number }
   | { readonly kind: 'finished'; readonly settlement: Settlement }
   /** The key was already used for a different order. */

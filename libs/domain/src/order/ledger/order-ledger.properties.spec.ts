@@ -4,9 +4,9 @@ import type { DebitOutcome, OrderCommand } from './order-command.js';
 import { OrderLedger } from './order-ledger.js';
 
 /**
- * Goal: whatever retries, duplicated outcomes and rival leaders put into the log, each key becomes at most one order,
- * numbers are dense, and a replica that starts from a snapshot at any point ends up equal.
- * Method: random logs in which intents refer to a few keys and outcomes to intents that may be open, closed or absent.
+ * Goal: whatever retries, duplicated outcomes and rival leaders put into the log, each idempotency key becomes at most
+ * one order, order numbers have no gaps, and a replica restored from a snapshot at any point reaches the same state.
+ * Method: random logs of order requests that share a few keys, and outcomes for pending, finished or unknown requests.
  */
 const results: readonly DebitOutcome[] = ['sold', 'insufficient_stock', 'unknown_product'];
 
@@ -30,7 +30,7 @@ function commandOf(each: Step): OrderCommand {
 
 const log = fc.array(step, { maxLength: 40 }).map((steps) => steps.map(commandOf));
 
-/** The entry that marks the first sales session. After it, the ledger writes snapshots in the current format. */
+/** The empty `sales` entry that precedes all sales. After it, the ledger writes snapshots in the current format. */
 const openSession: OrderCommand = { kind: 'sales', first: 1, sales: [] };
 
 function replay(commands: readonly OrderCommand[], ledger = new OrderLedger(), from = 1): OrderLedger {

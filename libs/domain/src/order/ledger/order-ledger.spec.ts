@@ -147,7 +147,7 @@ describe('OrderLedger applying the outcome of an order request', () => {
   });
 });
 
-describe('the settledThrough watermark of OrderLedger', () => {
+describe('OrderLedger.settledThrough (the log index up to which every order request has an outcome)', () => {
   it('is one less than the log index of the oldest pending order request', () => {
     const { intent, outcome, ledger } = ledgerWithLog();
     intent('a');
@@ -257,7 +257,7 @@ describe('OrderLedger applying a batch of sales', () => {
     expect(longer.settled.map(({ key }) => key)).toEqual(['c']);
   });
 
-  it('switches to snapshot format 3 and restores the sales from it, while an empty batch leaves the hash unchanged', () => {
+  it('switches to snapshot format 3, which preserves the sales, and keeps its state hash if the batch is empty', () => {
     const { ledger, apply, intent, outcome } = ledgerWithLog();
     intent('old');
     outcome(1);
