@@ -43,7 +43,7 @@ async function beginLongRun(all: readonly JobProcess[], key: string): Promise<Jo
 }
 
 for (const [engine, isInstalled, startServer] of engines) {
-  (isInstalled ? describe : describe.skip)(`jobs on ${engine}`, () => {
+  (isInstalled ? describe : describe.skip)(`scheduled jobs of a group with its log on ${engine}`, () => {
     async function start(...setups: ProcessSetup[]): Promise<JobProcess[]> {
       fleet = await JobFleet.on(await startServer?.());
       return Promise.all(setups.map((setup, offset) => fleet.start('abc'.charAt(offset), setup)));

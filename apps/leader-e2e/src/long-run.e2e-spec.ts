@@ -139,7 +139,7 @@ const kinds: readonly [string, boolean, () => Promise<TestServer>][] = [
 ];
 
 for (const [name, isInstalled, start] of kinds) {
-  (isInstalled ? describe : describe.skip)(`processes on ${name}`, () => {
+  (isInstalled ? describe : describe.skip)(`replica processes with their log on ${name}`, () => {
     let fleet: Fleet | undefined;
     afterEach(async () => {
       await fleet?.dispose();

@@ -11,7 +11,7 @@ import {
 } from '@quorumkit/leader/internal/testing';
 import { postgres } from '@quorumkit/leader/postgres';
 
-(hasPostgres ? describe : describe.skip)('a presence (the liveness signal that a leader holds on PostgreSQL)', () => {
+(hasPostgres ? describe : describe.skip)('the PostgreSQL advisory lock that shows that a leader is alive', () => {
   let server: TestServer;
   const logs: SharedLog[] = [];
   beforeAll(async () => {

@@ -56,7 +56,7 @@ describe('an application with the packed leader package', () => {
   });
 });
 
-(hasPostgres ? describe : describe.skip)('a cache that follows the database', () => {
+(hasPostgres ? describe : describe.skip)('a cache that uses followPostgres', () => {
   const orms = (): string => join(folder, 'orms');
   beforeAll(() => installOrms(orms(), libraries));
 

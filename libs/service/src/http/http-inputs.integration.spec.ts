@@ -340,8 +340,8 @@ describe('a public HTTP app that receives raw requests', () => {
   });
 
   it.each([
-    ['an incomplete header (case 76)', 'GET /products/tux HTTP/1.1\r\nHost: x\r\nX-'],
-    ['nothing (case 77)', ''],
+    ['an incomplete header', 'GET /products/tux HTTP/1.1\r\nHost: x\r\nX-'],
+    ['nothing', ''],
     [
       'an incomplete body',
       `POST /orders HTTP/1.1\r\n${host}Content-Type: application/json\r\nContent-Length: 27\r\n\r\n{"na`,

@@ -29,7 +29,7 @@ export class FaultNetwork {
   private readonly names: readonly string[];
   private table: LinkTable = healthyNetwork;
 
-  /** `onTrouble` is called when the proxy between two processes cannot reopen its port. */
+  /** `onError` is called when the proxy between two processes cannot reopen its port. */
   constructor(
     links: readonly StoreLink[],
     { onError = () => undefined }: { onError?: (message: string) => void } = {},
