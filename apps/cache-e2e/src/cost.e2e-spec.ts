@@ -12,7 +12,7 @@ const price = 'select price from toys where id = 1';
  * Repeats a request, 50 ms apart on the cache's clock, until its cache status shows that caching of the route is
  * paused. Returns the number of requests.
  */
-async function loseUntilPaused({ advanceClock }: Instance, request: (count: number) => Promise<string>) {
+async function requestUntilPaused({ advanceClock }: Instance, request: (count: number) => Promise<string>) {
   let count = 0;
   while (count < 1000 && !(await request(++count)).includes('paused')) advanceClock(50);
   return count;
@@ -46,7 +46,7 @@ async function loseUntilPaused({ advanceClock }: Instance, request: (count: numb
       it('pauses the caching of a route whose table is written before every read, and resumes it later', async () => {
         const instance = await bed.start({ platform });
 
-        const requests = await loseUntilPaused(instance, async () => {
+        const requests = await requestUntilPaused(instance, async () => {
           await bed.read('update toys set price = price + 1');
           return (await instance.get('price')).cacheStatus;
         });
@@ -72,7 +72,7 @@ async function loseUntilPaused({ advanceClock }: Instance, request: (count: numb
       await get('lenient', 1);
       expect((await get('lenient', 2)).isHit).toBe(true);
 
-      await loseUntilPaused(instance, async (count) => (await get('price', count)).cacheStatus);
+      await requestUntilPaused(instance, async (count) => (await get('price', count)).cacheStatus);
 
       expect(bed.logged(/not cached/)).toEqual([expect.stringContaining('the header x-job differs')]);
     });
@@ -81,7 +81,7 @@ async function loseUntilPaused({ advanceClock }: Instance, request: (count: numb
       const wrap = () => instance.cache.wrap('toys/1', () => bed.sql(price), { tables: ['toys'] });
       const instance = await bed.start({ routes: { menu: async () => [await bed.read('table users'), await wrap()] } });
 
-      await loseUntilPaused(instance, async () => {
+      await requestUntilPaused(instance, async () => {
         await bed.read('update toys set price = price + 1');
         await instance.cache.wrap('toys/2', () => bed.read(price));
         return instance.cache

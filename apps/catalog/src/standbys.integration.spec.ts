@@ -14,7 +14,7 @@ const ids = ['catalog', 'catalog-2', 'catalog-3'] as const;
 const leaseMs = 600;
 const sale = { intent: 5, name: 'tux', quantity: 3 };
 const session = `${'a'.repeat(32)}.1`;
-const patienceMs = 30_000;
+const waitTimeoutMs = 30_000;
 
 let folder: string;
 let network: InMemoryNetwork;
@@ -33,16 +33,16 @@ beforeEach(async () => {
       catalogs.set(id, await CatalogApp.start({ store, folder: join(folder, id), leaseMs, member }));
     }),
   );
-}, patienceMs);
+}, waitTimeoutMs);
 
 afterEach(async () => {
   network.heal();
   await Promise.all([...catalogs.values()].map((catalog) => catalog.stop()));
   await rm(folder, { recursive: true });
-}, patienceMs);
+}, waitTimeoutMs);
 
 async function until<T>(what: string, probe: () => T | undefined): Promise<T> {
-  const deadline = performance.now() + patienceMs;
+  const deadline = performance.now() + waitTimeoutMs;
   while (performance.now() < deadline) {
     const found = probe();
     if (found !== undefined) return found;
@@ -110,7 +110,7 @@ describe('a group of three catalog replicas', () => {
     const request = { method: 'POST', url: '/toys/corrections', headers, payload } as const;
     const first = await servingLeader();
     // Skip the check that all members support the log format: the in-memory transport carries only Raft messages.
-    jest.spyOn(first.catalog.app.get(LogVersion), 'obstacleTo').mockResolvedValue(undefined);
+    jest.spyOn(first.catalog.app.get(LogVersion), 'upgradeBlockerFor').mockResolvedValue(undefined);
     await first.catalog.call(request);
     await first.catalog.debit([sale]);
 

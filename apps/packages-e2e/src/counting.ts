@@ -8,15 +8,15 @@ import { RunningProgram } from './run.js';
 type Command = readonly [program: string, ...args: string[]];
 
 /** Returns the environment variables for a single-member group on a free port, and the member's URL. */
-export async function aloneInItsGroup(): Promise<{ url: string; settings: Readonly<Record<string, string>> }> {
+export async function singleMemberSettings(): Promise<{ url: string; settings: Readonly<Record<string, string>> }> {
   const port = String(await freePort());
   const url = `http://127.0.0.1:${port}`;
   return { url, settings: { PORT: port, LEADER_MEMBERS: `a=${url}`, LEADER_DATA_DIR: `data/${port}` } };
 }
 
 /** Runs the leader manual's counter as a single member, kills it, and checks that the count survives the restart. */
-export async function expectToCountOnAfterAKill(application: string, [program, ...args]: Command): Promise<void> {
-  const { url, settings } = await aloneInItsGroup();
+export async function expectCountSurvivesKill(application: string, [program, ...args]: Command): Promise<void> {
+  const { url, settings } = await singleMemberSettings();
   const countWith = async (amount: number, signal: NodeJS.Signals): Promise<unknown> => {
     const running = new RunningProgram(application, program, args, settings);
     try {
@@ -33,7 +33,7 @@ export async function expectToCountOnAfterAKill(application: string, [program, .
 
 /** Runs the leader manual's counter as a group of three. The members must reach each other, and stop on SIGTERM. */
 export async function expectThreeToCountTogether(application: string, [program, ...args]: Command): Promise<void> {
-  const places = [await aloneInItsGroup(), await aloneInItsGroup(), await aloneInItsGroup()];
+  const places = [await singleMemberSettings(), await singleMemberSettings(), await singleMemberSettings()];
   const LEADER_MEMBERS = places.map(({ url }, index) => `${index}=${url}`).join();
   const group = { LEADER_MEMBERS, LEADER_SECRET: 'a-secret-for-tests-of-32-characters' };
   const members = places.map(

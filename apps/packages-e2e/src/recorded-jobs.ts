@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals';
-import { aloneInItsGroup, untilTrue } from './counting.js';
+import { singleMemberSettings, untilTrue } from './counting.js';
 import { RunningProgram } from './run.js';
 
 interface Row {
@@ -12,7 +12,7 @@ const traceId = '1234'.repeat(8);
 
 /** Runs the `recorded-jobs` fixture as a group of three, and kills the leader while a job is running. */
 export async function expectJobsToOutliveAKill(application: string): Promise<void> {
-  const places = [await aloneInItsGroup(), await aloneInItsGroup(), await aloneInItsGroup()];
+  const places = [await singleMemberSettings(), await singleMemberSettings(), await singleMemberSettings()];
   const LEADER_MEMBERS = places.map(({ url }, index) => `${index}=${url}`).join();
   const group = { LEADER_MEMBERS, LEADER_SECRET: 'a-secret-for-tests-of-32-characters' };
   const members = places.map(({ url, settings }, index) => ({

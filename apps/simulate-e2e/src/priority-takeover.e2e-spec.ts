@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { generateWishes, takeoverStableMs } from '@toystore/simulate/orders/schedule/generate-order-plan';
+import { generatePlannedOrders, takeoverStableMs } from '@toystore/simulate/orders/schedule/generate-order-plan';
 import { keysOfADay } from '@toystore/simulate/orders/schedule/order-plan';
 import type { OrderReport } from '@toystore/simulate/orders/schedule/plan-outcome';
 import { runOrderPlan } from '@toystore/simulate/orders/schedule/run-order-plan';
@@ -18,7 +18,7 @@ async function run(seed: number, priorityTakeoverStableMs: number): Promise<Orde
     group: { ...calmGroup, tuning: { ...calmGroup.tuning, raft: { priorityTakeoverStableMs } } },
     keys: keysOfADay,
     shoppers: {
-      wishes: Array.from({ length: 6 }, () => generateWishes(random, 12)),
+      wishes: Array.from({ length: 6 }, () => generatePlannedOrders(random, 12)),
       pauseMsMax: 40,
       impatience: 0,
     },

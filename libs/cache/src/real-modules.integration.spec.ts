@@ -120,7 +120,7 @@ interface Frontend {
     headers?: Record<string, string>,
   ): Promise<{ status: number; quantity: number | undefined; cacheStatus: string }>;
   /** Makes the frontend unreachable for invalidation requests (DELETE). Its outgoing calls still work. */
-  goDeaf(): Promise<void>;
+  blockInvalidations(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -187,7 +187,7 @@ async function startFrontend(owner: Owner, id = 'frontend-1'): Promise<Frontend>
         cacheStatus: response.headers.get('cache-status') ?? '',
       };
     },
-    goDeaf: () => internal.close(),
+    blockInvalidations: () => internal.close(),
     async close() {
       await app.close();
       await internal.close();
@@ -349,7 +349,7 @@ describe('a data owner and frontend caches, as real Nest applications over HTTP'
     const frontend = await startFrontend(owner);
     await frontend.get('tux');
     // This frontend is not notified of the sale, either by a DELETE or by a heartbeat response.
-    await frontend.goDeaf();
+    await frontend.blockInvalidations();
     await frontend.lease.stop();
     holdLease(frontend.cache);
     await frontend.get('tux');
@@ -449,7 +449,7 @@ describe('a data owner that cannot reach a frontend cache', () => {
     owner.publisher.open(1, { graceMs: 0 });
     const frontend = await startFrontend(owner);
     await frontend.get('tux');
-    await frontend.goDeaf();
+    await frontend.blockInvalidations();
 
     await sellTux(owner);
 

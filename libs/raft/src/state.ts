@@ -136,7 +136,7 @@ export class RaftState {
    * Returns whether the response comes from a voter, and has the `storeId` that the current configuration lists for
    * that voter. Another id means that the voter has lost its data.
    */
-  speaksForVoter(from: ReplicaId, response: ResponseMessage): boolean {
+  isFromVoter(from: ReplicaId, response: ResponseMessage): boolean {
     const member = memberOf(this.configuration, from);
     return member?.kind === 'voter' && member.storeId === (response.storeId ?? 0);
   }
@@ -246,7 +246,7 @@ export class RaftState {
    * message that depends on state that it could lose in a restart.
    */
   send(to: ReplicaId, unsigned: Message, after = 0): void {
-    const message = this.signed(unsigned);
+    const message = this.withStoreId(unsigned);
     const needed = Math.max(after, this.durability.hardStateSequence);
     if (this.durability.isDurable(needed)) this.out.send({ from: this.id, to, message });
     else this.out.sendAfter({ from: this.id, to, message, after: needed });
@@ -265,11 +265,11 @@ export class RaftState {
    *    with the majority in step 1, and that member rejects term 6.
    */
   sendImmediately(to: ReplicaId, message: Message): void {
-    this.out.send({ from: this.id, to, message: this.signed(message) });
+    this.out.send({ from: this.id, to, message: this.withStoreId(message) });
   }
 
   /** Adds this replica's `storeId` to a response. The id 0 is omitted. */
-  private signed(message: Message): Message {
+  private withStoreId(message: Message): Message {
     return this.storeId !== 0 && isResponse(message) ? { ...message, storeId: this.storeId } : message;
   }
 

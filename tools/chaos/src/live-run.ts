@@ -59,7 +59,7 @@ export interface LiveVerdict {
 
 const pollEveryMs = 250;
 /** How long replicas may take to catch up on a busy machine. */
-const restWaitMs = 600_000;
+const catchUpTimeoutMs = 600_000;
 
 /**
  * Starts a store, runs shoppers under faults, heals the store and checks it. All processes have ended when this
@@ -117,7 +117,7 @@ async function checkOrders(
   const acknowledged = records.flatMap((record) =>
     record.kind === 'acknowledged' ? [{ ...record, source: 'a shopper' }] : [],
   );
-  const verify = await store.verify({ acknowledged, restWaitMs });
+  const verify = await store.verify({ acknowledged, restWaitMs: catchUpTimeoutMs });
   // The replicas have already been checked. If the store does not respond now, report that as one more violation
   // instead of throwing.
   const readBack = await fetchOrders(store.url, { records, count: verify.orders }).then(

@@ -14,7 +14,7 @@ async function documentedExamples(): Promise<ReadonlyMap<string, string>> {
   const blocks = pages.flatMap((page) => [...page.matchAll(/```ts(?: \[([\w-]+)\])?\n([^]*?)```/g)]);
   const examples = new Map<string, string>();
   for (const [, name = 'without a name', block = ''] of blocks) {
-    const code = squeezed(withoutFileHeader(block));
+    const code = normalizeCode(withoutFileHeader(block));
     if (examples.has(name) && examples.get(name) !== code) throw new Error(`Two examples ${name} differ.`);
     examples.set(name, code);
   }
@@ -40,7 +40,7 @@ async function examplesIn(specs: readonly string[]): Promise<ReadonlyMap<string,
   for (const spec of specs) {
     const text = await readFile(new URL(spec, source), 'utf8');
     for (const [, name = '', code = ''] of text.matchAll(/^ *\/\/ example: ([\w-]+)\n([^]*?)^ *\/\/ end$/gm))
-      examples.set(name, (examples.get(name) ?? '') + squeezed(code));
+      examples.set(name, (examples.get(name) ?? '') + normalizeCode(code));
   }
   return examples;
 }
@@ -49,7 +49,7 @@ async function examplesIn(specs: readonly string[]): Promise<ReadonlyMap<string,
  * Normalizes code for comparison. It removes whitespace and trailing commas, which a formatter chooses by line length,
  * and replaces the relative import of the package with the package's name.
  */
-function squeezed(code: string): string {
+function normalizeCode(code: string): string {
   return code
     .replaceAll("'./index.js'", "'@quorumkit/leader'")
     .replaceAll(/\s+/g, '')

@@ -15,7 +15,7 @@ export class AuditController {
 
   @Get()
   audit(): CatalogAudit {
-    return this.booksIn(openEpoch(this.epoch));
+    return this.auditForEpoch(openEpoch(this.epoch));
   }
 
   /**
@@ -24,7 +24,7 @@ export class AuditController {
    */
   @Get('copy')
   copy(): CatalogAudit {
-    return this.booksIn(this.epoch.current ?? 0);
+    return this.auditForEpoch(this.epoch.current ?? 0);
   }
 
   /** Exports the complete state of the replicated catalog, from which another toy store can be started. */
@@ -35,7 +35,7 @@ export class AuditController {
   }
 
   /** This method is synchronous, so that all figures describe the same moment. */
-  private booksIn(epoch: number): CatalogAudit {
+  private auditForEpoch(epoch: number): CatalogAudit {
     const { ledger } = this.machine;
     return {
       epoch,

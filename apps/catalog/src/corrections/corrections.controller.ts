@@ -17,7 +17,7 @@ import {
 import { ProblemError } from '@toystore/service';
 import { openEpoch } from '../stock/open-epoch.js';
 import { operatorDeadline } from '../stock/operator-deadline.js';
-import { repeatLater } from '../stock/repeat-later.js';
+import { toRetryableProblem } from '../stock/repeat-later.js';
 
 const suggestionsMax = 3;
 
@@ -42,7 +42,7 @@ export class CorrectionsController {
     const outcome = await this.corrections
       .correct(correction, request.key, operatorDeadline())
       .catch((error: unknown) => {
-        throw repeatLater('The correction was not applied', error, this.leadership);
+        throw toRetryableProblem('The correction was not applied', error, this.leadership);
       });
     if (outcome.kind !== 'corrected') throw this.problemOf(outcome, request);
     const { before, after, replayed, first } = outcome;
@@ -73,7 +73,7 @@ export class CorrectionsController {
       case 'key_reused':
         return new ProblemError('key-reused', `The key ${key} belongs to a different correction. Use a new key.`);
       case 'unsupported':
-        return new ProblemError('not-implemented', outcome.obstacle);
+        return new ProblemError('not-implemented', outcome.blocker);
       case 'outcome_unknown':
         return new ProblemError('outcome-unknown', 'The correction may have been applied. Retry with the same key.', {
           cause: outcome.error,

@@ -112,7 +112,9 @@ describe('POST /toys/corrections (sets a toy’s stock or price, or removes the 
   });
 
   it('raises the log format version when the first correction is applied, and not for rejected requests', async () => {
-    jest.spyOn(catalog.app.get(LogVersion), 'obstacleTo').mockResolvedValueOnce('catalog-2 is of an earlier release');
+    jest
+      .spyOn(catalog.app.get(LogVersion), 'upgradeBlockerFor')
+      .mockResolvedValueOnce('catalog-2 is of an earlier release');
     const invalid = [
       { ...setTux, quantity: undefined },
       { ...setTux, quantity: -1 },

@@ -13,7 +13,7 @@ import { LogVersion } from '@toystore/domain/upgrade';
 import { ProblemError } from '@toystore/service';
 import { CatalogMetrics } from '../stock/catalog-metrics.js';
 import { openEpoch } from '../stock/open-epoch.js';
-import { repeatLater } from '../stock/repeat-later.js';
+import { toRetryableProblem } from '../stock/repeat-later.js';
 
 /**
  * Debits the stock for the order leader. Every method is safe to retry, and reports a rejection by throwing a
@@ -68,7 +68,7 @@ export class SalesService {
 
   /** Allows entries of log format `version` in the catalog's log, provided that every catalog supports that format. */
   async raiseLogVersion(version: number): Promise<void> {
-    const blocker = await this.logVersion.obstacleTo(version);
+    const blocker = await this.logVersion.upgradeBlockerFor(version);
     if (blocker !== undefined) throw new ProblemError('not-implemented', blocker);
     await this.write('The version is not recorded yet', () => this.logVersion.raiseTo(version));
   }
@@ -79,7 +79,7 @@ export class SalesService {
     try {
       return await work();
     } catch (error) {
-      throw repeatLater(failure, error, this.leadership);
+      throw toRetryableProblem(failure, error, this.leadership);
     }
   }
 

@@ -8,12 +8,12 @@ import type { FastifyRequest } from 'fastify';
 /**
  * The routes that serve stock or renew leases. For these, a quorum must confirm that this catalog is still the leader.
  */
-const showing: readonly string[] = [catalogRoutes.products, catalogRoutes.toys, catalogRoutes.subscribers];
+const quorumCheckedRoutes: readonly string[] = [catalogRoutes.products, catalogRoutes.toys, catalogRoutes.subscribers];
 /**
  * The routes that only need a local leadership check. The log itself rejects the writes of a deposed leader, so the
  * check only makes them fail earlier.
  */
-const changing: readonly string[] = [
+const writeRoutes: readonly string[] = [
   catalogRoutes.debits,
   catalogRoutes.sessions,
   catalogRoutes.sales,
@@ -34,11 +34,12 @@ export class LeaderGuard implements CanActivate {
     if (!this.leadership.hasStandBys) return true;
     // Match the route pattern instead of the URL, because the same URL can be spelled in many ways.
     const pattern = context.switchToHttp().getRequest<FastifyRequest>().routeOptions.url ?? '';
-    if (showing.some((route) => pattern === route || pattern.startsWith(`${route}/`))) {
+    if (quorumCheckedRoutes.some((route) => pattern === route || pattern.startsWith(`${route}/`))) {
       await this.leadership.confirm().catch((error: unknown) => {
         throw error instanceof LeaderError ? notLeader(error) : error;
       });
-    } else if (changing.includes(pattern) && !this.leadership.isServing) throw notLeader(this.leadership.notLeader());
+    } else if (writeRoutes.includes(pattern) && !this.leadership.isServing)
+      throw notLeader(this.leadership.notLeader());
     return true;
   }
 }

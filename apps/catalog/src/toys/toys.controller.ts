@@ -13,7 +13,7 @@ import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
 import { openEpoch } from '../stock/open-epoch.js';
 import { operatorDeadline } from '../stock/operator-deadline.js';
 import { catalogCsv } from '../projection/catalog-csv.js';
-import { repeatLater } from '../stock/repeat-later.js';
+import { toRetryableProblem } from '../stock/repeat-later.js';
 
 /** `/toys` exports the products as a toy list, and imports new toys and prices from one. */
 @Controller(catalogRoutes.toys)
@@ -45,7 +45,7 @@ export class ToysController {
     const applied = query['apply'] === 'true';
     const outcome = applied
       ? await this.importToys.import(toys, operatorDeadline()).catch((error: unknown): ImportOutcome => {
-          throw repeatLater('The import may not be complete; repeat it', error, this.leadership);
+          throw toRetryableProblem('The import may not be complete; repeat it', error, this.leadership);
         })
       : this.importToys.preview(toys);
     if (outcome.kind === 'too_many')

@@ -42,7 +42,7 @@ describe('checkHistory with a simulated store', () => {
     ['top-up', () => [soldOut, { kind: 'any' }]],
   ])('reports no violation for a correct store with the restock policy %s', (restock, rulesFor) => {
     // A failure prints the options, and `simulateHistory(options)` replays it.
-    const accusations = seeds(60).flatMap((seed) => {
+    const falseViolations = seeds(60).flatMap((seed) => {
       const options = correctStore(seed, restock);
       const history = simulateHistory(options);
       return rulesFor(options.level).flatMap((rule) =>
@@ -50,7 +50,7 @@ describe('checkHistory with a simulated store', () => {
       );
     });
 
-    expect(accusations.slice(0, 2)).toEqual([]);
+    expect(falseViolations.slice(0, 2)).toEqual([]);
   });
 
   it('reports no violation when other shoppers also order and order numbers increase in steps of 2', () => {

@@ -20,7 +20,7 @@ export class PeerKillPoints {
   private matchedIndex = 0;
   private durableIndex = 0;
   /** The process exits as soon as the entry at this index is durable. Until then, it sends no messages. */
-  private doomedIndex: number | undefined;
+  private killAtIndex: number | undefined;
 
   constructor(private readonly board: FaultBoard) {}
 
@@ -33,7 +33,7 @@ export class PeerKillPoints {
       open: (receiver) => real.open(this.receiver(receiver)),
       send: (envelope) => {
         this.sending(envelope);
-        if (this.doomedIndex === undefined) real.send(envelope);
+        if (this.killAtIndex === undefined) real.send(envelope);
       },
     });
   }
@@ -67,7 +67,7 @@ export class PeerKillPoints {
       this.board.pass('before-send');
       return;
     }
-    this.doomedIndex = last;
+    this.killAtIndex = last;
     this.dieWhenDurable();
   }
 
@@ -78,9 +78,9 @@ export class PeerKillPoints {
   }
 
   private dieWhenDurable(): void {
-    if (this.doomedIndex === undefined || this.doomedIndex > this.durableIndex) return;
-    const what = `entry ${this.doomedIndex} is durable here and was not sent to any follower`;
-    this.doomedIndex = undefined;
+    if (this.killAtIndex === undefined || this.killAtIndex > this.durableIndex) return;
+    const what = `entry ${this.killAtIndex} is durable here and was not sent to any follower`;
+    this.killAtIndex = undefined;
     this.board.pass('before-send', what);
   }
 

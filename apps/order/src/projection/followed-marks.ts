@@ -4,7 +4,7 @@ import { readFile, rename, writeFile } from 'node:fs/promises';
  * A checkpoint in `orders.csv`: the first `bytes` bytes hold the header and `orders` orders, and have been synced to
  * disk.
  */
-export interface FollowedMark {
+export interface CsvCheckpoint {
   readonly orders: number;
   readonly bytes: number;
 }
@@ -15,7 +15,7 @@ function pathOf(path: string): string {
 }
 
 /** Returns the checkpoints, oldest first. If they are unreadable, it returns none and the whole CSV is verified. */
-export async function readMarks(path: string): Promise<readonly FollowedMark[]> {
+export async function readCheckpoints(path: string): Promise<readonly CsvCheckpoint[]> {
   try {
     const marks = JSON.parse(await readFile(pathOf(path), 'utf8')) as unknown;
     return Array.isArray(marks) && marks.every(isMark) ? marks : [];
@@ -24,13 +24,13 @@ export async function readMarks(path: string): Promise<readonly FollowedMark[]> 
   }
 }
 
-export async function writeMarks(path: string, marks: readonly FollowedMark[]): Promise<void> {
+export async function writeMarks(path: string, marks: readonly CsvCheckpoint[]): Promise<void> {
   const temporary = `${pathOf(path)}.tmp`;
   await writeFile(temporary, `${JSON.stringify(marks)}\n`);
   await rename(temporary, pathOf(path));
 }
 
-function isMark(value: unknown): value is FollowedMark {
-  const { orders, bytes } = (value ?? {}) as Partial<FollowedMark>;
+function isMark(value: unknown): value is CsvCheckpoint {
+  const { orders, bytes } = (value ?? {}) as Partial<CsvCheckpoint>;
   return Number.isSafeInteger(orders) && Number.isSafeInteger(bytes);
 }

@@ -1,14 +1,14 @@
 import { Inject, Injectable, Logger, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import { OrderStateMachine } from '@toystore/domain/order';
 import { orderConfig, type OrderConfig } from '../config/order.config.js';
-import { type FollowedMark, readMarks, writeMarks } from './followed-marks.js';
+import { type CsvCheckpoint, readCheckpoints, writeMarks } from './followed-marks.js';
 import { type Columns, columnsOf, csvHeader, csvRows } from './orders-csv.js';
 import { OrdersFile } from './orders-file.js';
 
 const rowsPerWriteMax = 2_000;
 const retryDelayMs = 1_000;
 /** The number of orders between two checkpoints (marks). A restart verifies the file from the latest one on. */
-const ordersPerMark = 10_000;
+const ordersPerCheckpoint = 10_000;
 /**
  * The pause between two writes under load. The file is only for people to read, and batching the rows lowers the cost
  * per order.
@@ -27,7 +27,7 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
   private columns: Columns = [];
   /** The number of orders whose rows have been passed to the file. */
   private followed = 0;
-  private marks: readonly FollowedMark[] = [];
+  private marks: readonly CsvCheckpoint[] = [];
   private work: Promise<void> | undefined;
   private pause: NodeJS.Timeout | undefined;
   private failing = false;
@@ -105,7 +105,7 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
     const header = csvHeader(this.columns);
     // A file with another header is rewritten, even if its checkpoints (marks) match. Earlier releases wrote no
     // byte-order mark.
-    const isResumed = (await file.startsWith(header)) && (await this.goOnFromMark(file));
+    const isResumed = (await file.startsWith(header)) && (await this.resumeFromCheckpoint(file));
     if (!isResumed) await file.follow(header);
     return file;
   }
@@ -114,9 +114,9 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
    * Resumes from the latest checkpoint (mark), but only if the rows before it match this log. The file may be left over
    * from another log.
    */
-  private async goOnFromMark(file: OrdersFile): Promise<boolean> {
+  private async resumeFromCheckpoint(file: OrdersFile): Promise<boolean> {
     const { ledger } = this.machine;
-    const marks = (await readMarks(this.path)).filter(({ orders }) => orders <= ledger.orderCount);
+    const marks = (await readCheckpoints(this.path)).filter(({ orders }) => orders <= ledger.orderCount);
     const newest = marks.at(-1);
     if (newest === undefined) return false;
     const first = Math.max(0, newest.orders - rowsPerWriteMax);
@@ -128,7 +128,7 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
   }
 
   private async markProgress(file: OrdersFile): Promise<void> {
-    if (this.followed < (this.marks.at(-1)?.orders ?? 0) + ordersPerMark) return;
+    if (this.followed < (this.marks.at(-1)?.orders ?? 0) + ordersPerCheckpoint) return;
     await file.sync();
     this.marks = [...this.marks, { orders: this.followed, bytes: file.followedBytes }];
     await writeMarks(this.path, this.marks);

@@ -51,7 +51,7 @@ export class Blog {
     private readonly stack: Stack,
     readonly database: TestServer,
     /** Where the application connects: the database, or a pooler in front of it. */
-    private readonly entrance: TestServer,
+    private readonly connectionTarget: TestServer,
   ) {
     // The pool replaces the connections that a restart of the database ends.
     this.outside = new pg.Pool({ connectionString: database.url }).on('error', () => undefined);
@@ -62,8 +62,8 @@ export class Blog {
     const role = stack.role === 'a superuser' ? 'superuser' : 'nosuperuser';
     const direct = { ...database, url: database.url.replace('//test@', '//blog@') };
     const pooling = ['pool_mode=transaction', 'default_pool_size=6', 'server_login_retry=0'];
-    const entrance = stack.pooler === undefined ? direct : await startPooler(stack.pooler, direct, pooling);
-    const blog = new Blog(application, stack, database, entrance);
+    const connectionTarget = stack.pooler === undefined ? direct : await startPooler(stack.pooler, direct, pooling);
+    const blog = new Blog(application, stack, database, connectionTarget);
     await blog.outside.query(`
       create role blog login ${role};
       grant create on database postgres to blog;
@@ -82,7 +82,7 @@ export class Blog {
   async startInstance(url: string, follow: object = {}): Promise<void> {
     const instance = new RunningProgram(this.application, process.execPath, ['dist/main.js'], {
       PORT: new URL(url).port,
-      DATABASE_URL: this.entrance.url,
+      DATABASE_URL: this.connectionTarget.url,
       STORE: this.stack.store,
       PLATFORM: this.stack.platform,
       ROUTE: JSON.stringify({ ttlMs: this.stack.ttlMs }),
@@ -118,7 +118,7 @@ export class Blog {
   async close(): Promise<void> {
     await Promise.all([...this.running.keys()].map((url) => this.kill(url)));
     await this.outside.end();
-    await this.entrance.dispose();
+    await this.connectionTarget.dispose();
     await this.database.dispose();
   }
 }

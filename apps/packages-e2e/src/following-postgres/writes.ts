@@ -81,8 +81,8 @@ export class Writes {
     'a cascading delete from outside': (table) =>
       this.blog.outside.query(`delete from ${table} where id = ${this.pick(idsOf(table))}`),
     TRUNCATE: (table) => this.blog.outside.query(`truncate ${table} cascade`),
-    'a commit out of order': (table) => this.overtaken(table, 'commit'),
-    'a rollback from outside': (table) => this.overtaken(table, 'rollback'),
+    'a commit out of order': (table) => this.finishAfterLaterCommit(table, 'commit'),
+    'a rollback from outside': (table) => this.finishAfterLaterCommit(table, 'rollback'),
   };
 
   private async inAmbientTransaction(outcome: 'commit' | 'rollback'): Promise<void> {
@@ -103,7 +103,7 @@ export class Writes {
    * Keeps a transaction open until the caches have seen a later transaction commit, and then commits it or rolls it
    * back.
    */
-  private async overtaken(table: Table, outcome: 'commit' | 'rollback'): Promise<void> {
+  private async finishAfterLaterCommit(table: Table, outcome: 'commit' | 'rollback'): Promise<void> {
     const { id, name } = this.newRow(table);
     const earlier = await this.blog.outside.connect();
     try {

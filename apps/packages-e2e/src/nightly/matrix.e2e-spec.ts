@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, it } from '@jest/globals';
 import { hasPostgres } from '@quorumkit/leader/internal/testing';
-import { counterProgram, expectThreeToCountTogether, expectToCountOnAfterAKill } from '../counting.js';
+import { counterProgram, expectThreeToCountTogether, expectCountSurvivesKill } from '../counting.js';
 import { describeOtherOrms } from '../following-postgres/describe-following-postgres.js';
 import { compile, installInto, installWithYarn, packLibraries, readText, replaceOnce } from '../fresh-application.js';
 import { installOrms } from '../orm-packages.js';
@@ -39,7 +39,7 @@ describe('an application with the packed leader package', () => {
     await installWithYarn(plugAndPlay, join(programs, 'yarn'), application);
     const loaded = ['--require', './.pnp.cjs', '--experimental-loader', './.pnp.loader.mjs'];
 
-    await expectToCountOnAfterAKill(plugAndPlay, [process.execPath, ...loaded, 'dist/counter.js']);
+    await expectCountSurvivesKill(plugAndPlay, [process.execPath, ...loaded, 'dist/counter.js']);
   });
 
   it('runs the counter as a group of three on Bun', async () => {

@@ -103,7 +103,7 @@ describe('the --record and --watch options of the simulate command', () => {
         const url = /^Watch it at (\S+)/.exec(line)?.[1];
         if (url !== undefined)
           text = await fetch(new URL('recorded', url))
-            .then((answer) => answer.text())
+            .then((response) => response.text())
             .finally(() => child.kill('SIGINT'));
       }
 

@@ -7,7 +7,7 @@ import { hasEtcd, startEtcd } from '@quorumkit/leader/internal/testing';
 import { Shoppers } from '../shoppers.js';
 import { startStoreUnderTest, type StoreUnderTest, toys, until } from '../store-under-test.js';
 import { hasPrometheus, monitoringFolder, Prometheus } from '../monitoring/prometheus.js';
-import { Runbook, type StoreInTrouble } from '../monitoring/runbook.js';
+import { Runbook, type FaultyStore } from '../monitoring/runbook.js';
 
 const run = promisify(execFile);
 const runbook = new Runbook();
@@ -27,7 +27,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
   let sut: StoreUnderTest;
   let prometheus: Prometheus;
   let shoppers: Shoppers;
-  let place: StoreInTrouble;
+  let place: FaultyStore;
 
   beforeAll(async () => {
     sut = await startStoreUnderTest({ stock: 1_000_000, faults: true, env: orderDeadline });
@@ -233,7 +233,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
   }, 400_000);
 });
 
-function placeOf({ store, dataDir }: StoreUnderTest): StoreInTrouble {
+function placeOf({ store, dataDir }: StoreUnderTest): FaultyStore {
   return { port: Number(new URL(store.url).port), dataDir };
 }
 

@@ -30,8 +30,8 @@ for (const [group, names] of Object.entries(packages)) {
   }
 }
 // These options make the archive reproducible.
-const sameEachTime = ['--sort=name', '--mtime=@0', '--owner=0', '--group=0', '--numeric-owner'];
-const tar = execFileSync('tar', [...sameEachTime, '-C', folder, '-c', '.'], { maxBuffer: 1e9 });
+const reproducibleTarOptions = ['--sort=name', '--mtime=@0', '--owner=0', '--group=0', '--numeric-owner'];
+const tar = execFileSync('tar', [...reproducibleTarOptions, '-C', folder, '-c', '.'], { maxBuffer: 1e9 });
 writeFileSync(archive, execFileSync('gzip', ['-9n'], { input: tar, maxBuffer: 1e9 }));
 rmSync(folder, { recursive: true });
 

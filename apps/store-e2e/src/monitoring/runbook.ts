@@ -7,12 +7,12 @@ import { movedTo } from './prometheus.js';
 
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
 /** Matches commands that apply only to a store run by systemd, or to PostgreSQL. */
-const isForOthers = /systemctl|journalctl|\/var\/lib\/toystore|\/etc\/toystore|pg_isready/;
+const needsSystemdOrPostgres = /systemctl|journalctl|\/var\/lib\/toystore|\/etc\/toystore|pg_isready/;
 /** Matches diagnostic commands, which must print something. */
 const diagnostic = /^(npm run lab -- status|curl|tail|df|du|grep)\b/;
 
 /** The store that an alert is about. */
-export interface StoreInTrouble {
+export interface FaultyStore {
   readonly port: number;
   readonly dataDir: string;
   /** The port of the etcd server that stores its log. */
@@ -33,14 +33,14 @@ export class Runbook {
   commands(section = this.text): readonly string[] {
     return [...section.matchAll(/```sh\n(.*?)```/gs)]
       .flatMap(([, lines = '']) => lines.trim().split('\n'))
-      .filter((command) => !isForOthers.test(command));
+      .filter((command) => !needsSystemdOrPostgres.test(command));
   }
 
   /**
    * Runs the commands of a section in order, changing only the store's ports and data directory. If the section links
    * to the section "First response", that section's commands run first.
    */
-  async follow(heading: string, store: StoreInTrouble): Promise<void> {
+  async follow(heading: string, store: FaultyStore): Promise<void> {
     const section = this.section(heading);
     const firstResponse = section.includes('](#first-response)') ? this.section('First response') : '';
     const commands = this.commands(firstResponse + section);
@@ -50,9 +50,9 @@ export class Runbook {
 }
 
 /** Runs a runbook command against the store. Resolves to its output, and rejects if it fails. */
-export async function paste(
+export async function runRunbookCommand(
   command: string,
-  { port, dataDir, etcdPort }: StoreInTrouble,
+  { port, dataDir, etcdPort }: FaultyStore,
 ): Promise<{ readonly stdout: string; readonly stderr: string }> {
   const there = movedTo(port, command)
     .replace(/npm run lab -- (\w+)/, `npm run --silent lab -- $1 --data-dir data/var`)
@@ -62,11 +62,11 @@ export async function paste(
 }
 
 /** Retries the command, because a process that has just started does not respond immediately. */
-async function untilItWorks(command: string, store: StoreInTrouble): Promise<void> {
+async function untilItWorks(command: string, store: FaultyStore): Promise<void> {
   let failure: unknown;
   await until(`\`${command}\` works`, async () => {
     try {
-      const { stdout } = await paste(command, store);
+      const { stdout } = await runRunbookCommand(command, store);
       if (!diagnostic.test(command) || stdout.trim() !== '') return true;
       failure = 'it printed nothing';
     } catch (error) {

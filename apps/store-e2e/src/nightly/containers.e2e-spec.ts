@@ -6,13 +6,13 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { canRunContainers, ContainerEngine } from '../containers/container-engine.js';
 import { until } from '../store-under-test.js';
 import { Manual } from '../three-machines/manual.js';
-import { canHaveMachines, MachineNetwork } from '../three-machines/network-namespaces.js';
+import { canCreateNamespaces, MachineNetwork } from '../three-machines/network-namespaces.js';
 
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
 const address = '10.0.0.1';
 const client = ['node', 'apps/client/dist/main.js', '--no-out', '--requests', '20', '--prob', '0.5'];
 
-const isPossible = (await canHaveMachines()) && (await canRunContainers());
+const isPossible = (await canCreateNamespaces()) && (await canRunContainers());
 if (!isPossible)
   console.warn(
     'NO CONTAINERS: the image is not tested here. That takes root, iproute2, podman, runc and docker-compose.',

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startStoreUnderTest, type StoreUnderTest } from '../store-under-test.js';
 import { hasPrometheus, monitoringFolder, movedTo } from '../monitoring/prometheus.js';
-import { paste, Runbook } from '../monitoring/runbook.js';
+import { runRunbookCommand, Runbook } from '../monitoring/runbook.js';
 
 const run = promisify(execFile);
 const runbook = new Runbook();
@@ -129,7 +129,7 @@ describe('a running store', () => {
 
     const complaints: string[] = [];
     for (const command of commands) {
-      const { stderr } = await paste(command, store);
+      const { stderr } = await runRunbookCommand(command, store);
       // A pipeline's exit code hides a failure of its first command, so check stderr.
       if (/no such|not found|invalid|denied/i.test(stderr)) complaints.push(`${command}: ${stderr}`);
     }

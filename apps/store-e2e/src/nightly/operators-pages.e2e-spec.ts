@@ -11,7 +11,7 @@ import { namedBlock } from '../named-block.js';
 
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
 /** Matches commands for a store on three machines. */
-const isElsewhere = /\/etc\/toystore/;
+const needsThreeMachines = /\/etc\/toystore/;
 
 if (!hasPostgres || !hasEtcd)
   console.warn(
@@ -35,7 +35,7 @@ if (!hasPostgres || !hasEtcd)
   }, 120_000);
 
   /** Adapts the URLs and paths in a documented command to this test's servers and folders. */
-  function here(line: string): string {
+  function adaptCommand(line: string): string {
     const [postgres = '', etcd = ''] = servers.map(({ url }) => url);
     return line
       .replace(/ +#.*$/, '')
@@ -79,7 +79,7 @@ if (!hasPostgres || !hasEtcd)
     const lines = namedBlock(page, name)
       .split('\n')
       .map((line) => line.replace(/^\$ /, '').replace(/^git .* && npm start$/, 'npm start'))
-      .filter((line) => /^(npm|curl|cp|mv|while) /.test(line) && !isElsewhere.test(line));
+      .filter((line) => /^(npm|curl|cp|mv|while) /.test(line) && !needsThreeMachines.test(line));
     if (lines.length === 0) throw new Error(`The block [${name}] of docs/${page} has no command to run.`);
     return lines;
   }
@@ -96,7 +96,7 @@ if (!hasPostgres || !hasEtcd)
       const outputs: string[] = [];
 
       await start([]);
-      for (const line of lines) outputs.push(await paste(here(line)));
+      for (const line of lines) outputs.push(await paste(adaptCommand(line)));
 
       expect(outputs.join('\n')).toMatch(/"status":"ready"|Every invariant holds/);
       expect(outputs.join('\n')).not.toContain('urn:toystore:problem:');

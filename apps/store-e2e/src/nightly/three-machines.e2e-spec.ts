@@ -11,7 +11,7 @@ import { entriesBehind, type StatusReport, type VerifyReport } from '@toystore/l
 import type { FleetReport } from '@toystore/report';
 import { until } from '../store-under-test.js';
 import { Manual } from '../three-machines/manual.js';
-import { canHaveMachines, MachineNetwork } from '../three-machines/network-namespaces.js';
+import { canCreateNamespaces, MachineNetwork } from '../three-machines/network-namespaces.js';
 
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
 const lab = join(checkout, 'tools/lab/dist/main.js');
@@ -30,7 +30,7 @@ const endsWithTheTest = {
   NODE_OPTIONS: `--import=${new URL('../../../../tools/lab/preload/orphan-guard.mjs', import.meta.url).href}`,
 };
 
-const isPossible = await canHaveMachines();
+const isPossible = await canCreateNamespaces();
 if (!isPossible)
   console.warn('NO NETWORK NAMESPACES: the store on three machines is not tested here. That takes root and iproute2.');
 
@@ -135,7 +135,7 @@ if (!isPossible)
 
   it.each([
     ['its cable is pulled', 'pullCable'],
-    ['its packets are silently dropped', 'swallowPackets'],
+    ['its packets are silently dropped', 'dropPackets'],
   ] as const)(
     "keeps selling when the leader's machine is lost: %s",
     async (what, lose) => {

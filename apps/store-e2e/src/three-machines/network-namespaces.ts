@@ -6,7 +6,7 @@ const run = promisify(execFile);
 const ip = ['/usr/sbin/ip', '/sbin/ip', '/usr/bin/ip'].find((path) => existsSync(path));
 
 /** Whether network namespaces can be created here. That requires root, `ip` and permission from the kernel. */
-export async function canHaveMachines(): Promise<boolean> {
+export async function canCreateNamespaces(): Promise<boolean> {
   if (ip === undefined || process.getuid?.() !== 0) return false;
   const name = `toys-try-${process.pid}`;
   try {
@@ -65,7 +65,7 @@ export class MachineNetwork {
   }
 
   /** Silently drops all of the machine's packets in both directions, while its link stays up. */
-  async swallowPackets(machine: number): Promise<void> {
+  async dropPackets(machine: number): Promise<void> {
     await this.inSwitch('link', 'set', port(machine), 'nomaster');
   }
 

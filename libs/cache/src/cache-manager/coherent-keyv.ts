@@ -26,7 +26,7 @@ export function coherentKeyv(KeyvOfApplication: KeyvClass, cache: CoherentCache,
   });
   // Keyv creates an iterator only for stores whose dialect it knows, so the iterator is set up here.
   keyv.iterator = keyv.generateIterator(() => store.entries());
-  keyv.get = store.loads === undefined ? getLikeALoad(keyv, cache) : getBeforeRefresh(keyv, store.loads);
+  keyv.get = store.loads === undefined ? getVersionedForWrap(keyv, cache) : getBeforeRefresh(keyv, store.loads);
   return keyv;
 }
 
@@ -35,7 +35,7 @@ export function coherentKeyv(KeyvOfApplication: KeyvClass, cache: CoherentCache,
  * load function, which is a `versioned(…)` value, so a hit of `wrap` must return a versioned value too. `wrap` is
  * recognized by its request for the raw entry. A plain `get` returns the bare value.
  */
-function getLikeALoad(keyv: Keyv, cache: CoherentCache): Keyv['get'] {
+function getVersionedForWrap(keyv: Keyv, cache: CoherentCache): Keyv['get'] {
   const get = keyv.get.bind(keyv) as (key: string, options?: { readonly raw?: boolean }) => Promise<unknown>;
   return (async (key: string, options?: { readonly raw?: boolean }) => {
     const found = await get(key, options);

@@ -15,7 +15,7 @@ interface Arrived {
   readonly body: string;
 }
 
-const patienceMs = 60_000;
+const longTimeoutMs = 60_000;
 
 describe('PoolCaller, a pooled HTTP client that signs its requests', () => {
   let server: Server;
@@ -57,7 +57,7 @@ describe('PoolCaller, a pooled HTTP client that signs its requests', () => {
     await new Promise((resolve) => server.close(resolve));
   });
 
-  const remove = (name: string, timeoutMs = patienceMs) =>
+  const remove = (name: string, timeoutMs = longTimeoutMs) =>
     caller.call({ method: 'DELETE', path: `/cache/products/${name}`, headers: { 'x-own': 'yes' }, timeoutMs });
 
   it("sends exactly the method, path and body that it signed, and returns the response's status, headers and body", async () => {
@@ -71,7 +71,7 @@ describe('PoolCaller, a pooled HTTP client that signs its requests', () => {
       method: 'POST',
       path: '/subscribers?x=1',
       body: { id: 'é' },
-      timeoutMs: patienceMs,
+      timeoutMs: longTimeoutMs,
     });
 
     expect({ ...got, body: got.body.toString() }).toMatchObject({

@@ -27,7 +27,7 @@ const plainGroupName = /^[\x20-\x7e]{1,128}$/;
  * Separates a base key from its variant suffix, such as a user or a language. The separator is a control character, and
  * names from a URL are checked for it before they become keys.
  */
-const variantMark = '\n';
+const variantSeparator = '\n';
 
 export function cacheKey(collection: string, name: string): CacheKey {
   return `${collection}/${name}`;
@@ -80,7 +80,7 @@ function digestName(name: string): string {
  * user. Invalidating a key also invalidates its variants.
  */
 export function variantOf(key: CacheKey, variant: string): CacheKey {
-  return `${key}${variantMark}${variant}`;
+  return `${key}${variantSeparator}${variant}`;
 }
 
 export function collectionOf(key: CacheKey): string {
@@ -100,18 +100,18 @@ export function isGroup(key: CacheKey): boolean {
 }
 
 export function isVariant(key: CacheKey): boolean {
-  return key.includes(variantMark);
+  return key.includes(variantSeparator);
 }
 
 /** Returns the key without its variant part. A key that is not a variant is returned unchanged. */
 export function baseOf(key: CacheKey): CacheKey {
-  const mark = key.indexOf(variantMark);
+  const mark = key.indexOf(variantSeparator);
   return mark === -1 ? key : (key.slice(0, mark) as CacheKey);
 }
 
 /** Returns the variant part of the key, or an empty string if the key is not a variant. */
 export function variantIn(key: CacheKey): string {
-  const mark = key.indexOf(variantMark);
+  const mark = key.indexOf(variantSeparator);
   return mark === -1 ? '' : key.slice(mark + 1);
 }
 

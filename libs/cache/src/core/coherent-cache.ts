@@ -9,7 +9,7 @@ import { invariant } from './invariant.js';
 import { leaseInForce, sessionOf } from './lease.js';
 import { isHit, lookUp, type Miss } from './look-up.js';
 import { groupChangedSince, keyChangedSince, noteChange } from './recent-changes.js';
-import { nothingHeld } from './variant-miss.js';
+import { classifyMiss } from './variant-miss.js';
 import { compareVersions, type Version } from './version.js';
 
 /**
@@ -106,7 +106,7 @@ export function serve<V>(
     slotsOf(cache, held).touch(key);
     return { kind: 'stale-hit', entry: held, revalidation: revalidate(cache, key, now, arrival) };
   }
-  const because = held === undefined ? nothingHeld(cache, key) : isNewEnough ? 'stale' : 'request';
+  const because = held === undefined ? classifyMiss(cache, key) : isNewEnough ? 'stale' : 'request';
   const flight = joinableFlight(cache, key, arrival);
   if (flight !== undefined && cache.rules.mayJoin(cache.lease, flight, now))
     return { kind: 'join', ticket: flight, because };

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 
 import { variantOf, type CacheKey } from './cache-key.js';
 import { createCache, type Entry, type EntryScope } from './cache-state.js';
-import { nothingHeld, variantsScannedMax } from './variant-miss.js';
+import { classifyMiss, variantsScannedMax } from './variant-miss.js';
 
 const tux: CacheKey = 'products/tux';
 const [german, english] = [variantOf(tux, '"de"'), variantOf(tux, '"en"')];
@@ -56,7 +56,7 @@ describe('the Cache-Status miss reason for a key that has no entry', () => {
       key: german,
     },
   ])('is $because when $circumstance', ({ because, cache, key }) => {
-    expect(nothingHeld(cache, key)).toBe(because);
+    expect(classifyMiss(cache, key)).toBe(because);
   });
 
   it('is "miss", not "uri-miss" or "vary-miss", when too many entries are cached to search for variants of the key', () => {
@@ -65,7 +65,7 @@ describe('the Cache-Status miss reason for a key that has no entry', () => {
       (_, index) => [`products/${index}`, entry()] as const,
     );
 
-    expect(nothingHeld(cacheOf(...others), german)).toBe('miss');
-    expect(nothingHeld(cacheOf(...others.slice(1)), german)).toBe('uri-miss');
+    expect(classifyMiss(cacheOf(...others), german)).toBe('miss');
+    expect(classifyMiss(cacheOf(...others.slice(1)), german)).toBe('uri-miss');
   });
 });

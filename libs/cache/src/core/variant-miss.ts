@@ -11,7 +11,7 @@ export const variantsScannedMax = 256;
  * none is, and `miss` if the scan limit is reached. Private entries are ignored, so that `Cache-Status` does not reveal
  * what other users have requested.
  */
-export function nothingHeld<V>(cache: CoherentCacheState<V>, key: CacheKey): 'uri-miss' | 'vary-miss' | 'miss' {
+export function classifyMiss<V>(cache: CoherentCacheState<V>, key: CacheKey): 'uri-miss' | 'vary-miss' | 'miss' {
   if (!isVariant(key)) return 'uri-miss';
   const base = baseOf(key);
   let left = variantsScannedMax;

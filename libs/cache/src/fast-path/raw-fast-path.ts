@@ -81,7 +81,7 @@ const plainResponse: RouteResponse = { moreHeaders: [] };
 function rejectGuardedRoutes(application: INestApplicationContext, prefix: string): void {
   const survey = application.get(RouteSurvey, { strict: false });
   const all = survey.cachedRoutes();
-  const routes = all.filter(({ paths }) => paths.some((path) => isNameBehind(prefix, path)));
+  const routes = all.filter(({ paths }) => paths.some((path) => isPrefixWithOneParameter(prefix, path)));
   if (routes.length === 0)
     throw new UnknownFastRouteError(
       prefix,
@@ -94,7 +94,7 @@ function rejectGuardedRoutes(application: INestApplicationContext, prefix: strin
 }
 
 /** Returns whether the path consists of the prefix followed by one parameter. */
-function isNameBehind(prefix: string, path: string): boolean {
+function isPrefixWithOneParameter(prefix: string, path: string): boolean {
   return path.startsWith(prefix) && /^:[^/]+$/.test(path.slice(prefix.length));
 }
 

@@ -72,13 +72,13 @@ export function admit(
       // Leave the request to Nest, which runs the guard again and passes its error to the exception filters.
       return false;
     }
-    if (typeof verdict !== 'boolean') return admitInTime(verdict, guards.slice(offset + 1), context);
+    if (typeof verdict !== 'boolean') return admitAsync(verdict, guards.slice(offset + 1), context);
     if (!verdict) return false;
   }
   return true;
 }
 
-async function admitInTime(
+async function admitAsync(
   first: ReturnType<CanActivate['canActivate']>,
   others: readonly CanActivate[],
   context: ExecutionContextHost,

@@ -48,7 +48,7 @@ export class LeaseAuthority {
    * The time at which this leader empties all caches once. By then, every write that was registered only with an
    * earlier leader has committed.
    */
-  private voidsAt: number;
+  private flushAllAt: number;
   private readonly polls = new Map<string, Reply>();
   private readonly confirmations = new Map<number, Reply>();
   private timer: { readonly at: number; readonly cancel: Cancel } | undefined;
@@ -65,7 +65,7 @@ export class LeaseAuthority {
     // The new ledger does not contain the leases of earlier leaders, so it confirms no write until they have expired.
     this.ledger = openLedger(limits, { epoch: term, graceEndsAt: electedAt + leaseMs });
     this.grantsFrom = electedAt + quietMs;
-    this.voidsAt = isFirst ? Infinity : this.grantsFrom + changeMs;
+    this.flushAllAt = isFirst ? Infinity : this.grantsFrom + changeMs;
     this.noted = new NotedChanges(changeMs);
     this.holdOffs = new HoldOffs(scheduler);
   }
@@ -147,15 +147,15 @@ export class LeaseAuthority {
   }
 
   /**
-   * Invalidates the keys of writes whose instance has stopped reporting them, and all keys once `voidsAt` has passed.
+   * Invalidates the keys of writes whose instance has stopped reporting them, and all keys once `flushAllAt` has passed.
    * This runs before each lease renewal instead of on a timer, so that no lease is granted without the invalidations
    * that are due.
    */
   private announceDue(now: number): void {
     const due = bounded(this.noted.takeDue(now));
     if (due.length > 0) this.announce(due);
-    if (now < this.voidsAt) return;
-    this.voidsAt = Infinity;
+    if (now < this.flushAllAt) return;
+    this.flushAllAt = Infinity;
     this.announce([everything]);
   }
 

@@ -12,7 +12,7 @@ const urlLengthMax = 1_024;
 type Part = { readonly text: string } | { readonly parameter: string };
 
 /** The path, versions and host that a handler's decorators declare. */
-interface Place {
+interface DeclaredRoute {
   readonly parts: readonly Part[];
   /** The route's API versions. Handlers for different versions or hosts may share a URL. */
   readonly versions: string;
@@ -22,7 +22,7 @@ interface Place {
 interface Handler {
   readonly controller: object;
   readonly handler: object;
-  place?: Place | 'unusable';
+  place?: DeclaredRoute | 'unusable';
 }
 
 const handlers = new WeakMap<CachedOptions, Handler>();
@@ -71,7 +71,7 @@ export function pathCollection(options: CachedOptions): string | undefined {
   return parts && (parts[0] !== undefined && 'text' in parts[0] ? parts[0].text : indexName);
 }
 
-function placeOf(options: CachedOptions): Place | undefined {
+function placeOf(options: CachedOptions): DeclaredRoute | undefined {
   const found = handlers.get(options);
   if (found === undefined) return undefined;
   found.place ??= readPlace(found) ?? 'unusable';
@@ -81,7 +81,7 @@ function placeOf(options: CachedOptions): Place | undefined {
 const wholeParameter = /^:([A-Za-z_]\w*)$/;
 const plainText = /^[\w.~@-]+$/;
 
-function readPlace({ controller, handler }: Handler): Place | undefined {
+function readPlace({ controller, handler }: Handler): DeclaredRoute | undefined {
   const parts: Part[] = [];
   for (const target of [controller, handler]) {
     const path: unknown = Reflect.getMetadata(PATH_METADATA, target) ?? '';

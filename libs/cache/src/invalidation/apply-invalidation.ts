@@ -28,7 +28,10 @@ export function applyInvalidation(cache: CoherentCache, { key, version }: Invali
  * it is checked only if the request carries one. A cache of the application's own data has no owner and never shares
  * its capability, so its listener must be unreachable for untrusted clients.
  */
-export function isCapable({ config, capability }: CacheRuntime, given: string | string[] | undefined): boolean {
+export function hasValidCapability(
+  { config, capability }: CacheRuntime,
+  given: string | string[] | undefined,
+): boolean {
   if (given === undefined && config.subscription?.auth !== 'none') return true;
   const expected = Buffer.from(capability);
   const presented = Buffer.from(typeof given === 'string' ? given : '');

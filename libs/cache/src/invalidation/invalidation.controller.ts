@@ -6,7 +6,7 @@ import { isEntryKey } from '../core/cache-key.js';
 import { CacheProblem, CacheProblemFilter, invalidMessage } from '../problem/problem.js';
 import type { CacheExplanation } from '../serving/cache-report.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
-import { applyInvalidation, isCapable } from './apply-invalidation.js';
+import { applyInvalidation, hasValidCapability } from './apply-invalidation.js';
 import { invalidationHeaders, parseInvalidation } from './invalidation-request.js';
 
 export const INVALIDATED_CACHE = Symbol.for('@quorumkit/cache:invalidated-cache');
@@ -69,7 +69,7 @@ export class InvalidationController {
   }
 
   private checkCapability({ headers }: IncomingRequest): void {
-    if (isCapable(this.cache.runtime, headers[invalidationHeaders.capability])) return;
+    if (hasValidCapability(this.cache.runtime, headers[invalidationHeaders.capability])) return;
     throw new CacheProblem(
       401,
       'Unauthorized',

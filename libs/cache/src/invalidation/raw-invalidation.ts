@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import type { CallAuthenticator } from '../calls/call-authenticator.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
-import { applyInvalidation, isCapable } from './apply-invalidation.js';
+import { applyInvalidation, hasValidCapability } from './apply-invalidation.js';
 import { invalidationHeaders, parseInvalidation, type InvalidationRequest } from './invalidation-request.js';
 
 /** The options of `createRawInvalidation`. */
@@ -49,7 +49,7 @@ export function createRawInvalidation(
     // on to the framework, because a second verification would reject it as a replay.
     const capability = request.headers[invalidationHeaders.capability];
     if (verify === 'none' && capability === undefined) return false;
-    if (!isCapable(cache.runtime, capability)) return false;
+    if (!hasValidCapability(cache.runtime, capability)) return false;
     if (verify !== 'none' && !isAuthorized(verify, request)) return false;
     const { applied, session } = applyInvalidation(cache, invalidation);
     response.writeHead(204, [invalidationHeaders.applied, applied, invalidationHeaders.session, session]);

@@ -76,7 +76,7 @@ export class LeaderConnection {
     if (stream.isReady) return callOver(stream, body);
     const caller = this.callerOf(lane);
     const outcome = await caller.call(body).catch((cause: Error) => ({ kind: 'failed', cause }) as const);
-    if (outcome.kind === 'absent') throw this.noteAbsence();
+    if (outcome.kind === 'absent') throw this.recordLeaderWithoutCache();
     if (outcome.kind === 'failed') return this.recover(stream, body, outcome.cause);
     if (outcome.head !== 'ok') throw this.failure(outcome.body.toString());
     return outcome.body;
@@ -96,7 +96,7 @@ export class LeaderConnection {
     return caller;
   }
 
-  private noteAbsence(): LeaderTakesNoPartError {
+  private recordLeaderWithoutCache(): LeaderTakesNoPartError {
     return (this.absence = new LeaderTakesNoPartError(
       `the leader at ${this.options.url} runs without acrossInstances`,
     ));

@@ -49,7 +49,7 @@ function problemOf(route: CachedRoute): string | undefined {
  * Matches the metadata key of a `@Res()` or `@Next()` parameter. The keys have the form `type:index`, and RESPONSE and
  * NEXT are 1 and 2 in Nest's `RouteParamtypes`.
  */
-const takesOver = /^[12]:/;
+const responseParameterKey = /^[12]:/;
 
 /**
  * Whether the handler sends the response itself. This is the same check by which Nest's router decides to send nothing.
@@ -57,5 +57,5 @@ const takesOver = /^[12]:/;
 function sendsByItself({ controller, methodName }: CachedRoute): boolean {
   const parameters = (Reflect.getMetadata(ROUTE_ARGS_METADATA, controller, methodName) ?? {}) as object;
   const isPassedThrough = Reflect.getMetadata(RESPONSE_PASSTHROUGH_METADATA, controller, methodName) === true;
-  return !isPassedThrough && Object.keys(parameters).some((key) => takesOver.test(key));
+  return !isPassedThrough && Object.keys(parameters).some((key) => responseParameterKey.test(key));
 }

@@ -22,7 +22,7 @@ export function explain(
   minimum?: Version,
 ): CacheExplanation {
   const now = scheduler.now();
-  const about = heldUnder(state, key) === undefined ? (variantHeldUnder(state, key) ?? key) : key;
+  const about = heldUnder(state, key) === undefined ? (cachedVariantOf(state, key) ?? key) : key;
   const held = heldUnder(state, about);
   const prediction = forecast(state, about, now, minimum);
   const isHeldOff = instances?.holdOffs.covers(key) === true;
@@ -52,7 +52,7 @@ export function explain(
  * Finds a cached variant of the key. Private entries are skipped, so that the explanation does not reveal what other
  * users have requested.
  */
-function variantHeldUnder({ values, absences, heldVariants }: CoherentCacheState<Payload>, key: CacheKey) {
+function cachedVariantOf({ values, absences, heldVariants }: CoherentCacheState<Payload>, key: CacheKey) {
   for (const slots of [values, absences])
     for (const variant of heldVariants.get(key) ?? []) if (slots.peek(variant) !== undefined) return variant;
   return undefined;
@@ -79,7 +79,7 @@ function reason(state: CoherentCacheState<Payload>, { key, held, prediction, min
       return 'A load is in flight, and the key has not been invalidated since that load started.';
     case 'load':
       if (held === undefined)
-        return `${nothingHeld(state, key)} The loaded value will be cached if it is not older than ${formatVersion(floor)}.`;
+        return `${whyNotCached(state, key)} The loaded value will be cached if it is not older than ${formatVersion(floor)}.`;
       if (minimum !== undefined && !state.rules.meetsMinimum(held.version, minimum)) {
         return `The entry of version ${version} is older than version ${formatVersion(minimum)}, which the request has seen, so it will be reloaded.`;
       }
@@ -90,7 +90,7 @@ function reason(state: CoherentCacheState<Payload>, { key, held, prediction, min
 }
 
 /** Explains why a key is not cached. An invalidation leaves a minimum version in `floors`; an eviction does not. */
-function nothingHeld({ floors }: CoherentCacheState<Payload>, key: CacheKey): string {
+function whyNotCached({ floors }: CoherentCacheState<Payload>, key: CacheKey): string {
   for (const about of [key, baseOf(key), wholeCollection(collectionOf(key))]) {
     const floor = floors.byKey.get(about);
     if (floor !== undefined)

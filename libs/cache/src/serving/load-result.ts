@@ -46,7 +46,7 @@ export function toResult(
   const { value, response } = loaded;
   // `staleWhileRevalidateMs` is ignored if the handler set a status or headers, because a background load has no
   // response on which the handler could set them again.
-  const mayLinger = response === undefined;
+  const mayServeStale = response === undefined;
   const payload = new Payload(value, response, { mayBeJson: how.mayKeepJson === true });
   return {
     kind: 'value',
@@ -54,7 +54,7 @@ export function toResult(
     bytes: bytes + payload.bytes,
     version,
     groups,
-    keep: { ...others, ttlMs, staleWhileRevalidateMs: mayLinger ? staleWhileRevalidateMs : 0 },
+    keep: { ...others, ttlMs, staleWhileRevalidateMs: mayServeStale ? staleWhileRevalidateMs : 0 },
   };
 }
 

@@ -12,7 +12,7 @@ const dayMs = 86_400_000;
  * The options that configure a subscriber. They are required together, and setting any of them means that another
  * service owns the data.
  */
-const ofSubscribers = [
+const subscriberOptionNames = [
   'subscriberId',
   'origin',
   'callbackUrl',
@@ -83,7 +83,7 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
 }
 
 function isForSubscriber(options: CoherentCacheOptions | OwnDataCacheOptions): options is CoherentCacheOptions {
-  return ofSubscribers.some((name) => options[name] !== undefined);
+  return subscriberOptionNames.some((name) => options[name] !== undefined);
 }
 
 function instancesOf(check: OptionChecks, options: CoherentCacheOptions | OwnDataCacheOptions) {

@@ -105,7 +105,7 @@ export class PastRequests {
     let past = this.keys.get(key);
     if (past === undefined) {
       if (key.length > cacheKeyLengthMax) return;
-      if (this.keys.size >= pastKeysMax) this.forgetOne();
+      if (this.keys.size >= pastKeysMax) this.evictLeastRecent();
       this.keys.set(key, (past = { lastAt: now, tallies: new Map() }));
     }
     past.lastAt = now;
@@ -133,7 +133,7 @@ export class PastRequests {
    * Discards the history of the least recently requested key. This scans all keys, because new keys are rare compared
    * with requests, and keeping the keys sorted would slow down every hit.
    */
-  private forgetOne(): void {
+  private evictLeastRecent(): void {
     let oldest: CacheKey | undefined;
     let oldestAt = Infinity;
     for (const [key, { lastAt }] of this.keys) {

@@ -112,7 +112,7 @@ interface Forwarding {
  * The outcomes of trying to cache a loaded value that do not indicate a stale value: it was stored, or it would not
  * have been stored regardless of its age.
  */
-const harmless: ReadonlySet<StoreVerdict> = new Set(['stored', 'private', 'no-room']);
+const nonStaleVerdicts: ReadonlySet<StoreVerdict> = new Set(['stored', 'private', 'no-room']);
 
 /** After this many shared loads have turned out to be too old for a caller, the caller runs its own load. */
 const staleJoinsMax = 2;
@@ -143,7 +143,7 @@ export class ReadThrough {
     const request: ReadRequest = { key, load, how: terms, round: 1, since, staleJoins: 0 };
     const served =
       runtime.database === undefined ? this.respond(request) : this.afterBarrier(runtime.database, request);
-    if (served instanceof Promise) return this.noted(key, served, outer);
+    if (served instanceof Promise) return this.recordOutcomeOf(key, served, outer);
     this.note(key, reasonOf(served.as));
     outer?.read(runtime, served.entry);
     return served;
@@ -168,7 +168,11 @@ export class ReadThrough {
     });
   }
 
-  private async noted(key: CacheKey, pending: Promise<Served>, outer: LoadScope | undefined): Promise<Served> {
+  private async recordOutcomeOf(
+    key: CacheKey,
+    pending: Promise<Served>,
+    outer: LoadScope | undefined,
+  ): Promise<Served> {
     try {
       const served = await pending;
       this.note(key, reasonOf(served.as));
@@ -411,7 +415,7 @@ export class ReadThrough {
     }
     if (decision.evicted !== undefined) counters.evictions += decision.evictions ?? 1;
     if (decision.overtaken) counters.overtaken += 1;
-    if (!harmless.has(decision.verdict)) counters.staleFillsPrevented += 1;
+    if (!nonStaleVerdicts.has(decision.verdict)) counters.staleFillsPrevented += 1;
     if (decision.epochAhead) this.runtime.onEpochAhead();
     const { entry, verdict, overtaken, regressed } = decision;
     return {

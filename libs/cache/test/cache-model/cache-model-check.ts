@@ -96,7 +96,7 @@ export class CacheModelCheck {
    * The number of the write that each entry reflects. It is tracked here because a "not found" entry has no value that
    * could hold it.
    */
-  private readonly shows = new WeakMap<Entry<number>, number>();
+  private readonly writeOfEntry = new WeakMap<Entry<number>, number>();
   private now = 0;
   private sessions = 0;
 
@@ -168,7 +168,7 @@ export class CacheModelCheck {
   }
 
   private show(key: CacheKey, entry: Entry<number>, { required }: Reader): void {
-    const change = this.shows.get(entry) ?? -1;
+    const change = this.writeOfEntry.get(entry) ?? -1;
     must(
       change >= required,
       `${key} was shown from the cache with change ${change} to a client that requires ${required}`,
@@ -198,7 +198,7 @@ export class CacheModelCheck {
     const { ticket, read } = load;
     const before = this.heldChange(ticket.key);
     const decision = fill(this.cache, ticket, resultOf(ticket.key, read), this.now);
-    if (decision.kind === 'answer') this.shows.set(decision.entry, read.change);
+    if (decision.kind === 'answer') this.writeOfEntry.set(decision.entry, read.change);
     if (decision.kind === 'answer' && decision.verdict === 'stored') this.stored(ticket.key, read, before);
     this.end(load, decision);
   }
@@ -208,13 +208,13 @@ export class CacheModelCheck {
     if (read === undefined) return;
     const before = this.heldChange(read.key);
     if (offer(this.cache, read.key, resultOf(read.key, read), this.now) !== 'stored') return;
-    this.shows.set(heldUnder(this.cache, read.key) as Entry<number>, read.change);
+    this.writeOfEntry.set(heldUnder(this.cache, read.key) as Entry<number>, read.change);
     this.stored(read.key, read, before);
   }
 
   private heldChange(key: CacheKey): number | undefined {
     const held = heldUnder(this.cache, key);
-    return held === undefined ? undefined : this.shows.get(held);
+    return held === undefined ? undefined : this.writeOfEntry.get(held);
   }
 
   private stored(key: CacheKey, { change, present }: KeyState, before: number | undefined): void {

@@ -93,7 +93,7 @@ export class StreamTransport implements HttpTransport {
         settled();
         this.stream.cancel(id);
         reject(error);
-        this.giveUpWhenSilent(startedAt, error);
+        this.closeIfUnresponsive(startedAt, error);
       };
       const abort = (): void => giveUp(new CallAbortedError(target, { definite: false, cause: signal?.reason }));
       const forget = deadlines.after(deadlineMs, () =>
@@ -123,7 +123,7 @@ export class StreamTransport implements HttpTransport {
    * connection's state. The operating system takes minutes to notice, and every call would time out until then. Later
    * calls use HTTP until a new stream is open.
    */
-  private giveUpWhenSilent(since: number, why: Error): void {
+  private closeIfUnresponsive(since: number, why: Error): void {
     if (this.respondedAt < since && performance.now() - since >= silentMs) this.stream.giveUp(why);
   }
 }

@@ -51,8 +51,8 @@ export function unexpected(problem: ProblemResponse, target: CallTarget): Unexpe
   const { status, detail: reason } = problem;
   // A 401 with the reason `replayed` means that an intermediary sent the call twice. The duplicate was rejected, but
   // the original may have been executed.
-  const isSecond = status === 401 && problem.members['reason'] === 'replayed';
-  return new UnexpectedAnswerError(target, { status, reason, ...(isSecond && { definite: false }) });
+  const isDuplicate = status === 401 && problem.members['reason'] === 'replayed';
+  return new UnexpectedAnswerError(target, { status, reason, ...(isDuplicate && { definite: false }) });
 }
 
 /** Handles an error response that the client method has not mapped: 503 is `Unavailable`, and any other throws. */

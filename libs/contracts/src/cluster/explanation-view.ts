@@ -14,16 +14,16 @@ import {
 export const servings = ['hit', 'negative-hit', 'stale-hit', 'join', 'load', 'pass'] as const;
 export type Serving = (typeof servings)[number];
 
-const sentenceLengthMax = 1024;
+const descriptionLengthMax = 1024;
 /** The maximum length of `pastRequests`, which has one item for each combination of cache outcome and reason. */
-const waysMax = 32;
+const pastOutcomesMax = 32;
 
 /** A group of past requests for one product that had the same outcome for the same reason. */
 export class PastRequestsView {
   @OneOfProperty(['hit', 'miss', 'bypass', 'error'])
   outcome!: 'hit' | 'miss' | 'bypass' | 'error';
 
-  @TextProperty({ lengthMax: sentenceLengthMax, description: 'the reason, in one sentence' })
+  @TextProperty({ lengthMax: descriptionLengthMax, description: 'the reason, in one sentence' })
   because!: string;
 
   @IntegerProperty()
@@ -41,7 +41,7 @@ export class ExplanationView {
   @OneOfProperty(servings)
   wouldServe!: Serving;
 
-  @TextProperty({ lengthMax: sentenceLengthMax, description: 'the reason, in one sentence' })
+  @TextProperty({ lengthMax: descriptionLengthMax, description: 'the reason, in one sentence' })
   because!: string;
 
   @TextProperty({ lengthMax: 64, nullable: true, description: '`epoch.sequence` of the cached value' })
@@ -57,7 +57,7 @@ export class ExplanationView {
   ageMs!: number | null;
 
   @ListProperty(PastRequestsView, {
-    countMax: waysMax,
+    countMax: pastOutcomesMax,
     description: 'past requests, grouped by how they were served; most recent first',
   })
   pastRequests!: PastRequestsView[];

@@ -10,7 +10,7 @@ const quotedKey = /^"((?:[\x20\x21\x23-\x5b\x5d-\x7e]|\\["\\]){1,255})"$/;
 /**
  * Matches what a client sends when its key variable is empty, quoted or not. All such clients would share one order.
  */
-const nothingInQuotes = /^[\s"'\\]*$/;
+const emptyKey = /^[\s"'\\]*$/;
 
 /**
  * Validates an `Idempotency-Key` header. Returns the key as it was spelled, or `undefined` if it is invalid.
@@ -22,7 +22,7 @@ const nothingInQuotes = /^[\s"'\\]*$/;
  * `"k"` and `k` are the same key. `otherSpellingOf` converts between the two spellings.
  */
 export function parseIdempotencyKey(raw: unknown): IdempotencyKey | undefined {
-  if (typeof raw !== 'string' || nothingInQuotes.test(raw)) return undefined;
+  if (typeof raw !== 'string' || emptyKey.test(raw)) return undefined;
   return bareKey.test(raw) || quotedKey.test(raw) ? (raw as IdempotencyKey) : undefined;
 }
 
@@ -30,12 +30,12 @@ export function parseIdempotencyKey(raw: unknown): IdempotencyKey | undefined {
 export const idempotencyKeySchema = {
   type: 'string',
   pattern: `(?:${bareKey.source})|(?:${quotedKey.source})`,
-  not: { pattern: nothingInQuotes.source },
+  not: { pattern: emptyKey.source },
 } as const;
 
 /** Returns an error message that explains why `parseIdempotencyKey` rejected a key, and how to fix it. */
 export function describeKeyProblem(raw: unknown): string {
-  return typeof raw === 'string' && nothingInQuotes.test(raw)
+  return typeof raw === 'string' && emptyKey.test(raw)
     ? 'The Idempotency-Key is empty, so all clients that send it would share one order. Use a unique key for each order, such as a UUID.'
     : 'An Idempotency-Key must be sent once, as "1–255 printable ASCII characters in quotes", or without quotes and spaces.';
 }

@@ -1,6 +1,6 @@
 import type { CachedProductView, CacheView } from '@toystore/contracts';
 import { arrange, element, figureRow, flash, part, showText } from '../picture/page-elements.js';
-import { ago, leaseLine, leaseTerm } from './words.js';
+import { ago, leaseLine, leaseExplanation } from './words.js';
 
 interface CacheElements {
   readonly lease: HTMLElement;
@@ -33,7 +33,7 @@ export class CachePanel {
     const { lease, slots, rest, figures } = this.elements;
     lease.dataset['state'] = cache.isLeaseInForce ? 'live' : 'lost';
     showText(part(lease, '.lease-text'), leaseLine(cache));
-    if (lease.title !== leaseTerm(cache)) lease.title = leaseTerm(cache);
+    if (lease.title !== leaseExplanation(cache)) lease.title = leaseExplanation(cache);
     slots.dataset['lease'] = cache.isLeaseInForce ? 'in-force' : 'none';
     const omittedCount = cache.entryCount - cache.entries.length;
     showText(rest, omittedCount > 0 ? `Not shown: ${omittedCount} more, which will be evicted before these.` : '');

@@ -66,7 +66,7 @@ let isWatching = false;
 
 async function refresh(): Promise<void> {
   const view = await fetchCluster();
-  if (view === undefined) showLoss();
+  if (view === undefined) showFrontendUnreachable();
   else {
     show(view);
     await explanation.refresh();
@@ -86,7 +86,7 @@ function show(view: ClusterView): void {
 }
 
 /** Reports that the frontend is unreachable. The last known state stays on the page, dimmed. */
-function showLoss(): void {
+function showFrontendUnreachable(): void {
   if (isReached) happenings.add([{ tone: 'bad', text: 'This frontend does not respond.' }], new Date());
   showFreshness('lost', 'This frontend does not respond; retrying');
   isReached = false;
@@ -108,7 +108,7 @@ async function watch(): Promise<void> {
       await new Promise((resolve) => setTimeout(resolve, pollMs));
     }
   } catch (error) {
-    showLoss();
+    showFrontendUnreachable();
     throw error;
   } finally {
     isWatching = false;
@@ -121,10 +121,10 @@ document.addEventListener('visibilitychange', () => {
   else void watch();
 });
 void watch();
-if (access && lab && onCommand) await offerToBreak({ access, lab, onCommand });
+if (access && lab && onCommand) await setUpFaultControls({ access, lab, onCommand });
 
 /** Sets up the controls that need the process supervisor: simulated shoppers, frontend buttons and fault injection. */
-async function offerToBreak({
+async function setUpFaultControls({
   access,
   lab,
   onCommand,

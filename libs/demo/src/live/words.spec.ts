@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { cache, member, unresponsive, view } from '../testing/views.js';
-import { ago, leaderLine, leaseLine, leaseTerm, logFacts, memberFacts, servingLine, badgeOf } from './words.js';
+import { ago, leaderLine, leaseLine, leaseExplanation, logFacts, memberFacts, servingLine, badgeOf } from './words.js';
 
 describe('the status texts of the demo page', () => {
   it.each([
@@ -43,7 +43,7 @@ describe('the status texts of the demo page', () => {
       'Orders wait: the log server is unreachable or rejects writes',
     );
     expect(leaseLine(cache())).toBe('Lease expires in 1.6 s unless renewed');
-    expect(leaseTerm(cache())).toContain('epoch 3');
+    expect(leaseExplanation(cache())).toContain('epoch 3');
     expect(leaseLine(cache({ isLeaseInForce: false }))).toMatch(/^No lease: /);
   });
 

@@ -71,7 +71,7 @@ export function leaseLine({ isLeaseInForce, leaseRemainingMs }: CacheView): stri
 }
 
 /** Returns the text that explains to the user what it means that the cache has, or lacks, a valid lease. */
-export function leaseTerm({ isLeaseInForce, epoch }: CacheView): string {
+export function leaseExplanation({ isLeaseInForce, epoch }: CacheView): string {
   return isLeaseInForce
     ? `This cache holds a lease from the catalog (epoch ${epoch ?? '?'}). Until the lease expires, the catalog notifies this cache of every sale before the sale is acknowledged.`
     : 'This cache holds no lease from the catalog, so it may have missed an invalidation.';

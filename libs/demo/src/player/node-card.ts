@@ -22,10 +22,10 @@ export function showNode(card: HTMLElement, { name, kind }: RecordedNode, state:
   showLog(part(card, '.entries'), { entries: kind === 'replica' ? [] : entries.slice(-entriesShownMax), commitIndex });
   // A recording that includes the entries' commands omits no-op entries, so its last log index may not be the real one.
   // In that case the card shows no indexes.
-  const showsEnds = entries.at(-1)?.value === undefined;
+  const showsIndexes = entries.at(-1)?.value === undefined;
   showTexts(part(card, '.log-facts'), [
-    ...(showsEnds && entries.length > 0 ? [`log ${entries.at(-1)?.index}`] : []),
-    ...(showsEnds && commitIndex > 0 ? [`committed ${commitIndex}`] : []),
+    ...(showsIndexes && entries.length > 0 ? [`log ${entries.at(-1)?.index}`] : []),
+    ...(showsIndexes && commitIndex > 0 ? [`committed ${commitIndex}`] : []),
     ...valueFacts(state),
   ]);
 }

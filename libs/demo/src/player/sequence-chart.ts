@@ -5,11 +5,11 @@ const rowsShownMax = 150;
 
 /** What a row draws: an arrow between two lanes, a remark on one lane, or a band across all of them. */
 type Row =
-  | { readonly kind: 'arrow'; readonly message: Message; readonly text: string; readonly fate: Fate }
+  | { readonly kind: 'arrow'; readonly message: Message; readonly text: string; readonly delivery: Delivery }
   | { readonly kind: 'remark'; readonly node: string; readonly text: string }
   | { readonly kind: 'move' | 'broken'; readonly text: string };
 
-type Fate = 'received' | 'lost' | 'delayed';
+type Delivery = 'received' | 'lost' | 'delayed';
 
 /** Draws one of two compared runs as a sequence diagram. Time runs downwards, so every arrow has room for its label. */
 export class SequenceChart {
@@ -57,8 +57,8 @@ export class SequenceChart {
     item.style.setProperty('--right', `${Math.max(from, to)}%`);
     if (row.kind !== 'arrow') return item;
     item.title = wordsOf(row.message);
-    item.dataset['said'] = row.fate === 'lost' ? 'lost' : row.message.topic;
-    item.dataset['fate'] = row.fate;
+    item.dataset['said'] = row.delivery === 'lost' ? 'lost' : row.message.topic;
+    item.dataset['fate'] = row.delivery;
     item.append(element('span', `shaft ${from < to ? 'rightwards' : 'leftwards'}`));
     return item;
   }
@@ -73,14 +73,19 @@ function lanesOf(row: Row | undefined): readonly string[] {
 function rowOf(event: PlayedEvent | undefined, delayed: ReadonlySet<Message>): Row | undefined {
   switch (event?.kind) {
     case 'message': {
-      const fate = event.heardMs === null ? 'lost' : delayed.has(event) ? 'delayed' : 'received';
-      return { kind: 'arrow', message: event, fate, text: labelOf(event) + (fate === 'delayed' ? ' (delayed)' : '') };
+      const delivery = event.heardMs === null ? 'lost' : delayed.has(event) ? 'delayed' : 'received';
+      return {
+        kind: 'arrow',
+        message: event,
+        delivery,
+        text: labelOf(event) + (delivery === 'delayed' ? ' (delayed)' : ''),
+      };
     }
     case 'arrival':
       return {
         kind: 'arrow',
         message: event.message,
-        fate: 'received',
+        delivery: 'received',
         text: `${labelOf(event.message)} (arrives late)`,
       };
     case 'broken':

@@ -58,7 +58,7 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
    * Returns a message that names the members that prevent raising the log to `version`, or undefined if there are none.
    * Never rejects.
    */
-  async obstacleTo(version: number): Promise<string | undefined> {
+  async upgradeBlockerFor(version: number): Promise<string | undefined> {
     if (version <= this.current) return undefined;
     if (version > logVersionMax) return `a leader supports the log only up to version ${logVersionMax}, not ${version}`;
     await this.queryMembers();
@@ -69,7 +69,7 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   /**
-   * Raises the log to `version`. Only the leader may call it, after `obstacleTo` has found no obstacle.
+   * Raises the log to `version`. Only the leader may call it, after `upgradeBlockerFor` has found no obstacle.
    *
    * @throws Any error of `ReplicatedLog.propose`.
    */
@@ -91,7 +91,7 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
    * over from a dead leader can no longer query that leader.
    */
   private async watchMembers(): Promise<void> {
-    if ((await this.obstacleTo(logVersionMax)) === undefined || this.isStopped) return;
+    if ((await this.upgradeBlockerFor(logVersionMax)) === undefined || this.isStopped) return;
     this.timer = setTimeout(() => void this.watchMembers(), retryIntervalMs).unref();
   }
 

@@ -42,7 +42,7 @@ function decide(replies: Replies, newestTerm = 0, among = voters): LeaderDecisio
   const built = Object.entries(replies).map(
     ([id, reply]) => [id, typeof reply === 'string' ? replyOf(id, reply) : reply] as const,
   );
-  return decideLeader({ voters: among, replies: new Map(built), newestTerm, believedMs: 200 });
+  return decideLeader({ voters: among, replies: new Map(built), newestTerm, leaderAliveMs: 200 });
 }
 
 describe('decideLeader', () => {

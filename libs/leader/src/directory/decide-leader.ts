@@ -10,7 +10,7 @@ export interface ElectionView {
    * Two heartbeat intervals of the group, in ms. A replica that has had contact with its leader within this time
    * considers the leader alive, so it would reject a request to start an election.
    */
-  readonly believedMs: number;
+  readonly leaderAliveMs: number;
 }
 
 export type LeaderDecision =
@@ -54,7 +54,7 @@ export function decideLeader(view: ElectionView): LeaderDecision {
     .sort((left, right) => right.term - left.term)[0];
   if (claimant !== undefined) {
     const following = statuses.filter(({ term, leader }) => term === claimant.term && leader === claimant.id);
-    const hasQuorumContact = claimant.leaderContactAgeMs < view.believedMs;
+    const hasQuorumContact = claimant.leaderContactAgeMs < view.leaderAliveMs;
     if (following.length >= majority && hasQuorumContact && claimant.inOffice) {
       const unaware = statuses.filter((status) => !following.includes(status)).map(({ id }) => id);
       return { kind: 'adopt', leader: claimant.id, term: claimant.term, unaware };
@@ -70,7 +70,7 @@ export function decideLeader(view: ElectionView): LeaderDecision {
   if (statuses.length < majority)
     return { kind: 'wait', why: `only ${statuses.length} of the ${majority} required members respond` };
 
-  const leaderless = statuses.filter((status) => !hasLeaderContact(status, view.believedMs));
+  const leaderless = statuses.filter((status) => !hasLeaderContact(status, view.leaderAliveMs));
   if (leaderless.length < majority)
     return {
       kind: 'wait',
@@ -107,8 +107,8 @@ function statusIn(reply: MemberReply | undefined): readonly MemberStatus[] {
  * Whether the member has had recent contact with a leader. This is false for a leader that has lost contact with its
  * quorum, because that leader would vote for a successor.
  */
-function hasLeaderContact({ leader, leaderContactAgeMs }: MemberStatus, believedMs: number): boolean {
-  return leader !== undefined && leaderContactAgeMs < believedMs;
+function hasLeaderContact({ leader, leaderContactAgeMs }: MemberStatus, leaderAliveMs: number): boolean {
+  return leader !== undefined && leaderContactAgeMs < leaderAliveMs;
 }
 
 /** Compares how up to date two logs are (Raft §5.4.1). The later last term wins, and then the longer log. */

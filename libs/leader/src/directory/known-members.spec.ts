@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { GroupMember } from '../primitives/member.js';
-import { allMembersOf, type KnownMembers, learnMembers, membersAtFirst, votersIn } from './known-members.js';
+import { allMembersOf, type KnownMembers, learnMembers, initialMembers, votersIn } from './known-members.js';
 
 const configured = [1, 2, 3].map((number) => ({ id: `r${number}`, url: `http://proxy:${number}`, priority: number }));
 
@@ -17,7 +17,7 @@ const learn = (known: KnownMembers, asOfIndex: number, text: string): KnownMembe
 const idsOf = (members: readonly { readonly id: string }[]): string => members.map(({ id }) => id).join(' ');
 
 describe('the members known to a LeaderDirectory', () => {
-  const first = membersAtFirst(configured);
+  const first = initialMembers(configured);
 
   it('are initially the configured members, all treated as voters', () => {
     expect(first.members).toEqual(configured.map((member) => ({ ...member, kind: 'voter' })));

@@ -13,7 +13,7 @@ export interface KnownMembers {
 }
 
 /** Returns the initial state before any member has responded, in which all configured members count as voters. */
-export function membersAtFirst(configured: readonly MemberOptions[]): KnownMembers {
+export function initialMembers(configured: readonly MemberOptions[]): KnownMembers {
   const members = configured.map(({ id, url, priority }) =>
     Object.freeze({ id, url, priority, kind: 'voter' as const }),
   );

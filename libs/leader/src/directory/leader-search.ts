@@ -17,7 +17,7 @@ export interface SearchSettings {
 /** Returns a random number in [0, 1). */
 export type Random = () => number;
 
-const believedMs = 200;
+const leaderAliveMs = 200;
 /**
  * The maximum time that a round of status requests waits for replies, so that an unresponsive member does not delay a
  * decision on which the others agree.
@@ -29,7 +29,7 @@ const settleMs = 60;
  */
 const waitMs = 60;
 /** How long a member is skipped as a candidate after it has declined to start an election, or has not won it. */
-const passOverMs = 1000;
+const skipCandidateMs = 1000;
 /**
  * The poll interval starts to grow after this many rounds of status requests in which no member has come back online.
  */
@@ -123,7 +123,7 @@ export class LeaderSearch implements Search {
     const replies = new Map<string, MemberReply>();
     return new Promise((resolve) => {
       const decide = (): LeaderDecision =>
-        decideLeader({ voters: votersIn(this.probes.known), replies, newestTerm, believedMs });
+        decideLeader({ voters: votersIn(this.probes.known), replies, newestTerm, leaderAliveMs });
       const conclude = (decision: LeaderDecision): void => {
         isConcluded = true;
         timer.cancel();
@@ -167,7 +167,7 @@ export class LeaderSearch implements Search {
     for (const nominee of decision.candidates) {
       if (this.passedOver.has(nominee)) continue;
       // If this candidate has not won by the time another election may be requested, the next candidate is tried.
-      this.passedOver.set(nominee, now + passOverMs);
+      this.passedOver.set(nominee, now + skipCandidateMs);
       if (await this.nominate(nominee, decision, suspect)) return;
     }
     this.passedOver.clear();

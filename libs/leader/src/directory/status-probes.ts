@@ -1,6 +1,6 @@
 import type { MemberOptions } from '../primitives/member.js';
 import type { DirectoryEvent, Leader } from './directory-options.js';
-import { type KnownMembers, allMembersOf, learnMembers, membersAtFirst } from './known-members.js';
+import { type KnownMembers, allMembersOf, learnMembers, initialMembers } from './known-members.js';
 import type { MemberCalls } from '../wire/calls/member-calls.js';
 import type { MemberReply, MemberStatus } from '../wire/calls/member-status.js';
 import { groupNamedByMost } from './own-group.js';
@@ -24,7 +24,7 @@ export class StatusProbes {
     private readonly calls: MemberCalls,
     private readonly trace: (event: DirectoryEvent) => void,
   ) {
-    this.latest = membersAtFirst(settings.members);
+    this.latest = initialMembers(settings.members);
   }
 
   get known(): KnownMembers {
@@ -60,7 +60,7 @@ export class StatusProbes {
 
   /** Records the leader as the only known member. This is used for groups that have no member list. */
   found({ id, url }: Leader): void {
-    this.latest = membersAtFirst([{ id, url, priority: 1 }]);
+    this.latest = initialMembers([{ id, url, priority: 1 }]);
   }
 
   /**
@@ -74,7 +74,7 @@ export class StatusProbes {
     const before = this.ownGroup;
     this.ownGroup = groupNamedByMost(allMembersOf(this.latest), this.groupIds) ?? before;
     // If the tracked group id has changed, discard the learned members, which may belong to the wrong group.
-    if (before !== undefined && this.ownGroup !== before) this.latest = membersAtFirst(this.settings.members);
+    if (before !== undefined && this.ownGroup !== before) this.latest = initialMembers(this.settings.members);
     if (groupId === undefined || groupId === this.ownGroup) {
       this.foreignMembers.delete(id);
       return undefined;

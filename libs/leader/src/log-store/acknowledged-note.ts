@@ -8,7 +8,7 @@ import { replaceFile } from './replace-file.js';
 /**
  * The minimum interval between two writes of the `AcknowledgedNote`. Each costs a round trip through the thread pool.
  */
-const restMs = 50;
+const writeIntervalMs = 50;
 
 interface NoteContext {
   readonly pause: (ms: number) => Promise<void>;
@@ -22,7 +22,7 @@ interface NoteContext {
  *
  * The note is written after a group commit and is never synced. It therefore costs only one write to the page cache,
  * and it survives a crash of the process. The recorded position is never ahead of the acknowledged one, but it may lag
- * after a power failure. After a kill, it may lag by up to `restMs`, but frames that recent have had no time to become
+ * after a power failure. After a kill, it may lag by up to `writeIntervalMs`, but frames that recent have had no time to become
  * corrupted.
  */
 export class AcknowledgedNote {
@@ -31,7 +31,7 @@ export class AcknowledgedNote {
   readonly #onFailure: (error: unknown) => void;
   #isClosing = false;
   /** Ends the pause between two writes of the acknowledged position early. */
-  #hurry: () => void = () => undefined;
+  #endPause: () => void = () => undefined;
   #next: Acknowledged | undefined;
   #writing: Promise<void> | undefined;
 
@@ -63,7 +63,7 @@ export class AcknowledgedNote {
 
   async close(): Promise<void> {
     this.#isClosing = true;
-    this.#hurry();
+    this.#endPause();
     await this.#writing;
     await this.#file.close();
   }
@@ -74,7 +74,7 @@ export class AcknowledgedNote {
         this.#next = undefined;
         await writeFully(this.#file, encodeAcknowledged(next), 0);
         if (this.#isClosing) continue;
-        await Promise.race([this.#pause(restMs), new Promise<void>((resolve) => (this.#hurry = resolve))]);
+        await Promise.race([this.#pause(writeIntervalMs), new Promise<void>((resolve) => (this.#endPause = resolve))]);
       }
     } catch (error) {
       this.#onFailure(error);

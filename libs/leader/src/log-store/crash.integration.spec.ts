@@ -98,8 +98,8 @@ async function runUntilDeath({
   die();
 
   // Crash up to two more times during recovery, before a final restart completes it.
-  for (const deadly of [1 + Math.floor(random() * 25), 1 + Math.floor(random() * 25)]) {
-    await storeOn(disk, new FaultyFileOps(disk, dieAt(deadly, random())))
+  for (const crashAt of [1 + Math.floor(random() * 25), 1 + Math.floor(random() * 25)]) {
+    await storeOn(disk, new FaultyFileOps(disk, dieAt(crashAt, random())))
       .open()
       .catch(() => undefined);
     die();

@@ -80,7 +80,7 @@ export class FileLogStore implements LogStore {
   #dead: Error | undefined;
   #spareWriter: ByteWriter | undefined;
   /** Ends the pause between write attempts on a full disk early, when the store is being closed. */
-  #hurry: () => void = () => undefined;
+  #endPause: () => void = () => undefined;
 
   constructor(options: FileLogStoreOptions) {
     this.#options = parseFileLogStoreOptions(options);
@@ -156,7 +156,7 @@ export class FileLogStore implements LogStore {
     const log = this.#log;
     if (this.#state !== 'open' || log === undefined) return;
     this.#state = 'busy';
-    this.#hurry();
+    this.#endPause();
     await this.#flushing;
     this.#log = undefined;
     try {
@@ -276,7 +276,7 @@ export class FileLogStore implements LogStore {
       try {
         await this.#commit(log, group);
       } catch (error) {
-        if (isOutOfSpace(error)) this.#refuse(error, group);
+        if (isOutOfSpace(error)) this.#rejectPending(error, group);
         else this.#fail(error, group);
         break;
       }
@@ -313,7 +313,7 @@ export class FileLogStore implements LogStore {
           onCondition('full');
         }
         fullSince ??= performance.now();
-        await Promise.race([pause(pauseMs), new Promise<void>((resolve) => (this.#hurry = resolve))]);
+        await Promise.race([pause(pauseMs), new Promise<void>((resolve) => (this.#endPause = resolve))]);
       }
     }
     if (fullSince === undefined) return;
@@ -334,7 +334,7 @@ export class FileLogStore implements LogStore {
    * Rejects all pending appends when the store is closed while the disk is full. Unlike `#fail`, this does not mark the
    * store as permanently failed.
    */
-  #refuse(error: StorageFailedError, group: CommitGroup): void {
+  #rejectPending(error: StorageFailedError, group: CommitGroup): void {
     const rejected = [group, ...this.#queue];
     this.#queue = [];
     for (const each of rejected) each.reject(error);

@@ -28,7 +28,7 @@ function partsFor(texts: readonly string[]): Parts {
 const generations = [['a', 'b'], ['b', 'c'], ['c', 'd', 'e'], ['e']].map((texts) => partsFor(texts));
 
 /** Takes a series of snapshots with parts, and removes the parts that the newest snapshot does not refer to. */
-async function live(store: FileLogStore, acknowledged: (generation: number) => void): Promise<void> {
+async function takeSnapshots(store: FileLogStore, acknowledged: (generation: number) => void): Promise<void> {
   await store.open();
   await store.append(batch({ entries: run(1, generations.length, 1) }));
   for (const [generation, parts] of generations.entries()) {
@@ -48,7 +48,7 @@ describe('the files that hold the separately stored parts of snapshots', () => {
       const random = seededRandom(at);
       const files = new FaultyFileOps(disk, ({ number }) => (number < at ? undefined : { kind: 'fail', code: 'EIO' }));
       let newest = -1;
-      const end = await live(storeOn(disk, files), (generation) => (newest = generation)).catch(
+      const end = await takeSnapshots(storeOn(disk, files), (generation) => (newest = generation)).catch(
         (error: unknown) => error,
       );
       if (end === undefined) break;

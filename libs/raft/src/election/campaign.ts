@@ -89,7 +89,7 @@ export function startElection(
  * Adopts the newer term from a response. The response may belong to a campaign that ended when a leader appeared, so
  * the replica retries early only if it has no live leader.
  */
-function retreatTo(raft: RaftState, from: ReplicaId, term: Term): void {
+function adoptNewerTerm(raft: RaftState, from: ReplicaId, term: Term): void {
   becomeFollower(raft, { term, leader: undefined, why: `${from} reported the newer term ${term}` });
   if (!hasLiveLeader(raft)) raft.election.retrySoon(raft.now);
 }
@@ -97,7 +97,7 @@ function retreatTo(raft: RaftState, from: ReplicaId, term: Term): void {
 export function receivePreVote(raft: RaftState, from: ReplicaId, response: PreVoteResponse): void {
   const { campaign } = raft;
   if (response.term > raft.term) {
-    retreatTo(raft, from, response.term);
+    adoptNewerTerm(raft, from, response.term);
     return;
   }
   if (campaign?.kind !== 'preVote' || !takeRequest(campaign, from, response.requestId)) {
@@ -105,7 +105,7 @@ export function receivePreVote(raft: RaftState, from: ReplicaId, response: PreVo
     return;
   }
   if (!response.granted) return;
-  if (!raft.speaksForVoter(from, response)) {
+  if (!raft.isFromVoter(from, response)) {
     raft.drop(from, response, 'its sender is not a voter, or has a different store than the configuration specifies');
     return;
   }
@@ -118,7 +118,7 @@ export function receivePreVote(raft: RaftState, from: ReplicaId, response: PreVo
 export function receiveVote(raft: RaftState, from: ReplicaId, response: VoteResponse): void {
   const { campaign } = raft;
   if (response.term > raft.term) {
-    retreatTo(raft, from, response.term);
+    adoptNewerTerm(raft, from, response.term);
     return;
   }
   if (campaign?.kind !== 'vote' || !takeRequest(campaign, from, response.requestId)) {
@@ -131,7 +131,7 @@ export function receiveVote(raft: RaftState, from: ReplicaId, response: VoteResp
     raft.drop(from, response, `the vote is for term ${response.term}, but this election is for term ${campaign.term}`);
     return;
   }
-  if (response.granted && !raft.speaksForVoter(from, response)) {
+  if (response.granted && !raft.isFromVoter(from, response)) {
     raft.drop(from, response, 'its sender is not a voter, or has a different store than the configuration specifies');
     return;
   }

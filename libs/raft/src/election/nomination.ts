@@ -8,7 +8,7 @@ import { leaderContactReason } from './votes.js';
  * A hint from an external failure detector is accepted only after this many heartbeat intervals without a message from
  * the leader. Such a detector is slower than the heartbeats of a live leader.
  */
-const heartbeatsBelieved = 2;
+const missedHeartbeatsMin = 2;
 
 /**
  * Handles an external hint that the leader is dead. The replica accepts the hint only if it has not received a recent
@@ -60,9 +60,9 @@ function hintRejection(raft: RaftState, observedTerm: Term): string | undefined 
   if (observedTerm < raft.term)
     return `the observation is from term ${observedTerm}, but this replica is in term ${raft.term}`;
   if (raft.role === 'leader') return 'this replica leads';
-  const believedMs = heartbeatsBelieved * raft.options.heartbeatIntervalMs;
-  if (raft.election.hadLeaderContactWithin(raft.now, believedMs))
-    return `${leaderContactReason(raft)} less than ${believedMs} ms ago`;
+  const leaderAliveMs = missedHeartbeatsMin * raft.options.heartbeatIntervalMs;
+  if (raft.election.hadLeaderContactWithin(raft.now, leaderAliveMs))
+    return `${leaderContactReason(raft)} less than ${leaderAliveMs} ms ago`;
   return undefined;
 }
 

@@ -12,7 +12,7 @@ const member = (id: string, about: Partial<Member> = {}): Pick<Member, 'id'> & P
 });
 
 /** Whether every replica is a voter, and the configuration lists its current `storeId`. */
-function isWhole(cluster: SimulatedCluster): boolean {
+function areAllVoters(cluster: SimulatedCluster): boolean {
   const status = cluster.leader?.status;
   return (
     status !== undefined &&
@@ -278,7 +278,7 @@ describe('a group in which a member loses its log store', () => {
     cluster.loseStore('r3');
     cluster.runFor(200);
     cluster.replica('r3').start();
-    const tookMs = cluster.runUntil(() => isWhole(cluster) && !cluster.replica('r3').status.recovering, {
+    const tookMs = cluster.runUntil(() => areAllVoters(cluster) && !cluster.replica('r3').status.recovering, {
       withinMs: 5000,
     });
 
@@ -305,7 +305,7 @@ describe('a group in which a member loses its log store', () => {
     expect(cluster.leader).toBeUndefined();
 
     cluster.replica('r1').start();
-    cluster.runUntil(() => isWhole(cluster), { withinMs: 10_000 });
+    cluster.runUntil(() => areAllVoters(cluster), { withinMs: 10_000 });
     expect(proposed.every((id) => cluster.committed.has(`c${id}`))).toBe(true);
     expect(cluster.leader?.status.voters).toEqual(['r1', 'r2', 'r3']);
   });
@@ -321,7 +321,7 @@ describe('a group in which a member loses its log store', () => {
     cluster.runUntil(() => cluster.leader?.id === 'r2', { withinMs: 2000 });
     cluster.runUntil(() => cluster.leader?.id === 'r1', { withinMs: 5000 });
 
-    expect(isWhole(cluster)).toBe(true);
+    expect(areAllVoters(cluster)).toBe(true);
     expect(cluster.replica('r1').applied.count).toBe(200);
   });
 
@@ -342,7 +342,7 @@ describe('a group in which a member loses its log store', () => {
     cluster.loseStore('r2');
     cluster.replica('r2').start();
 
-    cluster.runUntil(() => isWhole(cluster), { withinMs: 5000 });
+    cluster.runUntil(() => areAllVoters(cluster), { withinMs: 5000 });
     expect(cluster.replica('r2').disk.storesLost).toBe(2);
     expect(cluster.replica('r2').applied.digest).toBe(cluster.committed.digest);
   });
@@ -357,7 +357,7 @@ describe('a group in which a member loses its log store', () => {
       cluster.runFor(50);
       cluster.loseStore(id);
       cluster.replica(id).start();
-      cluster.runUntil(() => isWhole(cluster), { withinMs: 10_000 });
+      cluster.runUntil(() => areAllVoters(cluster), { withinMs: 10_000 });
     }
 
     expect(proposed.every((id) => cluster.committed.has(`c${id}`))).toBe(true);
@@ -377,7 +377,7 @@ describe('a group in which a member loses its log store', () => {
     cluster.runUntil(() => cluster.leader?.id === 'r2', { withinMs: 2000 });
     cluster.network.dropIf = () => false;
 
-    cluster.runUntil(() => isWhole(cluster), { withinMs: 5000 });
+    cluster.runUntil(() => areAllVoters(cluster), { withinMs: 5000 });
     expect(cluster.leader?.id).toBe('r2');
   });
 
@@ -406,7 +406,7 @@ describe('a group in which a member loses its log store', () => {
 
     cluster.loseStore('r2');
     cluster.replica('r2').start();
-    cluster.runUntil(() => isWhole(cluster), { withinMs: 5000 });
+    cluster.runUntil(() => areAllVoters(cluster), { withinMs: 5000 });
 
     expect(cluster.replica('r2').applied.count).toBe(20);
   });

@@ -35,7 +35,7 @@ import { appendConfiguration, changeBlocker } from './change-membership.js';
  * (`StoredState.storeId`). The other voters must be able to elect a leader. If a majority have lost their stores, there
  * is no leader, and the group stays unavailable rather than continue with a history that may lack committed entries.
  */
-export function bringBackLostStores(raft: RaftState, leadership: Leadership): void {
+export function recoverLostStores(raft: RaftState, leadership: Leadership): void {
   if (leadership.transfer !== undefined) return;
   const next = memberToChange(raft, leadership);
   if (next === undefined || changeBlocker(raft, leadership) !== undefined) return;

@@ -4,13 +4,13 @@ import { sendHeartbeat } from '../replication/heartbeat.js';
 import type { RaftState } from '../state.js';
 import type { Leadership } from '../state/leadership.js';
 import { noteCatchUp } from './catch-up.js';
-import { bringBackLostStores } from './returning.js';
+import { recoverLostStores } from './returning.js';
 
 /** Advances learner catch-up, removals and the recovery of members that lost their data, after each leader step. */
 export function settleMembership(raft: RaftState, leadership: Leadership): void {
   noteCatchUp(raft, leadership);
   if (raft.pendingChange === undefined) finishRemovals(raft, leadership);
-  if (raft.leadership !== undefined) bringBackLostStores(raft, leadership);
+  if (raft.leadership !== undefined) recoverLostStores(raft, leadership);
 }
 
 /**

@@ -21,7 +21,7 @@ export function compactLog(raft: RaftState, taken: { readonly index: LogIndex; r
   const snapshot = { index: taken.index, term, data: taken.data, configuration };
   raft.log.holdSnapshot(snapshot);
   raft.membership.compactedThrough(taken.index);
-  raft.log.compactThrough(lastToForget(raft, taken.index));
+  raft.log.compactThrough(lastIndexToDiscard(raft, taken.index));
   raft.out.snapshot = snapshot;
   raft.trace({ kind: 'logCompacted', index: taken.index });
 }
@@ -30,7 +30,7 @@ export function compactLog(raft: RaftState, taken: { readonly index: LogIndex; r
  * Returns the index of the last entry to discard, so that the remaining entries fit within `trailingEntries` and
  * `trailingBytes`.
  */
-function lastToForget({ log, options }: RaftState, through: LogIndex): number {
+function lastIndexToDiscard({ log, options }: RaftState, through: LogIndex): number {
   const earliest = Math.max(through - options.trailingEntries, log.firstIndex - 1);
   let bytes = 0;
   for (let index = through; index > earliest; index = (index - 1) as LogIndex) {

@@ -13,7 +13,7 @@ const retrySpread = 0.7;
  * After the leader's process has exited, the voters start their campaigns in order of priority. The interval between
  * two voters is this factor times `campaignRetryMs`.
  */
-const gonePausesPerRank = 2;
+const retryDelaysPerRank = 2;
 
 /**
  * Decides when a replica starts a campaign.
@@ -154,7 +154,7 @@ export class ElectionClock {
     if (rank < 0) return;
     const lastResortMs = this.ownPriority === 0 ? electionTimeoutMinMs : 0;
     const delayMs =
-      rank * gonePausesPerRank * campaignRetryMs + this.prng.between(0, campaignRetryMs / 3) + lastResortMs;
+      rank * retryDelaysPerRank * campaignRetryMs + this.prng.between(0, campaignRetryMs / 3) + lastResortMs;
     this.campaignAt = Math.min(this.campaignAt, now + delayMs);
   }
 

@@ -34,7 +34,7 @@ const givenUpRemembered = 32;
 /**
  * However slow the follower's responses are, the retransmission timeout is at most this many times `retransmitAfterMs`.
  */
-const patienceFactorMax = 64;
+const retransmitFactorMax = 64;
 const doublingsMax = 3;
 const writesRemembered = 64;
 
@@ -57,7 +57,7 @@ export class Follower {
    */
   private givenUp: InflightRequest[] = [];
   /** The number of consecutive retransmission timeouts without a response. */
-  private timesGivenUp = 0;
+  private consecutiveTimeouts = 0;
   /** How long the last response took, including both network and disk time. */
   private responseTookMs = 0;
   /**
@@ -211,7 +211,7 @@ export class Follower {
 
   private recordResponse(sent: InflightRequest, now: number): void {
     this.confirmed(sent, now);
-    this.timesGivenUp = 0;
+    this.consecutiveTimeouts = 0;
     this.responseTookMs = now - sent.sentAt;
   }
 
@@ -221,7 +221,7 @@ export class Follower {
       this.needsCheckAfterReconnect = this.hasResponded;
       this.steadySince = now;
       // The follower has reconnected, so the backoff and the response time from the outage no longer apply.
-      this.timesGivenUp = 0;
+      this.consecutiveTimeouts = 0;
       this.responseTookMs = 0;
     }
     this.hasResponded = true;
@@ -293,7 +293,7 @@ export class Follower {
       const lastSent = Math.max(this.nextIndex - 1, ...this.inflight.map((sent) => sent.lastIndex));
       this.nextIndex = (lastSent + 1) as LogIndex;
     }
-    this.timesGivenUp += 1;
+    this.consecutiveTimeouts += 1;
     const givenUp = [...this.givenUp, ...this.inflight].slice(-givenUpRemembered);
     this.stopWaiting();
     this.givenUp = givenUp;
@@ -322,8 +322,9 @@ export class Follower {
   retransmitAt(afterMs: number): number {
     const oldest = this.inflight[0];
     if (oldest === undefined) return Number.POSITIVE_INFINITY;
-    const patienceMs = Math.max(afterMs, 2 * this.responseTookMs) * 2 ** Math.min(this.timesGivenUp, doublingsMax);
-    return oldest.sentAt + Math.min(patienceMs, patienceFactorMax * afterMs);
+    const retransmitMs =
+      Math.max(afterMs, 2 * this.responseTookMs) * 2 ** Math.min(this.consecutiveTimeouts, doublingsMax);
+    return oldest.sentAt + Math.min(retransmitMs, retransmitFactorMax * afterMs);
   }
 }
 

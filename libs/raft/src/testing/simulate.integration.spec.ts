@@ -44,9 +44,9 @@ class ForgetfulBank extends Bank {
   }
 }
 
-/** State outside the log, which makes the results of `DicingBank` nondeterministic. */
+/** State outside the log, which makes the results of `NondeterministicBank` nondeterministic. */
 let dice = 0;
-class DicingBank extends Bank {
+class NondeterministicBank extends Bank {
   override apply(transfer: Transfer): boolean {
     dice += 1;
     return super.apply(transfer) !== (dice % 7 === 0);
@@ -99,7 +99,7 @@ describe('simulate', () => {
   });
 
   it('detects a nondeterministic state machine whose results do not depend only on the log', () => {
-    const broken = () => simulate({ stateMachine: () => new DicingBank(), operations });
+    const broken = () => simulate({ stateMachine: () => new NondeterministicBank(), operations });
 
     expect(broken).toThrow(/Same Result/);
   });

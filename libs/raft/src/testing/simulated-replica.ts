@@ -73,14 +73,14 @@ export class SimulatedReplica {
   /** @param ordinal The replica's position in the cluster, starting at 0. */
   constructor(
     readonly options: RaftOptions,
-    private readonly around: ReplicaEnvironment,
+    private readonly environment: ReplicaEnvironment,
     readonly ordinal = 0,
   ) {
-    this.clock = new LocalClock(around.clock);
-    this.applied = new AppliedState(around.stateMachine?.());
+    this.clock = new LocalClock(environment.clock);
+    this.applied = new AppliedState(environment.stateMachine?.());
     this.disk = new SimulatedDisk(
-      around.clock,
-      around.prng.fork(),
+      environment.clock,
+      environment.prng.fork(),
       (sequence) => this.becameDurable(sequence),
       () => this.onDiskFailure(),
     );
@@ -132,7 +132,7 @@ export class SimulatedReplica {
     this.restore(stored.snapshot);
     // Each restart uses a different random seed, as real processes do.
     const options = { ...this.options, seed: this.options.seed + this.incarnation * 7919 };
-    this.core = (this.around.core ?? startLibraryCore)(options, stored, this.clock.now);
+    this.core = (this.environment.core ?? startLibraryCore)(options, stored, this.clock.now);
     this.raft = this.core.raft;
     this.latest = this.core.status();
     this.armTimer();
@@ -158,7 +158,7 @@ export class SimulatedReplica {
     this.held = [];
     this.sendDeferred();
     // After a pause, a real process may handle either its timers or its sockets first.
-    if (this.around.prng.chance(0.5)) this.give({ kind: 'tick' });
+    if (this.environment.prng.chance(0.5)) this.give({ kind: 'tick' });
     for (const input of inputs) this.give(input);
     if (this.isRunning) this.armTimer();
   }
@@ -178,7 +178,7 @@ export class SimulatedReplica {
     const after = this.core.status();
     this.latest = after;
     const results = this.carryOut(effects);
-    this.around.observe({ replica: this, input, before, after, effects, results });
+    this.environment.observe({ replica: this, input, before, after, effects, results });
     this.considerSnapshot();
     if (input.kind === 'tick') this.considerHandOver();
     this.armTimer();
@@ -187,9 +187,9 @@ export class SimulatedReplica {
 
   private carryOut(effects: Effects): readonly unknown[] {
     if (effects.persist !== undefined) this.disk.append(effects.persist);
-    for (const envelope of effects.send) this.around.send(envelope);
+    for (const envelope of effects.send) this.environment.send(envelope);
     for (const envelope of effects.sendAfterPersist) {
-      if (envelope.after <= this.durableSequence) this.around.send(envelope);
+      if (envelope.after <= this.durableSequence) this.environment.send(envelope);
       else this.deferred.push(envelope);
     }
     if (effects.restore !== undefined) this.restore(effects.restore);
@@ -209,12 +209,12 @@ export class SimulatedReplica {
     if (this.deferred.length === 0) return;
     const due = this.deferred.filter((envelope) => envelope.after <= this.durableSequence);
     this.deferred = this.deferred.filter((envelope) => envelope.after > this.durableSequence);
-    for (const envelope of due) this.around.send(envelope);
+    for (const envelope of due) this.environment.send(envelope);
   }
 
   private restore(snapshot: Snapshot | undefined): void {
     this.lastSnapshotIndex = snapshot?.index ?? 0;
-    this.applied = AppliedState.restore(snapshot, this.around.stateMachine?.());
+    this.applied = AppliedState.restore(snapshot, this.environment.stateMachine?.());
   }
 
   private considerSnapshot(): void {
@@ -233,7 +233,7 @@ export class SimulatedReplica {
     if (due === undefined) return;
     this.isTransferring = true;
     const { incarnation } = this;
-    const stoppingMs = this.around.prng.between(0, this.options.electionTimeoutMinMs);
+    const stoppingMs = this.environment.prng.between(0, this.options.electionTimeoutMinMs);
     this.clock.schedule(this.clock.now + stoppingMs, () => {
       if (incarnation !== this.incarnation) return;
       this.isTransferring = false;
@@ -253,7 +253,7 @@ export class SimulatedReplica {
     if (deadline >= this.wakeAt) return;
     this.wakeAt = deadline;
     const { incarnation } = this;
-    const slackMs = this.around.prng.between(0, this.timerSlackMs);
+    const slackMs = this.environment.prng.between(0, this.timerSlackMs);
     this.clock.schedule(deadline + slackMs, () => this.wake(deadline, incarnation));
   }
 

@@ -68,7 +68,7 @@ ${y
 ${xTicks.map((tick) => markup`<text x="${round(x(tick))}" y="${size.height - 22}" text-anchor="middle">${tick}</text>`)}
 <text x="${(size.left + size.width - size.right) / 2}" y="${size.height - 4}" text-anchor="middle">${xLabel}</text>
 ${rendered}
-${namesBeside(lines, y).map(({ name, tone, at }) => markup`<text class="${tone}" x="${size.width - size.right + 2}" y="${round(at)}">${name}</text>`)}
+${lineLabels(lines, y).map(({ name, tone, at }) => markup`<text class="${tone}" x="${size.width - size.right + 2}" y="${round(at)}">${name}</text>`)}
 </svg>${omissions(lines)}</figure>
 `;
 }
@@ -84,7 +84,7 @@ function omissions(lines: readonly ChartLine[]): Markup | undefined {
 }
 
 /** Places each label at the end of its line. Where labels would overlap, the higher one moves up. */
-function namesBeside(
+function lineLabels(
   lines: readonly ChartLine[],
   y: (value: number) => number,
 ): readonly { readonly name: string; readonly tone: Tone; readonly at: number }[] {

@@ -29,7 +29,7 @@ export class AcceptedCalls {
     let serials = this.sessions.get(call.session);
     if (serials === undefined) {
       if (this.sessions.size >= sessionsMax) {
-        this.forget();
+        this.rotateChallenge();
         return 'unchallenged';
       }
       this.sessions.set(call.session, (serials = new SerialWindow()));
@@ -38,7 +38,7 @@ export class AcceptedCalls {
   }
 
   /** Changes the challenge. This invalidates all previously accepted calls, so they no longer need to be tracked. */
-  private forget(): void {
+  private rotateChallenge(): void {
     this.current = newRandomId();
     this.sessions.clear();
   }

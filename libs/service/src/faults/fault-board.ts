@@ -128,7 +128,7 @@ export class FaultBoard {
   private block(ms: number): void {
     // The fault may have been cleared during `blockAfterMs`. Do not block the event loop in that case.
     if (!this.armed.delete('block')) return;
-    const { logger, block = sleepOnTheLoop } = this.options;
+    const { logger, block = blockEventLoop } = this.options;
     logger.warn(`FAULT the event loop is blocked for ${ms} ms`);
     logger.flush();
     block(ms);
@@ -142,6 +142,6 @@ function killItself(): void {
 }
 
 // Blocks the event loop by sleeping instead of spinning, to leave the CPU to other processes.
-function sleepOnTheLoop(ms: number): void {
+function blockEventLoop(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }

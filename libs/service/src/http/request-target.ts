@@ -8,11 +8,11 @@ export interface PlainTarget {
 }
 
 // Characters that end a host name in a URL, or that separate the joined values of a repeated header.
-const foreignToHosts = /[\s,/?#@\\"<>]/;
+const invalidHostCharacters = /[\s,/?#@\\"<>]/;
 
 /** Whether a `Host` header could be a single host with an optional port. It may be empty (RFC 9110, section 7.2). */
 export function isHost(value: string): boolean {
-  return !foreignToHosts.test(value);
+  return !invalidHostCharacters.test(value);
 }
 
 const absoluteForm = /^https?:\/\/([^/?#]+)(.*)$/i;

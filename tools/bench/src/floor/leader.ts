@@ -25,8 +25,8 @@ let nextNumber = 0;
 function sell(): void {
   // Batch as the real store does: call the catalog only when the queue has at least half as many orders as the catalog
   // has confirmed and the followers have not yet replicated.
-  const isWorthACall = waiting.length > 0 && waiting.length >= (sold.length + replicating.length) / 2;
-  if (selling.length > 0 || !isWorthACall) return;
+  const isBatchReady = waiting.length > 0 && waiting.length >= (sold.length + replicating.length) / 2;
+  if (selling.length > 0 || !isBatchReady) return;
   selling = waiting.splice(0, batchMax);
   catalog.send({ kind: 'sell', orders: selling });
 }

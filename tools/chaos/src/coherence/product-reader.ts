@@ -32,7 +32,7 @@ interface ReadInFlight {
 const inFlightMax = 64;
 const stallMs = 150;
 const stallCheckMs = 100;
-const refusedPauseMs = 25;
+const errorBackoffMs = 25;
 const reconnectDelayMs = 50;
 const connectLimitMs = 1_000;
 /**
@@ -66,7 +66,7 @@ class ReaderConnection {
   private readonly responses = new ResponseStream();
   private readonly inFlight: ReadInFlight[] = [];
   private readonly stallCheck: NodeJS.Timeout;
-  private resting: NodeJS.Timeout | undefined;
+  private backoffTimer: NodeJS.Timeout | undefined;
   private failure: unknown;
 
   constructor(
@@ -89,7 +89,7 @@ class ReaderConnection {
       this.socket.on('error', () => undefined);
       this.socket.once('close', () => {
         clearInterval(this.stallCheck);
-        clearTimeout(this.resting);
+        clearTimeout(this.backoffTimer);
         options.stop.removeEventListener('abort', onStop);
         options.tally.at(options.frontend.name).unanswered += this.inFlight.length;
         if (this.failure === undefined) resolve();
@@ -124,7 +124,7 @@ class ReaderConnection {
     if (this.options.stop.aborted) return;
     if (!refused) this.fill();
     // Back off after an error response, so that the store can recover.
-    else this.resting ??= setTimeout(() => this.rested(), refusedPauseMs);
+    else this.backoffTimer ??= setTimeout(() => this.endBackoff(), errorBackoffMs);
   }
 
   private judge(read: ReadInFlight, { hit, version, body }: ReadResponse): void {
@@ -145,13 +145,13 @@ class ReaderConnection {
     }
   }
 
-  private rested(): void {
-    this.resting = undefined;
+  private endBackoff(): void {
+    this.backoffTimer = undefined;
     this.fill();
   }
 
   private fill(): void {
-    if (this.resting === undefined) this.send(this.options.depth - this.inFlight.length);
+    if (this.backoffTimer === undefined) this.send(this.options.depth - this.inFlight.length);
   }
 
   private sendMore(): void {

@@ -30,7 +30,7 @@ export async function watchRestocks(options: RestockWatchOptions): Promise<numbe
   let restocks = 0;
   try {
     for (let poll = 0; !stop.aborted; poll += 1) {
-      const list = await lookAt(transports[poll % transports.length] as UndiciTransport, options);
+      const list = await fetchProductList(transports[poll % transports.length] as UndiciTransport, options);
       for (const { name, known } of list === undefined ? [] : evidence.note(list)) {
         bound.restocked(name, known);
         changeClock.noteChange(name, performance.now());
@@ -45,7 +45,7 @@ export async function watchRestocks(options: RestockWatchOptions): Promise<numbe
 }
 
 /** Returns undefined if the request fails, as it does while the frontend or the catalog has a fault. */
-async function lookAt(
+async function fetchProductList(
   transport: UndiciTransport,
   { bound, products }: RestockWatchOptions,
 ): Promise<SeenList | undefined> {

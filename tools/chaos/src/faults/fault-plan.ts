@@ -61,7 +61,7 @@ const counterparts: Readonly<Record<Victim, readonly Counterpart[]>> = {
 const losses: readonly Loss[] = ['both-ways', 'from-victim', 'to-victim'];
 const killMs = { min: 300, max: 2_000 } as const;
 /** The duration of a fault. The maximum exceeds every lease, timeout and deadline of the store. */
-const silenceMs = { min: 500, max: 10_000 } as const;
+const faultDurationMs = { min: 500, max: 10_000 } as const;
 
 /** Generates an endless sequence of faults, which is the same for the same seed. */
 export function* generateFaults(
@@ -100,5 +100,5 @@ export function withoutPauses(mix: FaultMix): FaultMix {
 
 /** Picks a duration from a log-uniform distribution. */
 function generateDuration(random: Prng): number {
-  return Math.round(silenceMs.min * (silenceMs.max / silenceMs.min) ** random.next());
+  return Math.round(faultDurationMs.min * (faultDurationMs.max / faultDurationMs.min) ** random.next());
 }

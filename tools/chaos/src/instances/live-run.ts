@@ -22,7 +22,7 @@ interface FaultContext {
 }
 
 /** Sleeps for a random time, which may be shorter or longer than a lease. */
-const aWhile = (random: Prng) => sleep(random.integer(500, 4_500));
+const sleepRandomly = (random: Prng) => sleep(random.integer(500, 4_500));
 
 const faults: Readonly<Record<string, (context: FaultContext) => Promise<void>>> = {
   async killed({ fleet, victim }) {
@@ -31,18 +31,18 @@ const faults: Readonly<Record<string, (context: FaultContext) => Promise<void>>>
   },
   async paused({ victim, random }) {
     victim.process?.kill('SIGSTOP');
-    await aWhile(random);
+    await sleepRandomly(random);
     victim.process?.kill('SIGCONT');
   },
   async 'cut off'({ victim: { fromPeers, toLog }, random }) {
     for (const relay of [fromPeers, toLog]) relay?.partition();
-    await aWhile(random);
+    await sleepRandomly(random);
     for (const relay of [fromPeers, toLog]) relay?.heal();
   },
   /** Some instances can no longer reach the leader, while others still can. */
   async 'half of all links cut'({ fleet, random }) {
     for (const { fromPeers } of fleet.instances) fromPeers?.partition(() => random.chance(0.5));
-    await aWhile(random);
+    await sleepRandomly(random);
     for (const { fromPeers } of fleet.instances) fromPeers?.heal();
   },
 };
@@ -55,9 +55,9 @@ export function runLive(options: LiveOptions, progress: (line: string) => void):
     const traffic = new PriceTraffic({ ports: fleet.ports, path: '/toys', depth: 100, writers: 4, writerPauseMs: 100 });
     const { counts } = traffic;
     const struck: Record<string, number> = {};
-    const goesOn = () => counts.stale === 0 && performance.now() < deadline;
+    const shouldContinue = () => counts.stale === 0 && performance.now() < deadline;
     try {
-      for (let round = 0; counts.reads < options.reads && goesOn(); round += 1) {
+      for (let round = 0; counts.reads < options.reads && shouldContinue(); round += 1) {
         for (const [name, strike] of Object.entries(faults)) {
           const leader = round % 2 === 0 ? await fleet.leader() : undefined;
           await strike({ fleet, victim: leader ?? random.pick(fleet.instances), random });
@@ -66,7 +66,7 @@ export function runLive(options: LiveOptions, progress: (line: string) => void):
           await fleet.untilAllCache();
           while (
             (counts.changes < changes + 40 || counts.hits < hits + Math.max(20_000, options.reads / 40)) &&
-            goesOn()
+            shouldContinue()
           )
             await sleep(100);
           progress(

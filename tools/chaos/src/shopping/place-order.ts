@@ -15,7 +15,7 @@ export interface PlaceOrderOptions {
 /**
  * The error codes after which an order is retried with the same idempotency key. Any other error is a final rejection.
  */
-const worthAnotherTry: ReadonlySet<string> = new Set(['outcome_unknown', 'no_leader', 'unavailable', 'overloaded']);
+const retryableCodes: ReadonlySet<string> = new Set(['outcome_unknown', 'no_leader', 'unavailable', 'overloaded']);
 /** How long after `stop` an order with an unknown outcome is still retried. */
 const settleMs = 30_000;
 export const retryDelayMs = 100;
@@ -50,7 +50,7 @@ export async function placeOrder(
         journal.records.push({ kind: 'acknowledged', ...order, number: response.orderNumber });
         return;
       }
-      if (!worthAnotherTry.has(response.kind)) {
+      if (!retryableCodes.has(response.kind)) {
         bound.refused(order.name, order.quantity);
         journal.records.push({ kind: 'refused', ...order, why: response.detail });
         return;

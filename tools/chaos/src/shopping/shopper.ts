@@ -21,7 +21,7 @@ export interface ShopperOptions extends Shopping {
 }
 
 /** The timeout of a shopper's extra read at a second frontend. It is short, because that read is optional. */
-const glanceDeadlineMs = 1_500;
+const extraReadDeadlineMs = 1_500;
 const meanPauseMs = 60;
 /**
  * A buyer's mean pause while its product may be sold out. It is long, so that restocked units are read before they are
@@ -52,7 +52,7 @@ export async function shop(options: ShopperOptions): Promise<void> {
 }
 
 async function poll(name: string, frontends: FrontendClients, options: ShopperOptions): Promise<string> {
-  if (frontends.other !== frontends.own) await readOnce(frontends.other, name, glanceDeadlineMs, options);
+  if (frontends.other !== frontends.own) await readOnce(frontends.other, name, extraReadDeadlineMs, options);
   if (!(await readOnce(frontends.own, name, callDeadlineMs, options))) {
     frontends.moveOn();
     await sleep(retryDelayMs);

@@ -8,11 +8,11 @@ export interface CatalogVersion {
 }
 
 /** Matches `<epoch>;<sequence>` in the response to an order, and `<epoch>.<sequence>` at the start of an entity tag. */
-const written = /^"?(\d{1,15})[;.](\d{1,15})(?!\d)/;
+const versionPattern = /^"?(\d{1,15})[;.](\d{1,15})(?!\d)/;
 
 /** Returns undefined if the text is missing or is not a valid version. */
 export function parseVersion(text: string | undefined): CatalogVersion | undefined {
-  const found = text === undefined ? null : written.exec(text);
+  const found = text === undefined ? null : versionPattern.exec(text);
   return found === null ? undefined : { epoch: Number(found[1]), sequence: Number(found[2]) };
 }
 

@@ -4,7 +4,7 @@ import type { OrderRecord } from '../shopping/order-record.js';
 
 const deadlineMs = 15_000;
 /** A busy machine can respond slowly, and a timeout here would discard the results of a long run. */
-const patienceMs = 300_000;
+const readTimeoutMs = 300_000;
 const retryMs = 200;
 const connections = 8;
 
@@ -36,7 +36,7 @@ export async function fetchOrders(
 
 /** Returns undefined only if the store responds that the order does not exist. */
 async function readOrder(client: StoreClient, number: number): Promise<OrderView | undefined> {
-  const giveUpAt = performance.now() + patienceMs;
+  const giveUpAt = performance.now() + readTimeoutMs;
   for (;;) {
     try {
       const response = await client.order(number, { deadlineMs });

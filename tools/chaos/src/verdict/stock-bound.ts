@@ -15,7 +15,7 @@ export interface ShownStock {
   readonly version?: CatalogVersion | undefined;
 }
 
-interface ProductBook {
+interface ProductState {
   readonly level: number;
   /** The number of units that shoppers have tried to order. */
   attempted: number;
@@ -38,7 +38,7 @@ interface ProductBook {
  * This class does not check for overselling. `lab verify` does that from the logs.
  */
 export class StockBound {
-  private readonly books = new Map<string, ProductBook>();
+  private readonly books = new Map<string, ProductState>();
 
   learn(name: string, level: number): void {
     if (this.books.has(name)) return;
@@ -88,7 +88,7 @@ export class StockBound {
     }
     const next = firstShowing(book, quantity, known.position);
     if (next > latest) {
-      const before = next - stepsAround(book);
+      const before = next - restockCycleLength(book);
       const isOld = before >= 0 && known.position - before <= next - latest;
       return isOld
         ? `shown ${quantity} × ${name}; at the time of the request, acknowledged sales and restockings had left ${quantityAt(book, known.position)}.`
@@ -111,12 +111,12 @@ export class StockBound {
     if (quantity < 0 || quantity > book.level) return undefined;
     const latest = latestPosition(book);
     const first = firstShowing(book, quantity, known.position);
-    return first <= latest && first + stepsAround(book) > latest ? first : undefined;
+    return first <= latest && first + restockCycleLength(book) > latest ? first : undefined;
   }
 
   /** Rounds `position` (sold units plus restocks) down to the latest restock, or to 0 if there was none. */
   restockingBefore(name: string, position: number): number {
-    const around = stepsAround(this.book(name));
+    const around = restockCycleLength(this.book(name));
     return Math.floor(position / around) * around;
   }
 
@@ -125,7 +125,7 @@ export class StockBound {
     return quantityAt(book, book.position) === 0;
   }
 
-  private book(name: string): ProductBook {
+  private book(name: string): ProductState {
     const book = this.books.get(name);
     if (book === undefined) throw new RangeError(`The stock of ${name} at the start of the run is not known.`);
     return book;
@@ -133,27 +133,27 @@ export class StockBound {
 }
 
 /** The length of one restock cycle: one step for each sold unit, and one for the restock. */
-function stepsAround({ level }: ProductBook): number {
+function restockCycleLength({ level }: ProductState): number {
   return level + 1;
 }
 
-function quantityAt(book: ProductBook, position: number): number {
-  return book.level - (position % stepsAround(book));
+function quantityAt(book: ProductState, position: number): number {
+  return book.level - (position % restockCycleLength(book));
 }
 
 /** The first position (sold units plus restocks) at or after `from` at which the stock equals `quantity`. */
-function firstShowing(book: ProductBook, quantity: number, from: number): number {
-  const around = stepsAround(book);
+function firstShowing(book: ProductState, quantity: number, from: number): number {
+  const around = restockCycleLength(book);
   const offset = book.level - quantity;
   return from + ((((offset - from) % around) + around) % around);
 }
 
 /** The highest count of sold units plus restocks that the attempted orders allow, including a final restock. */
-function latestPosition({ attempted, level }: ProductBook): number {
+function latestPosition({ attempted, level }: ProductState): number {
   return attempted + Math.floor(attempted / level);
 }
 
-function advance(book: ProductBook, { position, version }: KnownStock): void {
+function advance(book: ProductState, { position, version }: KnownStock): void {
   book.position = Math.max(book.position, position);
   if (version !== undefined && (book.version === undefined || isOlder(book.version, version))) book.version = version;
 }

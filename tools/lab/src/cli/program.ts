@@ -9,7 +9,7 @@ import type { ProcessPair } from '../network/link-table.js';
 import type { ExplainReport } from '../observation/explain-product.js';
 import type { StatusReport } from '../observation/status-report.js';
 import { parseSignal } from '../supervision/kill-signal.js';
-import type { MendReport } from '../store/local-store.js';
+import type { HealReport } from '../store/local-store.js';
 import type { NamedProcess } from '../supervision/supervisor.js';
 import { parseOrderRecords } from '../verification/acknowledged-orders.js';
 import type { VerifyReport } from '../verification/verify-report.js';
@@ -218,7 +218,7 @@ export function labProgram(ports: ProgramPorts): Command {
   addToysCommand(program, { command: clientCommandIn, send, print });
   clientCommand('mend', 'start all dead processes, resume all paused processes and heal all partitions').action(
     (options: ClientOptions) =>
-      sendAndPrint<MendReport>(options, { kind: 'mend' }, ({ resumed, started }) =>
+      sendAndPrint<HealReport>(options, { kind: 'mend' }, ({ resumed, started }) =>
         [...resumed.map(({ name }) => `${name} was resumed.`), startedLines(started)].join('\n'),
       ),
   );

@@ -49,12 +49,12 @@ export function statusTable(report: StatusReport): string {
   );
   const notes = [
     '* leader of its group',
-    ...(hasEarlierRelease ? releasesBefore(services) : []),
+    ...(hasEarlierRelease ? rollbackLines(services) : []),
     ...rejectionLines(services),
     ...unreachableLines(services),
     ...(ordersUnknown === undefined ? [] : [`It is not known whether orders are accepted: ${ordersUnknown}.`]),
     ...(ordersRefused === undefined ? [] : [`Orders are refused: ${ordersRefused}.`]),
-    ...obstacleLines(services),
+    ...writeBlockerLines(services),
     ...(cut.length === 0 ? [] : [cutLines({ cut })]),
   ];
   return [rendered, ...notes].join('\n');
@@ -64,7 +64,7 @@ export function statusTable(report: StatusReport): string {
  * Describes to which earlier releases the logs allow a rollback. Returns no lines if no replica reports its log
  * version.
  */
-function releasesBefore(services: StatusReport['services']): readonly string[] {
+function rollbackLines(services: StatusReport['services']): readonly string[] {
   const known = services.flatMap(({ logVersion }) => logVersion ?? []);
   if (known.length === 0) return [];
   const version = Math.max(...known);
@@ -78,9 +78,9 @@ function releasesBefore(services: StatusReport['services']): readonly string[] {
 }
 
 /** One line for each reason that prevents writes, with the processes that it affects. */
-function obstacleLines(services: StatusReport['services']): readonly string[] {
-  const obstacles = new Set(services.flatMap(({ obstacle }) => obstacle ?? []));
-  return [...obstacles].map((obstacle) => {
+function writeBlockerLines(services: StatusReport['services']): readonly string[] {
+  const blockers = new Set(services.flatMap(({ obstacle }) => obstacle ?? []));
+  return [...blockers].map((obstacle) => {
     const names = services.filter((service) => service.obstacle === obstacle).map(({ name }) => name);
     return `${names.join(', ')}: ${obstacle}.`;
   });

@@ -11,11 +11,11 @@ import type { StoreFigures, StoreFile } from './store-file.js';
  * The marker file that is in the data folder until an import has been verified. While it exists, the store may be
  * incomplete.
  */
-const markName = 'import-unfinished';
+const markerFileName = 'import-unfinished';
 
 /** Throws if an import into the folder was interrupted, because the folder then contains an incomplete store. */
 export function requireNoHalfImport(dataDir: string): void {
-  if (!existsSync(join(dataDir, markName))) return;
+  if (!existsSync(join(dataDir, markerFileName))) return;
   throw new LabError(
     'data-folder',
     `An import into ${dataDir} was interrupted: the folder contains an incomplete store. Nothing was started. Remove the folder and import again.`,
@@ -53,7 +53,7 @@ interface NewStore {
  */
 export async function bootstrapStore(file: StoreFile, store: NewStore): Promise<void> {
   const { dataDir, specs } = store;
-  const mark = join(dataDir, markName);
+  const mark = join(dataDir, markerFileName);
   writeFileSync(mark, 'This is not a whole store yet.\n');
   try {
     await bootstrapGroups(file, store);
@@ -96,5 +96,5 @@ export function finishImport(
         violations[0]?.detail ?? 'their contents differ.'
       } The imported store cannot be used. Remove the folder and import again.`,
     );
-  rmSync(join(dataDir, markName));
+  rmSync(join(dataDir, markerFileName));
 }

@@ -70,7 +70,7 @@ async function roundTrip(text = 'x'): Promise<Awaited<ReturnType<typeof call>>> 
 }
 
 /** Makes several round trips that bypass the proxy. Afterwards, all earlier data has arrived unless it is held back. */
-async function loopsPass(): Promise<void> {
+async function flushPendingIo(): Promise<void> {
   for (let turn = 0; turn < 5; turn += 1) {
     const socket = connect({ port: target.port, host });
     const echoed = once(socket, 'data');
@@ -155,7 +155,7 @@ describe('the fault-injecting TCP proxy during a partition', () => {
     await proxy.apply(partitioned);
     caller.socket.write('after');
     served?.write('unasked');
-    await loopsPass();
+    await flushPendingIo();
     expect([caller.got(), served?.bytesRead]).toEqual(['<before>', 'before'.length]);
 
     await proxy.apply(healthy);
@@ -204,7 +204,7 @@ describe('the fault-injecting TCP proxy during a partition', () => {
       'both are gone at the target',
       () => endingServed?.writableFinished === true && resettingServed?.destroyed === true,
     );
-    await loopsPass();
+    await flushPendingIo();
     expect([ending.ended(), ending.failed(), resetting.ended(), resetting.failed()]).toEqual([
       false,
       undefined,
@@ -227,7 +227,7 @@ describe('the fault-injecting TCP proxy during a one-way partition', () => {
     served?.write('news');
 
     await until('the news arrives', () => caller.got() === '<before>news');
-    await loopsPass();
+    await flushPendingIo();
     expect(served?.bytesRead).toBe('before'.length);
   });
 
@@ -241,7 +241,7 @@ describe('the fault-injecting TCP proxy during a one-way partition', () => {
     later.socket.write('two');
 
     await until('both requests arrive', () => receivedAtTarget() - readBefore === 6);
-    await loopsPass();
+    await flushPendingIo();
     expect([before.got(), later.got()]).toEqual(['<before>', '']);
     await proxy.apply(healthy);
     await until('both answers arrive', () => before.got() === '<before><one>' && later.got() === '<two>');

@@ -28,7 +28,7 @@ const leaderWaitMs = 3_000;
 const leaderPollMs = 100;
 
 /** The processes that `mend` resumed and started. Healed partitions are not listed. */
-export interface MendReport {
+export interface HealReport {
   readonly resumed: readonly NamedProcess[];
   readonly started: readonly NamedProcess[];
 }
@@ -200,7 +200,7 @@ export class LocalStore {
   }
 
   /** Undoes every kill, pause and partition. Waits for the started processes as {@link startAndWait} does. */
-  async mend(): Promise<MendReport> {
+  async mend(): Promise<HealReport> {
     if (this.cuts.length > 0) await this.heal();
     const paused = this.services.filter(({ state }) => state === 'paused');
     return { resumed: paused.map(({ name }) => this.resume(name)), started: await this.startAndWait() };

@@ -29,7 +29,7 @@ export async function runPlan(plan: InstancesPlan, { record = false, recorder }:
 
   fleet.releaseAll();
   await world.runUntil(world.now + recoveryMs);
-  shoppers.demandOwed();
+  shoppers.requireInvalidationsSent();
   await readAll();
   if (world.violations.length === 0) checkRecovery(fleet, shoppers);
   fleet.stop();

@@ -55,7 +55,7 @@ export class Shoppers {
    * Checks the guarantee "Told Later": long after the faults, every instance that is still running must have sent the
    * invalidations for all of its writes.
    */
-  demandOwed(): void {
+  requireInvalidationsSent(): void {
     for (const { member, cache, step, price = 0 } of this.ended)
       if (member.running?.cache === cache)
         this.prices.promise({ promise: 'Told Later', toy: step.toy, price, fromMs: 0 });

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { generateWishes } from './schedule/generate-order-plan.js';
+import { generatePlannedOrders } from './schedule/generate-order-plan.js';
 import { keysOfADay } from './schedule/order-plan.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 import { calmGroup, calmTuning, type OrderGroupPlan } from './store/group-tuning.js';
@@ -27,7 +27,10 @@ it.each([
         keys: keysOfADay,
         releases: { earlier: ['order-1'], upgradedByRestart: false },
         shoppers: {
-          wishes: [generateWishes(random, 20), generateWishes(random, 20).map((wish) => ({ ...wish, note: 'gift' }))],
+          wishes: [
+            generatePlannedOrders(random, 20),
+            generatePlannedOrders(random, 20).map((wish) => ({ ...wish, note: 'gift' })),
+          ],
           pauseMsMax: 250,
           impatience: 0,
         },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { generateWishes } from './schedule/generate-order-plan.js';
+import { generatePlannedOrders } from './schedule/generate-order-plan.js';
 import { keysOfADay } from './schedule/order-plan.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 import { calmGroup } from './store/group-tuning.js';
@@ -20,7 +20,11 @@ describe('a leader whose connections to and from all followers are refused, whil
         stock: { tux: 200, fox: 200 },
         group: calmGroup,
         keys: keysOfADay,
-        shoppers: { wishes: Array.from({ length: 3 }, () => generateWishes(random, 4)), pauseMsMax: 40, impatience: 0 },
+        shoppers: {
+          wishes: Array.from({ length: 3 }, () => generatePlannedOrders(random, 4)),
+          pauseMsMax: 40,
+          impatience: 0,
+        },
         faultsMs: refusedMs,
         faults: [
           { atMs: 100, fault: { kind: 'refuse', from: 'leader', to: 'replicas', isMutual: true, forMs: refusedMs } },

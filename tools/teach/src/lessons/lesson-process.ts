@@ -4,7 +4,7 @@ import { isHeartbeat } from '../player/event-lines.js';
 import { recordSchedule } from '@toystore/simulate/recording/record-schedule';
 import { Recorder } from '@toystore/simulate/recording/recorder';
 import type { Chapter } from './lecture.js';
-import { type Half, taughtCalled } from './lessons.js';
+import { type LessonRun, taughtCalled } from './lessons.js';
 import { findShortest } from './small-world.js';
 
 // `lesson-process.js <bug>` searches for a schedule that violates a guarantee. `lesson-process.js <bug> <schedule>`
@@ -13,7 +13,7 @@ const [name = '', given] = process.argv.slice(2);
 const { subject, campaign, mutant, chapter } = taughtCalled(name);
 const schedulesMax = 1_000;
 
-type Found = Omit<Half, 'recording'>;
+type Found = Omit<LessonRun, 'recording'>;
 
 const found: Found | undefined =
   given !== undefined

@@ -41,12 +41,12 @@ export function lessonLines(
   };
   return [
     ...Object.entries(about).flatMap(([label, text]) =>
-      text === undefined ? [] : beside(label, wrap(text, width - timeWidth, '')),
+      text === undefined ? [] : sideBySide(label, wrap(text, width - timeWidth, '')),
     ),
     '',
-    ...beside('', ['IN BOTH RUNS']),
+    ...sideBySide('', ['IN BOTH RUNS']),
     ...[...linesByTime(left.slice(opening, parting), width - timeWidth)].flatMap(([atMs, lines]) =>
-      beside(timeOf({ atMs }), lines),
+      sideBySide(timeOf({ atMs }), lines),
     ),
     '',
     ...row('', ['WITHOUT THE RULE'], ['WITH THE RULE']),
@@ -60,7 +60,7 @@ function linesByTime(events: readonly RecordedEvent[], width: number): ReadonlyM
   return lines;
 }
 
-function beside(label: string, lines: readonly string[]): readonly string[] {
+function sideBySide(label: string, lines: readonly string[]): readonly string[] {
   return lines.map((line, offset) => (offset === 0 ? label : '').padEnd(timeWidth) + line);
 }
 

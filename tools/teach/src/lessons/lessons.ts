@@ -19,7 +19,7 @@ export interface Taught {
 }
 
 /** The output of `lesson-process.js` for one of a lesson's two runs, with or without the rule. */
-export interface Half {
+export interface LessonRun {
   readonly schedule: unknown;
   readonly found: string;
   readonly recording: string;
@@ -80,7 +80,7 @@ export function taughtCalled(typed: string): Taught {
 export async function findLesson(typed: string, signal?: AbortSignal): Promise<Lesson> {
   const taught = taughtCalled(typed);
   const { subject, mutant, chapter } = taught;
-  const run = async (edits: Mutant['edits'], ...args: readonly string[]): Promise<Half> => {
+  const run = async (edits: Mutant['edits'], ...args: readonly string[]): Promise<LessonRun> => {
     const script = inWorkspace('tools/teach/dist/lessons/lesson-process.js');
     // If this process has a planted bug, the child must not inherit it, so a mutant without edits replaces it.
     const isPlain = edits.length === 0 && plantedMutant() === undefined;
@@ -88,7 +88,7 @@ export async function findLesson(typed: string, signal?: AbortSignal): Promise<L
     const options = { env, signal, timeout: processMsMax, maxBuffer: 128 * 1024 * 1024 };
     const { stdout } = await promisify(execFile)(process.execPath, [script, mutant.name, ...args], options);
     if (stdout === '') throw new NoScheduleError(taught);
-    return JSON.parse(stdout) as Half;
+    return JSON.parse(stdout) as LessonRun;
   };
   const { schedule, found, recording: withoutRule } = await run(mutant.edits);
   const { recording: withRule } = await run([], JSON.stringify(schedule));

@@ -81,7 +81,7 @@ export const actions = {
     byLeader: false,
     describe: ({ actor }) =>
       `${actor.id} starts an election, replicates only its entries of earlier terms, and crashes`,
-    act: standAndCopyOldEntries,
+    act: electAndReplicateOldEntries,
   },
   'stand and read': {
     byLeader: false,
@@ -143,7 +143,7 @@ function standAndWriteAlone(turn: Turn): void {
  * Figure 8 (c) of the Raft paper: the actor is elected, and replicates only entries of earlier terms. A request that
  * the follower rejects is still delivered, so that the leader backtracks.
  */
-function standAndCopyOldEntries(turn: Turn): void {
+function electAndReplicateOldEntries(turn: Turn): void {
   const { group, actor } = turn;
   group.network.dropIf = ({ to, message }) => {
     if (message.kind !== 'appendRequest') return message.kind === 'heartbeatRequest';

@@ -1,6 +1,6 @@
 import { Logger } from '@nestjs/common';
 import type { OrderOutcome } from '@toystore/contracts';
-import { carry } from '@toystore/simulate/orders/network/calls';
+import { sendCall } from '@toystore/simulate/orders/network/calls';
 import { calmLinks } from '@toystore/simulate/orders/network/network';
 import { keysOfADay } from '@toystore/simulate/orders/schedule/order-plan';
 import { calmGroup } from '@toystore/simulate/orders/store/group-tuning';
@@ -143,7 +143,7 @@ class Visit {
     const frontend = this.store.frontends[frontendOffset];
     if (frontend === undefined) throw new RangeError(`there is no frontend at offset ${frontendOffset}`);
     this.waiting += 1;
-    void carry(this.store.network, {
+    void sendCall(this.store.network, {
       from: this.shopper,
       to: frontend.process,
       what: 'POST /orders',

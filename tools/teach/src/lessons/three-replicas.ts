@@ -51,7 +51,7 @@ interface CommittedWrite {
  * A generator without randomness: `next` returns 0.5, and `integer` returns its minimum, so a crash loses all unsynced
  * writes.
  */
-class NoChance extends Prng {
+class ConstantPrng extends Prng {
   override next(): number {
     return 0.5;
   }
@@ -73,7 +73,7 @@ class NoChance extends Prng {
  */
 export class ThreeReplicas {
   readonly clock = new VirtualClock();
-  readonly network = new SimulatedNetwork(this.clock, new NoChance(0), (envelope) => this.deliver(envelope));
+  readonly network = new SimulatedNetwork(this.clock, new ConstantPrng(0), (envelope) => this.deliver(envelope));
   readonly replicas: readonly SimulatedReplica[];
   readonly listeners: Checker[] = [];
   harm: { readonly promise: string; readonly text: string } | undefined;
@@ -91,7 +91,7 @@ export class ThreeReplicas {
       const options = parseRaftOptions({ id, voters, seed: 1, maxBatchEntries: 2, commitNoticeDelayMs: 0 });
       const replica = new SimulatedReplica(options, {
         clock: this.clock,
-        prng: new NoChance(0),
+        prng: new ConstantPrng(0),
         send: (envelope: Envelope) => {
           if (envelope.to !== timer) this.network.send(envelope);
         },

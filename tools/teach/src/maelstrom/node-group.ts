@@ -7,7 +7,7 @@ import { calmNetwork, SimulatedNetwork, VirtualClock } from '@quorumkit/raft/int
 import { Recorder } from '@toystore/simulate/recording/recorder';
 import type { GroupView } from './aim-fault.js';
 import { LeaderGuess } from './leader-guess.js';
-import { NodeProcess, starterOf, type Program } from './node-process.js';
+import { NodeProcess, initClientOf, type Program } from './node-process.js';
 import { clientLane, laneOf, describePacket, type Packet } from './packet.js';
 import type { Fail } from './guarantees.js';
 import { unknownRequest } from './response-check.js';
@@ -50,7 +50,7 @@ export class NodeGroup {
     this.services = new Services(prng.fork());
     for (const name of serviceNames) this.listeners.set(name, (packet) => this.serve(packet));
     for (const node of nodes) {
-      this.listeners.set(starterOf(node), ({ from, line }) => warn(unknownRequest, `${from} sent ${line}`));
+      this.listeners.set(initClientOf(node), ({ from, line }) => warn(unknownRequest, `${from} sent ${line}`));
     }
     const send = (packet: Packet): void => this.send(packet);
     this.replicas = nodes.map((id) => {

@@ -35,7 +35,7 @@ const awakeAfterMs = 1000;
 const drainMsMax = 1000;
 
 /** As in Maelstrom, each node receives `init` from a client of its own: n0 from c0. */
-export function starterOf(node: string): string {
+export function initClientOf(node: string): string {
   return `c${node.slice(1)}`;
 }
 
@@ -103,7 +103,7 @@ export class NodeProcess {
       if (this.child === child) this.count(text, 0);
     });
     const init = { type: 'init', msg_id: initId, node_id: this.id, node_ids: nodes };
-    child.stdin.write(`${packetOf({ from: starterOf(this.id), to: this.id }, init).line}\n`);
+    child.stdin.write(`${packetOf({ from: initClientOf(this.id), to: this.id }, init).line}\n`);
   }
 
   kill(): void {
@@ -157,7 +157,7 @@ export class NodeProcess {
     if ('problem' in packet) {
       return this.fail('Protocol', `wrote a line that is not a valid message: ${shown}\n${packet.problem}`);
     }
-    if (packet.to !== starterOf(this.id)) {
+    if (packet.to !== initClientOf(this.id)) {
       this.messagesSent += 1;
       this.inbox?.advance('awake');
       return this.around.send(packet);

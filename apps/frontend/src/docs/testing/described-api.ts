@@ -63,7 +63,10 @@ export class DescribedApi {
       ...undocumented.map((header) => `the header ${header} is not described`),
       ...(isExpected ? [] : [`${status} is not described as '${type}'`]),
       ...(isExpected && jsonTypes.includes(type)
-        ? this.violations(withoutMore({ schema: contents[type]?.schema, ...this.components }), JSON.parse(body))
+        ? this.violations(
+            forbidAdditionalProperties({ schema: contents[type]?.schema, ...this.components }),
+            JSON.parse(body),
+          )
         : []),
     ];
   }
@@ -129,10 +132,12 @@ export class DescribedApi {
 }
 
 /** Returns a copy of the schemas in which objects do not allow additional properties. */
-function withoutMore<T>(schemas: T): T {
-  if (Array.isArray(schemas)) return schemas.map(withoutMore) as T;
+function forbidAdditionalProperties<T>(schemas: T): T {
+  if (Array.isArray(schemas)) return schemas.map(forbidAdditionalProperties) as T;
   if (typeof schemas !== 'object' || schemas === null) return schemas;
-  const inner = Object.fromEntries(Object.entries(schemas).map(([name, value]) => [name, withoutMore(value)]));
+  const inner = Object.fromEntries(
+    Object.entries(schemas).map(([name, value]) => [name, forbidAdditionalProperties(value)]),
+  );
   const isMessage = inner['type'] === 'object' && inner['properties'] !== undefined;
   return (isMessage ? { additionalProperties: false, ...inner } : inner) as T;
 }

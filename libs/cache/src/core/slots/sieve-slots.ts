@@ -5,13 +5,13 @@ import type { Evicted, Slots } from './slots.js';
  * A node of the doubly linked queue. `older` points towards the oldest entry, and `newer` towards the end at which
  * entries are inserted.
  */
-interface Place<K, V> {
+interface QueueNode<K, V> {
   readonly key: K;
   value: V;
   /** True if the entry has been used since the eviction pointer (`hand`) last passed it. */
   used: boolean;
-  older: Place<K, V> | undefined;
-  newer: Place<K, V> | undefined;
+  older: QueueNode<K, V> | undefined;
+  newer: QueueNode<K, V> | undefined;
 }
 
 /**
@@ -26,11 +26,11 @@ interface Place<K, V> {
  * 2024.
  */
 export class SieveSlots<K, V> implements Slots<K, V> {
-  private readonly places = new Map<K, Place<K, V>>();
-  private oldest: Place<K, V> | undefined;
-  private newest: Place<K, V> | undefined;
+  private readonly places = new Map<K, QueueNode<K, V>>();
+  private oldest: QueueNode<K, V> | undefined;
+  private newest: QueueNode<K, V> | undefined;
   /** The next candidate for eviction. If it is undefined, the search starts at the oldest entry. */
-  private hand: Place<K, V> | undefined;
+  private hand: QueueNode<K, V> | undefined;
 
   /** @param capacity - The maximum number of entries. With 0, nothing is stored. */
   constructor(readonly capacity: number) {
@@ -65,7 +65,7 @@ export class SieveSlots<K, V> implements Slots<K, V> {
       return undefined;
     }
     const evicted = this.places.size === this.capacity ? this.evictOne() : undefined;
-    const place: Place<K, V> = { key, value, used: false, older: this.newest, newer: undefined };
+    const place: QueueNode<K, V> = { key, value, used: false, older: this.newest, newer: undefined };
     if (this.newest === undefined) this.oldest = place;
     else this.newest.newer = place;
     this.newest = place;
@@ -105,7 +105,7 @@ export class SieveSlots<K, V> implements Slots<K, V> {
     return { key: candidate.key, value: candidate.value };
   }
 
-  private remove(place: Place<K, V>): void {
+  private remove(place: QueueNode<K, V>): void {
     if (this.hand === place) this.hand = place.newer;
     if (place.older === undefined) this.oldest = place.newer;
     else place.older.newer = place.newer;

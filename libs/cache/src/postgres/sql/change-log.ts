@@ -11,7 +11,7 @@ const version = 2;
  * This lock timeout is shorter than the default `deadlock_timeout`, so that a database restore never becomes the victim
  * of a deadlock with a poll.
  */
-const briefWait = `set lock_timeout = '500ms'`;
+const shortLockTimeout = `set lock_timeout = '500ms'`;
 
 const heapOid = 2;
 /**
@@ -150,7 +150,7 @@ begin
   return null;
 end $$;
 
-create or replace function quorumkit_cache.probe() returns void ${asOwner} ${briefWait} as $$
+create or replace function quorumkit_cache.probe() returns void ${asOwner} ${shortLockTimeout} as $$
 begin
   if not pg_is_in_recovery() then
     insert into quorumkit_cache.changes values (pg_current_xact_id(), 0) on conflict do nothing;
@@ -160,7 +160,7 @@ end $$;
 -- Returns the tables written by transactions that were not visible in the previous snapshot.
 -- A stable function runs in the snapshot of its caller, so the rows and the returned snapshot agree.
 create or replace function quorumkit_cache.poll(previous pg_snapshot) returns json stable ${asOwner}
-  ${briefWait} set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
+  ${shortLockTimeout} set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
 declare
   -- The snapshot of a standby does not list the transactions in progress.
   first_unseen xid8 := case when pg_is_in_recovery() then pg_snapshot_xmin(previous) else pg_snapshot_xmax(previous) end;
@@ -179,7 +179,7 @@ end $$;
 
 -- Deletes the rows that an instance has seen if it has polled since the last trim.
 -- An instance that finds the generation raised by more than one may have missed rows.
-create or replace function quorumkit_cache.trim_log() returns void ${asOwner} ${briefWait} as $$
+create or replace function quorumkit_cache.trim_log() returns void ${asOwner} ${shortLockTimeout} as $$
 declare
   previous quorumkit_cache.last_trim;
   next_generation bigint;

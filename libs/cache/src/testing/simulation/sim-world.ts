@@ -61,7 +61,7 @@ export class SimWorld {
     this.random = new Prng(scenario.seed ^ 0x5eed);
     this.network = new SimNetwork(this.queue, this.random, scenario, witness);
     this.checker = new CoherenceChecker(() => this.now(), scenario.leaseMs + scenario.renewGuardMs + 1);
-    this.waits = new WaitMeter(this.network, waitsOfCutMaxMs(scenario, this.network), (detail) =>
+    this.waits = new WaitMeter(this.network, partitionWaitMaxMs(scenario, this.network), (detail) =>
       this.checker.report('waits of a cut', detail),
     );
     this.keys = Array.from({ length: scenario.products }, (_, index) => cacheKey('products', `p${index}`));
@@ -289,7 +289,7 @@ export class SimWorld {
  * partition began may still renew a lease, and lead to one more renewal. With pauses or late duplicates, there is no
  * bound.
  */
-function waitsOfCutMaxMs(scenario: Scenario, { delayMaxMs }: SimNetwork): number {
+function partitionWaitMaxMs(scenario: Scenario, { delayMaxMs }: SimNetwork): number {
   const { leaseMs, renewGuardMs, heartbeatMs, pauses, lateCopies } = scenario;
   return pauses || lateCopies > 0 ? Infinity : leaseMs + renewGuardMs + heartbeatMs + 2 * delayMaxMs;
 }

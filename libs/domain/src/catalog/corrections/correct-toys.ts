@@ -13,8 +13,8 @@ export type CorrectionOutcome =
   | (CorrectionVerdict & { readonly replayed: boolean })
   /** The idempotency key was already used for a different correction. Nothing was changed. */
   | { readonly kind: 'key_reused' }
-  /** `obstacle` names the catalog replicas whose release may be too old for corrections. Nothing was changed. */
-  | { readonly kind: 'unsupported'; readonly obstacle: string }
+  /** `blocker` names the catalog replicas whose release may be too old for corrections. Nothing was changed. */
+  | { readonly kind: 'unsupported'; readonly blocker: string }
   /**
    * The correction may be in the log, and the caches may not be invalidated yet. The caller retries with the same key.
    */
@@ -41,8 +41,8 @@ export class CorrectToys {
     // attempt with this idempotency key may have removed that toy.
     if (this.logVersion.current < logVersionWithCorrections && this.machine.ledger.find(correction.name) === undefined)
       return { kind: 'unknown', replayed: false };
-    const obstacle = await this.logVersion.obstacleTo(logVersionWithCorrections);
-    if (obstacle !== undefined) return { kind: 'unsupported', obstacle };
+    const blocker = await this.logVersion.upgradeBlockerFor(logVersionWithCorrections);
+    if (blocker !== undefined) return { kind: 'unsupported', blocker };
 
     let mayBeWritten = false;
     try {

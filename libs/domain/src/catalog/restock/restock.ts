@@ -21,7 +21,7 @@ export class Restock {
    * The products whose cache entries still have to be invalidated: those of the restock in progress, and those that a
    * failed restock may have changed.
    */
-  private readonly unannounced = new Set<string>();
+  private readonly pendingInvalidations = new Set<string>();
   private isRunning = false;
 
   constructor(
@@ -45,14 +45,14 @@ export class Restock {
   }
 
   private async restock(level: number): Promise<readonly string[]> {
-    for (const name of this.machine.ledger.outOfStock()) this.unannounced.add(name);
-    const names = [...this.unannounced];
+    for (const name of this.machine.ledger.outOfStock()) this.pendingInvalidations.add(name);
+    const names = [...this.pendingInvalidations];
     if (names.length === 0) return [];
     const { result } = await this.publisher.mutate<StockResult>(names.map(productKey), async () => {
       const { index, result } = await this.log.propose({ kind: 'restock', names, level });
       return { sequence: index, result };
     });
-    for (const name of names) this.unannounced.delete(name);
+    for (const name of names) this.pendingInvalidations.delete(name);
     return result.kind === 'restocked' ? result.names : [];
   }
 }

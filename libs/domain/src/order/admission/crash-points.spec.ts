@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { OrderRequest } from '@toystore/contracts';
-import { type CatalogFate, type CatalogPoint, FakeCatalog } from '../testing/fake-catalog.js';
+import { type CatalogFault, type CatalogPoint, FakeCatalog } from '../testing/fake-catalog.js';
 import { type LogPoint, ScriptedGroup } from '../testing/scripted-group.js';
 import { shop, until, untilSessionIsOpen } from '../testing/shopper.js';
 
@@ -42,9 +42,9 @@ async function groupOfThree({ isIntent } = { isIntent: false }) {
 type Setup = Awaited<ReturnType<typeof groupOfThree>>;
 
 /** Runs `act` the first time that an order reaches the step `point` of its request path. */
-function onceAt({ catalog }: Setup, point: Point, act: () => void | CatalogFate | Promise<void>): void {
+function onceAt({ catalog }: Setup, point: Point, act: () => void | CatalogFault | Promise<void>): void {
   let isDone = false;
-  const reach = async (reached: Point): Promise<CatalogFate> => {
+  const reach = async (reached: Point): Promise<CatalogFault> => {
     if (reached !== point || isDone) return 'go on';
     isDone = true;
     return (await act()) ?? 'go on';
@@ -170,7 +170,7 @@ describe('a deposed order leader that has not noticed its successor', () => {
     const held = new Promise<void>((resolve) => {
       release = resolve;
     });
-    catalog.at = async (point, batch): Promise<CatalogFate> => {
+    catalog.at = async (point, batch): Promise<CatalogFault> => {
       if (point === 'debit.arrived' && batch.term === 2) await held;
       return 'go on';
     };

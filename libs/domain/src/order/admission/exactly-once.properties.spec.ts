@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { OrderRequest } from '@toystore/contracts';
-import { type CatalogFate, FakeCatalog } from '../testing/fake-catalog.js';
+import { type CatalogFault, FakeCatalog } from '../testing/fake-catalog.js';
 import { ScriptedGroup } from '../testing/scripted-group.js';
 import { shop, until } from '../testing/shopper.js';
 
@@ -12,7 +12,7 @@ import { shop, until } from '../testing/shopper.js';
  * Method: a randomly generated list determines the faults at the first points that are reached. After that, no more
  * faults are injected.
  */
-type Fate = 'nothing' | 'leader dies' | 'leader changes' | 'a replica returns' | CatalogFate;
+type Fate = 'nothing' | 'leader dies' | 'leader changes' | 'a replica returns' | CatalogFault;
 
 const fate = fc.constantFrom<Fate>(
   'nothing',
@@ -39,7 +39,7 @@ class Faults {
     private readonly fates: readonly Fate[],
   ) {}
 
-  async next(): Promise<CatalogFate> {
+  async next(): Promise<CatalogFault> {
     const fate = this.fates[this.reached++] ?? 'nothing';
     const { group } = this;
     switch (fate) {

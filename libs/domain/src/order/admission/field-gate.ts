@@ -30,7 +30,7 @@ export class FieldGate {
   }
 
   private async raiseBoth(version: number): Promise<string | undefined> {
-    const blocker = await this.logVersion.obstacleTo(version);
+    const blocker = await this.logVersion.upgradeBlockerFor(version);
     if (blocker !== undefined) return blocker;
     const reply = await this.catalog.raiseLogVersion(version).catch(() => undefined);
     if (reply?.kind !== 'raised') return reply?.detail ?? 'the catalog does not respond';

@@ -1,7 +1,7 @@
 import type { OrderLedger } from '../ledger/order-ledger.js';
 
 /** While the memory for idempotency keys is full, one order is still accepted per this interval, in ms. */
-const exceptionEveryMs = 1_000;
+const admitWhenFullEveryMs = 1_000;
 
 /**
  * Decides whether the idempotency key of one more order fits into memory. The leader checks this before it accepts an
@@ -24,7 +24,7 @@ export class KeyBudget {
   takesOneMore(now: number): boolean {
     if (this.ledger.keyBytes < this.bytesMax) return true;
     if (now < this.nextExceptionAt) return false;
-    this.nextExceptionAt = now + exceptionEveryMs;
+    this.nextExceptionAt = now + admitWhenFullEveryMs;
     return true;
   }
 }

@@ -91,7 +91,7 @@ export class PendingOrders {
       known.stage = 'sold';
       this.byKey.set(sale.key, known);
     }
-    this.waitAgain();
+    this.requeueBatch();
   }
 
   /**
@@ -99,14 +99,14 @@ export class PendingOrders {
    * was sold, and the orders return to the queue.
    */
   notDelivered(): void {
-    if (this.timesSent === 1) this.waitAgain();
+    if (this.timesSent === 1) this.requeueBatch();
   }
 
   /**
    * Moves the orders of the batch in flight to the front of the queue, except those that have been sold or recorded in
    * the meantime.
    */
-  private waitAgain(): void {
+  private requeueBatch(): void {
     const orders = [...this.sent, ...this.waiting.values()];
     this.sent = [];
     this.waiting.clear();

@@ -63,7 +63,7 @@ export class SalesBatcher {
   async run(): Promise<void> {
     while (!this.term.isOver) {
       if (this.session === undefined) await this.call((call) => this.requestSession(call));
-      else if (this.isWorthACall) await this.sellBatch(this.session);
+      else if (this.shouldSendBatch) await this.sellBatch(this.session);
       else await this.work.wait();
     }
   }
@@ -158,7 +158,7 @@ export class SalesBatcher {
    * batch is therefore delayed while many sales are being recorded. The delay ends at the latest when those sales are
    * recorded, which is when their shoppers send their next orders.
    */
-  private get isWorthACall(): boolean {
+  private get shouldSendBatch(): boolean {
     const { unsoldCount, soldCount } = this.pending;
     if (this.salesHold.isOn && !this.pending.isSending) return false;
     return unsoldCount > 0 && unsoldCount >= soldCount / 2 && soldCount < unrecordedMax;

@@ -106,11 +106,11 @@ describe('the readiness check of an order replica', () => {
       await shop(group, orderOf('a'));
       two.knownVersion = version;
 
-      await one.logVersion.obstacleTo(logVersionMax);
+      await one.logVersion.upgradeBlockerFor(logVersionMax);
       expect(one.logVersion.readiness).toEqual({ ready: false, reason: expect.stringMatching('order-2 is too old') });
 
       group.crash(two);
-      await one.logVersion.obstacleTo(logVersionMax);
+      await one.logVersion.upgradeBlockerFor(logVersionMax);
       expect(one.logVersion.readiness).toEqual({ ready: true });
     },
   );

@@ -62,7 +62,7 @@ export class KeyBlock {
   static from(bytes: Buffer): KeyBlock {
     const block = new KeyBlock(new PackedFields(bytes));
     block.end = bytes.length;
-    block.enterAll(small.slots);
+    block.rebuildHashTable(small.slots);
     return block;
   }
 
@@ -196,17 +196,17 @@ export class KeyBlock {
       this.fields.bytes.copy(larger, 0, 0, this.end);
       this.fields = new PackedFields(larger);
     }
-    if (this.keys >= fillMax * this.slots.length && this.slots.length < full.slots) this.enterAll(full.slots);
+    if (this.keys >= fillMax * this.slots.length && this.slots.length < full.slots) this.rebuildHashTable(full.slots);
   }
 
   /** Rebuilds the hash table from the records. */
-  private enterAll(slots: number): void {
+  private rebuildHashTable(slots: number): void {
     const { fields } = this;
     this.slots = new Uint32Array(slots);
     this.keys = 0;
     fields.offset = firstOffset;
     for (let offset = firstOffset; offset < this.end; offset = fields.offset) {
-      if (slots < full.slots && this.keys >= fillMax * slots) return this.enterAll(full.slots);
+      if (slots < full.slots && this.keys >= fillMax * slots) return this.rebuildHashTable(full.slots);
       fields.skipText();
       this.enter(hashOf(fields.bytes, offset, fields.offset), offset);
       fields.skipText();

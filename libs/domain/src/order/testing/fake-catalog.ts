@@ -18,7 +18,7 @@ import { SalesSessions } from '../../catalog/stock/sales-sessions.js';
 export type CatalogPoint = 'debit.arrived' | 'debit.recorded';
 
 /** The fault to inject at a `CatalogPoint` of a call. `'go on'` injects no fault. */
-export type CatalogFate = 'go on' | 'refuse' | 'break' | 'silence' | 'unavailable';
+export type CatalogFault = 'go on' | 'refuse' | 'break' | 'silence' | 'unavailable';
 
 type Batch = DebitBatch | SalesBatch | { readonly term: number };
 
@@ -53,7 +53,7 @@ export class FakeCatalog {
   knownVersion = logVersionMax;
   logVersion = logVersionMin;
   /** Called before and after each debit, session or sales call takes effect. It returns the fault to inject. */
-  at: (point: CatalogPoint, batch: Batch) => CatalogFate | Promise<CatalogFate> = () => 'go on';
+  at: (point: CatalogPoint, batch: Batch) => CatalogFault | Promise<CatalogFault> = () => 'go on';
 
   readonly stock = new Map<string, number>();
   /** Unit prices in cents. A product without one is sold without a cost, as a catalog of an earlier release sells it. */
@@ -77,7 +77,7 @@ export class FakeCatalog {
     const held = new Promise<void>((resolve) => {
       release = resolve;
     });
-    this.at = async (): Promise<CatalogFate> => {
+    this.at = async (): Promise<CatalogFault> => {
       await held;
       return 'go on';
     };
@@ -156,7 +156,7 @@ export class FakeCatalog {
   }
 }
 
-function responseOf(fate: CatalogFate): MemoryAnswer | undefined {
+function responseOf(fate: CatalogFault): MemoryAnswer | undefined {
   switch (fate) {
     case 'go on':
       return undefined;

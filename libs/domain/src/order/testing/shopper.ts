@@ -2,7 +2,7 @@ import type { OrderRequest, PlaceOrderResult } from '@toystore/contracts';
 import type { ScriptedGroup, ScriptedReplica } from './scripted-group.js';
 
 /** The time limit of a wait in a test. It only detects broken code, so it is long enough for a stalled machine. */
-const patienceMs = 30_000;
+const waitTimeoutMs = 30_000;
 
 /** The responses after which a shopper does not retry. */
 export type FinalResult = Extract<
@@ -38,7 +38,7 @@ export async function shop(group: ScriptedGroup, order: OrderRequest): Promise<F
 
 /** Resolves when the condition is true. It polls on a timer, so all pending work can run between two checks. */
 export async function until(condition: () => boolean, what: string): Promise<void> {
-  const giveUpAt = performance.now() + patienceMs;
+  const giveUpAt = performance.now() + waitTimeoutMs;
   while (!condition()) {
     if (performance.now() > giveUpAt) throw new Error(`Waited in vain until ${what}.`);
     await soon();
@@ -50,11 +50,11 @@ export function untilSessionIsOpen({ service }: ScriptedReplica): Promise<void> 
 }
 
 async function untilGone(group: ScriptedGroup, target: ScriptedReplica): Promise<{ kind: 'gone' }> {
-  const giveUpAt = performance.now() + patienceMs;
+  const giveUpAt = performance.now() + waitTimeoutMs;
   while (group.leader === target && target.isAlive) {
     // Throw, because a test that kept waiting would hide the defect and keep running after it has ended.
     if (performance.now() > giveUpAt)
-      throw new Error(`${target.id} is the leader and has not responded for ${patienceMs} ms.`);
+      throw new Error(`${target.id} is the leader and has not responded for ${waitTimeoutMs} ms.`);
     await soon();
   }
   // A deposed leader can still get a valid outcome from the log, so give it a moment to respond.

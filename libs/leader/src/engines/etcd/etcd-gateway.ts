@@ -20,7 +20,7 @@ export interface EtcdGatewayOptions {
   readonly address: EtcdAddress;
   readonly callMs: number;
   /** How long to wait for a member's response before the request is also sent to the next member, in ms. */
-  readonly patienceMs: number;
+  readonly hedgeAfterMs: number;
   readonly credentials?: EtcdCredentials | EtcdPasswordFile | undefined;
   readonly tls?: EtcdTls | undefined;
 }
@@ -100,7 +100,7 @@ export class EtcdGateway {
         clearTimeout(fallbackTimer);
         const member = order.shift();
         if (member === undefined || isSettled) return;
-        if (order.length > 0) fallbackTimer = setTimeout(tryNext, this.options.patienceMs);
+        if (order.length > 0) fallbackTimer = setTimeout(tryNext, this.options.hedgeAfterMs);
         send(member).then(
           (response) =>
             settle(() => {

@@ -3,7 +3,7 @@ import { isTokenRejection } from './etcd-error.js';
 import type { EtcdGateway } from './etcd-gateway.js';
 
 /** The delay before an ended watch is restarted, in ms. It doubles after each watch that delivered no event. */
-const restMs = { first: 100, longest: 5000 } as const;
+const restartDelayMs = { first: 100, longest: 5000 } as const;
 /**
  * A watch is restarted after this long without data. A leader writes several times within this period, and if there is
  * no leader, a restart is cheap.
@@ -29,7 +29,7 @@ export async function watchKey(
   changed: () => void,
   signal: AbortSignal,
 ): Promise<void> {
-  let rest: number = restMs.first;
+  let rest: number = restartDelayMs.first;
   while (!signal.aborted) {
     const { member } = gateway;
     try {
@@ -42,13 +42,13 @@ export async function watchKey(
           break;
         }
         if (result?.events === undefined) continue;
-        rest = restMs.first;
+        rest = restartDelayMs.first;
         changed();
       }
     } catch {
       // The error can be ignored, because followers also poll the log, and those reads report problems with the server.
     }
     await sleep(rest, undefined, { ref: false });
-    rest = Math.min(2 * rest, restMs.longest);
+    rest = Math.min(2 * rest, restartDelayMs.longest);
   }
 }

@@ -65,6 +65,6 @@ export function etcd(urls: string | readonly string[] | undefined, options: Etcd
     server: `etcd at ${address.name}`,
     leaseMs,
     open: (group) =>
-      new EtcdLog({ address, prefix, group, callMs, patienceMs: timeoutMs, credentials, tls, maxSnapshotBytes }),
+      new EtcdLog({ address, prefix, group, callMs, hedgeAfterMs: timeoutMs, credentials, tls, maxSnapshotBytes }),
   };
 }

@@ -15,7 +15,7 @@ interface SlotRow {
  * `callMs`.
  */
 const responseBytes = 256 * 1024;
-const removedAtOnce = 1024;
+const deleteBatchSize = 1024;
 
 /** Reads the committed slots of a group in order, and removes those that a snapshot covers. */
 export class PostgresSlots {
@@ -45,7 +45,8 @@ export class PostgresSlots {
   /** Deletes the slots in batches, because a long log cannot be removed within one call. */
   async trim(before: number): Promise<void> {
     await this.connections.during(async (connection) => {
-      for (let removed = removedAtOnce; removed === removedAtOnce;) removed = await this.removeSome(connection, before);
+      for (let removed = deleteBatchSize; removed === deleteBatchSize;)
+        removed = await this.removeSome(connection, before);
     }, longTimeoutMs);
   }
 
@@ -88,7 +89,7 @@ export class PostgresSlots {
       const { rowCount } = await client.query(
         `DELETE FROM ${this.tables.log} WHERE name = $1 AND slot < $2
           AND slot < (SELECT max(slot) FROM ${this.tables.log} WHERE name = $1)
-          AND slot < (SELECT min(slot) FROM ${this.tables.log} WHERE name = $1) + ${removedAtOnce}`,
+          AND slot < (SELECT min(slot) FROM ${this.tables.log} WHERE name = $1) + ${deleteBatchSize}`,
         [this.group, before],
       );
       return rowCount ?? 0;

@@ -30,7 +30,7 @@ const releasedWholeBytesMax = 64 * 1024 * 1024;
  * The maximum number of queries for reading a snapshot that is stored as one value. The server may have compressed the
  * value, and then decompresses it from the start for each query.
  */
-const stretchesMax = 64;
+const readQueriesMax = 64;
 
 /**
  * Stores the latest snapshot of a group in the row that has the group's name. A large snapshot is written and read in
@@ -133,7 +133,7 @@ export class PostgresSnapshots {
     const outline = outlineIn(beginning);
     if (outline === undefined && beginning.length === stored) return beginning;
     const bytes = outline?.bytes ?? stored;
-    const stretch = outline === undefined ? Math.max(pieceBytes, Math.ceil(bytes / stretchesMax)) : pieceBytes;
+    const stretch = outline === undefined ? Math.max(pieceBytes, Math.ceil(bytes / readQueriesMax)) : pieceBytes;
     return this.connections.temporary.during(async (connection) => {
       const state = Buffer.allocUnsafeSlow(bytes);
       for (let start = 0; start < bytes; start += stretch) {

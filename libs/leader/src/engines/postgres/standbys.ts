@@ -33,7 +33,7 @@ export function riskOfFailover(
   const unknown = clients.filter(
     ({ name, state, database }) => state === null && database === null && !copiers.has(name),
   );
-  if (synchronous !== '') return riskOfImpostors(clients, standbys, synchronous);
+  if (synchronous !== '') return riskOfNonStandbyConfirmation(clients, standbys, synchronous);
   if (standbys.length > 0)
     return `it has ${countOf(standbys.length, 'standby', 'standbys')}, none of them synchronous, so a failover loses the newest writes: ${remedyFor(service)}`;
   if (unknown.length > 0)
@@ -49,7 +49,7 @@ function isStandby({ state, replays, database }: ReplicationClient): boolean {
  * Checks that every commit waits for at least one real standby. A client that only copies or decodes the WAL can
  * confirm commits, but cannot take over.
  */
-function riskOfImpostors(
+function riskOfNonStandbyConfirmation(
   clients: readonly ReplicationClient[],
   standbys: readonly ReplicationClient[],
   synchronous: string,

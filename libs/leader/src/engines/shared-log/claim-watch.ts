@@ -20,7 +20,7 @@ export const anyMember = '*';
  * lease when that session ends, so followers then wait only for a short grace period.
  */
 export class ClaimWatch {
-  private movedAt = 0;
+  private lastAppendSeenAt = 0;
   private timeoutMs = 0;
   /** The member to which the last leader transferred leadership. For a new log, it is `anyMember`. */
   private successor: string | undefined = anyMember;
@@ -54,7 +54,7 @@ export class ClaimWatch {
 
   /** The time at which this member last saw the log grow. */
   get seenAt(): number {
-    return this.movedAt;
+    return this.lastAppendSeenAt;
   }
 
   /** The description of this member that is written into its records. */
@@ -81,7 +81,7 @@ export class ClaimWatch {
   presenceToCheck(now: number, { isLeaderLive }: { readonly isLeaderLive: boolean }): Presence | undefined {
     const { hasReadFailed } = this;
     this.hasReadFailed = false;
-    const isQuiet = now >= Math.max(this.movedAt, this.presenceCheckedAt) + this.pollMs;
+    const isQuiet = now >= Math.max(this.lastAppendSeenAt, this.presenceCheckedAt) + this.pollMs;
     // After a failed read, do not check the leader's session. That check may be what failed, and must not block reads.
     if (hasReadFailed || !(isQuiet || !isLeaderLive || this.absentSince !== Infinity)) return undefined;
     this.presenceCheckedAt = now;
@@ -100,7 +100,7 @@ export class ClaimWatch {
 
   /** Returns why this member declines a request to take over leadership, or undefined if it accepts. */
   claimBlocker(now: number, { hasLeader }: { readonly hasLeader: boolean }): string | undefined {
-    const silentMs = now - this.movedAt;
+    const silentMs = now - this.lastAppendSeenAt;
     if (hasLeader && silentMs < (2 * this.leaseMs) / 3) return `the leader wrote ${Math.round(silentMs)} ms ago`;
     if (now < this.startWaitUntil) return 'it is waiting for a member with a higher priority to start';
     return this.isUnfit ? 'it is currently not suitable as leader' : undefined;
@@ -156,7 +156,7 @@ export class ClaimWatch {
   moved(now: number): void {
     const { leaseMs } = this;
     const { random, self } = this.options;
-    this.movedAt = now;
+    this.lastAppendSeenAt = now;
     // The extra delay `spreadMs` keeps members from claiming leadership concurrently, and is shorter for a higher
     // priority. If followers monitor the leader's database session, its lease is long only to save writes, so the delay
     // is based on at most the default lease.
@@ -189,7 +189,7 @@ export class ClaimWatch {
   }
 
   /** Called when an outside caller believes that the leader is gone. */
-  wish(): void {
+  requestClaim(): void {
     this.isClaimRequested = true;
   }
 
@@ -219,6 +219,6 @@ export class ClaimWatch {
     // A member that cannot serve must claim leadership last. It waits one more poll interval, because the other members
     // may take that long to notice that the leader's database session has ended.
     const graceMs = presenceGraceMs + (this.isReluctant ? this.pollMs : 0);
-    return Math.min(this.movedAt + this.timeoutMs, this.absentSince + graceMs);
+    return Math.min(this.lastAppendSeenAt + this.timeoutMs, this.absentSince + graceMs);
   }
 }

@@ -122,7 +122,7 @@ export class LogMemory {
         this.compact(unseen.through);
         return this.saved(unseen.mark, this.retainedBytes);
       case 'snapshotNotSaved':
-        // The next upload will be just as large, so record the size. `isCrowded` delays the next snapshot in proportion
+        // The next upload will be just as large, so record the size. `isSnapshotDue` delays the next snapshot in proportion
         // to it.
         this.retainedBytes = Math.max(this.retainedBytes, unseen.bytes);
     }
@@ -134,7 +134,7 @@ export class LogMemory {
    *
    * @param factor - A factor by which the required number of slots is multiplied.
    */
-  isCrowded(factor: number): boolean {
+  isSnapshotDue(factor: number): boolean {
     const allowed = factor * Math.max(retainedSlotsMin, this.retainedBytes / idleSlotBytes);
     if (this.tail.slot - this.retainedSlot < allowed) return false;
     this.retainedSlot = this.tail.slot;

@@ -242,7 +242,7 @@ export class SharedLogMember {
     for (const slot of unseen) if (!this.follow(slot)) return;
     // A follower requests a snapshot after half as many slots as the leader (factor 1 instead of 2), because the leader
     // is busier.
-    this.effects.crowded = this.log.isCrowded(1);
+    this.effects.crowded = this.log.isSnapshotDue(1);
     this.sawNewSlots(now);
     if (before.term !== this.term || before.leader !== this.status().leader) this.changed();
   }
@@ -314,7 +314,7 @@ export class SharedLogMember {
     const why = this.whyNotNominated(observedTerm, now);
     if (why !== undefined) this.effects.trace.push({ kind: 'nominationRefused', term: this.term as Term, why });
     else if (kind === 'nominate') {
-      this.watch.wish();
+      this.watch.requestClaim();
       this.readAt = now;
     }
   }
@@ -417,7 +417,7 @@ export class SharedLogMember {
     this.watch.follow(record);
     if (record.kind === 'claim') this.begin(record);
     if (record.kind === 'release') this.resign(now);
-    this.effects.crowded = this.log.isCrowded(2);
+    this.effects.crowded = this.log.isSnapshotDue(2);
   }
 
   private begin({ term, by }: LogRecord): void {

@@ -38,7 +38,7 @@ export class Candidacy {
 
   /** Re-evaluates whether this replica may serve. Call it whenever more entries have been applied. */
   reconsider(): void {
-    this.leadership.wish(this.open && !this.handingOver ? this.termLed : undefined);
+    this.leadership.setDesiredTerm(this.open && !this.handingOver ? this.termLed : undefined);
   }
 
   withdraw(): void {

@@ -36,10 +36,10 @@ describe('Leadership', () => {
   it('runs @OnElected when leadership is gained, and @OnDeposed when it is lost', async () => {
     const { clock, events, leadership } = setUp();
 
-    leadership.wish(3);
+    leadership.setDesiredTerm(3);
     await clock.settle();
     expect(leadership.isServing).toBe(true);
-    leadership.wish(undefined);
+    leadership.setDesiredTerm(undefined);
     expect(leadership.isServing).toBe(false);
     await clock.settle();
 
@@ -50,7 +50,7 @@ describe('Leadership', () => {
     const { open, passed } = gate();
     const { clock, leadership } = setUp({ elected: () => passed });
 
-    leadership.wish(1);
+    leadership.setDesiredTerm(1);
     await clock.settle();
     const before = leadership.isServing;
     open();
@@ -68,10 +68,10 @@ describe('Leadership', () => {
         await passed;
       },
     });
-    leadership.wish(1);
+    leadership.setDesiredTerm(1);
     await clock.settle();
 
-    leadership.wish(undefined);
+    leadership.setDesiredTerm(undefined);
     expect(signals[0]?.aborted).toBe(true);
     await clock.settle();
     expect(events).toEqual(['elected 1']);
@@ -84,7 +84,7 @@ describe('Leadership', () => {
   it('never calls @OnDeposed when there was no @OnElected', async () => {
     const { clock, events, leadership } = setUp();
 
-    leadership.wish(undefined);
+    leadership.setDesiredTerm(undefined);
     await leadership.release();
     leadership.readmit();
     await clock.settle();
@@ -95,10 +95,10 @@ describe('Leadership', () => {
   it('runs no hooks for terms that began and ended while another hook was running', async () => {
     const { open, passed } = gate();
     const { clock, events, leadership } = setUp({ elected: ({ term }) => (term === 1 ? passed : Promise.resolve()) });
-    leadership.wish(1);
+    leadership.setDesiredTerm(1);
     await clock.settle();
 
-    for (const term of [undefined, 2, undefined, 5]) leadership.wish(term);
+    for (const term of [undefined, 2, undefined, 5]) leadership.setDesiredTerm(term);
     open();
     await clock.settle();
 
@@ -108,10 +108,10 @@ describe('Leadership', () => {
 
   it('runs @OnDeposed between two consecutive terms, even if no loss of leadership was observed', async () => {
     const { clock, events, leadership } = setUp();
-    leadership.wish(1);
+    leadership.setDesiredTerm(1);
     await clock.settle();
 
-    leadership.wish(2);
+    leadership.setDesiredTerm(2);
     await clock.settle();
 
     expect(events).toEqual(['elected 1', 'deposed', 'elected 2']);
@@ -120,7 +120,7 @@ describe('Leadership', () => {
   it('does not serve after @OnElected threw, and calls @OnDeposed', async () => {
     const { clock, events, leadership } = setUp({ elected: () => Promise.reject(new Error('no database')) });
 
-    leadership.wish(4);
+    leadership.setDesiredTerm(4);
     await clock.settle();
 
     expect(events).toEqual(['elected 4', 'elected failed: no database', 'deposed']);
@@ -129,7 +129,7 @@ describe('Leadership', () => {
 
   it('stops waiting for an @OnElected hook that hangs', async () => {
     const { clock, events, leadership } = setUp({ elected: () => new Promise(() => undefined) });
-    leadership.wish(1);
+    leadership.setDesiredTerm(1);
 
     await clock.advance(1001);
 
@@ -143,7 +143,7 @@ describe('Leadership', () => {
   it('awaits @OnDeposed before release() resolves', async () => {
     const { open, passed } = gate();
     const { clock, leadership } = setUp({ deposed: () => passed });
-    leadership.wish(1);
+    leadership.setDesiredTerm(1);
     await clock.settle();
     let released = false;
 
@@ -158,7 +158,7 @@ describe('Leadership', () => {
 
   it('runs @OnElected again in the same term when readmit() follows release()', async () => {
     const { clock, events, leadership } = setUp();
-    leadership.wish(1);
+    leadership.setDesiredTerm(1);
     await clock.settle();
     await leadership.release();
 

@@ -19,7 +19,7 @@ export interface LeadershipListener {
  * Runs the leadership hooks for one term after another. Each `elected` is followed by `deposed`, two hooks never run
  * concurrently, and `deposed` never runs without `elected`, however leadership changes in the meantime.
  *
- * The class is level-triggered: it works towards the term that was last passed to `wish`. It skips terms that began and
+ * The class is level-triggered: it works towards the term that was last passed to `setDesiredTerm`. It skips terms that began and
  * ended while a hook was running.
  */
 export class Leadership {
@@ -49,7 +49,7 @@ export class Leadership {
   }
 
   /** Sets the term in which this replica leads with up-to-date state and should serve, or undefined if none. */
-  wish(term: number | undefined): void {
+  setDesiredTerm(term: number | undefined): void {
     if (this.desiredTerm === term) return;
     this.desiredTerm = term;
     if (this.term !== undefined && this.term !== term) this.abort?.abort();

@@ -11,7 +11,7 @@ import type { Outcome } from '../replicated-log/replicated-log.js';
 import { type LogResponse, parseLogResponse } from './log-response.js';
 
 /** The maximum size of a response. It must fit a snapshot of the whole state, encoded as Base64 in JSON. */
-const answerBytesMax = 512 * 1024 * 1024;
+const responseBytesMax = 512 * 1024 * 1024;
 const requestTimeoutMs = 2000;
 const stateTimeoutMs = 60_000;
 
@@ -31,7 +31,7 @@ export class GroupCalls extends HttpMemberCalls {
   ) {
     const introduction = (): string | undefined =>
       this.groupId && encodeIntroduction({ groupId: this.groupId, isSettled: true, url: undefined });
-    super(name, auth, introduction, undefined, undefined, answerBytesMax);
+    super(name, auth, introduction, undefined, undefined, responseBytesMax);
   }
 
   /** Resolves to true if any HTTP server responds at the member's URL. Never rejects. */

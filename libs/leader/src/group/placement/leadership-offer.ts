@@ -18,7 +18,7 @@ export interface LeadershipOffer {
 const firstOfferMs = 300;
 export const offerEveryMs = 3000;
 /** How long a process that has lost or given up leadership waits before it offers to take over again. */
-const restMs = 5000;
+const cooldownMs = 5000;
 
 interface OfferPorts {
   readonly replica: GroupReplica;
@@ -61,7 +61,7 @@ export class Offering {
     const hasMore = [...jobs].some((name) => !has.has(name));
     if (!hasMore && !(reluctance === undefined && this.ports.isLeaderReluctant())) return;
     this.reconsider(offerEveryMs);
-    const isRested = replica.ports.clock.now() - this.ledAt >= restMs;
+    const isRested = replica.ports.clock.now() - this.ledAt >= cooldownMs;
     const isVoter = status.voters.includes(status.id);
     const canLead = isRested && isVoter && (await replica.unfitReason()) === undefined;
     const offer = { kind: 'offer', term: status.term, instance: config.nodeId, jobs: [...jobs], canLead } as const;

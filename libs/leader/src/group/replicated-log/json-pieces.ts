@@ -1,5 +1,5 @@
 /** The number of values in one piece. Serializing this many takes well under a millisecond. */
-const valuesAtOnce = 2000;
+const valuesPerPiece = 2000;
 /** When the size of a piece is estimated, a string counts as one more value per this many characters. */
 const charactersPerValue = 64;
 /** At this depth, a value is passed to `JSON.stringify` whole, which also throws for a circular structure. */
@@ -12,7 +12,7 @@ const levelsMax = 16;
  * @throws TypeError in the same cases as `JSON.stringify`.
  */
 export function* jsonPieces(value: unknown, level = 0): Generator<string> {
-  if (level === levelsMax || typeof value === 'string' || sizeOf(value) <= valuesAtOnce) {
+  if (level === levelsMax || typeof value === 'string' || sizeOf(value) <= valuesPerPiece) {
     yield JSON.stringify(value);
     return;
   }
@@ -35,8 +35,8 @@ export function* jsonPieces(value: unknown, level = 0): Generator<string> {
   for (const key of isList ? value.keys() : Object.keys(within)) {
     const item = within[key];
     const size = sizeOf(item);
-    if (runSize + size > valuesAtOnce) yield writeRun();
-    if (size <= valuesAtOnce) {
+    if (runSize + size > valuesPerPiece) yield writeRun();
+    if (size <= valuesPerPiece) {
       run.push([key, item]);
       runSize += size;
     } else {
@@ -51,7 +51,7 @@ export function* jsonPieces(value: unknown, level = 0): Generator<string> {
 }
 
 /** Counts the values in `value` recursively. Counting stops soon after the count exceeds `enough`. */
-function sizeOf(value: unknown, enough = valuesAtOnce): number {
+function sizeOf(value: unknown, enough = valuesPerPiece): number {
   if (typeof value === 'string') return 1 + value.length / charactersPerValue;
   if (typeof value !== 'object' || value === null || isWrittenAsAnother(value)) return 1;
   let size = 1;

@@ -45,7 +45,7 @@ export class SideLog {
       try {
         return await work(await this.connect());
       } finally {
-        this.rest();
+        this.armTimer();
       }
     });
     this.queue = Promise.allSettled([done]);
@@ -58,14 +58,14 @@ export class SideLog {
     await this.disconnect();
   }
 
-  private rest(): void {
+  private armTimer(): void {
     const { clock } = this.place;
     if (this.isClosed) return;
     this.timer = clock.setTimer(clock.now() + (this.poll === undefined ? idleMs : pollMs), () => {
       if (this.poll === undefined) return void Promise.allSettled([this.disconnect()]);
       // Re-arm the timer first: a reader that is busy ignores `poll`, and polling would then stop. The next call of
       // `use` replaces the timer.
-      this.rest();
+      this.armTimer();
       this.poll();
     });
   }

@@ -8,10 +8,10 @@ export interface SnapshotLimits {
 }
 
 /** The lower bound of the factor by which each replica scales the snapshot thresholds. */
-const partMin = 0.5;
-const overdueParts = 1.5;
+const fractionMin = 0.5;
+const overdueFactor = 1.5;
 /** Scales down the snapshot thresholds after restoring a snapshot that uses no `SnapshotParts`. See `restored`. */
-const partAfterWhole = 0.1;
+const fractionAfterUnsplit = 0.1;
 
 /**
  * Decides when to take a snapshot: after enough entries or enough bytes, but never before the log is as large as the
@@ -26,22 +26,22 @@ export class SnapshotSchedule {
   private entries = 0;
   private bytes = 0;
   private lastBytes = 0;
-  private part: number;
+  private fraction: number;
 
   constructor(
     private readonly limits: SnapshotLimits,
     private readonly replica: string,
   ) {
-    this.part = partOf(replica, 0);
+    this.fraction = thresholdFractionOf(replica, 0);
   }
 
   get isDue(): boolean {
-    return this.hasReached(this.part);
+    return this.hasReached(this.fraction);
   }
 
   /** True when the thresholds are exceeded by so much that any other replica would have taken a snapshot by now. */
   get isOverdue(): boolean {
-    return this.hasReached(overdueParts);
+    return this.hasReached(overdueFactor);
   }
 
   applied(entry: Entry): void {
@@ -54,7 +54,7 @@ export class SnapshotSchedule {
     this.entries = 0;
     this.bytes = 0;
     this.lastBytes = bytes;
-    this.part = partOf(this.replica, index);
+    this.fraction = thresholdFractionOf(this.replica, index);
   }
 
   /**
@@ -65,13 +65,15 @@ export class SnapshotSchedule {
    */
   restored(snapshot: Snapshot, { isWhole = false } = {}): void {
     this.taken(snapshot.index, isWhole ? 0 : snapshot.data.length);
-    if (isWhole) this.part *= partAfterWhole;
+    if (isWhole) this.fraction *= fractionAfterUnsplit;
   }
 
-  private hasReached(part: number): boolean {
+  private hasReached(fraction: number): boolean {
     const { snapshotEveryEntries, snapshotEveryBytes } = this.limits;
-    if (this.bytes < this.lastBytes * part) return false;
-    return isReached(this.entries, snapshotEveryEntries * part) || isReached(this.bytes, snapshotEveryBytes * part);
+    if (this.bytes < this.lastBytes * fraction) return false;
+    return (
+      isReached(this.entries, snapshotEveryEntries * fraction) || isReached(this.bytes, snapshotEveryBytes * fraction)
+    );
   }
 }
 
@@ -83,11 +85,11 @@ function isReached(count: number, limit: number): boolean {
  * Returns the fraction of the thresholds to use. It is evenly distributed over replicas and snapshots, and is the same
  * after a restart. The hash is FNV-1a with the finalizer of MurmurHash3.
  */
-function partOf(replica: string, lastIndex: number): number {
+function thresholdFractionOf(replica: string, lastIndex: number): number {
   let hash = 0x811c_9dc5;
   for (const byte of Buffer.from(`${replica}:${lastIndex}`)) hash = Math.imul(hash ^ byte, 0x0100_0193);
   hash = Math.imul(hash ^ (hash >>> 16), 0x85eb_ca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2_ae35);
   const share = ((hash ^ (hash >>> 16)) >>> 0) / 2 ** 32;
-  return 1 - (1 - partMin) * share;
+  return 1 - (1 - fractionMin) * share;
 }

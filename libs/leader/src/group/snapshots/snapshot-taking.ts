@@ -66,14 +66,14 @@ export class SnapshotTaking implements SnapshotTaker {
     const data = this.state.snapshot({ keepsParts: this.parts.persistence.isPossible });
     this.schedule.taken(index, data.length);
     this.owner.observer.snapshotTaken?.(this.clock.now() - started, data.length);
-    this.hand({ index: index as LogIndex, data });
+    this.saveAndSubmit({ index: index as LogIndex, data });
   }
 
   /**
    * Saves the snapshot's parts and then passes the snapshot to the log, which must not refer to parts that are not
    * durable. Parts are immutable, so entries can be applied while they are written.
    */
-  private hand(taken: Taken): void {
+  private saveAndSubmit(taken: Taken): void {
     const parts = this.parts.held.of(taken.data);
     if (parts.size === 0) {
       this.owner.taken(taken);

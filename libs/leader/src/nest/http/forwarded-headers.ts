@@ -81,8 +81,8 @@ function hostOf({ host, hostname, headers }: ClientRequest): string | undefined 
     .split(',')
     .at(-1)
     ?.trim();
-  const isBelieved = (name: string | undefined): boolean => name?.replace(/:\d+$/, '') === hostname;
-  return hostname === undefined || isBelieved(requestedHost) ? requestedHost : isBelieved(claimed) ? claimed : hostname;
+  const isTrusted = (name: string | undefined): boolean => name?.replace(/:\d+$/, '') === hostname;
+  return hostname === undefined || isTrusted(requestedHost) ? requestedHost : isTrusted(claimed) ? claimed : hostname;
 }
 
 function quoted(text: string): string {

@@ -68,7 +68,7 @@ class EchoController {
 }
 
 /** Emits a route's name when its response closes, because the handler ended it or the client disconnected. */
-const left = new Subject<string>();
+const closedRoutes = new Subject<string>();
 
 @Controller('answers')
 @ForwardToLeader()
@@ -83,7 +83,7 @@ class ResponsesController {
   /** An event stream that never ends by itself. */
   @Sse('events')
   events(@Res() response: RawResponse): Observable<MessageEvent> {
-    (response.raw ?? response).once('close', () => left.next('events'));
+    (response.raw ?? response).once('close', () => closedRoutes.next('events'));
     return concat(of({ data: 'first' }), NEVER);
   }
 
@@ -91,7 +91,7 @@ class ResponsesController {
   @Get('large')
   large(@Res() response: RawResponse): void {
     const { raw = response } = response;
-    raw.once('close', () => left.next('large'));
+    raw.once('close', () => closedRoutes.next('large'));
     raw.writeHead(200, { 'content-length': large.length });
     raw.end(large);
   }
@@ -99,7 +99,7 @@ class ResponsesController {
   @Get('silence')
   silence(@Res() response: RawResponse): void {
     const { raw = response } = response;
-    raw.once('close', () => left.next('silence'));
+    raw.once('close', () => closedRoutes.next('silence'));
     raw.writeHead(200);
     raw.flushHeaders();
   }
@@ -327,7 +327,7 @@ describe.each(adapters)('a request that a follower on %s forwards to the leader'
 
   it.each(['events', 'silence', 'large'])('is aborted on the leader when the client disconnects: %s', async (path) => {
     const { port } = new URL(follower);
-    const isLeft = firstValueFrom(left.pipe(filter((name) => name === path)));
+    const isLeft = firstValueFrom(closedRoutes.pipe(filter((name) => name === path)));
     const requested = request({ port, host: '127.0.0.1', path: `/answers/${path}`, agent: false }).end();
     const [response] = (await once(requested, 'response')) as [IncomingMessage];
     if (path === 'events')

@@ -33,22 +33,22 @@ interface FastifyLike {
  * every server that uses the adapter's instance, including servers that Nest did not create.
  */
 export function interceptRequests(adapter: AbstractHttpAdapter, inFront: RequestInterceptor): void {
-  if (adapter.getType() === 'express') standBeforeExpress(adapter.getInstance<ExpressLike>(), inFront);
-  if (adapter.getType() === 'fastify') standBeforeFastify(adapter.getInstance<FastifyLike>(), inFront);
+  if (adapter.getType() === 'express') interceptExpress(adapter.getInstance<ExpressLike>(), inFront);
+  if (adapter.getType() === 'fastify') interceptFastify(adapter.getInstance<FastifyLike>(), inFront);
 }
 
 /**
  * Wraps the private `handle` method, which an Express application calls for each request. If that method does not
  * exist, Nest's routes serve all calls.
  */
-function standBeforeExpress(express: ExpressLike, inFront: RequestInterceptor): void {
+function interceptExpress(express: ExpressLike, inFront: RequestInterceptor): void {
   const { handle } = express;
   if (typeof handle !== 'function') return;
   express.handle = (request, response, next) =>
     inFront(request, response, { pass: () => handle.call(express, request, response, next), take: () => undefined });
 }
 
-function standBeforeFastify(fastify: FastifyLike, inFront: RequestInterceptor): void {
+function interceptFastify(fastify: FastifyLike, inFront: RequestInterceptor): void {
   const hook: FastifyHook = (request, reply, done) =>
     inFront(request.raw, reply.raw, { pass: done, take: () => reply.hijack() });
   // Fastify's public API can only append hooks, so this one is inserted into its private list. If a future version

@@ -71,7 +71,7 @@ export async function routeToLeader(
 
   const forwardedBy = incoming.headers[forwardedHeader];
   if (forwardedBy === undefined)
-    return { leader, dispatcher: direct, ...placeAtLeader(leaderUrl, path, member.basePath()), headers };
+    return { leader, dispatcher: direct, ...targetOnLeader(leaderUrl, path, member.basePath()), headers };
   const place = { id, term, leader: { id: leader, url: leaderUrl } };
   const isAddressShared = process !== undefined || forwardedBy === id;
   throw isAddressShared ? member.misrouted.bySharedAddress(place) : member.misrouted.byOtherMember(place);
@@ -90,7 +90,7 @@ async function elected({ state$ }: ForwardingMember['election'], waitMs: number)
  * Returns the origin and path of the request on the leader. All members run the same application, but its base path on
  * the leader may differ from the local one.
  */
-function placeAtLeader(leaderUrl: string, given: string, basePath: string): { origin: string; path: string } {
+function targetOnLeader(leaderUrl: string, given: string, basePath: string): { origin: string; path: string } {
   const { origin, path } = splitMemberUrl(leaderUrl);
   const isBelow = given === basePath || given.startsWith(`${basePath}/`);
   return { origin, path: isBelow ? path + given.slice(basePath.length) : given };

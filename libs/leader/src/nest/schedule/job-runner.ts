@@ -13,7 +13,7 @@ import { StallWatch } from './stall-watch.js';
 import { WatchedSignal } from './watched-signal.js';
 
 /** Identifies the job call in whose async context the current code runs. */
-const presentRun = new AsyncLocalStorage<object>();
+const currentRun = new AsyncLocalStorage<object>();
 const lingeringMax = 100;
 const leadershipEnded = 'Leadership had ended.';
 const graceEnded = 'Leadership had ended more than graceMs earlier.';
@@ -107,7 +107,7 @@ export class JobRunner {
    * it would otherwise wait for itself.
    */
   get unfinished(): readonly Call[] {
-    return [...this.calls].filter((call) => call !== presentRun.getStore());
+    return [...this.calls].filter((call) => call !== currentRun.getStore());
   }
 
   /** Called when this replica starts serving as leader. When that ends, `signal` is aborted and `leave` is called. */
@@ -198,7 +198,7 @@ export class JobRunner {
     };
     this.calls.add(call);
     this.stalls.look({ isRunning: true });
-    call.ended = presentRun
+    call.ended = currentRun
       .run(call, () => this.host.jobs.observed(run, method))
       .then(
         () => end(returned(call)),

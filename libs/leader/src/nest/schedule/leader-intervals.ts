@@ -21,12 +21,12 @@ export class LeaderIntervals {
   ) {}
 
   /** Starts or cancels the interval timers. Call it when this replica starts or stops serving as leader. */
-  setServing(holds: boolean): void {
-    if (holds === this.holding) return;
-    this.holding = holds;
+  setServing(isServing: boolean): void {
+    if (isServing === this.holding) return;
+    this.holding = isServing;
     for (const timer of this.timers) timer.cancel();
     this.timers.clear();
-    if (holds) for (const method of this.methods) this.arm(method);
+    if (isServing) for (const method of this.methods) this.arm(method);
   }
 
   private arm(method: IntervalMethod): void {

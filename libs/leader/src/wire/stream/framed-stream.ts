@@ -22,7 +22,7 @@ const nothing = Buffer.alloc(0);
 /** If more than this is queued in one turn of the event loop, it is sent in several batches. */
 const batchBytesMax = 1024 * 1024;
 /** The maximum size of the first batch, which contains no more than the `hello` frame and small calls. */
-const unprovenBytesMax = 64 * 1024;
+const unauthenticatedBytesMax = 64 * 1024;
 
 /** Sends and receives frames over one connection. Frames that are queued together are sent in one write. */
 export class FramedStream {
@@ -37,7 +37,7 @@ export class FramedStream {
     const { socket, sendKey, receiveKey, frameBytesMax } = options;
     this.sendMac = new FrameMac(sendKey);
     this.reader = new BatchReader(new FrameMac(receiveKey), () =>
-      this.isProven ? frameBytesMax + batchBytesMax : unprovenBytesMax,
+      this.isProven ? frameBytesMax + batchBytesMax : unauthenticatedBytesMax,
     );
     socket.on('data', (chunk: Buffer) => this.read(chunk));
     socket.on('error', (error) => (this.failure ??= error));

@@ -12,7 +12,7 @@ export class AwaitedReplies {
   private readonly awaiting = new Map<number, Awaiting>();
 
   constructor(
-    private readonly limits: { readonly countMax: number; readonly patienceMs: number },
+    private readonly limits: { readonly countMax: number; readonly timeoutMs: number },
     private readonly now: () => number,
   ) {}
 
@@ -46,7 +46,7 @@ export class AwaitedReplies {
   private dropStale(): void {
     const now = this.now();
     for (const [requestId, { since, settle: response }] of this.awaiting) {
-      if (this.awaiting.size < this.limits.countMax && now - since < this.limits.patienceMs) return;
+      if (this.awaiting.size < this.limits.countMax && now - since < this.limits.timeoutMs) return;
       this.awaiting.delete(requestId);
       response(undefined);
     }

@@ -207,7 +207,7 @@ export class HttpPeerTransport implements PeerTransport {
   }
 
   private newReplies(): AwaitedReplies {
-    return new AwaitedReplies({ countMax: 256, patienceMs: 30_000 }, () => this.options.clock.now());
+    return new AwaitedReplies({ countMax: 256, timeoutMs: 30_000 }, () => this.options.clock.now());
   }
 
   private newPeer(member: { readonly id: string; readonly url: string }): Peer {

@@ -86,17 +86,17 @@ export class PeerLane {
     const { body, headers, reply } = request;
     this.sentAt.push(this.options.now());
     // A timed-out undici client fails its remaining requests, which must not alter its replacement's in-flight count.
-    const landed = (): void => {
+    const markCompleted = (): void => {
       if (client === this.client) this.sentAt.shift();
     };
     const onResponse = (status: number, response: CallHeaders, bytes: Buffer): void => {
-      landed();
+      markCompleted();
       if (status !== 401) this.latestSinceRejection = 0;
       else if (this.resend(request, response)) return;
       reply.answered(status, bytes, response);
     };
     const failed = (error: Error): void => {
-      landed();
+      markCompleted();
       reply.failed(error);
     };
     const { path } = this.options;

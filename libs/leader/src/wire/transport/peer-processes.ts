@@ -23,7 +23,7 @@ interface Sender {
  * How often an earlier boot id must reappear in a row before it is reported. After a restart, the old process's last
  * messages may arrive after the new one's first messages, which accounts for one or two reappearances.
  */
-const turnsBackMin = 4;
+const reappearancesMin = 4;
 /** The interval at which a persisting conflict is reported again, in ms. */
 const reportAgainMs = 60_000;
 const trackedBootsMax = 4;
@@ -56,7 +56,7 @@ export class PeerProcesses {
     sender.before = [other, ...sender.before.filter((each) => each !== boot)].slice(0, trackedBootsMax);
     sender.boot = boot;
     sender.turnsBack = isBack ? sender.turnsBack + 1 : 0;
-    if (sender.turnsBack < turnsBackMin || this.now() - sender.reportedAt < reportAgainMs) return undefined;
+    if (sender.turnsBack < reappearancesMin || this.now() - sender.reportedAt < reportAgainMs) return undefined;
     sender.reportedAt = this.now();
     return { peer, boots: [boot, other] };
   }

@@ -19,7 +19,7 @@ export interface DrawLimits {
 export function drawPlan(seed: number, limits: DrawLimits = {}): SchedulePlan {
   const source = new Prng(seed);
   const [ofGroup, ofClients, ofMix, ofFaults] = [source.fork(), source.fork(), source.fork(), source.fork()];
-  const group = generateHandOvers(source.fork(), enoughAtATime(generateGroup(ofGroup)));
+  const group = generateHandOvers(source.fork(), withBatchSizesForLatency(generateGroup(ofGroup)));
   const faultsMs = limits.faultsMs ?? ofMix.integer(1500, 6000);
   return {
     seed,
@@ -63,7 +63,7 @@ const harmlessToLeases: readonly Recipe[] = [
 ];
 
 /** The fault patterns that cause overlapping elections. */
-const aroundElections: readonly Recipe[] = [
+const electionRecipes: readonly Recipe[] = [
   'electionStorm',
   'killLeader',
   'quickRestart',
@@ -85,7 +85,7 @@ function generateMix(
 ): { readonly recipes: readonly Recipe[]; readonly meanPauseMs: number } {
   const meanPauseMs = prng.chance(0.25) ? prng.between(5, 60) : prng.between(60, 500);
   if (prng.chance(0.2)) {
-    return { recipes: ['electionStorm', ...aroundElections.filter(() => prng.chance(0.5))], meanPauseMs };
+    return { recipes: ['electionStorm', ...electionRecipes.filter(() => prng.chance(0.5))], meanPauseMs };
   }
   const candidates = group.raft.priorityTakeoverStableMs === 0 && prng.chance(0.5) ? harmlessToLeases : recipes;
   const share = prng.chance(0.3) ? 0.25 : 0.6;
@@ -135,7 +135,7 @@ function generateHandOvers(prng: Prng, group: GroupPlan): GroupPlan {
  * Raises the batch and chunk sizes if the one-way delay is at least a heartbeat interval. At one entry or 20 bytes per
  * request, replicating a few seconds of load would take minutes.
  */
-function enoughAtATime(group: GroupPlan): GroupPlan {
+function withBatchSizesForLatency(group: GroupPlan): GroupPlan {
   const { network, raft } = group;
   if (network.delayMinMs < (raft.heartbeatIntervalMs ?? 100)) return group;
   const maxBatchEntries = Math.max(raft.maxBatchEntries ?? 0, 16);

@@ -121,7 +121,7 @@ class PlanRun {
     );
     this.compareReplicas();
     this.checkHistory();
-    if (plan.outage !== undefined) this.outlast(plan.outage);
+    if (plan.outage !== undefined) this.checkProgressDuringOutage(plan.outage);
   }
 
   failureOf(thrown: unknown): ScheduleFailure {
@@ -180,7 +180,7 @@ class PlanRun {
    * Checks that the group makes progress during a permanent failure of a minority. Temporary faults cannot show this,
    * because even a group that needs every replica recovers from them.
    */
-  private outlast({ fault, includesLeader }: NonNullable<SchedulePlan['outage']>): void {
+  private checkProgressDuringOutage({ fault, includesLeader }: NonNullable<SchedulePlan['outage']>): void {
     const { cluster, history, plan } = this;
     this.await('a leader has committed its whole log', () => {
       const status = cluster.leader?.status;

@@ -31,7 +31,7 @@ export interface ClientBehavior {
   readonly answerLoss: number;
 }
 
-const patienceMaxMs = 4000;
+const timeoutMaxMs = 4000;
 const clientsPerImpatientClient = 3;
 const operationsBetweenGivingUp = 25;
 
@@ -107,8 +107,8 @@ export class SimulatedClient {
       if (attempt === this.attempt) this.arrive(target, attempt);
     });
     // Back off exponentially. Frequent retries would grow the log of a slow group faster than it can be replicated.
-    const patienceMs = Math.min(habits.timeoutMs * 2 ** this.timeouts, patienceMaxMs);
-    cluster.clock.after(patienceMs, () => {
+    const backoffTimeoutMs = Math.min(habits.timeoutMs * 2 ** this.timeouts, timeoutMaxMs);
+    cluster.clock.after(backoffTimeoutMs, () => {
       if (attempt === this.attempt) this.timedOut();
     });
   }
@@ -142,7 +142,10 @@ export class SimulatedClient {
       case 'applied': {
         this.leader = from;
         const result = response.result as SessionResult;
-        invariant(result.kind === 'applied', 'no later operation of this client can be applied before this one has completed');
+        invariant(
+          result.kind === 'applied',
+          'no later operation of this client can be applied before this one has completed',
+        );
         return this.complete(result.result);
       }
       case 'readable': {

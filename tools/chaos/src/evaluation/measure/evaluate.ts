@@ -95,7 +95,7 @@ async function measure(
     const withoutCache = { name: 'without a cache', verify: await stores.withoutCache.verify() };
     await stores.withoutCache.stop();
     const endRecording = options.recorder && recordLiveStore(stores.withCache, options.recorder);
-    const disturbed = await disturb(stores.withCache, options, begin).finally(endRecording);
+    const disturbed = await measureUnderKills(stores.withCache, options, begin).finally(endRecording);
     begin('verifying the store');
     const withCache = { name: 'with a cache', verify: await stores.withCache.verify() };
     return { calm, disturbed, stores: [withCache, withoutCache] };
@@ -153,7 +153,7 @@ async function compare(
 }
 
 /** Runs the shoppers at each order probability, from highest to lowest, while replicas are killed and restarted. */
-async function disturb(
+async function measureUnderKills(
   store: LocalStore,
   { clients, seed, disturbedSeconds, meanGapMs, probs, stop }: EvaluationOptions,
   begin: BeginStep,

@@ -25,7 +25,7 @@ export function cacheRows(sightings: readonly Sighting[], startMs: number): read
     {
       kind: 'lanes',
       label: 'toys in the cache',
-      lanes: mostHeld(sightings).map((name) => ({
+      lanes: mostCached(sightings).map((name) => ({
         name,
         spans: steps.reduce<Span[]>((spans, { sighting, next }) => {
           if (!sighting.held.includes(name)) return spans;
@@ -56,7 +56,7 @@ function hitRatioIntervals(steps: readonly Interval[]): readonly Interval[] {
 }
 
 /** The names of the most frequently cached toys, limited to the number that the chart can show. */
-function mostHeld(sightings: readonly Sighting[]): readonly string[] {
+function mostCached(sightings: readonly Sighting[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const name of sightings.flatMap(({ held }) => held)) counts.set(name, (counts.get(name) ?? 0) + 1);
   return [...counts]

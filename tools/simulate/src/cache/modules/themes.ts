@@ -52,20 +52,25 @@ const restartFrontend: StepGenerator = (random) => ({
 });
 
 /** The frontend and the product that most steps use. */
-const here = frontends[0];
+const mainFrontend = frontends[0];
 const it = names[0];
-const getHere: StepGenerator = (random) => ({ kind: 'get', frontend: here, name: it, asBuyer: random.chance(0.2) });
-const getAsBuyer: StepGenerator = () => ({ kind: 'get', frontend: here, name: it, asBuyer: true });
+const getHere: StepGenerator = (random) => ({
+  kind: 'get',
+  frontend: mainFrontend,
+  name: it,
+  asBuyer: random.chance(0.2),
+});
+const getAsBuyer: StepGenerator = () => ({ kind: 'get', frontend: mainFrontend, name: it, asBuyer: true });
 const sellInBackground: Step = { kind: 'sell', names: [it], mode: 'background', present: true };
 const sellIt: StepGenerator = (random) => ({ kind: 'sell', names: [it], mode: 'strict', present: random.chance(0.8) });
 const hinderHere = (what: Traffic['what'], leg: Traffic['leg'], how: Hindrance): Step => {
-  return { kind: 'hinder', frontend: here, traffic: { what, leg }, how };
+  return { kind: 'hinder', frontend: mainFrontend, traffic: { what, leg }, how };
 };
 const readRequest: Traffic = { what: 'read', leg: 'request' };
 const readResponse: Traffic = { what: 'read', leg: 'answer' };
 const heartbeatResponse: Traffic = { what: 'heartbeat', leg: 'answer' };
 
-const getIt: Step = { kind: 'get', frontend: here, name: it, asBuyer: false };
+const getIt: Step = { kind: 'get', frontend: mainFrontend, name: it, asBuyer: false };
 
 /** Steps that put the product into the cache. */
 const held: readonly Step[] = [getIt, { kind: 'calm' }];
@@ -202,7 +207,7 @@ export const themes: readonly Theme[] = [
       { kind: 'pass', ms: 2_300 },
       hinderHere('registration', 'answer', 'held'),
       hinderHere('read', 'answer', 'held'),
-      { kind: 'hinder', frontend: here, traffic: { what: 'heartbeat', leg: 'request' }, how: 'held' },
+      { kind: 'hinder', frontend: mainFrontend, traffic: { what: 'heartbeat', leg: 'request' }, how: 'held' },
       { kind: 'advance', ms: 500 },
       getIt,
       { kind: 'deliver', which: 0, of: readRequest },

@@ -87,7 +87,7 @@ export class ProgressChecks {
     for (const row of rows) {
       const dueAt = row.lastDueAt ?? row.dueAt;
       const isLost = isWithoutCause(row) && now - dueAt <= policy.catchUpMs;
-      const isStillDue = names(state.schedule, dueAt, row.reason === 'no leader');
+      const isStillDue = matchesCron(state.schedule, dueAt, row.reason === 'no leader');
       const isSuperseded = scheduled.some((each) => each.dueAt > dueAt && !isWithoutCause(each));
       assertionsOn(name, row)(!isLost || !isStillDue || isSuperseded, 'Progress', 'was not caught up');
     }
@@ -118,7 +118,7 @@ function isWithoutCause({ reason }: StoredRow): boolean {
  * Returns whether the instant matches a cron expression of the form that the plans use, or `otherwise` for other
  * schedules.
  */
-function names(schedule: Schedule, instant: number, otherwise: boolean): boolean {
+function matchesCron(schedule: Schedule, instant: number, otherwise: boolean): boolean {
   const [, seconds] = (schedule.kind === 'cron' && /^\*\/(\d) \* \* /.exec(schedule.expression)) || [];
   return seconds === undefined ? otherwise : instant % (1000 * Number(seconds)) === 0;
 }

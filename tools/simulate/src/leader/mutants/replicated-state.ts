@@ -151,8 +151,8 @@ export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'S
     edits: [
       [
         'group/snapshots/snapshot-schedule.ts',
-        'return 1 - (1 - partMin) * share;',
-        'return 1 - (1 - partMin) * share * 0;',
+        'return 1 - (1 - fractionMin) * share;',
+        'return 1 - (1 - fractionMin) * share * 0;',
       ],
     ],
   },
@@ -162,6 +162,6 @@ export const replicatedState = mutantsIn('libs/leader/src', { source, breaks: 'S
     rule: 'A snapshot is taken when the log has grown by a certain number of bytes.',
     breaks: 'Bounds',
     where: 'group/snapshots/snapshot-schedule',
-    edits: [['group/snapshots/snapshot-schedule.ts', 'isReached(this.bytes, snapshotEveryBytes * part)', 'false']],
+    edits: [['group/snapshots/snapshot-schedule.ts', 'isReached(this.bytes, snapshotEveryBytes * fraction)', 'false']],
   },
 ]);

@@ -1,5 +1,5 @@
 import type { ProductSeen } from '../store/frontend.js';
-import type { Wish } from '../store/shoppers.js';
+import type { PlannedOrder } from '../store/shoppers.js';
 import type { World } from '../../world/world.js';
 import type { Truth } from './truth.js';
 
@@ -40,7 +40,7 @@ export class Freshness {
       );
   }
 
-  acknowledged({ key, name }: Wish): void {
+  acknowledged({ key, name }: PlannedOrder): void {
     const sale = this.truth.sales.get(this.truth.intentOfKey.get(key) ?? -1);
     if (sale === undefined) {
       this.world.violate('Placed If Sold', `${key} is acknowledged, and nothing was sold for it`);

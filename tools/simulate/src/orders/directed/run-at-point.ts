@@ -1,7 +1,7 @@
 import { Logger } from '@nestjs/common';
 import type { RunOptions } from '../../campaign/campaign.js';
 import { Freshness } from '../checks/freshness.js';
-import { generateWishes } from '../schedule/generate-order-plan.js';
+import { generatePlannedOrders } from '../schedule/generate-order-plan.js';
 import { keysOfADay } from '../schedule/order-plan.js';
 import type { PlanOutcome } from '../schedule/plan-outcome.js';
 import { comeToRest, recoveryMsMax } from '../schedule/run-order-plan.js';
@@ -54,7 +54,7 @@ export interface DirectedOutcome extends Pick<PlanOutcome, 'failure' | 'sequence
 }
 
 const downMs = 250;
-const troubleMs = 1_200;
+const faultMs = 1_200;
 /** These fault injection points are reached rarely, so by default the fault is injected the first time. */
 const rarePoints: ReadonlySet<ProtocolPoint> = new Set([
   'term begins with open intents',
@@ -121,9 +121,9 @@ export async function runAtPoint(
     // Let the frontends get leases before the first order. Otherwise, no sale would wait for an invalidation.
     await world.runUntil(world.now + 300);
     for (let count = 0; count < 3; count++)
-      shoppers.begin(generateWishes(random, 5), { pauseMsMax: 60, impatience: 0 });
+      shoppers.begin(generatePlannedOrders(random, 5), { pauseMsMax: 60, impatience: 0 });
     await world.runUntil(world.now + recoveryMsMax, () => shoppers.busy === 0);
-    await world.runUntil(world.now + timing.orderDeadlineMs + troubleMs);
+    await world.runUntil(world.now + timing.orderDeadlineMs + faultMs);
     await comeToRest(store, shoppers);
     const [violation] = world.violations;
     return {
@@ -147,15 +147,15 @@ function hit(store: Store, fault: DirectedFault, at: string): void {
       world.schedule(world.now + downMs + 20, 'kill again', () => restartLater(store, at));
       return;
     case 'pause it':
-      return store.service(at).process.pause(troubleMs);
+      return store.service(at).process.pause(faultMs);
     case 'isolate it':
       for (const other of names) {
-        network.cut(at, other, world.now + troubleMs);
-        network.cut(other, at, world.now + troubleMs);
+        network.cut(at, other, world.now + faultMs);
+        network.cut(other, at, world.now + faultMs);
       }
       return;
     case 'lose what it sends':
-      for (const other of [...names, 'shoppers']) network.cut(at, other, world.now + troubleMs);
+      for (const other of [...names, 'shoppers']) network.cut(at, other, world.now + faultMs);
       return;
     case 'kill the leader':
       return restartLater(store, store.leader?.name ?? replicaNames[2]);
@@ -175,13 +175,13 @@ function hit(store: Store, fault: DirectedFault, at: string): void {
     case 'cut frontend-1 off and kill the leader':
       // The sale now waits for the lease of a partitioned cache that shoppers still read, and the next leader sends the
       // same stock deduction to the catalog again.
-      network.cut('catalog', 'frontend-1', world.now + troubleMs);
-      network.cut('frontend-1', 'catalog', world.now + troubleMs);
+      network.cut('catalog', 'frontend-1', world.now + faultMs);
+      network.cut('frontend-1', 'catalog', world.now + faultMs);
       return restartLater(store, store.leader?.name ?? replicaNames[2]);
     case 'cut the replicas apart':
       // The partition outlasts a shopper's deadline, so waiting requests get a response before there is a new leader.
       for (const from of replicaNames) {
-        for (const to of replicaNames) network.cut(from, to, world.now + timing.orderDeadlineMs + troubleMs);
+        for (const to of replicaNames) network.cut(from, to, world.now + timing.orderDeadlineMs + faultMs);
       }
       return;
     case 'the last debit comes again': {

@@ -26,7 +26,7 @@ export interface Call<T> {
  * Sends a call over the simulated network. Rejects with the errors of the real transports: connection refused,
  * connection broken, timeout or abort. If the request is duplicated, the second response is discarded.
  */
-export function carry<T>(network: Network, call: Call<T>): Promise<T> {
+export function sendCall<T>(network: Network, call: Call<T>): Promise<T> {
   const { from, to, what, deadlineMs, signal } = call;
   const { world } = network;
   const [method = '', path = ''] = what.split(' ');

@@ -2,7 +2,7 @@ import { calmGroup } from '../store/group-tuning.js';
 import { catalogNames } from '../store/process-names.js';
 import { timing } from '../store/timing.js';
 import { Prng } from '../../world/prng.js';
-import { generateWishes } from './generate-order-plan.js';
+import { generatePlannedOrders } from './generate-order-plan.js';
 import type { OrderFault, TimedOrderFault } from './order-fault.js';
 import { keysOfADay, type OrderPlan } from './order-plan.js';
 
@@ -35,7 +35,11 @@ export function electedAgain(seed: number): OrderPlan {
     keys: keysOfADay,
     standBys: { leaseMs: { [first]: shortMs, [second]: longMs, [third]: shortMs } },
     // Shoppers arrive continuously and read before they order, so caches are filled while orders wait.
-    shoppers: { wishes: Array.from({ length: 16 }, () => generateWishes(random, 2)), pauseMsMax: 1_400, impatience: 0 },
+    shoppers: {
+      wishes: Array.from({ length: 16 }, () => generatePlannedOrders(random, 2)),
+      pauseMsMax: 1_400,
+      impatience: 0,
+    },
     faultsMs: 3_500,
     faults: [
       handOver(0, second),

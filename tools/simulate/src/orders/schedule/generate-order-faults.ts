@@ -4,7 +4,7 @@ import type { Prng } from '../../world/prng.js';
 import type { OrderFault, OrderFaultKind, TimedOrderFault } from './order-fault.js';
 
 /** The processes that a fault can hit. */
-interface Cast {
+interface FaultTargets {
   readonly replicas: readonly string[];
   readonly all: readonly string[];
   /** Processes with a disk. */
@@ -17,19 +17,26 @@ interface Cast {
 type GeneratedKind = Exclude<OrderFaultKind, 'refuse' | 'hand the catalog over'>;
 
 type Recipes = {
-  readonly [K in GeneratedKind]: (random: Prng, cast: Cast) => Omit<Extract<OrderFault, { kind: K }>, 'kind'>;
+  readonly [K in GeneratedKind]: (random: Prng, cast: FaultTargets) => Omit<Extract<OrderFault, { kind: K }>, 'kind'>;
 };
 
 const recipes: Recipes = {
-  'kill leader': (random) => ({ downMs: aWhile(random) }),
-  'kill replica': (random, { replicas }) => ({ victim: random.pick(replicas), downMs: aWhile(random) }),
-  'kill catalog': (random) => ({ downMs: aWhile(random) }),
-  'kill frontend': (random) => ({ victim: random.pick(frontendNames), downMs: aWhile(random) }),
-  'kill group': (random) => ({ downMs: aWhile(random) }),
+  'kill leader': (random) => ({ downMs: randomDurationMs(random) }),
+  'kill replica': (random, { replicas }) => ({ victim: random.pick(replicas), downMs: randomDurationMs(random) }),
+  'kill catalog': (random) => ({ downMs: randomDurationMs(random) }),
+  'kill frontend': (random) => ({ victim: random.pick(frontendNames), downMs: randomDurationMs(random) }),
+  'kill group': (random) => ({ downMs: randomDurationMs(random) }),
   pause: (random, { all }) => ({ victim: random.pick(all), forMs: ms(random.between(20, 1_800)) }),
-  cut: (random, { all }) => ({ from: random.pick(all), to: random.pick(all), forMs: aWhile(random) }),
-  'cut one way': (random, { all }) => ({ from: random.pick(all), to: random.pick(all), forMs: aWhile(random) }),
-  isolate: (random, { all }) => ({ victim: random.chance(0.5) ? 'leader' : random.pick(all), forMs: aWhile(random) }),
+  cut: (random, { all }) => ({ from: random.pick(all), to: random.pick(all), forMs: randomDurationMs(random) }),
+  'cut one way': (random, { all }) => ({
+    from: random.pick(all),
+    to: random.pick(all),
+    forMs: randomDurationMs(random),
+  }),
+  isolate: (random, { all }) => ({
+    victim: random.chance(0.5) ? 'leader' : random.pick(all),
+    forMs: randomDurationMs(random),
+  }),
   'bad links': (random) => ({
     conditions: {
       delayMinMs: 0.2,
@@ -62,15 +69,15 @@ const recipes: Recipes = {
   'sync error': (random, { disks }) => ({
     victim: random.chance(0.4) ? 'leader' : random.pick(disks),
     isWritten: random.chance(0.5),
-    downMs: aWhile(random),
+    downMs: randomDurationMs(random),
   }),
   'disk full': (random, { disks }) => ({
     victim: random.chance(0.4) ? 'leader' : random.pick(disks),
-    forMs: aWhile(random),
+    forMs: randomDurationMs(random),
   }),
   'lost store': (random, { replicas }) => ({
     victim: random.chance(0.3) ? 'leader' : random.pick(replicas),
-    downMs: aWhile(random),
+    downMs: randomDurationMs(random),
   }),
   'add learner': (random, { movers }) => ({ member: random.pick(movers) }),
   promote: (random, { movers }) => ({ member: random.pick(movers) }),
@@ -128,7 +135,7 @@ function jump(random: Prng): number {
   return share(random.between(-hoursMax, hoursMax));
 }
 
-function aWhile(random: Prng): number {
+function randomDurationMs(random: Prng): number {
   return random.pick([30, 150, 600, 1_500]);
 }
 

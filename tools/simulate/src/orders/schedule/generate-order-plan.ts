@@ -1,6 +1,6 @@
 import type { HostKind } from '../store/group-host.js';
 import type { OrderGroupPlan } from '../store/group-tuning.js';
-import type { Wish } from '../store/shoppers.js';
+import type { PlannedOrder } from '../store/shoppers.js';
 import { replicaNames, spareName } from '../store/process-names.js';
 import { Prng } from '../../world/prng.js';
 import { generateKinds, generateOrderFaults } from './generate-order-faults.js';
@@ -49,7 +49,7 @@ export function generateOrderPlan(seed: number, host: HostKind = 'bare'): OrderP
   };
 }
 
-export function generateWishes(random: Prng, count: number): readonly Omit<Wish, 'key'>[] {
+export function generatePlannedOrders(random: Prng, count: number): readonly Omit<PlannedOrder, 'key'>[] {
   return Array.from({ length: count }, () => ({
     name: random.chance(0.05) ? 'ant' : random.pick(products),
     quantity: random.integer(1, 3),
@@ -69,7 +69,7 @@ function generateShoppers(random: Prng): OrderPlan['shoppers'] {
   return {
     impatience: random.pick([0, 0, 0.1]),
     pauseMsMax: 250,
-    wishes: Array.from({ length: random.integer(2, 4) }, () => generateWishes(random, ordersEach)),
+    wishes: Array.from({ length: random.integer(2, 4) }, () => generatePlannedOrders(random, ordersEach)),
   };
 }
 
@@ -133,7 +133,7 @@ function generateKeys(random: Prng): KeyPlan {
   if (!random.chance(0.06)) return keysOfADay;
   const visit = (afterMs: number): KeyPlan['visits'][number] => ({
     afterMs,
-    wishes: generateWishes(random, random.integer(1, 4)),
+    wishes: generatePlannedOrders(random, random.integer(1, 4)),
   });
   // The first late shopper arrives within the key retention period, when no key may expire yet. The second, after it.
   return { retentionMs: 20_000, clientLifeMs: 18_500, visits: [visit(random.integer(11_000, 14_000)), visit(12_000)] };

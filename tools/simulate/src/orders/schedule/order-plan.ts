@@ -1,6 +1,6 @@
 import type { HostKind } from '../store/group-host.js';
 import type { OrderGroupPlan } from '../store/group-tuning.js';
-import type { Wish } from '../store/shoppers.js';
+import type { PlannedOrder } from '../store/shoppers.js';
 import type { TimedOrderFault } from './order-fault.js';
 
 /** A complete schedule as plain data. Running it again gives the same result. Times are virtual milliseconds. */
@@ -20,7 +20,7 @@ export interface OrderPlan {
   readonly repriceEveryMs?: number | undefined;
   readonly shoppers: {
     /** The sequence of orders of each shopper. */
-    readonly wishes: readonly (readonly Omit<Wish, 'key'>[])[];
+    readonly wishes: readonly (readonly Omit<PlannedOrder, 'key'>[])[];
     /** Longest pause between two orders of one shopper. */
     readonly pauseMsMax: number;
     /** The probability that a shopper gives up after a request without a definite response. */
@@ -52,7 +52,7 @@ export interface KeyPlan {
   /** How long a client may reuse a key, in real ms. The log's clock, which expires keys, runs at most 1/24 faster. */
   readonly clientLifeMs: number;
   /** Shoppers that arrive one by one after the store is idle. Keys expire only when new entries are appended. */
-  readonly visits: readonly { readonly afterMs: number; readonly wishes: readonly Omit<Wish, 'key'>[] }[];
+  readonly visits: readonly { readonly afterMs: number; readonly wishes: readonly Omit<PlannedOrder, 'key'>[] }[];
 }
 
 /** The same key lifetimes as in the real store. */

@@ -2,7 +2,7 @@ import type { HttpAnswer, HttpCall } from '@quorumkit/cache/internal/testing';
 import type { LeaderDirectory } from '@quorumkit/leader';
 import type { TransportAnswer, TransportCall } from '@toystore/contracts';
 import { CatalogGroupTransport } from '@toystore/cluster';
-import { type Call, carry } from '../network/calls.js';
+import { type Call, sendCall } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { Catalog } from './catalog.js';
 import { type FoundGroup, groupDirectory } from './group-directory.js';
@@ -63,7 +63,7 @@ export class CatalogRoute {
     if (group === undefined) {
       const { catalog } = store;
       const call = { from, to: catalog.process, what, summary, deadlineMs, signal, serve: () => serve(catalog) };
-      return (await carry(store.network, call)) as T;
+      return (await sendCall(store.network, call)) as T;
     }
     const [method, path] = what.split(' ') as [TransportCall['method'], string];
     const call: RoutedCall = { method, path, deadlineMs, serve, ...(signal && { signal }) };
@@ -74,7 +74,7 @@ export class CatalogRoute {
   callLeading(call: HttpCall): Promise<HttpAnswer> {
     const { store, from, leading } = this;
     const catalog = store.catalogNamed(leading);
-    return carry(store.network, {
+    return sendCall(store.network, {
       from,
       to: catalog.process,
       what: `${call.method} ${call.path}`,
@@ -85,7 +85,7 @@ export class CatalogRoute {
 
   private async request(id: string, { method, path, deadlineMs, signal, serve }: RoutedCall): Promise<RoutedResponse> {
     const catalog = this.store.catalogNamed(id);
-    const value = await carry(this.store.network, {
+    const value = await sendCall(this.store.network, {
       from: this.from,
       to: catalog.process,
       what: `${method} ${path}`,

@@ -34,7 +34,7 @@ import {
   TakeSales,
 } from '@toystore/domain/catalog';
 import type { LogVersion } from '@toystore/domain/upgrade';
-import { carry } from '../network/calls.js';
+import { sendCall } from '../network/calls.js';
 import { GroupMember } from './group-member.js';
 import type { ProtocolPoint } from './protocol-points.js';
 import { type Misdirected, misdirected } from './catalog-route.js';
@@ -190,7 +190,7 @@ export class Catalog extends GroupMember<Run> {
     const { run, store, process } = this;
     if (store.isEarlier(process)) return { kind: 'refused', detail: 'no such route' };
     if (run === undefined || !run.leadership.isServing) return this.notOpen;
-    const blocker = await run.logVersion.obstacleTo(version);
+    const blocker = await run.logVersion.upgradeBlockerFor(version);
     if (blocker !== undefined) return { kind: 'refused', detail: blocker };
     return this.orLater(() => run.logVersion.raiseTo(version).then(() => ({ kind: 'raised' })));
   }
@@ -335,7 +335,7 @@ export class Catalog extends GroupMember<Run> {
         const frontend = store.frontends.find(({ name }) => name === subscriberId);
         if (frontend === undefined) throw new Error(`there is no subscriber ${subscriberId}`);
         const what = `${call.method} ${call.path}`;
-        const response = await carry(store.network, {
+        const response = await sendCall(store.network, {
           from: process,
           to: frontend.process,
           what,

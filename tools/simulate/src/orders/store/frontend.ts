@@ -10,7 +10,7 @@ import type { OrderNumber, OrderOutcome, OrderRequest } from '@toystore/contract
 import { productKey } from '@toystore/domain/products';
 import { LookUpOrder, type FoundOrder, type OrderGroup, SubmitOrder } from '@toystore/domain/frontend';
 import { describeOrder } from '../../recording/describe-call.js';
-import { carry } from '../network/calls.js';
+import { sendCall } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { CatalogRoute } from './catalog-route.js';
 import { groupDirectory } from './group-directory.js';
@@ -179,7 +179,7 @@ export class Frontend implements Service {
         return {
           placeOrder: async (order) => {
             const { deadlineMs, signal } = order;
-            const response = await carry(store.network, {
+            const response = await sendCall(store.network, {
               from: process,
               to: replica.process,
               what: 'POST /orders',
@@ -193,7 +193,7 @@ export class Frontend implements Service {
             return response;
           },
           getOrder: (number, { deadlineMs = 1_000, signal } = {}) =>
-            carry(store.network, {
+            sendCall(store.network, {
               from: process,
               to: replica.process,
               what: `GET /orders/${number}`,

@@ -1,5 +1,5 @@
 import { type DirectoryPorts, LeaderDirectory } from '@quorumkit/leader';
-import { carry } from '../network/calls.js';
+import { sendCall } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { memberOptions } from './group-host.js';
 import type { GroupMember } from './group-member.js';
@@ -25,7 +25,7 @@ export function groupDirectory(store: Store, process: VirtualProcess, found: Fou
     serve: (member: QueriedMember) => T,
   ): Promise<T> => {
     const member = find(id);
-    return carry(store.network, { from: process, to: member.process, what, deadlineMs, serve: () => serve(member) });
+    return sendCall(store.network, { from: process, to: member.process, what, deadlineMs, serve: () => serve(member) });
   };
   const calls: DirectoryPorts['calls'] = {
     status: async ({ id }, timeoutMs) => {

@@ -1,5 +1,5 @@
 import { LogVersion } from '@toystore/domain/upgrade';
-import { carry } from '../network/calls.js';
+import { sendCall } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import type { Hosted } from './group-host.js';
 import type { Store } from './store.js';
@@ -9,7 +9,7 @@ export function logVersionOf(store: Store, from: VirtualProcess, { group, log }:
   const request = async (id: string): Promise<{ readonly id: string; readonly commands: number | undefined }> => {
     const { process: to } = store.service(id);
     const call = { from, to, what: 'GET /leader/status', deadlineMs: 300, serve: () => store.versionOf(to) };
-    return { id, commands: await carry(store.network, call).catch(() => undefined) };
+    return { id, commands: await sendCall(store.network, call).catch(() => undefined) };
   };
   return new LogVersion({
     log,

@@ -48,7 +48,7 @@ class WatchedLedger extends OrderStateMachine {
 }
 
 /** The replicated log, instrumented with the protocol points at which faults can be injected. */
-class PointedLog extends ReplicatedLog<OrderCommand, OrderCommandResult> {
+class InstrumentedLog extends ReplicatedLog<OrderCommand, OrderCommandResult> {
   constructor(
     private readonly real: ReplicatedLog<OrderCommand, OrderCommandResult>,
     private readonly reach: (point: 'not proposed' | 'proposed', command: OrderCommand) => void,
@@ -136,7 +136,7 @@ export class OrderReplica extends GroupMember<Run> {
         deposed: () => this.deposed(),
       },
       (hosted) => {
-        const log = new PointedLog(hosted.log as OrderLog, (point, { kind }) => {
+        const log = new InstrumentedLog(hosted.log as OrderLog, (point, { kind }) => {
           if (kind !== 'version') store.points.reach(`${pointNames[kind]} ${point}`, name);
         });
         const ports = {

@@ -1,7 +1,7 @@
 import { isSameContent, type OrderRequest } from '@toystore/contracts';
 import type { Freshness } from '../checks/freshness.js';
 import { checkCost } from '../checks/order-cost.js';
-import { carry } from '../network/calls.js';
+import { sendCall } from '../network/calls.js';
 import type { VirtualProcess } from '../../world/virtual-process.js';
 import { type Prng } from '../../world/prng.js';
 import type { OrderPlan } from '../schedule/order-plan.js';
@@ -9,14 +9,14 @@ import type { Frontend } from './frontend.js';
 import type { Store } from './store.js';
 
 /** The order that a shopper wants to place under one idempotency key. */
-export type Wish = OrderRequest;
+export type PlannedOrder = OrderRequest;
 
 export type FinalResponse =
   { readonly kind: 'placed'; readonly number: number } | { readonly kind: 'refused'; readonly why: string };
 
 /** A shopper's own record of one order. */
 export interface OrderRecord {
-  readonly wish: Wish;
+  readonly wish: PlannedOrder;
   /** Undefined until there is a definite response, or if the shopper gave up without one. */
   told: FinalResponse | undefined;
   /** Whether every response so far guaranteed that nothing was placed. */
@@ -56,7 +56,7 @@ export class Shoppers {
   }
 
   /** Starts one shopper, which alternates between reading and ordering until it has tried all of its orders. */
-  begin(wishes: readonly Omit<Wish, 'key'>[], habits: Habits): void {
+  begin(wishes: readonly Omit<PlannedOrder, 'key'>[], habits: Habits): void {
     this.busy += 1;
     this.process.after(this.random.between(0, habits.pauseMsMax), () => {
       void this.shop(wishes, habits).then(() => {
@@ -66,7 +66,7 @@ export class Shoppers {
   }
 
   /** Places one order under a new key, and retries until it gets a definite response. */
-  async order(wish: Omit<Wish, 'key'>, impatience = 0): Promise<OrderRecord> {
+  async order(wish: Omit<PlannedOrder, 'key'>, impatience = 0): Promise<OrderRecord> {
     this.lastKey += 1;
     const record: OrderRecord = {
       wish: { ...wish, key: `key-${this.lastKey}` },
@@ -88,7 +88,7 @@ export class Shoppers {
       const response = await this.call(frontend, `GET /products/${name}`, () => frontend.read(name));
       if (response.kind === 'product') this.freshness.end(mark, response.seen, frontend.name);
     } catch (error) {
-      noticed(error);
+      ignoreCallFailure(error);
     }
   }
 
@@ -99,10 +99,12 @@ export class Shoppers {
     }
   }
 
-  private async compare(wish: Wish, number: number): Promise<void> {
+  private async compare(wish: PlannedOrder, number: number): Promise<void> {
     for (let tries = 0; tries < 20; tries++) {
       const frontend = this.store.frontends[tries % this.store.frontends.length] as Frontend;
-      const found = await this.call(frontend, `GET /orders/${number}`, () => frontend.findOrder(number)).catch(noticed);
+      const found = await this.call(frontend, `GET /orders/${number}`, () => frontend.findOrder(number)).catch(
+        ignoreCallFailure,
+      );
       if (found?.kind === 'order') {
         if (isSameContent(found.order, wish)) return;
         return this.store.world.violate(
@@ -120,7 +122,7 @@ export class Shoppers {
     this.store.world.violate('Liveness', `order ${number} cannot be read after everything has healed`);
   }
 
-  private async shop(wishes: readonly Omit<Wish, 'key'>[], { pauseMsMax, impatience }: Habits): Promise<void> {
+  private async shop(wishes: readonly Omit<PlannedOrder, 'key'>[], { pauseMsMax, impatience }: Habits): Promise<void> {
     for (const wish of wishes) {
       await this.read(wish.name);
       const record = await this.order(wish, impatience);
@@ -161,7 +163,7 @@ export class Shoppers {
           }
         }
       } catch (error) {
-        noticed(error);
+        ignoreCallFailure(error);
         this.unanswered += 1;
         if ((error as { readonly definite: boolean }).definite !== true) record.nothingPlaced = false;
       }
@@ -185,7 +187,9 @@ export class Shoppers {
     if (response?.kind !== 'placed') return;
     const { number } = response;
     const frontend = this.random.pick(this.store.frontends);
-    const found = await this.call(frontend, `GET /orders/${number}`, () => frontend.findOrder(number)).catch(noticed);
+    const found = await this.call(frontend, `GET /orders/${number}`, () => frontend.findOrder(number)).catch(
+      ignoreCallFailure,
+    );
     if (found?.kind === 'absent')
       this.store.world.violate(
         'Acknowledged Stays',
@@ -218,7 +222,7 @@ export class Shoppers {
   }
 
   private call<T>(to: Frontend, what: string, serve: () => T | Promise<T>): Promise<T> {
-    return carry(this.store.network, {
+    return sendCall(this.store.network, {
       from: this.process,
       to: to.process,
       what,
@@ -234,7 +238,7 @@ export class Shoppers {
 }
 
 /** Faults are expected to make calls fail. Any other exception is a bug. */
-function noticed(error: unknown): undefined {
+function ignoreCallFailure(error: unknown): undefined {
   if (typeof (error as { readonly definite?: unknown }).definite !== 'boolean') throw error;
   return undefined;
 }

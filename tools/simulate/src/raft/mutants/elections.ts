@@ -146,7 +146,7 @@ export const elections = mutantsIn('libs/raft/dist', { source, breaks: 'Stable L
     name: 'nomination-despite-leader',
     description: 'A nominated replica starts an election although it is in contact with a leader.',
     rule: 'A replica that is in contact with a leader ignores nominations.',
-    edits: [[nomination, 'if (raft.election.hadLeaderContactWithin(raft.now, believedMs))', 'if (false)']],
+    edits: [[nomination, 'if (raft.election.hadLeaderContactWithin(raft.now, leaderAliveMs))', 'if (false)']],
   },
   {
     name: 'nomination-of-the-past',

@@ -200,8 +200,8 @@ export const replication = mutantsIn('libs/raft/dist', { source, breaks: 'Durabl
     edits: [
       [
         'state/follower.js',
-        'const patienceMs = Math.max(afterMs, 2 * this.responseTookMs) * 2 ** Math.min(this.timesGivenUp, doublingsMax);',
-        'const patienceMs = afterMs;',
+        'const retransmitMs = Math.max(afterMs, 2 * this.responseTookMs) * 2 ** Math.min(this.consecutiveTimeouts, doublingsMax);',
+        'const retransmitMs = afterMs;',
       ],
     ],
   },

@@ -120,8 +120,8 @@ export const snapshots = mutantsIn('libs/raft/dist', { source, breaks: 'State Ma
     edits: [
       [
         'testing/simulated-replica.js',
-        'if (envelope.after <= this.durableSequence)\n                this.around.send(envelope);',
-        'if (true)\n                this.around.send(envelope);',
+        'if (envelope.after <= this.durableSequence)\n                this.environment.send(envelope);',
+        'if (true)\n                this.environment.send(envelope);',
       ],
     ],
   },

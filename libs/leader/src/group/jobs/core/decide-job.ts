@@ -148,7 +148,7 @@ export function decideJob(leader: DecidingLeader, inputs: JobInputs): JobDecisio
     inputs.requests.some(({ kind }, offset) => kind === 'remove' && responses[offset]?.kind === 'recorded') ||
     (id !== undefined && declared === undefined && handler === undefined) ||
     (recorded === undefined && draft.state.isUnscheduled === true) ||
-    now >= forgottenAt(draft.state);
+    now >= recordExpiresAt(draft.state);
   const { rows, withdrawAfter, started, dropped } = draft;
   const state = isRemoved ? null : draft.state;
   const change = state === (recorded?.state ?? null) ? undefined : { name, state, rows, withdrawAfter };
@@ -164,14 +164,14 @@ export function firstHandlerState(leader: DecidingLeader): JobState {
 
 /** Returns the next time at which `decideJob` has work to do for this job without any other event, or Infinity. */
 export function nextDecisionAt(state: JobState, now: number): number {
-  const instants = [state.nextDueAt, forgottenAt(state), ...state.open.map(({ retryAt }) => retryAt)];
+  const instants = [state.nextDueAt, recordExpiresAt(state), ...state.open.map(({ retryAt }) => retryAt)];
   return Math.min(...instants.map((instant) => (instant != null && instant > now ? instant : Infinity)));
 }
 
 /**
  * Returns when a record expires. A handler never expires automatically, because its schedules would be deleted with it.
  */
-function forgottenAt({ retiredAt, absentSince, isHandler }: JobState): number {
+function recordExpiresAt({ retiredAt, absentSince, isHandler }: JobState): number {
   return (retiredAt ?? (isHandler ? undefined : absentSince) ?? Infinity) + forgetAfterMs;
 }
 
