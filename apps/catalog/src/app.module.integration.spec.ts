@@ -187,7 +187,7 @@ describe('the catalog after a restart', () => {
     await debited;
 
     expect(read.status).toBe(200);
-    // The bound is below the 400 ms lease, because the catalog began to wait shortly before `openedAt`.
+    // The sale waits for the old 400 ms lease to expire. Expect less, because that wait began before `openedAt`.
     expect(performance.now() - openedAt).toBeGreaterThan(200);
     expect(await app.quantityOf('tux')).toBe(7);
   });
@@ -203,7 +203,7 @@ describe('the catalog after a restart with a different cache lease duration', ()
 
     await app.debit([sale]);
 
-    // The bound is below the earlier lease of 800 ms, because the catalog began to wait shortly before `openedAt`.
+    // The sale waits for the old 800 ms lease to expire. Expect less, because that wait began before `openedAt`.
     expect(performance.now() - openedAt).toBeGreaterThan(500);
     await firstValueFrom(
       app.app.get(StockStateMachine).changes$.pipe(

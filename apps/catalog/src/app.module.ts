@@ -28,7 +28,8 @@ import { ToysModule } from './toys/toys.module.js';
         return config;
       },
     }),
-    // Before StockModule: global guards run in this order, and a caller is authenticated before a quorum is queried.
+    // Must precede StockModule. Global guards run in import order, and a caller has to be authenticated before a guard
+    // queries a quorum on its behalf.
     HttpPipelineModule.forRoot({ kind: 'internal' }),
     IncomingCallsModule,
     ReplicationModule,

@@ -26,13 +26,13 @@ export interface CacheGeneration {
   readonly deletes: readonly DeleteSamples[];
 }
 
-/** How many requests one benchmarked server handles in the CPU time that another needs for one. */
+/** The throughput per CPU second of one benchmarked server, divided by that of another. */
 interface Ratio {
   /** The median over all rounds. */
   readonly value: number;
   /**
-   * The formatted median, followed by the range of the medians of the individual generations (sets of server
-   * processes).
+   * The formatted median ratio, followed by its range. The benchmark starts fresh server processes several times, and
+   * the range covers the median of each start.
    */
   readonly text: string;
 }

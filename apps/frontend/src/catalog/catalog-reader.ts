@@ -15,7 +15,7 @@ import { NextFlight } from './next-flight.js';
 
 export const pagesMax = productsMax / productsPerPage;
 
-/** The deadline of one request to the catalog. A product list waits for at most two, and must be served within 2 s. */
+/** The deadline of one catalog request. Listing products may wait for two requests in a row, and has 2 s in total. */
 const deadlineMs = 900;
 
 /**

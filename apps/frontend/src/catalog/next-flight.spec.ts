@@ -1,7 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { NextFlight } from './next-flight.js';
 
-/** A task that completes when the test resolves it. */
 class GatedWork {
   private readonly gates: { resolve: (value: string) => void; reject: (error: Error) => void }[] = [];
 

@@ -3,6 +3,6 @@ import { ApiDocument } from './api-document.js';
 import { DocsController } from './docs.controller.js';
 import { DocsFiles } from './docs-files.js';
 
-/** The API page. `ApiDocument.describe` must be called with the application before it listens. */
+/** Serves the API documentation. Pass the application to `ApiDocument.describe` before it starts listening. */
 @Module({ controllers: [DocsController], providers: [ApiDocument, DocsFiles], exports: [ApiDocument] })
 export class DocsModule {}

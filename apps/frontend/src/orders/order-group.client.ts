@@ -24,9 +24,9 @@ const connections = 64;
 const replicasMax = 16;
 
 /**
- * The clients for the order replicas. They have dedicated keep-alive connections, so that an invalidation never waits
- * behind an order. The members come from the directory instead of the configuration, because the leader may be a
- * replica that joined the group after this process started.
+ * The clients for the order replicas. They have dedicated keep-alive connections, so that a cache invalidation never
+ * waits behind an order. The addresses come from `LeaderDirectory`, which tracks the current members, rather than from
+ * the configuration, because the leader may have joined the group after this process started.
  */
 @Injectable()
 export class OrderGroupClient implements OrderGroup, OnApplicationShutdown {

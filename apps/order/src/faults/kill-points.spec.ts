@@ -88,7 +88,7 @@ describe('kill points (fault injection that kills an order replica at a named st
     expect(died).toEqual([expect.stringContaining('entry 2 is durable here and was not sent to any follower')]);
   });
 
-  it('before-send does not count no-op entries, entries of other terms or retransmissions', () => {
+  it('before-send is not triggered by no-op entries, entries of other terms or retransmissions', () => {
     transport.send(append(entry(1, 1, 'noop'), entry(2, 0)));
     transport.send(append(entry(3)));
     transport.send(append(entry(3)));
@@ -97,7 +97,7 @@ describe('kill points (fault injection that kills an order replica at a named st
     expect(ports.sent).toHaveLength(3);
   });
 
-  it('before-commit kills the process when a response forms a majority, before the leader processes it', () => {
+  it('before-commit kills the leader when the acknowledgement that would commit an entry arrives, before it is processed', () => {
     arm('before-commit');
     transport.send(append(entry(5)));
     ports.receiver?.message('b' as never, matched(4));

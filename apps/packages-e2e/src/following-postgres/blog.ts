@@ -4,7 +4,7 @@ import pg from 'pg';
 import { RunningProgram } from '../run.js';
 
 export interface Stack {
-  /** The name of a file in `fixtures/blog/stores`. */
+  /** The blog's database library, such as `typeorm` or `prisma`. It names a file in `fixtures/blog/stores`. */
   readonly store: string;
   readonly platform: 'Express' | 'Fastify';
   readonly role: 'a superuser' | 'an ordinary role';
@@ -72,7 +72,7 @@ export class Blog {
     return blog;
   }
 
-  /** The instances start together, so they also install the triggers concurrently. */
+  /** Starts all instances of the blog together, so that their caches install the database triggers concurrently. */
   async start(follow: object = {}): Promise<void> {
     for (let count = 0; count < 3; count += 1) this.cached.push(`http://127.0.0.1:${await freePort()}`);
     this.uncached = `http://127.0.0.1:${await freePort()}`;

@@ -102,7 +102,7 @@ describe("the grader, given a student's Raft that hangs or crashes its process",
     ['fills buffers', 'const all = []; for (;;) if (all.length < 400) all.push(Buffer.alloc(1e6, 1));', /more than 300 MB/, ['--memory-mb', '300']],
     ['exits', 'process.exit(7);', /exit code 7 in r\d\.receive/, []],
     ['is killed', "process.kill(process.pid, 'SIGKILL');", /process died \(SIGKILL\)/, []],
-  ])('reports that the program %s, and still runs the next schedule', async (_harm, code, verdict, flags) => {
+  ])('reports that the program %s, and continues with the next simulation run', async (_harm, code, verdict, flags) => {
     const place = 'const isFree';
 
     const { exitCode, output } = await judge([[place, `${code} ${place}`]], '--stage', 'calm', ...flags);

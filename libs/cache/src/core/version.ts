@@ -13,7 +13,7 @@ export interface Version {
   readonly sequence: number;
 }
 
-/** A version that is older than every version that an owner issues. */
+/** A version that is older than every version issued by the service that owns the data. */
 export const beforeAnyVersion: Version = Object.freeze({ epoch: 0, sequence: 0 });
 
 /** Negative when `a` is older than `b`, 0 when they are equal, positive when it is newer. */

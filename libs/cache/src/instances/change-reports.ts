@@ -6,7 +6,7 @@ import type { InstanceConfig } from './instance-options.js';
 import { retryPauseMs, type LeaderCalls } from './leader-calls.js';
 import { bounded, keysPerChangeMax, type Call, type OpenChange } from './messages.js';
 
-/** The reason why no leader confirmed a call within `waitMs`, or undefined if a leader did. */
+/** Why the leader did not acknowledge this instance's report of a write within `waitMs`, or undefined if it did. */
 export type Failure = Error | undefined;
 
 /**
@@ -76,7 +76,7 @@ export class ChangeReports {
     return (this.next ??= this.sendNext());
   }
 
-  /** Returns whether a write proceeds despite this failure, as if the leader had confirmed it. */
+  /** Whether the application's write may proceed although reporting it to the leader failed with `failure`. */
   tolerates(failure: Error): boolean {
     return this.config.withoutLeader === 'proceed' || this.isFirstDeployment(failure);
   }

@@ -14,9 +14,7 @@ import type { HoldOffs } from './hold-offs.js';
 import { retryPauseMs, type LeaderCalls, type Outcome } from './leader-calls.js';
 import { heartbeatMs, leaseMs, type NoteUpdates, type HoldOff, type PeerCall, type Registration } from './messages.js';
 
-/**
- * The reader role of an instance. It holds a lease from the leader, and removes the keys that the leader invalidates.
- */
+/** Holds the lease from the leader that lets this instance cache, and removes the keys that the leader invalidates. */
 export class LeaseHolder {
   private ordinal = 0;
   private registration: Registration | undefined;
@@ -33,7 +31,7 @@ export class LeaseHolder {
   async renew(updates: NoteUpdates): Promise<Outcome> {
     const { state, scheduler } = this.runtime;
     const holder = this.registration;
-    // Register only while the leader is responding, because each attempt empties the cache.
+    // Register for a lease only while the leader is responding, because each attempt empties this instance's cache.
     if (holder === undefined && this.wantsLease && this.leader.outage === undefined) return this.register();
     const sentAt = scheduler.now();
 
@@ -43,8 +41,8 @@ export class LeaseHolder {
     if (outcome.kind === 'void') this.lose(holder);
     if (outcome.kind !== 'known') return outcome;
     for (const { key } of outcome.invalidations) dropKey(this.runtime, key, 'heartbeat');
-    // A session receives no invalidations before its first lease, but an earlier write may not have committed yet. The
-    // first lease therefore comes with the keys that must not be cached yet.
+    // This instance received no invalidations before its first lease, and a write from that time may still commit. The
+    // leader therefore sends the keys of such writes with the first lease, and they must not be cached yet.
     if (state.lease.kind !== 'held') this.holdOff(outcome.holdOffs);
     const times = { sentAt, receivedAt: scheduler.now(), leaseMs: outcome.leaseMs };
     applyLeaseResponse(state, { session: holder.session, ...ownVersion, ...times, invalidations: [] });
@@ -52,8 +50,8 @@ export class LeaseHolder {
   }
 
   /**
-   * Applies an invalidation from a peer. Returns false if the call is addressed to another process that has, or had,
-   * this address.
+   * Applies an invalidation that another instance sent directly. Returns false if it was meant for a different process,
+   * such as an earlier one that listened at the same address.
    */
   dropForPeer({ session, keys, ms }: PeerCall): boolean {
     if (!session.startsWith(this.runtime.instance)) return false;

@@ -25,8 +25,8 @@ export class NotedChanges {
   }
 
   /**
-   * Returns the keys that have to be invalidated now. A write's keys are due when its instance has not reported it for
-   * one lease duration, and again after `changeMs`, when the write can no longer commit.
+   * Returns the keys of unfinished writes that must be invalidated now, in case the writer has crashed. They are due
+   * one lease duration after the writer's last report, and again after `changeMs`, when it can no longer commit.
    */
   takeDue(now: number): readonly CacheKey[] {
     const due: CacheKey[] = [];

@@ -339,7 +339,7 @@ describe('CacheInterceptor on Fastify', () => {
     expect((await get('/products')).headers['cache-status']).toBeUndefined();
   });
 
-  it('serves no hits without a lease from the data owner, and then lets requests share only a load that has not started', async () => {
+  it('serves no hits without a lease from the data owner, and no request then joins a load that began before it arrived', async () => {
     await get('/products/tux');
     cache.runtime.state.lease = { kind: 'none' };
     owner.gate = createGate();

@@ -7,8 +7,8 @@ const hostLengthMax = 600;
  * Returns the key under which the response for this request's host is stored, or undefined if the host is too long to
  * be valid.
  *
- * The first host uses the plain key. In an application with one host, a route with the `key` option therefore shares
- * its entry with `wrap` and `get`. Every other host uses a variant, which is invalidated together with the key.
+ * The first host name seen uses `key` unchanged, so with a single host, a route with the `key` option shares its entry
+ * with the cache's `wrap` and `get`. Other hosts use a derived key, which is invalidated together with `key`.
  */
 export function keyForHost(
   runtime: CacheRuntime,

@@ -29,7 +29,7 @@ export interface CatalogGroupTransportOptions {
  * transfers leadership, it retries the call on the next leader, within the call's deadline.
  *
  * Unlike other transports, it may send a call more than once. That is safe because every catalog request is idempotent.
- * Debits, for example, are deduplicated by their intent ids.
+ * Each stock deduction, for example, has an id by which the catalog recognizes a duplicate.
  */
 export class CatalogGroupTransport implements HttpTransport {
   /**

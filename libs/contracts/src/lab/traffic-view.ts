@@ -22,7 +22,7 @@ export interface TrafficMark {
    * for harmless events.
    */
   readonly silentMs: number | null;
-  /** Whether the outage that `silentMs` measures is still in progress. */
+  /** Whether the outage in order processing that followed this event (see `silentMs`) is still in progress. */
   readonly isSilent: boolean;
 }
 
@@ -44,7 +44,7 @@ export interface TrafficCheck {
 
 /** The last 30 seconds of traffic. Each series has one value per tick, oldest first. */
 export interface TrafficView {
-  /** In the state `leaving`, the shoppers wait for their last responses, and all orders are then checked. */
+  /** `leaving` means that the load is stopping: pending requests finish, and all orders are then verified. */
   readonly state: 'idle' | 'shopping' | 'leaving';
   readonly wish: TrafficWish | null;
   readonly remainingMs: number;
@@ -65,6 +65,6 @@ export interface TrafficView {
     readonly unplaced: number;
     readonly longestSilenceMs: number;
   };
-  /** The latest check, or null before the first one. */
+  /** The latest check for lost or duplicated orders, or null before the first one. */
   readonly check: TrafficCheck | null;
 }

@@ -47,7 +47,7 @@ export function obeysScalarRule(rule: Exclude<PropertyRule, { kind: 'message' | 
   }
 }
 
-/** Describes a rule as the end of a sentence that starts with the property's name. */
+/** Describes a validation rule for an error message, such as "must be a whole number from 1". */
 export function describeRule(rule: PropertyRule): string {
   switch (rule.kind) {
     case 'integer':

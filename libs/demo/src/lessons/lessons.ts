@@ -24,7 +24,7 @@ export class Lessons {
   /** @param name the rule to disable, or undefined for the list of rules */
   ask(name: string | undefined): LessonsResponse {
     const response = this.responses.get(name);
-    // A failure is reported once, so that the next request retries the search.
+    // Remove a failed search from the cached results as it is reported, so that the next request searches again.
     if (response?.kind === 'failed') this.responses.delete(name);
     if (response === undefined && !this.isSearching) void this.search(name);
     return response ?? { kind: 'searching' };

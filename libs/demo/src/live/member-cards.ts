@@ -66,7 +66,7 @@ export class MemberCards {
   }
 }
 
-/** Labels a graphic of the member's log. Screen readers skip both, because the card has the same numbers as text. */
+/** Labels a graphic of a member's log. Both are hidden from screen readers, which get the same numbers as text. */
 function labelPicture(picture: HTMLElement, label: string): void {
   const row = element('div', 'log-picture');
   row.setAttribute('aria-hidden', 'true');

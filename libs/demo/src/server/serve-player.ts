@@ -5,7 +5,7 @@ import { Lessons, type RuleSource } from '../lessons/lessons.js';
 export interface PlayerOptions {
   /** The port to listen on. Default: a free port. */
   readonly port?: number | undefined;
-  /** The text of a recording, which has not been validated. If it is omitted, the rules page opens. */
+  /** The recorded run to replay, as unvalidated text. If it is omitted, the page about the safety rules opens. */
   readonly recording?: string | undefined;
   /** The name of the safety rule whose example runs the page shows first. */
   readonly rule?: string | undefined;
@@ -13,7 +13,6 @@ export interface PlayerOptions {
 }
 
 export interface ServedPlayer {
-  /** The URL to open in a browser. */
   readonly url: string;
   close(): Promise<void>;
 }

@@ -30,7 +30,7 @@ export class LogFiles {
     return this.path(`${this.group}.${index}-${term}-${sum}.snapshot`);
   }
 
-  /** Returns the path of a snapshot part. See `PartFiles`. */
+  /** Returns the path of a block of data that snapshots refer to but that is stored separately. See `PartFiles`. */
   part(name: string): string {
     return this.path(`${this.group}.${name}.part`);
   }

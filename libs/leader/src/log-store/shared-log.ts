@@ -11,15 +11,15 @@ export interface Slot {
   readonly record: Uint8Array;
 }
 
-/** The first slot of every log. `open` creates it, and all slots that members append follow it. */
+/** The first record of every log. `SharedLog.open` creates it, and everything that members append follows it. */
 export const genesis = { slot: 0, id: 'genesis' } as const;
 
-/** The log position that a snapshot covers, and the slot from which reading continues after the snapshot. */
+/** The last log entry that a snapshot covers, and the stored record (`Slot`) at which reading continues after it. */
 export interface Mark {
   /** The index of the last entry that the snapshot's state includes. */
   readonly index: number;
   readonly term: number;
-  /** The number of the next slot to read. `after` is the id of the slot before it. */
+  /** The number of the first log record (`Slot`) to read after the snapshot. `after` is the previous record's id. */
   readonly slot: number;
   readonly after: SlotId;
 }
@@ -29,17 +29,17 @@ export interface StoredSnapshot {
   readonly state: Uint8Array;
 }
 
-/** Identifies a session on the server that ends when the process which opened it ends. */
+/** Identifies a database session that ends with the process that opened it, and so shows if that process is alive. */
 export type Presence = string;
 
 /**
- * The result of `SharedLog.pollPresence`, which checks for new slots and for another member's server session.
+ * The result of `SharedLog.pollPresence`, which checks for new log records and whether another member's database
+ * session is still open.
  *
- * - `slots`: the log has the requested slot or a later one. The session was not checked.
+ * - `slots`: the log has reached the requested position. The session was not checked.
  * - `held`: the session is open.
- * - `ended`: the session was closed while its server kept running.
- * - `unknown`: the session belonged to another server, or to an earlier run of this one. Its process may not have
- *   noticed that.
+ * - `ended`: the session was closed while the database server kept running.
+ * - `unknown`: the session was on another database server, or predates a restart. Its member may not have noticed.
  */
 export type PresencePoll = 'slots' | 'held' | 'ended' | 'unknown';
 
@@ -72,7 +72,7 @@ export interface SharedLog {
    * available after `open`.
    */
   readonly advice?: readonly string[];
-  /** Checks what can change on the server while the log is open. Members call it periodically. */
+  /** Rechecks the database server for risks such as losing writes in a failover. Members call it periodically. */
   inspect?(): Promise<ServerFindings>;
   /**
    * Writes `record` to `slot`, provided that the slot is free and the previous slot has the id `after`.
@@ -99,11 +99,11 @@ export interface SharedLog {
    */
   follow(wake: () => void): () => void;
   /**
-   * Opens a session on the server that shows that this process is alive, and passes its id to `changed`. Calls
-   * `changed` with undefined as soon as the session's connection closes.
+   * Opens a database session from which other members can tell that this process is alive, and passes its id to
+   * `changed`. Calls `changed` with undefined as soon as the session's connection closes.
    */
   holdPresence?(changed: (presence: Presence | undefined) => void): Promise<void>;
-  /** Checks in one call whether the log has reached slot `from`, and if not, whether a member's session is open. */
+  /** Checks in one call whether the log has reached `from`, and if not, whether a member's database session is open. */
   pollPresence?(presence: Presence, from: number): Promise<PresencePoll>;
   /**
    * Replaces the stored snapshot, unless the stored one has the same or a higher slot. Saving does not block appends,
@@ -155,7 +155,7 @@ export interface SharedLogEngine {
    * the lease of a leader that was killed.
    */
   readonly holdsPresence?: boolean;
-  /** The engine that replaces this one in a process that uses the group only for jobs. */
+  /** A variant of this engine with different lease settings, for a process that only runs scheduled jobs. */
   readonly forJobs?: SharedLogEngine;
   open(group: string): SharedLog;
   /** Returns where the group's tables are. Only an engine for an SQL database has this method. */

@@ -1,7 +1,7 @@
 import { inBackground, outsideTrace } from '../primitives/tracing.js';
 import type { SharedLog, SharedLogEngine } from './shared-log.js';
 
-/** Opens a log whose queries, connections and timers create no spans. Its callbacks are traced as usual. */
+/** Opens a log whose own I/O and timers create no OpenTelemetry spans. Callbacks passed to it are still traced. */
 export function openUntraced(engine: SharedLogEngine, name: string): SharedLog {
   return new Proxy(
     inBackground(() => engine.open(name)),

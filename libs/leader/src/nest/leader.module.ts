@@ -167,8 +167,8 @@ export class LeaderModule implements NestModule {
 }
 
 /**
- * Creates the store for the fencing terms that other groups' leaders send to this service. It uses the data directory
- * of the first group that has one, otherwise the server of the first group with a shared log, and otherwise memory.
+ * Creates the storage for the fencing tokens (terms) that other groups' leaders send to this service. In order of
+ * preference, it uses the first data directory of any group, the first PostgreSQL or etcd server, or memory.
  */
 function fenceStoreOf({ all }: LeaderGroups): Promise<FenceStore> | FenceStore {
   const onDisk = all.find(({ config }) => config.ports.logStore === undefined && config.sharedLog === undefined);
@@ -180,7 +180,7 @@ function fenceStoreOf({ all }: LeaderGroups): Promise<FenceStore> | FenceStore {
 type Injectable = Extract<Provider, { provide: unknown; useFactory: unknown }>;
 
 /**
- * @param names - The declared group names. If undefined, the factory must return one group, which may have any name.
+ * @param names - The `names` option of `forRootAsync`. If undefined, its factory must return one group, of any name.
  */
 function injectablesOf(name: string | undefined, names: readonly string[] | undefined): Injectable[] {
   const hosted = (groups: LeaderGroups): HostedGroup => {

@@ -33,9 +33,9 @@ function isHoldingBackFor(raft: RaftState, request: PreVoteRequest): boolean {
 }
 
 /**
- * Stops delaying this replica's campaign for a higher-priority candidate that lacks entries. During the startup delay
- * (`priorityWaitMs`), the candidate has only missed the last entries before the group stopped. It may then receive
- * leadership as soon as it has caught up, without waiting for `priorityTakeoverStableMs`.
+ * Stops delaying this replica's campaign in favour of a higher-priority candidate, because that candidate's log is
+ * behind. Just after startup (`priorityWaitMs`), lagging does not mean that the candidate is unstable. It may then take
+ * over leadership as soon as it has caught up, without the usual wait of `priorityTakeoverStableMs`.
  */
 function campaignInsteadOf({ election, takeoverPatience, now }: RaftState, candidate: ReplicaId): void {
   if (election.isInStartWait(now)) takeoverPatience.waive(candidate, now);
@@ -94,9 +94,9 @@ function voteRejection(raft: RaftState, from: ReplicaId, request: VoteRequest): 
 }
 
 /**
- * A replica that has lost its store does not vote. A vote from the lost store may still be in flight in this same term,
- * and the lost log contained entries that the new one lacks. Candidates would not count the vote anyway, because it
- * does not come from the store that their configuration lists.
+ * A replica that has lost its disk state does not vote until it has rejoined. It may already have voted in this term,
+ * and its new log lacks entries that the lost one had. Candidates would not count the vote anyway, because their
+ * configuration still lists the id of the lost log store.
  */
 const storeLost =
   'this store has not rejoined the group yet, and does not know the votes and entries of the lost store';
@@ -107,7 +107,7 @@ function logRejection(raft: RaftState, request: PreVoteRequest | VoteRequest): s
   return `its log ends at ${request.lastLogIndex} (term ${request.lastLogTerm}), this one at ${raft.log.lastIndex} (term ${raft.log.lastTerm})`;
 }
 
-/** Returns the reason for rejecting a vote request, or a report that the leader is dead, while a leader is live. */
+/** Explains why this replica considers a leader alive. Used to reject vote requests and reports of a dead leader. */
 export function leaderContactReason(raft: RaftState): string {
   return raft.leader === undefined
     ? 'a message arrived from the leader of an earlier term'

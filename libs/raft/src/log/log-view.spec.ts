@@ -50,13 +50,13 @@ describe('LogView', () => {
     [3, 4],
     [4, 4],
     [9, 6],
-  ])('finds the first entry of term %i or later at index %i', (term, index) => {
+  ])('firstIndexFromTerm(%i) returns %i, the index at which that term or a later term begins', (term, index) => {
     const log = new LogView(undefined, logOf([1, 1, 2, 5, 5]));
 
     expect(log.firstIndexFromTerm(toTerm(term))).toBe(index);
   });
 
-  it('behaves like a plain array of terms that follows a compacted prefix', () => {
+  it('matches a plain array of terms under random appends, truncations and compactions', () => {
     const operation = fc.oneof(
       fc.record({
         kind: fc.constant('append' as const),

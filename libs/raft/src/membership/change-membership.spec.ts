@@ -103,7 +103,7 @@ describe('a membership change', () => {
     ['adds a member again', addLearner('b'), 'b is already a member'],
     ['removes a non-member', change('remove', 'x'), 'x is not a member of this group'],
     ['adds an invalid priority', addLearner('x', 1001), 'a priority must be an integer from 0 to 1000, got 1001'],
-  ])('that %s is rejected with the reason', (_name, wanted, why) => {
+  ])('that %s is rejected with a message that says why', (_name, wanted, why) => {
     const a = drivenLeader();
 
     const { rejected } = a.changeMembership(wanted);
@@ -141,7 +141,7 @@ describe('a membership change', () => {
   });
 });
 
-describe('a membership change that the resulting group could not commit', () => {
+describe('a membership change that removes a voter', () => {
   it('is rejected unless a majority of the remaining voters is in contact', () => {
     const a = drivenLeader({ voters: ['a', 'b', 'c', 'd'] });
     for (const peer of ['c', 'd']) a.give({ kind: 'peerGone', peer: toReplicaId(peer) });
@@ -157,7 +157,7 @@ describe('a membership change that the resulting group could not commit', () => 
    * 2. r1 restarts without the entry and needs r2's vote, but r2's log is longer. r2 has the entry, according to which
    *    it is not a voter.
    */
-  it('that only the removed replica has in its log is completed by that replica, which is elected, commits and steps down', () => {
+  it('is completed by the removed replica if no other has the entry: that replica is elected, commits it and steps down', () => {
     const cluster = new SimulatedCluster({ seed: 1, priorities: [2, 1] });
     cluster.elect();
     cluster.runFor(50);
@@ -241,7 +241,7 @@ describe('only one membership change at a time', () => {
     cluster.runFor(5000);
     cluster.network.heal();
 
-    // Whichever replica leads in the end, the cluster's checkers saw no committed entry overwritten.
+    // No matter which replica leads now, `SimulatedCluster` fails the test if a committed entry is overwritten.
     cluster.runFor(3000);
     expect([...cluster.refused.values()]).toMatchObject([{ reason: 'notCommittedInTerm' }]);
     expect(cluster.leader?.status.committedInTerm).toBe(true);
@@ -261,7 +261,7 @@ describe('removing a member', () => {
     expect(a.messages('timeoutNowRequest')).toHaveLength(1);
   });
 
-  it('after the leader is removed, another replica leads within milliseconds, and the removed replica stays out', () => {
+  it('after the leader is removed, another replica leads within milliseconds, and the removed replica remains a non-voter', () => {
     const cluster = new SimulatedCluster({ seed: 3 });
     cluster.elect();
     const proposed = cluster.proposeMany('r1', 10);
@@ -455,7 +455,7 @@ describe('the membership configuration in a snapshot', () => {
     cluster.proposeMany('r1', 40);
     cluster.runFor(100);
 
-    // No replica's log contains a membership entry any more.
+    // The membership entries have been compacted by now, so r4 can learn the configuration only from a snapshot.
     cluster.network.heal();
     const isSent = () => cluster.events.some(({ event }) => event.kind === 'snapshotSent' && event.peer === 'r4');
     cluster.runUntil(isSent, { withinMs: 1000 });

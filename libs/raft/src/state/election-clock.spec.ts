@@ -110,7 +110,7 @@ describe('ElectionClock', () => {
     expect(clock.campaignAt).toBe(5);
   });
 
-  it('treats a peer whose process exited as gone for one heartbeat interval, but not for messages of a later term', () => {
+  it('considers an exited peer dead for one heartbeat interval, except when a message from it has a later term', () => {
     const clock = clockOf('low');
     const peer = toReplicaId('high');
     clock.peerGone(0, { peer, term: toTerm(3) });

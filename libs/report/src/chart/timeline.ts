@@ -90,7 +90,7 @@ ${x.ticks((width - left) / secondsPerTickMin).map((tick) => markup`<text x="${ro
 `;
 }
 
-/** The time scale, the top of a row, and the sizes of the SVG that contains it. */
+/** Where to draw a row: `x` maps time to a horizontal position, `at` is the row's top, and the rest are SVG sizes. */
 type Place = { readonly x: ScaleLinear<number, number>; readonly at: number } & (typeof widths)[number];
 
 function bars({ bars, tone }: Extract<TimelineRow, { readonly kind: 'bars' }>, { x, at, left, width }: Place): Markup {

@@ -8,7 +8,7 @@ import { ProblemFilter } from '../problem/problem.filter.js';
 import type { ProblemTranslation } from '../problem/problem-of.js';
 import type { ArrivedCall } from './stream-request.js';
 
-/** The parts of a call and of its response that a controller uses. */
+/** What a controller needs to handle a request that arrived on a persistent connection instead of plain HTTP. */
 export interface StreamedCall {
   readonly headers: Readonly<Record<string, string | undefined>>;
   /**
@@ -50,7 +50,7 @@ const jsonDepthMax = 32;
 const notServed = '[0,{}]';
 
 /**
- * Passes calls on streams directly to the given handlers.
+ * Passes the calls that arrive on a persistent, multiplexed connection directly to the given handlers.
  *
  * @deprecated No guard, pipe or interceptor sees these calls. Use `dispatchStreamedCall`.
  */

@@ -1,4 +1,4 @@
-/** The word for a total in the languages of European and American sheets. */
+/** Matches the word "total" in the languages that European and American spreadsheets use. */
 const totalWord =
   /^(?:grand |sub)?(?:total(?:s|e|en|es)?|sum|summe|gesamt(?:summe)?|insgesamt|somme|suma|soma|totaal|totalt|łącznie|razem|celkem|összesen|yhteensä|итого|σύνολο|合計)\s*:?$/iu;
 

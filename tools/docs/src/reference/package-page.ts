@@ -18,7 +18,7 @@ import { declarationsOf, type Sources } from './sources.js';
 const statedDefault =
   /\b(?:Default:|Defaults to|[Tt]he default is) (?:`[^`]*`|[^`\n])+?(?=[.;](?:\s|$))|\b[Bb]y default\b/g;
 
-/** The reference of the package in `libs/<folder>`. */
+/** Renders the API reference page of the package in `libs/<folder>`. */
 export class PackagePage {
   private readonly entries: readonly Entry[];
 

@@ -6,8 +6,8 @@ import { messageOf } from '../lab-error.js';
 import type { LocalStore } from '../store/local-store.js';
 
 /**
- * Stops the store gracefully when the lab's terminal is closed, and keeps it running under `nohup`. `store` returns
- * undefined until the processes have been started.
+ * Handles SIGHUP: stops the toy store's processes gracefully when the terminal is closed, but leaves them running under
+ * `nohup`. The `store` callback returns undefined until the processes have been started.
  */
 export function stopOnHangUp(
   interrupts: Interrupts,

@@ -23,7 +23,7 @@ describe('an environment variable that is set for npm start', () => {
   );
 
   it.each(documented.filter(({ withStart }) => withStart === 'Passed on'))(
-    'reaches the process if the docs list it as "Passed on": $variable to the $process process',
+    'is forwarded if the settings documentation marks it "Passed on": $variable reaches the $process process',
     ({ process, variable }) => {
       const value = variable === 'PORT' ? String(basePort) : 'given';
 
@@ -43,14 +43,14 @@ describe('an environment variable that is set for npm start', () => {
   );
 
   it.each(documented.filter(({ withStart }) => !['Passed on', 'Rejected'].includes(withStart)))(
-    'is derived from another variable if the docs list it as derived: $variable of the $process process',
+    'determines the variables that the documentation derives from it, such as $variable of the $process process',
     ({ process, variable, withStart }) => {
       const [, source = '', distance = '0'] = /^`(\w+)`(?: \+ (\d+))?$/.exec(withStart) ?? [];
       const given = source === 'PORT' ? basePort : '::1';
 
       const reached = environmentOf(processes[process], { [source]: String(given) })[variable];
 
-      // The test checks the second replica, whereas the documentation gives the port of the first.
+      // The test checks the second order replica, whose port is one higher than the documented port of the first.
       const replica = process === 'Order replica' ? 1 : 0;
       expect(reached).toBe(typeof given === 'number' ? String(given + Number(distance) + replica) : given);
     },

@@ -3,8 +3,8 @@ import { existsSync, linkSync, readFileSync, rmSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 
 /**
- * Returns the name under which this folder's store keeps its data in PostgreSQL or etcd. It is generated randomly on
- * first use, so that two stores on one server never share their data.
+ * Returns the name under which the toy store in `dataDir` keeps its data in PostgreSQL or etcd. It is generated
+ * randomly on first use, so that two installations on one database server never share their data.
  */
 export function storeNameOf(dataDir: string): string {
   const path = join(dataDir, 'store-name');
@@ -28,15 +28,15 @@ function create(path: string, name: string): void {
   }
 }
 
-/** Returns the variables that the processes need to use the log server, or none if there is no server. */
+/** Returns the environment variables for keeping the logs in PostgreSQL or etcd, or none if `ENGINE` is not set. */
 export function engineEnvironment(
   env: Readonly<Record<string, string | undefined>>,
   dataDir: string,
 ): Readonly<Record<string, string>> {
   const { ENGINE: engine, STORE_NAME: name } = env;
   if (!engine) return {};
-  // A store with data but no store-name file was started with `ENGINE` without the lab, so its processes used their
-  // default store name.
+  // Data without a `store-name` file means that the services were started directly rather than by this tool. They then
+  // used their default `STORE_NAME`, which must be kept.
   const isUnnamed = !existsSync(join(dataDir, 'store-name')) && existsSync(join(dataDir, 'catalog', 'catalog.csv'));
   return { ENGINE: engine, STORE_NAME: name || (isUnnamed ? '' : storeNameOf(dataDir)) };
 }

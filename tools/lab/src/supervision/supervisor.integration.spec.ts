@@ -300,7 +300,7 @@ describe("the orphan guard, a script that is preloaded into the supervisor's chi
     const guard = new URL('../../preload/orphan-guard.mjs', import.meta.url).href;
     const service = join(folder, 'service.mjs');
     writeFileSync(service, script);
-    // A minimal lab that uses the supervisor's mechanisms: the IPC channel, the orphan guard and the pause watchdog.
+    // A stand-in supervisor to kill. Like the real one, it makes its child exit with it, even if the child is paused.
     const lab = join(folder, 'lab.mjs');
     writeFileSync(
       lab,

@@ -8,7 +8,7 @@ export interface ToyImport {
   readonly apply: boolean;
   /** The list's encoding, if it is not UTF-8. */
   readonly encoding?: string | undefined;
-  /** Which columns and rows to use. */
+  /** Which columns and rows of the toy list to import. */
   readonly listOptions?: ToyListOptions | undefined;
 }
 
@@ -18,7 +18,7 @@ export interface ToyExport {
 }
 
 export interface RetriedImportReport extends ToyImportReport {
-  /** Set if an earlier attempt had an unknown outcome and the last one found nothing left to change. */
+  /** Set if a retried import changed nothing, so an earlier attempt with an unknown outcome may have applied it. */
   readonly mayBeAppliedEarlier?: true;
 }
 

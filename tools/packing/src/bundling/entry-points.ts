@@ -4,7 +4,7 @@ import { join } from 'node:path';
 /** The file that starts a service from its bundle, relative to the project. */
 export const launcherFile = 'bundle/main.js';
 
-/** Whether the project is a Nest application. The lab is not: it exports a `main` function from `program.js`. */
+/** Whether the project is a Nest application, rather than a CLI like `tools/lab`, whose `program.js` exports `main`. */
 export function isNestApplication(project: string): boolean {
   return existsSync(join(project, 'dist/app.module.js'));
 }

@@ -3,7 +3,7 @@ import { electedAgain } from './schedule/elected-again.js';
 import { runOrderPlan } from './schedule/run-order-plan.js';
 
 describe("a catalog leader that is re-elected just as its record of another leader's longer cache leases is due to expire", () => {
-  // The mutant "leases forgotten in a later term" shows that this test can fail.
+  // This test is known to detect the bug: it fails with the mutant named "leases forgotten in a later term".
   it.each([1, 2])(
     'keeps the longer lease duration on record, so that the next leader waits for those leases (seed %i)',
     async (seed) => {

@@ -15,7 +15,7 @@ import type { Played, SmallWorld } from './small-world.js';
 
 const order = { key: 'key-1', name: 'tux', quantity: 1 };
 const stockAtFirst = 9;
-/** The replica of the highest priority. */
+/** This order replica has the highest election priority, so it leads first. */
 const firstLeader = 'order-3';
 const linkMs = 2;
 const lossMs = 200;
@@ -138,7 +138,7 @@ class Visit {
     return { kind: 'broken' };
   }
 
-  /** Retries with the same key while the outcome is unknown. */
+  /** Sends the shopper's order, and retries it with the same idempotency key while its outcome is unknown. */
   sendOrder(frontendOffset: number): void {
     const frontend = this.store.frontends[frontendOffset];
     if (frontend === undefined) throw new RangeError(`there is no frontend at offset ${frontendOffset}`);

@@ -12,12 +12,12 @@ export function hasSucceeded({ request, response }: Call): boolean {
 }
 
 /**
- * Gives each kind of operation a fair chance to succeed. Every client writes a key of its own, reads it and swaps it.
- * No other client touches that key, so a `cas` cannot lose a race.
+ * Generates requests that test whether a write, a read and a compare-and-set (`cas`) can each succeed at all. Every
+ * client uses a key of its own, so a `cas` cannot fail by losing a race.
  */
 export class Probe {
   readonly succeeded = new Set<OperationKind>();
-  /** A read or a `cas` missed its client's acknowledged write, so waiting for a success is pointless. */
+  /** Set once a read or `cas` has failed to see its own client's acknowledged write. Retrying is then pointless. */
   isContradicted = false;
   private readonly nextOf = new Map<string, Request>();
 
@@ -34,8 +34,8 @@ export class Probe {
   }
 
   /**
-   * Processes the response to a request from `generate`, however late. After an unknown outcome, the client starts
-   * over.
+   * Chooses the client's next request (write, then read, then `cas`) from the response to its last one, however late it
+   * arrives. After an unknown outcome, the client starts over with a write.
    */
   observe(call: Call): void {
     const request = call.request as Request;

@@ -1,14 +1,14 @@
 import { findLesson, listRules } from '../lessons/lessons.js';
 
 interface Watched {
-  /** The text of the recording to play. Without one, the player opens the list of rules. */
+  /** The recorded simulation run to replay, as text. Without one, the page opens the list of safety rules. */
   readonly recording?: string;
   readonly rule?: string;
-  /** Whether to also list the rules that are not in the lecture. */
+  /** Whether the page lists all safety rules, rather than only those selected for teaching. */
   readonly all?: boolean;
 }
 
-/** Serves the player on loopback until Ctrl-C. In a terminal, it also opens the browser. */
+/** Serves the web page that replays simulation runs on loopback until Ctrl-C. In a terminal, also opens a browser. */
 export async function watch({ all = false, ...shown }: Watched): Promise<void> {
   const { servePlayer } = await import('@toystore/demo/server');
   const over = new AbortController();

@@ -5,7 +5,7 @@ import { StockLedger } from './stock-ledger.js';
 
 const toy = (name: string, quantity = 10, priceCents = 100): InitialProduct => ({ name, quantity, priceCents });
 
-/** A stock ledger that has loaded its products and accepts sales from an order leader under session number 2. */
+/** A test wrapper around a `StockLedger` that has loaded its products and is ready to accept sales. */
 class Catalog {
   ledger = new StockLedger();
 
@@ -98,7 +98,7 @@ describe('StockLedger.searchSimilar', () => {
     ['fux', ['tux', 'fox']],
     ['cat', ['tuxedo cat']],
     ['whale', []],
-  ])('returns for the name %s the similar names %j', (name, similar) => {
+  ])('given the product name %s, returns the similar names %j', (name, similar) => {
     const { ledger } = new Catalog([toy('tuxedo cat'), toy('tux'), toy('fox')]);
 
     expect(ledger.searchSimilar(name, 3)).toEqual(similar);

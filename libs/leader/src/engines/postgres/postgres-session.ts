@@ -43,7 +43,7 @@ export async function openSession(
     if (state.recovering) await rejectStandby(client, state, address);
     // Operators make an old primary read-only to send clients to the new one, so try the next host.
     if (state.read_only === 'on' && address.hosts.length > 1) throw new Error('default_transaction_read_only is on');
-    // Check on every connection, because a failover may have led to a server with a different configuration.
+    // Check for a pooler and unsafe settings on every connection, because a failover may lead to another server.
     const pooler = await poolerBefore(client, state, host);
     const problems = [...(pooler === undefined ? [] : [pooler]), ...unsafeSettings(state)];
     if (problems.length > 0) throw new SharedLogRefusedError(`PostgreSQL at ${address.name}`, problems);
@@ -60,7 +60,8 @@ export async function openSession(
  * be about to be promoted, so its error is temporary.
  */
 async function rejectStandby(client: Client, state: ServerState, { hosts, name }: PostgresAddress): Promise<never> {
-  // After a failover, the address of a managed service points to the previous primary for a while.
+  // On a managed service with replicated storage, reaching a standby is not a configuration error: after a failover,
+  // the address points to the previous primary for a while.
   const isOnlyOne = hosts.length === 1 && serviceOf(state)?.isStorageReplicated !== true;
   if (isOnlyOne && (await isFollowing(client))) {
     await sleep(promotionMs, undefined, { ref: false });

@@ -3,7 +3,7 @@ export type TableName = (typeof tableNames)[number];
 
 /** The qualified names of the tables that all groups in one schema share. */
 export class PostgresTables {
-  /** @param schema - The schema is provisional until opening the log has located the group's tables. */
+  /** @param schema - The initial schema name. Opening the log replaces it if the tables are found elsewhere. */
   constructor(public schema: string) {}
 
   get log(): string {

@@ -4,17 +4,17 @@ import type { LogRecord } from './log-record.js';
 import type { LogCall, LogInput } from './member-effects.js';
 import { genesis, type Mark, type SlotId, type StoredSnapshot } from '../../log-store/shared-log.js';
 
-/** The minimum number of slots after the last snapshot before another one is requested, however small the state is. */
+/** The minimum number of log records (`Slot`) between two snapshots, however small the state is. */
 const retainedSlotsMin = 1024;
 /**
- * The approximate size of a slot without entries. A snapshot is worthwhile once the slots that it replaces are as large
- * as the snapshot itself.
+ * The approximate size of a stored log record (`Slot`) without entries. A snapshot is worthwhile once the records that
+ * it replaces are together as large as the snapshot itself.
  */
 const idleSlotBytes = 256;
 
 type SnapshotEvent = Extract<LogInput, { readonly kind: 'snapshotSaved' | 'snapshotNotSaved' | 'snapshotFound' }>;
 
-/** A member's in-memory view of the log: the last slot that it has read, and the entries that no snapshot covers. */
+/** A member's in-memory view of the log: how far it has read, and the entries that no snapshot covers. */
 export class LogMemory {
   tail: { readonly slot: number; readonly id: SlotId } = genesis;
   lastIndex = 0;
@@ -38,14 +38,14 @@ export class LogMemory {
     return { firstLogIndex, lastLogIndex, lastLogTerm: this.lastTerm as Term, commitIndex: lastLogIndex };
   }
 
-  /** Creates the entries for the next slot with consecutive indexes, without adding them to the log. */
+  /** Creates the next batch of log entries, with consecutive indexes, without adding them to the log. */
   nextEntries(term: Term, contents: readonly { readonly data: Uint8Array; readonly kind?: Entry['kind'] }[]): Entry[] {
     return contents.map(({ data, kind = 'command' }, offset) => {
       return { index: (this.lastIndex + 1 + offset) as LogIndex, term, kind, data };
     });
   }
 
-  /** The error message for a slot that does not follow the last one. */
+  /** The error message for a gap or fork in the log, which shows that the database has lost acknowledged writes. */
   describeLoss({ slot, id }: { readonly slot: number; readonly id: SlotId }): string {
     return (
       `The server has lost acknowledged writes: slot ${slot} (${id}) does not follow slot ${this.tail.slot} (${this.tail.id}), which this member has read. ` +
@@ -60,8 +60,8 @@ export class LogMemory {
   }
 
   /**
-   * Adds the next slot to the log, regardless of which member wrote it. Returns the entries that this member did not
-   * have yet.
+   * Adds the next stored batch of entries (`Slot`) to the in-memory log, regardless of which member wrote it. Returns
+   * the entries that this member did not have yet.
    */
   append(
     { first, after, term, entries }: LogRecord,
@@ -111,8 +111,8 @@ export class LogMemory {
   }
 
   /**
-   * Records the server's latest snapshot or a failed upload, so that a state that the server already has is not stored
-   * again.
+   * Records the latest snapshot in the database, or a failed snapshot upload, so that this member does not upload a
+   * state that the database already has.
    */
   receiveSnapshotEvent(unseen: SnapshotEvent): void {
     switch (unseen.kind) {
@@ -122,17 +122,17 @@ export class LogMemory {
         this.compact(unseen.through);
         return this.saved(unseen.mark, this.retainedBytes);
       case 'snapshotNotSaved':
-        // The next upload will be just as large, so record the size. `isSnapshotDue` delays the next snapshot in proportion
-        // to it.
+        // The upload failed, but the next snapshot will be just as large, so record its size. The larger the size, the
+        // longer `isSnapshotDue` waits before it requests another snapshot.
         this.retainedBytes = Math.max(this.retainedBytes, unseen.bytes);
     }
   }
 
   /**
-   * Whether enough slots have accumulated to justify the cost of a snapshot. After it returns true, counting starts
-   * again.
+   * Whether the log has grown enough to justify the cost of a snapshot. After it returns true, growth is measured from
+   * the current end of the log.
    *
-   * @param factor - A factor by which the required number of slots is multiplied.
+   * @param factor - Multiplies the required growth.
    */
   isSnapshotDue(factor: number): boolean {
     const allowed = factor * Math.max(retainedSlotsMin, this.retainedBytes / idleSlotBytes);

@@ -56,7 +56,7 @@ export class Leadership {
     this.reconcile();
   }
 
-  /** Stops serving until `readmit` is called. Resolves when the hooks have finished. */
+  /** Stops acting as leader until `readmit` is called. Resolves when the `elected` and `deposed` hooks are done. */
   async release(): Promise<void> {
     this.released = true;
     this.abort?.abort();

@@ -12,7 +12,7 @@ export interface FolderIdentity {
   readonly member: string;
   /** Undefined until the group has an id. */
   readonly groupId?: string | undefined;
-  /** The boot id of the last process that opened the directory. Scripts use it to find that running process. */
+  /** The per-start id of the last process that opened the directory. Scripts use it to find that process. */
   readonly bootId?: string | undefined;
   /** The URL of the last process that opened the directory, including the application's route prefix. */
   readonly url?: string | undefined;

@@ -103,17 +103,15 @@ export interface JobRow {
    * null in all other rows.
    */
   readonly lastDueAt: Date | null;
-  /**
-   * The number of due times that this row covers. It is null if they were not counted, as happens with more than 1,000.
-   */
+  /** How many scheduled runs this history row stands for. Null if they were not counted, as happens above 1,000. */
   readonly count: number | null;
 }
 
-/** The current status of a recorded job, a `@LeaderJob` handler, or one schedule of a handler. */
+/** The status of a job with a run history, of a `@LeaderJob` method, or of one schedule created for such a method. */
 export interface JobStatus {
   /** The name of the job's group. */
   readonly group: string;
-  /** The name of the job, or of the handler. */
+  /** The name of the job. For a schedule created at run time, it is the name of its `@LeaderJob`. */
   readonly name: string;
   /** The id of a schedule that was created at run time. Null if this entry describes a decorated method instead. */
   readonly id: string | null;
@@ -132,13 +130,13 @@ export interface JobStatus {
    * times.
    */
   readonly nextDueAt: Date | null;
-  /** True if the job is paused. For a schedule, it is also true if its handler is paused. */
+  /** True if the job is paused. A schedule also counts as paused while its whole `@LeaderJob` is paused. */
   readonly paused: boolean;
   /** True if the job is `disabled`, or stopped in the leader's `SchedulerRegistry`. It then runs only on request. */
   readonly stopped: boolean;
   /** The run that is in progress, or otherwise the first waiting run. It is null if there is neither. */
   readonly current: JobRow | null;
-  /** The row that most recently got its final outcome, or null if the history is empty. */
+  /** The history row of the run that most recently reached a final outcome, or null if the history is empty. */
   readonly last: JobRow | null;
   /** When the last successful run ended, or null. It is kept even after that run's row has left the history. */
   readonly lastSuccessAt: Date | null;
@@ -150,20 +148,20 @@ export interface JobStatus {
    * when a run succeeds or when you remove the schedule.
    */
   readonly failing?: true;
-  /** Why the job cannot be evaluated, such as a time zone that the leader does not know. */
+  /** Why the job's stored schedule or payload is unusable, such as a time zone that the leader does not know. */
   readonly problem?: string;
   /** Set if the job is paused with the `hold` option, which keeps its waiting runs until it is resumed. */
   readonly held?: true;
-  /** Set while a call of the method has timed out and is still running. */
+  /** Set while a call of the job's method has exceeded `timeoutMs` and is still running. */
   readonly overrunning?: true;
   /** Set if a run is waiting and none is running. */
   readonly waiting?: { readonly reason: WaitReason; readonly since: Date };
   /**
-   * The counts of a handler's schedules. Only a handler has this field.
+   * How many schedules of a `@LeaderJob` are in each state. Only the entry of the `@LeaderJob` itself has this field.
    *
-   * The page and the metrics use the same counts. `failing`, `running` and `paused` count the schedules in that
-   * condition. `failedEarlier` counts the one-off runs that failed more than 24 hours ago. `waiting` counts the runs
-   * that wait for a slot, a leader, a timed-out call, a retry or the end of a pause.
+   * The jobs web page and the metrics use the same counts. `failing`, `running` and `paused` count the schedules in
+   * that state. `failedEarlier` counts the one-off runs that failed more than 24 hours ago. `waiting` counts the runs
+   * that wait for free concurrency, a leader, a timed-out call, a retry or the end of a pause.
    */
   readonly schedules?: ScheduleCounts;
 }
@@ -176,7 +174,7 @@ export type JobCondition = 'failing' | 'failedEarlier' | 'running' | 'waiting' |
 
 /** What a run is waiting for. */
 export type WaitReason =
-  /** The run is due, and needs a free concurrency slot and a leader that has the job. */
+  /** The run is due, and waits for room under the concurrency limit or for a leader whose code defines the job. */
   | 'start'
   /** An earlier call for the same job or schedule has timed out and is still running. */
   | 'timedOutCall'
@@ -184,31 +182,31 @@ export type WaitReason =
   /** The job is paused with the `hold` option, so the run waits until `resume` is called. */
   | 'pause';
 
-/** How many schedules of a handler are in each condition. */
+/** How many schedules of a `@LeaderJob` method are in each state, such as `running` or `failing`. */
 export interface ScheduleCounts extends Readonly<Record<JobCondition, number>> {
-  /** All schedules, including the finished one-off runs whose history is still kept. */
+  /** The number of schedules of the `@LeaderJob`, including finished one-off runs whose history is still kept. */
   readonly total: number;
-  /** The calls that have timed out and are still running. */
+  /** The number of calls of the `@LeaderJob` method that have timed out and are still running. */
   readonly overrunning: number;
-  /** The `waiting` schedules, by reason. */
+  /** The number of schedules whose run is waiting to start, for each reason. */
   readonly waitingFor: Readonly<Record<WaitReason, number>>;
-  /** When the longest wait began, or null. Waits for a retry delay or a `resume` are intended, and do not count. */
+  /** Since when the longest-waiting run has waited to start, or null. Retry delays and pauses do not count. */
   readonly waitingSince: Date | null;
-  /** How many schedules may run at the same time. It is null if the leader's release does not record it. */
+  /** How many schedules of the `@LeaderJob` may run at once. Null if the leader's version does not record this. */
   readonly concurrency: number | null;
 }
 
 /** Selects what `LeaderJobs.list` returns. */
 export interface ListOptions {
-  /** Lists only this job, or this handler and its schedules. */
+  /** Lists only the job with this name. For a `@LeaderJob`, its schedules are included. */
   readonly name?: string | undefined;
   /** Text that the name, or `name / id` for a schedule, must contain. Case is ignored. */
   readonly search?: string | undefined;
-  /** Lists only the jobs and schedules in this condition, and the handlers of those schedules. */
+  /** Lists only the jobs and schedules in this state, such as `failing`, and each schedule's `@LeaderJob`. */
   readonly only?: JobCondition | undefined;
-  /** Whether to list the schedules of handlers. Default: true. */
+  /** Whether to also list each schedule that was created at run time for a `@LeaderJob`. Default: true. */
   readonly schedules?: boolean | undefined;
-  /** The size of a page. With `limit` or `offset`, all jobs and handlers precede all schedules. Default: no limit. */
+  /** The page size. Paged results list all jobs first, then the `@LeaderJob` schedules. Default: no limit. */
   readonly limit?: number | undefined;
   /** The number of entries to skip. Default: 0. */
   readonly offset?: number | undefined;
@@ -219,9 +217,9 @@ export interface RequestedRun {
   /** The idempotency key that was passed, or a random one. The run's history row has the same key. */
   readonly key: string;
   readonly dueAt: Date;
-  /** True if the key had been used before, so no further run was added. */
+  /** True if the idempotency key had been used before, so this request did not add another run. */
   readonly replayed: boolean;
-  /** The current outcome of the run with this key. It is null if its row is no longer in the history. */
+  /** The current outcome of the requested run, or null if the run is no longer in the job's history. */
   readonly outcome: JobRow['outcome'] | null;
   /** Why the run was missed, such as `paused` if a pause cancelled it. Use a new key to run the job again. */
   readonly reason: MissedReason | null;

@@ -5,7 +5,7 @@ import { StatusWatch } from '../runtime/status-watch.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { Neighbour } from './neighbour.js';
 
-/** Sets up a script at http://here:3000, in a group that `web` leads. The application has the global prefix `/api`. */
+/** Sets up a CLI script whose member URL is already served by an application with the global prefix `/api`. */
 function command({ isFit = true, leader = 'web' } = {}) {
   const clock = new ManualClock();
   const application = { answers: true };
@@ -27,7 +27,7 @@ function command({ isFit = true, leader = 'web' } = {}) {
   return { clock, application, neighbour: new Neighbour(() => replica, calls) };
 }
 
-it('a script does not lead until the application at its address has been down for longer than a deployment takes', async () => {
+it("a CLI script configured with an application's member URL leads only after that application is down longer than a deployment", async () => {
   const { clock, application, neighbour } = command();
 
   const mayLead = [await neighbour.run()];
@@ -45,8 +45,11 @@ it('a script does not lead until the application at its address has been down fo
 it.each([
   ['is not fit to lead', { isFit: false }],
   ['belongs to another group with the same name', { leader: 'somebody else' }],
-])('a script may lead like an ordinary member if the application at its address %s', async (_, circumstances) => {
-  const { neighbour } = command(circumstances);
+])(
+  "a CLI script that is configured with a running application's member URL may lead if that application %s",
+  async (_, circumstances) => {
+    const { neighbour } = command(circumstances);
 
-  expect([await neighbour.run(), neighbour.leadsInstead]).toEqual([true, false]);
-});
+    expect([await neighbour.run(), neighbour.leadsInstead]).toEqual([true, false]);
+  },
+);

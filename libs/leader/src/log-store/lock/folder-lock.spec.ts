@@ -47,7 +47,7 @@ class Container {
       ...this.machine.table(1, this.name),
       self: () => ({ pid: 1, host: this.name, started: this.name, boot: 'one', pidSpace: this.name }),
       takeKernelLock: (path) => {
-        // A kernel lock follows the file when its temporary name is replaced, so record it under the final name.
+        // The locked temporary file gets its final name later, and keeps its OS lock. Record the lock by that name.
         const file = path.replace(/\..{36}\.tmp$/, '');
         kernelLocks.set(file, this);
         return Promise.resolve({ release: () => Promise.resolve(void kernelLocks.delete(file)) });
@@ -139,7 +139,7 @@ describe('takeFolderLock, which locks a data directory for one process,', () => 
     ['before this machine started', 1000, true],
     ['while this machine ran', -1000, false],
   ])(
-    'takes over an earlier version’s lock from another host only if it predates this boot (lock taken %s)',
+    "takes over an old-format lock file with another host name only if it predates this machine's boot (lock taken %s)",
     async (_, bootedLaterMs, isTaken) => {
       const machine = new Machine();
       const since = '2026-01-01T00:00:00.000Z';
@@ -185,7 +185,7 @@ describe('takeFolderLock, which locks a data directory for one process,', () => 
     await expect(machine.take(12)).rejects.toThrow(/is not a valid lock file/);
   });
 
-  it('releases the lock on a full disk', async () => {
+  it('can release the lock even when the disk is full', async () => {
     const machine = new Machine();
     const files = new FaultyFileOps(machine.disk);
     const lock = await machine.take(11, files);

@@ -49,7 +49,7 @@ export interface RecoveredTail {
   readonly headerEnd: number;
   /** The offset and bytes of the last frame, or undefined if the segment has no frames. */
   readonly lastFrame: { readonly offset: number; readonly bytes: Buffer } | undefined;
-  /** The offset at which the valid frames end. */
+  /** The byte offset in the segment file at which the intact records end. */
   readonly end: number;
   readonly fileBytes: number;
   /** The number of bytes after `end` that remain from a write that a crash interrupted. They must be truncated. */
@@ -192,8 +192,8 @@ function intactHeader(path: string, file: Buffer, number: number): { header: Seg
 }
 
 /**
- * Distinguishes an interrupted write, which is truncated later, from damage, for which this function throws. Only the
- * newest frame can be incomplete.
+ * Throws if a log segment file is corrupt. An incomplete record at the very end of the log is not corruption: a crash
+ * interrupted that write, and it is truncated later.
  */
 function checkScan(
   path: string,

@@ -10,7 +10,7 @@ import { parseJsonFields } from '../../primitives/parse-json.js';
 export interface SetAside {
   /** The name of the subfolder of the data folder to which the damaged files are moved. */
   readonly folder: string;
-  /** The id of the replacement store. */
+  /** The id of the new, empty log store that replaces the damaged one. */
   readonly storeId: number;
   readonly why: string;
 }

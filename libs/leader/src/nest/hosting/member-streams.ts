@@ -12,14 +12,14 @@ import { type CalledLeader, ServiceCaller } from './service-calls/service-caller
  */
 const drainMs = 500;
 
-/** Lets the other members of this process's groups upgrade an HTTP connection to a stream. */
+/** Lets other group members upgrade an HTTP connection to this process into a persistent message stream. */
 export class MemberStreams {
   private readonly hosts = new Set<StreamHost>();
   private readonly servers = new Set<unknown>();
   private readonly added: { group: HostedGroup; path: string; service: StreamService }[] = [];
   /**
-   * Serves the services registered with `add` by POST, to callers that have no stream, for example behind a proxy that
-   * rejects upgrades.
+   * Serves each `StreamService` registered with `add` over plain POST requests, for callers that cannot open a
+   * persistent connection, for example behind a proxy that rejects HTTP upgrades.
    */
   readonly posted = new PostedCalls(
     (group, path) => this.added.find((added) => added.group === group && added.path === path)?.service,
@@ -45,8 +45,8 @@ export class MemberStreams {
   }
 
   /**
-   * Serves another package's streams on every listener at which the group's members reach this process. Call it before
-   * the group starts.
+   * Lets another package, such as the cache, accept persistent connections at `path`, on every HTTP server at which the
+   * group's members reach this process. Call it before the group starts.
    */
   add(group: HostedGroup, path: string, service: StreamService): void {
     this.added.push({ group, path, service: withSecondSecret(service, group) });
@@ -83,8 +83,8 @@ export class MemberStreams {
 }
 
 /**
- * Adds the second secret that the service accepts during a rotation. Each service's secret is the key that the group's
- * authenticator derives for the service's purpose.
+ * Lets a `StreamService` accept a second secret while the group's shared secret is being rotated. The group's
+ * authenticator derives a separate key for each service from that secret and `service.purpose`.
  */
 function withSecondSecret(service: StreamService, { config: { auth } }: HostedGroup): StreamService {
   const secondSecret = auth === 'none' ? undefined : auth.deriveSecondKey?.(service.purpose);

@@ -19,12 +19,12 @@ const calledWithoutRoute: readonly (readonly [metadata: string, what: string, in
 export interface UselessForwarding {
   /** Messages about places where `@ForwardToLeader` has no effect at all. */
   readonly problems: readonly string[];
-  /** Messages about decorated controllers whose routes are forwarded, but whose other handlers are not. */
+  /** Warnings about `@ForwardToLeader` controllers that also have non-HTTP handlers, which are not forwarded. */
   readonly warnings: readonly string[];
 }
 
 /**
- * Finds the places where `@ForwardToLeader` would silently let a follower do the work.
+ * Finds uses of `@ForwardToLeader` on methods that are not HTTP routes, which would silently run on a follower.
  *
  * @param methods - The methods of a provider or controller, by name.
  */

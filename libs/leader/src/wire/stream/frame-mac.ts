@@ -5,7 +5,7 @@ const sequenceBytes = 8;
 const digestBytes = 32;
 const copiedBytesMax = 64 * 1024;
 
-/** The number of free bytes that `sealInPlace` needs in front of the data. */
+/** The scratch space that `sealInPlace` needs before the data, for the HMAC's inner pad and the sequence number. */
 export const macRoomBytes = blockBytes + sequenceBytes;
 export const macBytes = 16;
 

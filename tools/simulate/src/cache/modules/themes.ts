@@ -7,7 +7,7 @@ export const frontends = ['f1', 'f2'] as const;
 
 type StepGenerator = (random: Prng) => Step;
 
-/** A family of schedules: their opening steps, and the weights of the random steps that follow. */
+/** A template for random simulation runs: the steps that start a run, and the weights for picking later steps. */
 export interface Theme {
   readonly name: string;
   readonly opening: (random: Prng) => readonly Step[];

@@ -19,12 +19,12 @@ import { hungId, isOneOffId } from './schedule-plan.js';
 export class ProgressChecks {
   /** The simulation's global time from which there are no more faults. */
   calmFrom = Infinity;
-  /** By job or schedule, when a request last ended its waiting runs: cancel, remove, move, or pause without `hold`. */
+  /** When each job's waiting runs were last dropped by a cancel, unschedule, reschedule, or pause without `hold`. */
   private readonly stoppedAt = new Map<string, number>();
   /** The time that was last requested for each one-off schedule. */
   private readonly times = new Map<string, number>();
   /**
-   * The one-off schedules that their own method has moved to another time. Such a move ends unstarted runs, but not
+   * The one-off jobs that rescheduled themselves while running. Doing so cancels runs that have not started, but not
    * retries.
    */
   private readonly selfMoved = new Set<string>();
@@ -59,8 +59,8 @@ export class ProgressChecks {
   }
 
   /**
-   * Checks that every one-off run has started, unless the plan has blocking or slow jobs. Call it long after the faults
-   * have ended.
+   * Checks that every one-off job run has started, unless the simulation includes blocking or slow jobs, which could
+   * delay it. Call it long after fault injection has ended.
    */
   calmEnded(): void {
     const { jobs } = this.plan;
@@ -115,8 +115,8 @@ function isWithoutCause({ reason }: StoredRow): boolean {
 }
 
 /**
- * Returns whether the instant matches a cron expression of the form that the plans use, or `otherwise` for other
- * schedules.
+ * Returns whether the instant matches an "every N seconds" cron expression, which is the form that the simulation
+ * generates. For any other schedule, returns `otherwise`.
  */
 function matchesCron(schedule: Schedule, instant: number, otherwise: boolean): boolean {
   const [, seconds] = (schedule.kind === 'cron' && /^\*\/(\d) \* \* /.exec(schedule.expression)) || [];

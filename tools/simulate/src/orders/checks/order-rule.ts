@@ -1,4 +1,4 @@
-/** The guarantees that a schedule can violate. Shrinking keeps a smaller plan only if it violates the same one. */
+/** The guarantees that the order simulation checks. A shrunk failing run must still violate the same guarantee. */
 export const orderRules = {
   'Same Log': 'every replica applies the same entry at the same index with the same result, even across restarts',
   'One Intent a Key': 'an idempotency key has one intent, however often its client retries',

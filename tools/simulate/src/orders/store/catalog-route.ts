@@ -21,8 +21,8 @@ type RoutedCall = TransportCall & Pick<CatalogRequest<unknown>, 'serve'>;
 type RoutedResponse = TransportAnswer & { readonly value: unknown };
 
 /**
- * Connects one process to the catalog. If there are several catalogs, it finds their leader with the store's real
- * transport.
+ * Connects one simulated process to the catalog service. If the catalog has several replicas, it finds their leader
+ * with the production transport code.
  */
 export class CatalogRoute {
   private readonly directory: LeaderDirectory | undefined;
@@ -70,7 +70,7 @@ export class CatalogRoute {
     return ((await group.request(call)) as RoutedResponse).value as T;
   }
 
-  /** Sends a lease request to the last known leader, even if it has since been deposed. */
+  /** Sends a cache's lease request to the last known catalog leader, even if it has since been deposed. */
   callLeading(call: HttpCall): Promise<HttpAnswer> {
     const { store, from, leading } = this;
     const catalog = store.catalogNamed(leading);

@@ -22,8 +22,8 @@ import {
 import type { GroupTuning } from './group-tuning.js';
 
 /**
- * `bare` runs the package's hosted group without Nest. `module` runs the whole `LeaderModule` in its own application,
- * and replaces only the clock, the transport, the log store and randomness.
+ * How a simulated group member runs. `bare` uses `HostedGroup` directly, without Nest. `module` runs `LeaderModule` in
+ * a Nest application, and replaces only the clock, the transport, the log store and randomness.
  */
 export type HostKind = 'bare' | 'module';
 
@@ -32,7 +32,7 @@ export interface HostedBy {
   readonly group: string;
   readonly nodeId: string;
   readonly members: readonly { readonly id: string; readonly priority: number }[];
-  /** Describes this process if it is not an initial member. */
+  /** The id and priority with which this process joins the group, if it is not one of the initial members. */
   readonly joining?: { readonly id: string; readonly priority: number } | undefined;
   readonly clock: Clock;
   readonly store: LogStore;
@@ -46,7 +46,7 @@ export interface HostedBy {
   readonly fatal: (error: Error) => void;
 }
 
-/** A running group member, however it is hosted. */
+/** A running group member in the simulation, whether it runs in a Nest application or without Nest. */
 export interface Hosted {
   readonly group: HostedGroup;
   readonly election: Election;
@@ -76,7 +76,7 @@ function optionsOf({ group, nodeId, members, joining, clock, store, transport, s
   };
 }
 
-/** The address is a placeholder, because the simulation carries the messages. */
+/** Adds a placeholder URL to a member. It is never contacted, because the simulated network delivers all messages. */
 export function memberOptions<M extends { readonly id: string; readonly priority: number }>(
   member: M,
 ): M & { readonly url: string } {
@@ -121,9 +121,9 @@ async function hostModule(hosting: HostedBy, before: (hosted: Hosted) => void): 
 }
 
 /**
- * Nest takes ids from a pool that all applications share, and refills it with `Math.random`. Each application starts
- * with a fresh pool. Otherwise, earlier runs would determine which process refills it, and so change that process's
- * later random numbers.
+ * Makes Nest refill its global pool of random ids, which it does with `Math.random`. This keeps simulations
+ * deterministic: otherwise, earlier runs would decide which simulated process refills the pool, and so change that
+ * process's later random numbers.
  */
 function renewIdsOfNest(): void {
   const { random } = Math;
@@ -132,7 +132,7 @@ function renewIdsOfNest(): void {
     isRenewed = true;
     return random();
   };
-  // A pool has fewer than 1000 ids.
+  // Take ids until Nest refills its pool of random ids, which holds fewer than 1000.
   for (let taken = 0; taken < 1000 && !isRenewed; taken++) randomStringGenerator();
   Math.random = random;
 }

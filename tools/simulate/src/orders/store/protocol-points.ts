@@ -2,8 +2,8 @@
  * Every point on an order's request path at which a fault can be injected, in order. `where` is the process that
  * reaches the point.
  *
- * There are two paths. `sales` takes one consensus round. `intents` takes two, and is used by an earlier release while
- * the log has no `sales` entry (see `TwoRounds`).
+ * `way` marks the points that only one order protocol reaches. `sales` takes one consensus round per order. `intents`
+ * takes two, and an earlier release uses it until the log contains a `sales` entry (see `TwoRounds`).
  */
 export const protocolPoints = [
   { name: 'order arrived at frontend', where: 'frontend' },
@@ -49,14 +49,14 @@ export const protocolPoints = [
 
 export type ProtocolPoint = (typeof protocolPoints)[number]['name'];
 
-/** Returns the points whose current or former name matches. */
+/** Returns the fault injection points whose name or former name (`alias`) satisfies `fits`. */
 export function pointsCalled(fits: (name: string) => boolean): readonly ProtocolPoint[] {
   return protocolPoints
     .filter((point) => fits(point.name) || ('alias' in point && fits(point.alias)))
     .map(({ name }) => name);
 }
 
-/** The fault injection points that only an earlier release reaches, which takes two consensus rounds per order. */
+/** The fault injection points that exist only in the earlier order protocol, with two consensus rounds per order. */
 export const pointsOfIntents: ReadonlySet<ProtocolPoint> = new Set(
   protocolPoints.flatMap((point) => ('way' in point ? [point.name] : [])),
 );
@@ -66,7 +66,7 @@ export type PointWatcher = (point: ProtocolPoint, at: string) => void;
 /** Counts how often each fault injection point was reached, and lets a scripted run inject its fault there. */
 export class PointLog {
   readonly counts = new Map<ProtocolPoint, number>();
-  /** Called synchronously in the process that reaches the point. */
+  /** Called synchronously whenever a simulated process reaches a fault injection point. */
   watch: PointWatcher = () => undefined;
 
   reach(point: ProtocolPoint, at: string): void {

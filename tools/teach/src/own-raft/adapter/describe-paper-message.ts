@@ -11,7 +11,7 @@ const fields: Record<Message['type'], readonly string[]> = {
 const ownFieldsMax = 4;
 const termsShown = 12;
 
-/** Describes a student's message with the fields of figure 2 of the Raft paper, followed by the student's own. */
+/** Describes a message of a student's Raft: first the fields from figure 2 of the paper, then any extra fields. */
 export function describePaperMessage(message: Message): MessageDescription {
   const { type } = message;
   const values = message as unknown as Readonly<Record<string, unknown>>;

@@ -21,7 +21,11 @@ function run(group: Group, sides: readonly (readonly string[])[], untilMs: numbe
   return isDone();
 }
 
-/** Requires that the nodes commit a new command. Returns their leader. @param others run too, but are partitioned */
+/**
+ * Requires that `nodes` commit a new command, and returns their leader.
+ *
+ * @param others nodes that also run, but are partitioned from `nodes`
+ */
 function expectProgress(
   group: Group,
   nodes: readonly string[],

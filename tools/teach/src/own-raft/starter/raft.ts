@@ -1,5 +1,5 @@
-// A Raft that elects leaders and loses entries: three rules of the paper are missing.
-// The exercise in docs/teaching/grading.md finds them one by one.
+// A deliberately incomplete Raft: it elects leaders but can lose entries, because three rules of the paper are missing.
+// Students find them one by one in the exercise in docs/teaching/grading.md.
 import type {
   AppendEntries,
   AppendEntriesReply,
@@ -17,7 +17,6 @@ export function createNode(host: Host): RaftNode {
 
 const entriesPerMessageMax = 32;
 
-/** What a leader knows of one follower. */
 interface Progress {
   nextIndex: number;
   matchIndex: number;
