@@ -4,7 +4,7 @@ import { runOrderPlan } from '@toystore/simulate/orders/schedule/run-order-plan'
 
 describe('the random fault schedules of the order service simulation', () => {
   it.each(['bare', 'module'] as const)(
-    'are deterministic for a given seed (Raft groups hosted as: %s)',
+    'are deterministic for a given seed, with or without LeaderModule (%s)',
     async (host) => {
       for (const seed of [3, 17]) {
         const plan = generateOrderPlan(seed, host);

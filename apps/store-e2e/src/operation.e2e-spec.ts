@@ -61,7 +61,7 @@ describe('a service started with an invalid configuration', () => {
   );
 });
 
-describe('a running store', () => {
+describe('a running toy store', () => {
   let sut: StoreUnderTest;
   beforeAll(async () => {
     sut = await startStoreUnderTest();

@@ -100,7 +100,7 @@ export const headerNames = {
   idempotencyReplayed: 'idempotency-replayed',
   /** The time that remained until the caller's deadline when it sent the call, in ms. */
   deadlineMs: 'deadline-ms',
-  /** The highest log version that the caller supports. Responses omit the order fields of later versions. */
+  /** The newest version of the order log's format that the caller supports. Responses omit newer order fields. */
   logVersion: 'log-version',
   /** Identifies a client session in the logs. */
   sessionId: 'session-id',

@@ -25,9 +25,9 @@ import { type Observable, of } from 'rxjs';
 import { type CacheContestant, cacheContestants } from './cache-contestants.js';
 
 /**
- * A Nest application that serves `GET /products/:name` from memory, in the mode that `CONTESTANT` names. The value is
- * an object, as a handler would return it, and contestants that cache bytes serialize it once. Prints its port and runs
- * until stopped.
+ * A Nest application that serves `GET /products/:name` from memory, with the caching approach that the environment
+ * variable `CONTESTANT` selects. The product is an object, as a handler would return it, and approaches that cache
+ * bytes serialize it once. Prints its port and runs until stopped.
  */
 const capacity = 7;
 const value = JSON.parse(process.env['BODY'] ?? '{}') as Record<string, unknown>;

@@ -5,8 +5,8 @@ import { median } from './figures.js';
 
 const phaseMs = 600;
 /**
- * The duration of unmeasured load before each measurement. It lets the cache's state from the previous load fade, such
- * as the async context of `mutate` and the estimate of write latency.
+ * The duration of unmeasured load before each measurement. It lets effects of the previous workload wear off, such as
+ * the async context tracking that `mutate` turns on, and the cache's estimate of write latency.
  */
 const leadInMs = 700;
 const warmUpReadsMs = 4_000;

@@ -99,7 +99,7 @@ async function proposeFor(
       try {
         await log.propose(command);
       } catch (error) {
-        // A machine that is busy with something else can depose a leader; the round is then repeated.
+        // Other load on the machine can make the leader lose its leadership. The measurement is then repeated.
         if (!(error instanceof LeaderError)) throw error;
         interrupted = true;
         return;

@@ -39,9 +39,8 @@ export interface LiveCampaign {
   readonly faults: FaultMix;
   /** Starts the shoppers. Each promise settles after `stop` fires. */
   shoppers(shopping: Shopping, random: Prng): readonly Promise<unknown>[];
-  /** Polled a few times per second. */
+  /** Whether the chaos test has run long enough. It is polled a few times per second. */
   isDone(seconds: number, journal: ShoppingJournal): boolean;
-  /** Returns the violations found by the checks that are specific to this kind of chaos test. */
   violations?(): readonly string[];
 }
 

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 
-/** Reads a text file. Returns undefined if it does not exist. */
 export function readIfPresent(file: string): string | undefined {
   try {
     return readFileSync(file, 'utf8');

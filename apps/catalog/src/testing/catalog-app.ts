@@ -26,7 +26,7 @@ export interface CatalogAppOptions {
   readonly folder: string;
   readonly leaseMs?: number;
   readonly env?: Readonly<Record<string, string>>;
-  /** Makes the application one of several catalogs. By default it is the only one. */
+  /** Runs the application as one replica of a replicated catalog. By default it is the only replica. */
   readonly member?: CatalogMember;
 }
 

@@ -1,7 +1,7 @@
 import type { RunReport } from '@toystore/report';
 import type { History, HistoryRecorder, OrderEvent, ReadEvent } from './history.js';
 
-/** Bounds the memory of a long run, and the time that the checks take after it. */
+/** The maximum number of recorded product reads. It bounds a long run's memory and the time of the final checks. */
 const readsMaxDefault = 200_000;
 
 export class HistoryLog implements HistoryRecorder {

@@ -22,15 +22,15 @@ export interface FleetOptions {
    * clients round-robin.
    */
   readonly url: string | readonly [string, ...string[]];
-  /** The number of concurrent sessions. Each uses one connection. */
+  /** The number of concurrent simulated shoppers. Each uses one connection. */
   readonly clients: number;
-  /** The number of product queries per session. */
+  /** The number of product queries per simulated shopper. */
   readonly requests: number;
   /** The time limit of each run, in seconds. The run ends even if queries remain. */
   readonly seconds?: number | undefined;
   /** The fractions of queries that are followed by an order, from 0 to 1. Each value gets its own run, in sequence. */
   readonly probs: readonly number[];
-  /** The same seed and the same products give the same sessions. Idempotency keys are always newly generated. */
+  /** The same seed and products give the same queries and orders. Idempotency keys are always newly generated. */
   readonly seed: number;
   /** The folder for each client's order file and journal. If omitted, no files are written. */
   readonly out?: string | undefined;
@@ -58,18 +58,18 @@ export interface FleetOptions {
 
 const wrapUpMsDefault = 5_000;
 /**
- * A session stops reading its orders back after this many consecutive failures. Each failure uses all retries, so a
- * store that stays down would otherwise delay the report for hours.
+ * A simulated shopper stops verifying its orders after this many consecutive failed lookups. Each failure uses all
+ * retries, so a store that stays down would otherwise delay the report for hours.
  */
 const readBackFailuresMax = 2;
 
 const systemClock: SessionClock = {
   now: () => performance.now(),
-  // The timer rejects only when the signal fires.
+  // `sleep` rejects only when the signal is aborted, which just ends the wait early.
   sleep: (ms, signal) => sleep(ms, undefined, { signal }).catch(() => undefined),
 };
 
-/** Converts a time of the session clock to ms since the Unix epoch, so that it can be compared across processes. */
+/** Converts a `performance.now()` time to ms since the Unix epoch, so that it can be compared across processes. */
 function sinceEpoch(clockMs: number): number {
   return performance.timeOrigin + clockMs;
 }
@@ -137,8 +137,8 @@ async function runOne(
       runClient(options, { ...run, number: client + 1, query, order, course, closesAtMs }),
     ),
   );
-  // Errors are thrown only after all sessions have ended, so that one that failed to start does not prevent the others
-  // from verifying their orders.
+  // Errors are thrown only after all simulated shoppers have finished, so that one that failed to start does not
+  // prevent the others from verifying their orders.
   const sessions = ends.map((end) => {
     if (end.status === 'rejected') throw end.reason;
     return end.value;
@@ -181,8 +181,8 @@ async function runClient(
   const records = await openRecords(options, client);
   const connection = connector.connect(url, client, failures);
   try {
-    // In the first run, a refused connection means that there is no store. In later runs, it means that the store is
-    // restarting.
+    // In the first workload run (`part` 0), a refused connection means that the toy store is not running. In later
+    // runs, it means that the store is restarting.
     const products = await connection.toys({ failFast: part === 0 });
     const visits = planSession(Prng.forPart(options.seed, part, number), {
       requests: products === undefined ? 0 : options.requests,
@@ -224,7 +224,7 @@ function urlsOf({ url }: Pick<FleetOptions, 'url'>): readonly [string, ...string
 
 async function openRecords(options: FleetOptions, client: string): Promise<OrderRecords> {
   const { out } = options;
-  // The records identify the store by its first URL, whichever frontend this client uses.
+  // The order files identify the toy store by its first frontend URL, whichever frontend this client uses.
   const [url] = urlsOf(options);
   return out === undefined
     ? new MemoryOrderRecords()

@@ -16,7 +16,7 @@ export const heartbeatName = 'leader-heartbeat';
 export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdown {
   /** The leader that a majority follows, as of the last heartbeat or failed call; undefined while there is none. */
   leader: Leader | undefined;
-  /** Stays true if the leader is lost, because requests then wait for the next one. */
+  /** Whether a leader was ever found. The frontend stays ready after losing it, as requests wait for the next one. */
   hasFoundLeader = false;
   /** Before the first heartbeat, a missing leader may only mean that discovery has not finished. */
   hasHeartbeatStarted = false;

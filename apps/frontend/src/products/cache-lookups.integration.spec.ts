@@ -18,8 +18,8 @@ beforeAll(async () => {
 afterAll(() => application.close());
 
 /**
- * Requests a product and counts the lookups in the cache's slots. The lookup after the catalog's response is counted
- * separately, because it only prevents the response from replacing a newer entry.
+ * Requests a product and counts the cache lookups. The lookup after the catalog's response is counted separately,
+ * because it only prevents the response from replacing a newer entry.
  */
 async function query(name: string) {
   const slots = application.get(CoherentCache).runtime.state.values;

@@ -80,7 +80,7 @@ interface PublicAppOptions {
   readonly configure?: (application: NestFastifyApplication) => void;
 }
 
-/** The public application with fake clients. It does not listen and has no lease; send requests with `inject`. */
+/** The frontend's public application with fake clients and no cache lease. It does not listen, so use `inject`. */
 export async function publicApp({
   catalog = new MemoryCatalog(),
   group = new ScriptedOrderGroup({}),

@@ -63,7 +63,7 @@ export function describeExamples(installed: () => Installed): void {
 
   it('the replicated-counter example keeps its total when the leader is killed, and counts a retried key once', async () => {
     instances = await startThree(counter);
-    /** Retries with the same key until the request succeeds, as the README tells clients to. */
+    /** Retries with the same idempotency key until the request succeeds, as the README tells clients to. */
     const send = async (instance: number, init?: RequestInit): Promise<unknown> => {
       let body: unknown;
       await untilTrue(async () => {
@@ -120,7 +120,7 @@ function describeCachedApi(folder: () => string): void {
   const untilHit = (path: string, user?: string): Promise<void> =>
     untilTrue(async () => /; hit/.test((await get(path, user)).headers.get('cache-status') ?? ''));
 
-  it('serves a cache hit, and then a fresh response after another database client has written', async () => {
+  it('the cached-api example serves a cache hit, and then a fresh response after another database client has written', async () => {
     await untilHit('/products');
     expect(await read('/products/stock')).toEqual({ total: 15 });
 
@@ -130,7 +130,7 @@ function describeCachedApi(folder: () => string): void {
     expect(await read('/products/stock')).toEqual({ total: 14 });
   });
 
-  it('caches an authenticated route separately for each user, and rejects a revoked token', async () => {
+  it('the cached-api example caches an authenticated route separately for each user, and rejects a revoked token', async () => {
     await untilHit('/orders', 'alice');
 
     expect(await read('/orders', 'alice')).toEqual([{ id: 1, userId: 1, status: 'paid' }]);
@@ -140,7 +140,7 @@ function describeCachedApi(folder: () => string): void {
     expect((await get('/orders', 'alice')).status).toBe(401);
   });
 
-  it('passes the tests that ship with it', async () => {
+  it('the cached-api example passes its own tests', async () => {
     // Set DATABASE_URL explicitly, because the developer's environment may point it to another database.
     await run(folder(), 'env', `DATABASE_URL=${database.url}`, 'npm', 'test');
   });

@@ -8,7 +8,7 @@ describe('simulate order-points, which injects a fault at a named step of the or
   const mutant = plant(mutantCalled(orderMutants, 'debit not idempotent'));
 
   it.each([['bare'], ['module', '--module']])(
-    'prints a command that reproduces a failure (Raft groups hosted as: %s)',
+    'prints a command that reproduces a failure, with or without LeaderModule (%s)',
     async (...host) => {
       const options = host.slice(1);
       const points = ['order-points', '--only', 'debit logged', '--seed', '40', '--visits', '1,3', ...options];

@@ -23,9 +23,9 @@ export class OwnDataLoads {
   }
 
   /**
-   * Returns the raw entry of a hit, which only cache-manager's `wrap` and `ttl` request. The read is recorded when
-   * `wrap` accesses the entry's `value`. That access runs in the async context in which `wrap` refreshes the entry. It
-   * does not run in the context of the caller of `wrap`, whose own `set` must not count as a refresh.
+   * Wraps a cache hit to detect a background refresh by cache-manager's `wrap`. Only `wrap` and `ttl` request raw
+   * entries. A getter on `value` records the read, because `wrap` accesses it in the async context of the refresh. The
+   * caller of `wrap` has another context, so its own `set` is not mistaken for a refresh.
    */
   async watchRefresh<Entry extends { value?: unknown }>(
     key: CacheKey,
@@ -47,8 +47,8 @@ export class OwnDataLoads {
   }
 
   /**
-   * Records that the caller has removed the key itself. That caller knows about the write, so its next `set` does not
-   * count as a load.
+   * Records that the caller has deleted the key itself. Its next `set` then counts as a new write, and not as the
+   * result of a load that began before the deletion.
    */
   removed(key: CacheKey): void {
     if (latestRead(this.sets, key) !== undefined)
@@ -62,8 +62,8 @@ export class OwnDataLoads {
     const own = latestRead(sets, key);
     const isCurrent = own === undefined || sets.isCurrent(own.read, groups);
     const isSecond = own?.state === 'rejected';
-    // A caller that starts a load without awaiting it shares the recorded miss with that load. If the caller's own
-    // `set` comes first and is too old, the miss must remain in place for the load's `set`.
+    // A caller and a load that it started without awaiting share one record of the cache miss (`own`). If the caller's
+    // `set` comes first and is rejected as stale, keep the record, so that the load's `set` is checked against it too.
     if (own !== undefined) own.state = isCurrent || isSecond ? 'settled' : 'rejected';
 
     if (own?.kind === 'refresh') {
@@ -77,13 +77,13 @@ export class OwnDataLoads {
       // A `set` without a preceding miss is itself a write, so it invalidates the loads in flight.
       if (own === undefined) sets.overtake(key);
       if (isCurrent) return store();
-      // The caller may have intended to replace the entry, so the old entry must be removed.
+      // The value may be stale and is not stored. Remove the old entry too, as the caller may have meant to replace it.
       forget(cache.runtime.state, key);
       return false;
     }
 
-    // A `set` after a miss is a load, which does not affect the other instances. Any other `set` invalidates their
-    // entries.
+    // A `set` after a cache miss only stores the loaded value on this instance. Any other `set` is a write, and
+    // invalidates the key on the other instances.
     const verdict = isSecond ? 'late' : sets.evaluate(key, groups, own?.read);
     if (verdict === 'fresh') return store();
     if (verdict === 'overtaken') return false;

@@ -32,7 +32,8 @@ export class ExpressFastPath implements OnModuleInit {
     if (runtime.database === undefined || !runtime.config.fastPath || !this.hasStockAdapter()) return;
     const all = this.survey.cachedRoutes();
     const routes = new Set<object>(all.map(({ options }) => options));
-    // Controllers that inherit a handler share its options but not their interceptors, so any one can exclude it.
+    // Controllers that inherit a handler share its `@Cached` options object. If one of them cannot use the fast path,
+    // for example because of its interceptors, none of them does.
     for (const route of all) if (this.needsValue(route)) routes.delete(route.options);
     const globalCount = this.application.getGlobalInterceptors().length;
     runtime.acceptsJson = (route, response) =>

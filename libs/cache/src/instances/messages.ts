@@ -12,9 +12,9 @@ export const leaseMs = 2_000;
 export const heartbeatMs = 500;
 
 /**
- * The maximum duration of a hold-off, during which a key that is being written is not cached. A longer one would cost
- * readers more than it saves the writer. A hold-off must also end before a new leader grants leases, so this duration
- * plus the age of a reused leadership check must fit into `quietMs`.
+ * The longest time for which instances stop caching a key that is being written. A longer pause would cost readers more
+ * than it saves the writer. The pause must also end before a new leader grants leases (`quietMs` after its election),
+ * even if the old leader last verified its leadership `proofLastsMs` earlier.
  */
 export const holdOffMsMax = 5;
 
@@ -50,7 +50,7 @@ export interface Registration {
   readonly grant: number;
 }
 
-/** A lease holder that a writer can notify directly. */
+/** An instance with a cache lease, to which a writing instance can send invalidations without the leader. */
 export interface Peer {
   readonly session: string;
   readonly url: string;
@@ -67,11 +67,11 @@ export interface PeerCall {
   readonly ms?: number | undefined;
 }
 
-/** The sessions that the leader does not notify of an invalidation. */
+/** The cache instances that the leader does not notify of an invalidation, identified by their lease sessions. */
 export interface Exceptions {
-  /** The session of the caller, which removes the keys itself. */
+  /** Identifies the calling instance's cache lease. That instance removes the invalidated keys itself. */
   readonly session: string | undefined;
-  /** The sessions that the caller notifies directly and waits for. */
+  /** The lease sessions of the instances to which the caller sends the invalidation itself, and for which it waits. */
   readonly peers?: readonly string[];
 }
 
@@ -83,7 +83,7 @@ export type Call =
   | {
       readonly kind: 'register';
       readonly session: string;
-      /** Needed only for compatibility: a leader that runs release 0.2.0 rejects a registration without this field. */
+      /** Needed only for compatibility: a leader that runs release 0.2.0 rejects a lease request without this field. */
       readonly keepsHoldOffs?: true;
       readonly url?: string | undefined;
     }

@@ -169,8 +169,8 @@ export class CacheInterceptor implements NestInterceptor {
       this.statusHeader(because),
       ...routeHeaders(exchange.options, exchange.declaredCacheControl),
     ]);
-    // Skip `handlerResult`, which costs an async context, if the route has no other interceptor. It unwraps
-    // `versioned()` results right at the handler, which only an inner interceptor needs.
+    // `handlerResult` unwraps `versioned()` results before other interceptors see them. It costs an async context, so
+    // skip it if the route has no other interceptor.
     const isAlone = this.cache.runtime.routesCachedAlone.has(exchange.options);
     return (isAlone ? next.handle() : handlerResult(exchange, next)).pipe(map((result) => bodyOf(exchange, result)));
   }

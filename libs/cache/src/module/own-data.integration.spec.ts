@@ -39,7 +39,7 @@ class ToysController {
   }
 }
 
-describe('a cache of the process’s own data', () => {
+describe('a cache of data that the application itself owns and writes', () => {
   async function start(metadata: ModuleMetadata = {}) {
     const imports = [CoherentCacheModule.forRoot()];
     const app = await startFastify({ imports, controllers: [ToysController], ...metadata });

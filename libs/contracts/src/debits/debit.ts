@@ -5,24 +5,24 @@ import { IntegerProperty, ListProperty, OneOfProperty, TextProperty } from '../v
 export const debitsPerBatchMax = 4096;
 
 /**
- * The possible outcomes of a debit. `settled` means that the debit's id is at or below a batch's `settledThrough`: the
- * order log already has its outcome, so the catalog does not execute it.
+ * The possible outcomes of a stock decrement (debit). `settled` means that the catalog skipped it, because the order
+ * service has reported that it already has the outcomes up to this id (`settledThrough`).
  */
 export const debitOutcomes = ['sold', 'insufficient_stock', 'unknown_product', 'settled'] as const;
 export type DebitOutcome = (typeof debitOutcomes)[number];
 
 /**
- * One idempotent stock decrement for an order that an earlier release logged before its sale. `intent` is the index of
- * that log entry, and identifies the debit permanently.
+ * One idempotent stock decrement. Older releases log an order request first and take its stock afterwards. `intent` is
+ * the index of that log entry, and identifies the decrement permanently.
  */
 export class Debit {
   @IntegerProperty({ min: 1 })
   intent!: number;
 
   /**
-   * The product name as stored in the order log. Any string is allowed, because the intent may have been accepted under
-   * a different naming rule. Such a debit must end as `unknown_product`. Otherwise it would fail validation of the
-   * whole batch on every retry.
+   * The product name as stored in the order log. Any string is allowed, because the order may have been accepted under
+   * a different naming rule. Such an order must end as `unknown_product`. Rejecting its name would fail the whole batch
+   * on every retry.
    */
   @TextProperty({ lengthMax: 2 * productNameLengthMax, example: 'tux' })
   name!: string;
@@ -46,7 +46,7 @@ export class DebitBatch {
   debits!: Debit[];
 }
 
-/** The recorded outcome of one debit. Every retry receives the same outcome. */
+/** The recorded outcome of one stock decrement (debit). Every retry receives the same outcome. */
 export class DebitResult {
   @IntegerProperty({ min: 1 })
   intent!: number;
@@ -58,7 +58,7 @@ export class DebitResult {
   costCents!: number;
 }
 
-/** The response to a batch of debits: one result per debit, in the order of the batch. */
+/** The response to a batch of stock decrements (debits): one result for each, in the order of the batch. */
 export class DebitResults {
   @ListProperty(DebitResult, { countMax: debitsPerBatchMax })
   results!: DebitResult[];

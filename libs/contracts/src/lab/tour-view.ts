@@ -1,4 +1,4 @@
-/** One step of the guided tour: an action that the lab performs on the store, with an explanation. */
+/** One step of the demo's guided tour: an action that is performed on the running toy store, with an explanation. */
 export interface TourStep {
   readonly id: string;
   readonly title: string;

@@ -34,7 +34,7 @@ export class ToyCorrection {
   priceCents?: number;
 }
 
-/** What a manual change of a toy's stock or price, or its removal, did. A retry receives the first attempt's report. */
+/** The result of a manual change of a toy's stock or price, or of its removal. A retry receives the same report. */
 export class ToyCorrectionReport {
   @MessageProperty(StockItem)
   before!: StockItem;

@@ -63,6 +63,6 @@ export interface TransportOptions {
  */
 export interface HttpTransport {
   request(call: TransportCall): Promise<TransportAnswer>;
-  /** Closes the connections. Calls in flight fail with `definite: false`. */
+  /** Closes the connections. Calls in flight fail with `definite: false`: the peer may have executed them. */
   close(): Promise<void>;
 }

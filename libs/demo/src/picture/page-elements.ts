@@ -1,4 +1,3 @@
-/** Returns an element that the page's markup must contain, and throws if it is missing. */
 export function byId<T extends HTMLElement = HTMLElement>(id: string): T {
   const found = document.getElementById(id);
   if (!found) throw new Error(`The page has no element "${id}".`);
@@ -11,7 +10,6 @@ export function part<T extends Element = HTMLElement>(within: ParentNode, select
   return found;
 }
 
-/** A copy of the one element in a template. */
 export function copyOf(template: HTMLTemplateElement): HTMLElement {
   const first = (template.content.cloneNode(true) as DocumentFragment).firstElementChild;
   if (!first) throw new Error(`The template "${template.id}" is empty.`);
@@ -44,7 +42,6 @@ export function arrange(parent: HTMLElement, wanted: readonly HTMLElement[]): vo
   }
 }
 
-/** Briefly highlights an element that has changed. */
 export function flash(element: HTMLElement): void {
   element.classList.remove('changed');
   void element.offsetWidth;

@@ -20,7 +20,7 @@ export class AttemptTimeoutError extends Error {
 
 export interface AttemptSettings {
   readonly clock: Clock;
-  /** The time on `clock` at which the attempt is abandoned in any case. */
+  /** The time on `clock` at which the call to the leader is abandoned, even if the leader has not changed. */
   readonly deadline: number;
   /** The time in ms after which a response counts as late. With 0, a response is never late. */
   readonly lateAfterMs: number;

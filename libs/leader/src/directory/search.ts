@@ -1,6 +1,6 @@
 import type { Leader } from './directory-options.js';
 
-/** A strategy with which a directory finds the leader. */
+/** A strategy with which `LeaderDirectory`, a client outside the group, finds the group's leader. */
 export interface Search {
   /**
    * Resolves to an acceptable leader, or to undefined if the search is cancelled.

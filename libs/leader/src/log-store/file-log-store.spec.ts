@@ -13,7 +13,7 @@ import { processFiles } from '../../test/log-store/process-files.js';
 import { SimulatedDisk } from './testing/simulated-disk.js';
 import { loseUnsynced } from './testing/unsynced-writes.js';
 
-/** Creates a file store in which each sync of a segment can be blocked or made to fail. */
+/** Creates a file-based log store in which each fsync of a log file can be blocked or made to fail. */
 function underTest(parts: {
   folder: string;
   files: () => FileOps;

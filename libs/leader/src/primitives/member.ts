@@ -28,7 +28,7 @@ export interface GroupMember {
   readonly priority: number;
   /**
    * A `learner` receives the log but does not count towards a quorum. A `returning` member is a voter that has lost its
-   * store and is catching up.
+   * stored log and is catching up.
    */
   readonly kind: 'voter' | 'learner' | 'returning';
 }

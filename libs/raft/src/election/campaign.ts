@@ -32,8 +32,8 @@ export function startPreVote(raft: RaftState, why: string): void {
 }
 
 /**
- * Handles a tick on a replica that is not the leader. Each deadline advances the campaign, so that a candidate that has
- * only its own vote does not wait indefinitely.
+ * Handles a tick on a replica that is not the leader. When a timeout expires, the replica resends its vote requests or
+ * starts a pre-vote or election, so that a candidate without responses does not wait indefinitely.
  */
 export function tickCampaign(raft: RaftState): void {
   const { campaign, election } = raft;
@@ -43,7 +43,7 @@ export function tickCampaign(raft: RaftState): void {
   }
   if (raft.now < election.dueAt) return;
   if (campaign?.kind === 'vote' && !isOwnVoteDurable(raft)) {
-    // RequestVote is unsent until the candidate's own vote is durable. A new election would wait for the same disk.
+    // No RequestVote is sent until the candidate's vote is on disk. Keep waiting, as a new election would stall too.
     election.restart(raft.now);
     return;
   }
@@ -86,8 +86,8 @@ export function startElection(
 }
 
 /**
- * Adopts the newer term from a response. The response may belong to a campaign that ended when a leader appeared, so
- * the replica retries early only if it has no live leader.
+ * Adopts the newer term from a vote or pre-vote response. A leader may have appeared since the request was sent, so the
+ * replica starts its next election early only if it has no live leader.
  */
 function adoptNewerTerm(raft: RaftState, from: ReplicaId, term: Term): void {
   becomeFollower(raft, { term, leader: undefined, why: `${from} reported the newer term ${term}` });
@@ -225,8 +225,8 @@ function requestVotes(raft: RaftState, campaign: Campaign): void {
 }
 
 /**
- * How many rounds of requests are remembered. Responses to earlier rounds must still count when the network is slower
- * than the retries, but remembering every request would leak memory.
+ * How many rounds of vote requests are remembered. Responses to earlier rounds must still count when the network is
+ * slower than the retries, but remembering every request would leak memory.
  */
 const roundsRemembered = 16;
 

@@ -34,8 +34,8 @@ import { VirtualClock } from './virtual-clock.js';
 export interface ClusterOptions {
   readonly seed: number;
   /**
-   * The priorities of the initial voters, one per replica. The replicas are named r1, r2 and so on. The default is `[3,
-   * 2, 1]`.
+   * The election priorities of the initial voters, one per replica. The replicas are named r1, r2 and so on. The
+   * default is `[3, 2, 1]`.
    */
   readonly priorities?: readonly number[];
   /**
@@ -141,7 +141,7 @@ export class SimulatedCluster {
       new LogMatching(),
       this.committed,
       this.reads,
-      // `OneResponse` checks that each request gets one response. Raft does not require that, so skip other cores.
+      // Raft does not require one response per request, so that check skips other implementations (`options.core`).
       ...(options.core === undefined ? [new OneResponse()] : []),
     ];
   }

@@ -31,7 +31,7 @@ async function call(path: string, body: unknown) {
   return { status, headers, body: response[1].toString(), lines: JSON.stringify(sink) };
 }
 
-describe('calls that arrive over a persistent stream (serveStreamedCalls)', () => {
+describe('service-to-service calls that arrive over a persistent connection instead of as HTTP requests', () => {
   it('get the status, headers and body from the route’s handler, and are logged like HTTP requests', async () => {
     const { status, headers, body, lines } = await call('/orders', { name: 'tux', quantity: 1 });
 
@@ -56,7 +56,7 @@ describe('calls that arrive over a persistent stream (serveStreamedCalls)', () =
     },
   );
 
-  it('get status 0, meaning unsupported, when their route is not served on streams', async () => {
+  it('get status 0, meaning unsupported, when their route is not served over such connections', async () => {
     expect((await call('/elsewhere', {})).status).toBe(0);
   });
 });

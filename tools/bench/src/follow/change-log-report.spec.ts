@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { barrierReport, logSizeReport } from './change-log-report.js';
 
-describe('logSizeReport', () => {
+describe('logSizeReport, which measures a change log’s size in seconds of writes', () => {
   it.each([
     { log: 'is trimmed', secondsHeld: 20, measured: '20 s', met: true },
     { log: 'is never trimmed', secondsHeld: Infinity, measured: '60 s', met: false },
@@ -19,7 +19,7 @@ describe('logSizeReport', () => {
 });
 
 describe('barrierReport, which reports how long a cache hit waits for its poll of the change log', () => {
-  it('checks each benchmark scenario by the median of its per-round ratios to the first scenario', () => {
+  it('divides each scenario’s latency by the first scenario’s in every repetition, and checks the median ratio', () => {
     const scenario = (name: string, values: readonly number[]) => ({
       name,
       rounds: values.map((micros) => ({ micros, calls: 1, misses: 0 })),

@@ -98,7 +98,7 @@ class ReaderConnection {
     });
   }
 
-  /** A parse error must fail the run instead of looking like a killed frontend. */
+  /** Parses response bytes. A parse error fails the test, so that it is not mistaken for a killed frontend. */
   private takeOrFail(chunk: Buffer): void {
     try {
       this.take(chunk);

@@ -44,7 +44,7 @@ export class PriceFleet {
     private readonly folder: string,
   ) {}
 
-  /** Starts a fleet, runs `use` once every instance is caching, and then stops everything. */
+  /** Starts the instances of the price service, runs `use` once all are caching, and then stops everything. */
   static async during<T>(options: FleetOptions, use: (fleet: PriceFleet) => Promise<T>): Promise<T> {
     const fleet = new PriceFleet(options, await mkdtemp(join(tmpdir(), 'instances-')));
     // Kill the instances on exit, because a paused process would not notice that its parent has exited.

@@ -37,7 +37,7 @@ export function entryPointsOf(folder: string): readonly EntryPoint[] {
   });
 }
 
-/** The entries of a package in alphabetical order, each with a heading whose anchor is unique on the page. */
+/** The items of a package's API reference in alphabetical order, each with a heading whose anchor is unique. */
 export function entriesOf(folder: string, sources: Sources): readonly Entry[] {
   const found = new Map<ts.Symbol, { name: string; specifiers: string[]; isForTests: boolean }>();
   const points = entryPointsOf(folder);

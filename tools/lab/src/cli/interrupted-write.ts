@@ -1,8 +1,8 @@
 import { LabError } from '../lab-error.js';
 
 /**
- * Waits for a write that was sent to the lab. The store can still apply it after Ctrl-C or after the lab has ended, so
- * both are reported as an unknown outcome.
+ * Waits for a write that was sent to the toy store through its supervisor (the lab). If the user presses Ctrl-C or the
+ * supervisor exits, the write may still be applied, so its outcome is reported as unknown.
  */
 export async function unlessInterrupted(
   sent: Promise<unknown>,

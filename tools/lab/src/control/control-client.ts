@@ -9,13 +9,13 @@ import { isCopied, readLabFile, type LabFile } from './lab-file.js';
 
 const responseMarginMs = 60_000;
 const aliveLimitMs = 5_000;
-/** The time limit for a stop. It is long because each kind of process gets its own grace period, in sequence. */
+/** The time limit for stopping the toy store. Each kind of process gets its own grace period, in sequence. */
 const stopLimitMs = 60_000;
 const stopPollMs = 50;
 
 /**
- * Sends a command to the lab that runs the store in `dataDir`. If the lab rejects it, its {@link LabError} is rethrown
- * here. For a command that stops the store, this function resolves only when all processes have exited.
+ * Sends a command to the supervisor (the lab) of the toy store in `dataDir`. If the lab rejects it, its {@link
+ * LabError} is rethrown here. A command that stops the store resolves only when all processes have exited.
  */
 export async function sendCommand(dataDir: string, command: LabCommand): Promise<unknown> {
   const lab = readLabFile(dataDir);
@@ -25,7 +25,7 @@ export async function sendCommand(dataDir: string, command: LabCommand): Promise
   return response;
 }
 
-/** Waits until the store has stopped. The lab removes `lab.json` when all processes have exited. */
+/** Waits until the toy store has stopped. Its supervisor removes `lab.json` when all processes have exited. */
 async function untilStopped(lab: LabFile, dataDir: string): Promise<void> {
   const deadline = performance.now() + stopLimitMs;
   while (readLabFile(dataDir)?.token === lab.token && processStart(lab.pid) !== undefined) {
@@ -65,7 +65,7 @@ async function sendTo(lab: LabFile | undefined, dataDir: string, command: LabCom
   }
 }
 
-/** Whether the lab that wrote the file is still running. A lab that is too busy to respond counts as running. */
+/** Whether the supervisor that wrote `lab.json` still runs. One that is too busy to respond counts as running. */
 export async function isLabAlive(lab: LabFile): Promise<boolean> {
   // Another program may have reused the lab's pid and port. Without this check, such a program would be mistaken for a
   // busy lab if it does not respond.

@@ -3,7 +3,10 @@ import { withOrderAvailability } from './order-availability.js';
 import type { ServicePeer } from './service-peers.js';
 import type { StatusReport } from './status-report.js';
 
-/** Adds the fields of `status` that describe the whole store and need further requests. Never rejects. */
+/**
+ * Adds to a status report whether orders can be placed, and whether a release before 0.2.0 has stored orders. Both need
+ * further requests. Never rejects.
+ */
 export async function withFindings(report: StatusReport, peer: (name: string) => ServicePeer): Promise<StatusReport> {
   const [availability, release] = await Promise.all([
     withOrderAvailability(report, peer),

@@ -11,7 +11,7 @@ import type { VerifyReport } from '../verification/verify-report.js';
 /** A replica that does not report its role within this time is omitted from that poll. */
 const leaderDeadlineMs = 400;
 
-/** Provides the queries of the running order replicas that the simulated shoppers need. */
+/** Returns the functions with which the simulated shoppers query the order replicas, such as to find the leader. */
 export function replicaPorts(
   supervisor: Supervisor,
   peers: ServicePeers,

@@ -15,8 +15,8 @@ function change(at: number, manner: ChangeStep['manner'] = 'plain', lastsMs = 0)
 }
 
 /**
- * Makes one early write on each writer, so that its heartbeats announce writes to the collection (a standing note, see
- * docs/internals/protocols.md#several-instances). Its next writes then start without waiting for the leader.
+ * Makes one early write on each writing instance. Its heartbeats then tell the leader to expect more writes to the
+ * collection, so that these start without waiting for the leader. See docs/internals/protocols.md#several-instances.
  */
 export function earlierChanges(writers: readonly number[], lastsMs = 1.5): readonly Step[] {
   return [...writers.map((at) => change(at, 'plain', lastsMs)), wait(lastsMs + 1_000)];
@@ -24,9 +24,9 @@ export function earlierChanges(writers: readonly number[], lastsMs = 1.5): reado
 
 const repeated = (count: number, steps: () => readonly Step[]): Step[] => Array.from({ length: count }).flatMap(steps);
 
-/** Opening steps that random plans rarely produce, with randomized timing. Instance 0 is the first leader. */
+/** Scripted first steps of a simulation, for cases that random steps rarely reach. Instance 0 leads first. */
 export const openings: Readonly<Record<string, Opening>> = {
-  /** An instance writes under a leader that does not know of its successor and has no lease to wait for. */
+  /** A write goes through a leader that is unaware of being deposed, and has no other lease holder to wait for. */
   'deposed writer': (random) => ({
     instances: ['serves', 'serves', 'tells'],
     steps: [
@@ -37,7 +37,10 @@ export const openings: Readonly<Record<string, Opening>> = {
       elect(6_000, 0, 0),
     ],
   }),
-  /** A reader renews its lease at a deposed leader. The restart shifts its heartbeats against the leadership checks. */
+  /**
+   * A caching instance renews its lease with a deposed leader. It first restarts at a random time, to vary when its
+   * renewals arrive relative to that leader's checks of its own leadership.
+   */
   'deposed reader': (random) => ({
     instances,
     steps: [
@@ -82,7 +85,7 @@ export const openings: Readonly<Record<string, Opening>> = {
       ]),
     ],
   }),
-  /** Two writers suspend caching of their keys on other instances. A short suspension begins during a long one. */
+  /** Two overlapping writes, one long and one short, each make the other instances stop caching the written keys. */
   'two quick writers': (random) => ({
     instances,
     steps: [
@@ -99,8 +102,8 @@ export const openings: Readonly<Record<string, Opening>> = {
     steps: [...earlierChanges([1]), change(1, 'plain', 3), wait(random.between(0, 1)), { kind: 'restart', at: 2 }],
   }),
   /**
-   * A writer is partitioned. The leader knows of the write only because the writer's heartbeats announced writes to the
-   * collection in advance. That announcement may be recent or old.
+   * A writing instance is partitioned and cannot report its write. The leader knows only from its earlier heartbeats,
+   * recent or old, that it might write to the collection.
    */
   'cut quick writer': (random) => ({
     instances,
@@ -130,7 +133,7 @@ export const openings: Readonly<Record<string, Opening>> = {
       { kind: 'restart', at: 2 },
     ],
   }),
-  /** A writer loses only its link to a peer or to the leader, while both keep serving. */
+  /** A writing instance loses one link, to the leader or to another instance. Both ends keep serving requests. */
   'severed writer': (random) => ({
     instances,
     steps: [
@@ -139,7 +142,7 @@ export const openings: Readonly<Record<string, Opening>> = {
       change(1, 'plain', random.pick([0, 8])),
     ],
   }),
-  /** A writer crashes, so its peer misses an invalidation that the writer, not the leader, was to send. */
+  /** A writing instance crashes while it sends an invalidation directly to another instance, which never gets it. */
   'dying teller': () => ({
     instances,
     steps: [change(1, 'nested'), wait(1_500), read, wait(10), sever(1, 2), change(1, 'dies while it tells')],
@@ -149,7 +152,7 @@ export const openings: Readonly<Record<string, Opening>> = {
     sharesAddress: true,
     steps: [...earlierChanges([1]), ...repeated(6, () => [change(1), wait(700)])],
   }),
-  /** One write of many keys, or several that pile up, while derived entries (offers) are rebuilt from cached prices. */
+  /** Hundreds of keys are invalidated by one or two writes, while entries derived from cached prices are rebuilt. */
   'many keys': (random) => ({
     instances,
     steps: [
@@ -158,8 +161,8 @@ export const openings: Readonly<Record<string, Opening>> = {
     ],
   }),
   /**
-   * A writer crashes during a nested write. It has announced the writes of a price and of the entry derived from it
-   * (the offer) to the leader separately, and the two announcements expire one after the other.
+   * An instance crashes in nested `mutate` calls, for a price and for an entry derived from it. It has registered the
+   * two writes with the leader separately, so they time out there one after the other.
    */
   'lost nested writer': (random) => ({
     instances,

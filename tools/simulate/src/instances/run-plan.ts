@@ -4,7 +4,10 @@ import { Fleet, type Member } from './fleet.js';
 import { toys, type InstancesPlan, type Step } from './plan.js';
 import { Shoppers } from './shoppers.js';
 
-/** Longer than the longest fault, write and wait together, and shorter than the lifetime of a cache entry. */
+/**
+ * How long the simulation runs on before its final checks. It exceeds the longest fault, write and wait together, but
+ * is shorter than the TTL of a cache entry.
+ */
 const recoveryMs = 30_000;
 
 export async function runPlan(plan: InstancesPlan, { record = false, recorder }: RunOptions = {}): Promise<Outcome> {

@@ -29,7 +29,7 @@ export interface CacheMove {
 }
 
 const linkMs = 5;
-/** Enough hops for a request, its response and their consequences. */
+/** The network delays simulated after each lesson action: enough for a request, its response and their effects. */
 const hopsPerMove = 4;
 
 /** The simulation for the cache lessons: the real cache, the service that owns the data, and one toy. */
@@ -54,7 +54,7 @@ export const smallCache: SmallWorld<CacheMove> = {
       }
       if (store.broken.length > 0) return { kind: 'broken' };
     }
-    // In a recording, also show the responses to sales and reads that are still waiting.
+    // When recording, let the lease expire, so that waiting sales and reads finish and appear in the recording.
     if (recorder !== undefined) await take(outlastLease, store);
     return { kind: 'kept' };
   },

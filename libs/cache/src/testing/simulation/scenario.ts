@@ -41,7 +41,7 @@ export interface Scenario {
   readonly staleWhileRevalidateMs: number;
   readonly staleIfErrorMs: number;
   readonly eviction: EvictionPolicyName;
-  /** Whether the application also stores values that it has read outside the cache's loads. */
+  /** Whether the application also reads values directly from the data owner, and puts them in the cache later. */
   readonly offers: boolean;
   /** The fraction of reads that request a variant of a product, such as the variant for one user. */
   readonly variants: number;
@@ -56,7 +56,7 @@ const clockDrift = 0.1;
  */
 const themes: readonly Partial<Scenario>[] = [
   {},
-  // Processes start during long partitions, and no other fault makes orders wait.
+  // Frontends restart during long partitions. Other faults that would delay orders are turned off.
   {
     partitions: true,
     longCuts: true,
@@ -67,7 +67,7 @@ const themes: readonly Partial<Scenario>[] = [
     background: false,
   },
   {},
-  // Duplicated messages arrive so late that their cache session has ended or the data owner has restarted.
+  // Duplicated messages arrive so late that the cache's lease has ended or the data owner has restarted.
   {
     partitions: true,
     longCuts: true,

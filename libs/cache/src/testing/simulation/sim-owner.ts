@@ -22,15 +22,15 @@ import type { NodeName } from './sim-network.js';
 import type { SimWorld } from './sim-world.js';
 import { responseLabel, requestLabel } from './witness.js';
 
-/** Bugs that can be planted in the simulated owner. The correct algorithm has all of them set to false. */
+/** Bugs that can be planted in the simulated service that owns the cached data. All are false in a correct run. */
 export interface OwnerFlaws {
-  /** The owner takes the version of a response when it sends the response, instead of when it reads the value. */
+  /** Planted bug: the data owner labels a value with the version at the time of sending, not of reading. */
   readonly versionAtSend: boolean;
   /** The owner sends the invalidations (DELETE requests) to the caches before it commits the write. */
   readonly deleteBeforeCommit: boolean;
-  /** The owner keeps the same epoch after a restart, so its runs cannot be distinguished. */
+  /** Planted bug: the data owner does not increase its epoch at a restart, so caches cannot detect the restart. */
   readonly noEpochs: boolean;
-  /** The owner acknowledges writes immediately after a restart, without waiting for earlier leases to expire. */
+  /** Planted bug: after a restart, the data owner acknowledges writes before the earlier cache leases expire. */
   readonly noGrace: boolean;
 }
 
@@ -41,7 +41,7 @@ export const noFlaws: OwnerFlaws = Object.freeze({
   noGrace: false,
 });
 
-/** The result of a read at the owner. The checker uses `revision`, and the cache uses `version`. */
+/** A read at the data owner. `revision` numbers the write for the staleness checker; the cache uses `version`. */
 export interface ReadResponse {
   readonly revision: number;
   readonly present: boolean;
@@ -63,7 +63,7 @@ export interface DurableStock {
   incarnations: number;
 }
 
-/** One incarnation of the data owner. It commits writes, and runs the real `SubscriberLedger` over `SimNetwork`. */
+/** The simulated service that owns the cached data, from start to crash. It uses the real lease tracking code. */
 export class SimOwner {
   readonly epoch: number;
   dead = false;

@@ -10,7 +10,7 @@ type DebitRequest = Omit<DebitCommand, 'kind'>;
 export type TakenDebits =
   /** `version` is the catalog's version after the batch. */
   | { readonly kind: 'answered'; readonly answers: readonly DebitReply[]; readonly version: Version }
-  /** The catalog has already seen an order leader of the later term `term`. Nothing was changed. */
+  /** Rejected without effect: the catalog has already seen a newer leader of the order replicas, in `term`. */
   | { readonly kind: 'fenced'; readonly term: number };
 
 /**

@@ -8,8 +8,8 @@ import { CatalogOpening } from './catalog-opening.js';
 import { LoggedLeases } from './logged-leases.js';
 
 /**
- * A catalog whose leadership the test controls, on a log that applies entries immediately. `openings` records each
- * opening of its cache publisher.
+ * A catalog whose leadership the test controls, on a log that applies entries immediately. `openings` records each call
+ * of `CachePublisher.openRecorded`, with which the catalog starts to grant cache leases.
  */
 function catalog({ hasStandBys }: { hasStandBys: boolean }) {
   const { machine, log } = new ImmediateCatalog();
@@ -30,7 +30,7 @@ function catalog({ hasStandBys }: { hasStandBys: boolean }) {
 
 const inTerm = (term: number) => [{ group: 'catalog', term }, new AbortController().signal] as const;
 
-describe('the cache epoch (the generation of valid cache entries) of a catalog that becomes the leader again', () => {
+describe('the epoch (cache generation number) of a catalog replica that becomes the leader again', () => {
   it('changes if another catalog may have led, and the catalog waits for the old epoch’s leases to expire', async () => {
     const { epoch, leadership, opening, openings } = catalog({ hasStandBys: true });
     await opening.open(...inTerm(2));

@@ -208,7 +208,7 @@ describe('idempotency keys in OrderLedger', () => {
 });
 
 describe('OrderLedger applying a batch of sales', () => {
-  it('expires no idempotency key for an empty batch, so that an imported store keeps the hash of its export', () => {
+  it('expires no idempotency key for an empty batch, so that the state hash of imported data still matches its export', () => {
     const { apply, wait, ledger } = ledgerWithLog();
     apply({ kind: 'sales', first: 1, sales: [sale('a')] });
     const { hash } = ledger;
@@ -257,7 +257,7 @@ describe('OrderLedger applying a batch of sales', () => {
     expect(longer.settled.map(({ key }) => key)).toEqual(['c']);
   });
 
-  it('switches to snapshot format 3, which preserves the sales, and keeps its state hash if the batch is empty', () => {
+  it('switches to snapshot format 3, which stores sales; an empty batch leaves the state hash unchanged', () => {
     const { ledger, apply, intent, outcome } = ledgerWithLog();
     intent('old');
     outcome(1);

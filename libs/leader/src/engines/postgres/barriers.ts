@@ -10,9 +10,9 @@ interface Passed {
 }
 
 /**
- * A barrier is a commit that carries no data. The server acknowledges it once the synchronous standby has received it,
- * and the standby then also has all earlier commits. A barrier therefore proves that slots which were only read, and
- * not acknowledged, will survive a failover.
+ * A barrier is a commit that carries no data. PostgreSQL acknowledges it once the synchronous standby has received it,
+ * and the standby then also has all earlier commits. A barrier therefore proves that log rows which this process has
+ * read, without seeing their commit acknowledged, will survive a failover.
  */
 export class Barriers {
   constructor(
@@ -20,7 +20,7 @@ export class Barriers {
     private readonly group: string,
   ) {}
 
-  /** Makes a commit without data, which waits for the standby, and returns the last log slot that is now durable. */
+  /** Makes a commit without data, which waits for the standby, and returns the last log position that is durable. */
   async pass(connection: PostgresConnection, client: Client): Promise<number> {
     // An upsert always writes, even if the row is missing, as it may be on a promoted standby.
     const text = `INSERT INTO ${this.tables.barriers} AS barrier VALUES ($1, 1) ON CONFLICT (name) DO UPDATE SET count = barrier.count + 1
@@ -35,8 +35,8 @@ export class Barriers {
   }
 
   /**
-   * Like `pass`, but without a commit. On a server with no synchronous standby, every readable slot is durable. Returns
-   * undefined if the server has synchronous standbys configured.
+   * Returns the last durable position of the log without making a commit: if PostgreSQL has no synchronous standby,
+   * everything readable is durable. Returns undefined if synchronous standbys are configured.
    */
   async passAlone(client: Client): Promise<number | undefined> {
     const { rows } = await client.query<Passed & { readonly alone: boolean }>({

@@ -66,8 +66,8 @@ async function connectBy(
     port,
     user,
     database,
-    // `pg` calls the function after the server has chosen the authentication method. If channel binding is required, a
-    // server that does not offer it therefore never receives the password.
+    // `pg` calls a password function after the server has chosen the authentication method. The function can therefore
+    // withhold the password if channel binding is required and the server does not offer it.
     password:
       mustProve || typeof password === 'function'
         ? (...context) => (requireProof(), currentPassword(password, context))

@@ -1,6 +1,6 @@
 /**
- * Tracks the schemas of one engine's open logs. Auxiliary logs (`SideLog`) are opened on demand, and must use the same
- * schema as their group.
+ * Tracks the PostgreSQL schema of each open log. A group opens additional logs (`SideLog`) on demand, and these must
+ * use the same schema as its main log.
  */
 export class SchemasInUse {
   private readonly open = new Map<object, { readonly group: string; readonly schema: string }>();
@@ -13,9 +13,7 @@ export class SchemasInUse {
     this.open.delete(log);
   }
 
-  /**
-   * Returns the schema of the open log with this name. For an auxiliary log, the schema of its open group also counts.
-   */
+  /** Returns the PostgreSQL schema of the open log `name`. A name `<group>.<suffix>` also matches the group's log. */
   of(name: string): string | undefined {
     return [...this.open.values()].find(({ group }) => name === group || name.startsWith(`${group}.`))?.schema;
   }

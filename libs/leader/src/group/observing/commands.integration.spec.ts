@@ -97,7 +97,7 @@ function appModule(
   };
 }
 
-/** Starts a server with the global prefix `/api`, which the scripts are not configured with. */
+/** Starts the application with the global prefix `/api`, which the one-off scripts under test do not know. */
 function serve(
   member: MemberOptions,
   members: readonly MemberOptions[],
@@ -209,7 +209,7 @@ describe('a process without an HTTP server', () => {
     expect(worked).toEqual(new Set([leads.get(Jobs)]));
   });
 
-  it('becomes a full member if the application is not running', async () => {
+  it('becomes a group member and runs the jobs if no other instance of the application is running', async () => {
     const [member] = (await membersOf('a')) as [MemberOptions];
 
     const app = await command(appModule('a', [member]));

@@ -67,7 +67,7 @@ export class GroupCalls extends HttpMemberCalls {
     return index;
   }
 
-  /** Makes the leader confirm its leadership, as `readIndex` does, but outside any trace. */
+  /** Makes the leader confirm its leadership by requesting a read index. The call is excluded from tracing. */
   async prompt(leader: MemberOptions, timeoutMs: number): Promise<void> {
     const body = Buffer.from(JSON.stringify({ group: this.name, to: leader.id }));
     await this.send(leader, 'POST', `/leader/read-index?group=${this.name}`, timeoutMs, body);
@@ -84,8 +84,8 @@ export class GroupCalls extends HttpMemberCalls {
   }
 
   /**
-   * Sends a batch of requests, and returns a receipt or an error for each. Returns undefined if the leader's release
-   * does not accept batches.
+   * Sends the leader a batch of requests to run, pause or schedule jobs, and returns a receipt or an error for each.
+   * Returns undefined if the leader's release does not accept batches.
    */
   async requestJobs(
     leader: MemberOptions,

@@ -85,7 +85,7 @@ describe('a follower whose disk was rolled back', () => {
     expect(cluster.member(victim).stateMachine.notes).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  it('is not falsely reported after an ordinary restart', async () => {
+  it('is not confused with a follower that only restarted: an ordinary restart reports no rollback', async () => {
     const { restart, rollbacks } = await withBackup();
 
     await restart();
@@ -93,7 +93,7 @@ describe('a follower whose disk was rolled back', () => {
     expect(rollbacks()).toEqual([]);
   });
 
-  it('is logged as an error with advice, and counted in a metric', async () => {
+  it('causes an error log with advice, and is counted in a metric', async () => {
     const { cluster, victim, storage, restart, rollbacks } = await withBackup();
     storage.rollBack();
     await restart();

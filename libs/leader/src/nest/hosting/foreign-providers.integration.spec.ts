@@ -41,7 +41,7 @@ function hostileProxy(): object {
   return new Proxy({}, new Proxy({}, { get: (_handler, trap) => (trap === 'get' ? get : fail) }));
 }
 
-describe('a provider from another package', () => {
+describe('an unusual Nest provider that LeaderModule encounters while scanning the application', () => {
   const getters = { doesExist: { get: fail }, config: { get: fail } };
 
   it.each<[string, () => unknown]>([

@@ -85,8 +85,8 @@ function handlersOf(metatype: unknown, scanner: MetadataScanner, modulePath: str
 }
 
 /**
- * Returns whether `general` matches every request that `special` matches, and others as well. If so, the requests for
- * `special` must belong to its own handler, because that handler would otherwise never be called.
+ * Returns whether `general` (`toys/:name`) matches every request that `special` (`toys/mine`) matches, and others too.
+ * If so, `special` is assumed to take precedence, because its handler would otherwise never be called.
  */
 function isSpecialCase(special: Route, general: Route): boolean {
   if (String(special.version) !== String(general.version)) return false;

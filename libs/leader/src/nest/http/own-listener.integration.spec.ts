@@ -78,7 +78,7 @@ describe('three applications without an HTTP server of their own', () => {
     urls.splice(first, 1);
   });
 
-  it("serve only the package's own routes on their member port, and only to callers that have the secret", async () => {
+  it('serve only LeaderModule routes on the port opened for the other members, and only to callers with the shared secret', async () => {
     const call = async (method: string, path: string, headers = {}, body?: string): Promise<number> => {
       const init = { method, headers, ...(body !== undefined && { body }) };
       return (await fetch(`${urls[0]}/workers${path}`, init)).status;

@@ -40,7 +40,7 @@ export interface Call {
   readonly run: ObservedRun;
   readonly abort: WatchedSignal;
   ended?: Promise<End>;
-  /** The reason why the signal was aborted. It is not set for a timeout. */
+  /** Why the job's abort signal fired. It is not set if the job timed out. */
   interruption?: string;
   grace?: Timer;
   /**
@@ -103,8 +103,8 @@ export class JobRunner {
   }
 
   /**
-   * The running calls that the caller can wait for. If a job ends leadership itself, its own call is excluded, because
-   * it would otherwise wait for itself.
+   * The running calls of the job's method, except the one that reads this property. A job that makes the leader step
+   * down would otherwise wait for itself to finish.
    */
   get unfinished(): readonly Call[] {
     return [...this.calls].filter((call) => call !== currentRun.getStore());

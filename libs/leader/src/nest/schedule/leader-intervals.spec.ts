@@ -13,7 +13,7 @@ function setUp(run: () => unknown) {
   return { clock, runs, failures, intervals };
 }
 
-describe('LeaderIntervals', () => {
+describe('LeaderIntervals, which runs methods periodically on the leader', () => {
   it('first runs a method one interval after the leader starts serving, and repeats until leadership ends', async () => {
     const { clock, runs, intervals } = setUp(() => undefined);
 

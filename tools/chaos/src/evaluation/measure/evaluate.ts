@@ -21,7 +21,7 @@ export interface EvaluationOptions {
   readonly clients: number;
   /** The probabilities that a query is followed by an order, in ascending order. */
   readonly probs: readonly number[];
-  /** The duration of the workload per order probability: with the cache, without it, and while replicas are killed. */
+  /** Seconds of load per order probability without faults. `disturbedSeconds` applies while replicas are killed. */
   readonly calmSeconds: number;
   readonly disturbedSeconds: number;
   /** The mean time between a replica's recovery and the next kill. */
@@ -41,8 +41,8 @@ const endlessStock = { RESTOCK: 'on', RESTOCK_INTERVAL_MS: '200', RESTOCK_LEVEL:
 const warmUpSeconds = 1;
 
 /**
- * Runs the workload against two stores of real processes, one with a cache and one without. Then runs it against the
- * store with the cache while replicas are killed. All processes have ended when this returns.
+ * Runs the workload against two deployments of the toy store, one with a cache and one without. Then runs it against
+ * the one with the cache while replicas are killed. All processes have ended when this returns.
  */
 export async function evaluate(options: EvaluationOptions): Promise<Evaluation> {
   const { seed, clients, stop } = options;
@@ -127,7 +127,7 @@ async function startBoth(folder: string, { toys }: EvaluationOptions): Promise<B
   }
 }
 
-/** Runs each order probability against both stores back to back, so that both see the same machine load. */
+/** Runs each workload on the toy store with and without a cache back to back, so both see the same machine load. */
 async function compare(
   { withCache, withoutCache }: BothStores,
   options: EvaluationOptions,

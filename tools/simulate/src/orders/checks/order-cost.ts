@@ -1,6 +1,6 @@
 import type { Store } from '../store/store.js';
 
-/** Checks the cost that `source` reports for an order. It may be absent only in a store that began with an earlier release. */
+/** Checks the cost that `source` reports for an order. It may be missing only if a process ran an older release. */
 export function checkCost(
   store: Store,
   source: string,

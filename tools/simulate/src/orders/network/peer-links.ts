@@ -61,7 +61,7 @@ export class PeerLinks {
     }
   }
 
-  /** After a connection has failed, `by` probes the peer's port as the real transport does. */
+  /** Simulates replica `by` reconnecting to `peer` after a failure. If that is refused, the peer is reported gone. */
   private suspect(by: string, peer: string): void {
     const { network } = this;
     const prober = this.receivers.get(by);
@@ -80,7 +80,6 @@ export class PeerLinks {
   }
 }
 
-/** Describes a message without the bytes of entries and snapshots. */
 function describeMessage(message: Message): string {
   const { kind, term, requestId: _requestId, ...rest } = message;
   const short = JSON.stringify(rest, (name, value: unknown) => {

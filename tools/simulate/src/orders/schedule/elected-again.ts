@@ -15,14 +15,12 @@ const againMs = electedMs + longMs - 100;
 const syncMs = 40;
 
 /**
- * A plan in which a catalog is re-elected just when it would discard its record of leases longer than its own.
+ * A fault plan for three catalog replicas. The log records the longest cache lease that a new leader must wait out. The
+ * plan re-elects a replica just when its timer for discarding that record fires.
  *
- * 1. Catalog 2 grants long leases. Catalog 1 takes over, and would discard the record once they have expired.
- *
+ * 1. Catalog 2 grants long leases. Catalog 1 takes over, and sets a timer to discard the record once they have expired.
  * 2. Before then, catalog 2 leads again and grants new leases. A frontend with such a lease is partitioned.
- *
  * 3. Catalog 1 is re-elected. Slow disks delay its start as leader, and the timer from step 1 fires meanwhile.
- *
  * 4. Catalog 3 takes over, and must still wait for the lease from step 2.
  */
 export function electedAgain(seed: number): OrderPlan {

@@ -1,4 +1,4 @@
-/** The consequences of faults that a campaign must reach. An event that never occurs marks an untested path. */
+/** The consequences of faults that the simulation runs must cover. One that never occurs marks an untested path. */
 export const storeEvents = [
   'disk refused a sync',
   'disk was full',

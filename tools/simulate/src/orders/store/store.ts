@@ -26,7 +26,7 @@ export interface StoreOptions extends Omit<OrderPlan, 'shoppers' | 'faultsMs' | 
   readonly links?: NetworkConditions;
 }
 
-/** A request that an order leader has sent to the catalog. */
+/** A request that the leader of the order replicas has sent to the catalog. */
 export interface SentToCatalog {
   readonly what: string;
   readonly summary?: string;
@@ -56,7 +56,6 @@ export class Store {
   /** Every request that a leader has sent to the catalog. The network may deliver any of them again. */
   readonly sentToCatalog: SentToCatalog[] = [];
   readonly replicas: readonly OrderReplica[];
-  /** Carries the Raft messages of the catalog group. */
   readonly catalogPeers: PeerLinks;
   readonly catalogs: readonly Catalog[];
   readonly frontends: readonly Frontend[];
@@ -92,7 +91,7 @@ export class Store {
     return named(this.catalogs, name);
   }
 
-  /** The only catalog, or the one that most recently became the leader. If none is serving, the first one. */
+  /** The only catalog replica, or the one that most recently became the leader. If none is serving, the first one. */
   get catalog(): Catalog {
     const [first, ...others] = this.catalogs as readonly [Catalog, ...Catalog[]];
     return others.reduce((newest, each) => (each.epoch > newest.epoch ? each : newest), first);
@@ -117,7 +116,6 @@ export class Store {
     return replicaNames.map((id, position) => ({ id, priority: this.options.group.priorities[position] ?? 1 }));
   }
 
-  /** Whether a process runs an earlier release. */
   isEarlier({ name, incarnation }: VirtualProcess): boolean {
     const { earlier, upgradedByRestart } = this.options.releases ?? { earlier: [], upgradedByRestart: false };
     return earlier.includes(name) && !(upgradedByRestart && incarnation > 1) && !this.upgraded.has(name);
@@ -176,7 +174,6 @@ export class Store {
     world.schedule(world.now, `repeat ${what}`, () => void serve(catalog), catalog.process);
   }
 
-  /** Ends a process as `kill -9` does. */
   kill(name: string): void {
     const { process } = this.service(name);
     if (!process.isAlive) return;

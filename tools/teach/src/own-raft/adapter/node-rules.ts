@@ -3,8 +3,8 @@ import type { AppendEntries, Message, RaftNode } from '../starter/raft-node.js';
 import { checkAccurate } from './request-rules.js';
 
 /**
- * Checks the rules of figure 2 that a single process can violate. The library's checkers would find the damage later,
- * on another node and under another name, but a student needs the location of the mistake.
+ * Checks the rules in figure 2 of the Raft paper that a single node can violate. The cluster-wide checkers would report
+ * only a later symptom on another node, but a student needs the location of the mistake.
  */
 export class NodeRules {
   /** The term to which `voters`, `proven`, `confirmed` and `leaderCommit` apply. */
@@ -15,11 +15,11 @@ export class NodeRules {
   private confirmed = 0;
   private leaderCommit = 0;
   private commitIndex = 0;
-  /** The request that the current call is handling. */
+  /** The Raft message that the student's node is currently handling. */
   private request: Message | undefined;
   private accepted: AppendEntries | undefined;
   private termAtPrevious = 0;
-  /** The messages that the current call has sent. */
+  /** The messages that the student's node has sent during its current method call. */
   private readonly sent: Message[] = [];
 
   constructor(
@@ -66,7 +66,7 @@ export class NodeRules {
     this.confirmed = Math.max(this.confirmed, reply.matchIndex);
   }
 
-  /** Runs the checks after every call into the node. */
+  /** Checks the Raft rules each time a method of the student's node has returned. */
   returned(node: RaftNode): void {
     const { role, currentTerm, log, commitIndex } = node;
     const { id, confirmed } = this;

@@ -16,11 +16,11 @@ export interface Surroundings {
   readonly program: StudentProgram;
   readonly prng: Prng;
   send(from: string, to: string, json: string): void;
-  /** Called after every call into the node. */
+  /** Called after every call of a method of the student's Raft node. */
   changed(machine: Machine): void;
 }
 
-/** One run of a student's node, with a clock of its own that moves only when the scenario ticks it. */
+/** A student's Raft node from one start until it stops. Its clock moves only when the test scenario advances it. */
 export class Machine {
   readonly node: RaftNode;
   /** Not 0, so that a timestamp field that starts at 0 means "long ago", as it does with a real clock. */
@@ -43,7 +43,7 @@ export class Machine {
         around.program.createNode({
           ...{ id, peers: [...peers], heartbeatMs, electionTimeoutMs, saved: structuredClone(disk) },
           now: () => this.now,
-          // At least 0.2, so that a scenario can let one minimum timeout pass without starting an election.
+          // At least 0.2, so that the node's random election timeout exceeds the minimum, which scenarios wait out.
           random: () => 0.2 + 0.8 * around.prng.next(),
           send: (to, message) => this.send(to, message),
           save: (state) => this.save(state),

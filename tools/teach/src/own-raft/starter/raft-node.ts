@@ -7,7 +7,7 @@
 /** Export this as `createNode`. Each start of a node loads your files again, so nodes share no module variables. */
 export type CreateNode = (host: Host) => RaftNode;
 
-/** One server. Its methods are synchronous, and its four fields are read after every call. */
+/** One Raft node. Its methods are synchronous, and the tests read its four fields after every method call. */
 export interface RaftNode {
   readonly role: 'follower' | 'candidate' | 'leader';
   readonly currentTerm: number;
@@ -22,12 +22,12 @@ export interface RaftNode {
   propose(command: string): void;
 }
 
-/** The machine around a node. */
+/** What the tests provide to your Raft node: its settings, clock, network and disk. */
 export interface Host {
   readonly id: string;
   /** The ids of the other nodes, of which there are zero to four. */
   readonly peers: readonly string[];
-  /** The interval between a leader's heartbeats. Both timing settings differ between runs. */
+  /** The interval between a leader's heartbeats. This and `electionTimeoutMs` differ between test runs. */
   readonly heartbeatMs: number;
   /** Pick each election timeout at random between this value and twice this value. */
   readonly electionTimeoutMs: number;

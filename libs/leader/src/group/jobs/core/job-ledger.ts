@@ -13,26 +13,24 @@ import type { JobResponse } from './job-request.js';
 import { recordName, targetOf } from './record-name.js';
 import { type Span, spanFrom } from './run-spans.js';
 
-/**
- * The limit for the combined history of all jobs of a group. It is needed because every snapshot contains the history.
- */
+/** The size limit for the run history of all jobs of a group. It is needed because every snapshot contains it. */
 const historyBytesMax = 16 * 2 ** 20;
-/** Added to `historyBytesMax` for each schedule of a handler, so that each schedule keeps its newest history rows. */
+/** Added to the job history's size limit for each schedule created at runtime, so that each keeps its newest rows. */
 const bytesPerSchedule = 1024;
 /**
- * The share of the limit that remains after trimming. Trimming visits every job, so it frees extra space in order to
- * run rarely.
+ * The job history is trimmed to this share of its size limit. Trimming visits every job, so it frees extra space in
+ * order to run rarely.
  */
 const trimmedShare = 0.9;
 const keysMax = 10_000;
 /**
- * The number of job request batches whose responses are remembered. A caller collects its responses as soon as its
- * batch is applied.
+ * How many batches of requests to the scheduler (run, pause and so on) have their responses remembered. A caller
+ * collects its responses as soon as its batch is applied.
  */
 const resultsMax = 1024;
 /**
- * A snapshot stores how far the `RequestLog` has been applied as an idempotency key of a pseudo job with this name. No
- * real job can have this name.
+ * The name of a fake job, which no real job can have. Snapshots use an idempotency key of this job to store how far the
+ * queue of requests to the scheduler (`RequestLog`) has been applied.
  */
 export const positionRecord = recordName({ job: '', id: '' });
 
@@ -67,7 +65,10 @@ export class JobLedger {
   private schedules = 0;
   private published: JobCoverage | undefined;
   private requestsApplied: RequestPosition | undefined;
-  /** The responses to job requests, by batch id. Snapshots omit them, because only a live process awaits them. */
+  /**
+   * The responses to requests to run, pause or schedule jobs, by batch id. Snapshots omit them, because only a live
+   * process awaits them.
+   */
   private readonly results = new Map<string, readonly JobResponse[]>();
 
   get jobs(): ReadonlyMap<string, RecordedJob> {
@@ -98,12 +99,12 @@ export class JobLedger {
     return this.keys.get(`${key} ${job}`);
   }
 
-  /** Returns the position of the last applied batch in the `RequestLog` with this id, or 0. */
+  /** Returns how far the queue of requests to the scheduler (`RequestLog`) with this id has been applied, or 0. */
   lastAppliedSlot(log: string): number {
     return this.requestsApplied?.log === log ? this.requestsApplied.slot : 0;
   }
 
-  /** Returns the responses to one batch of job requests from the `RequestLog`, if it was applied recently. */
+  /** Returns the responses to one batch of requests to the scheduler, if that batch was applied recently. */
   resultsOf(slotId: string): readonly JobResponse[] | undefined {
     return this.results.get(slotId);
   }
@@ -180,7 +181,7 @@ export class JobLedger {
     return job;
   }
 
-  /** Shortens the largest histories to a common size. */
+  /** Shortens the largest job histories to a common size, so that all histories together fit into `bytes`. */
   private trimTo(bytes: number): void {
     const jobs = [...this.ledgerJobs.values()].sort((one, other) => one.bytes - other.bytes);
     let left = bytes;
@@ -209,8 +210,8 @@ export class JobLedger {
 }
 
 /**
- * Removes the missed due times after `instant` from the history. Times within `ran` do not become due again, so their
- * rows stay.
+ * Removes the missed runs after `instant`, which a leader with a wrong clock recorded, from a job's history. Rows in
+ * the time ranges that have already run (`ran`) stay, because those times never become due again.
  */
 function withoutMissedAfter(instant: number, history: readonly StoredRow[], ran?: readonly Span[]): StoredRow[] {
   return history.flatMap((row) => {

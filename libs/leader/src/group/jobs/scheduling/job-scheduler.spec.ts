@@ -86,7 +86,7 @@ function group(stored?: object) {
   return { advance, lead, request, calls, warnings, record: () => ledger.jobs.get(name) };
 }
 
-describe('a stored schedule that cannot be evaluated', () => {
+describe('a stored job schedule that the leader cannot interpret', () => {
   const broken: [string, object][] = [
     ['an unknown time zone', { schedule: { ...everySecond, zone: 'Mars/Olympus' } }],
     ['an invalid expression', { schedule: { ...everySecond, expression: '61 * * * *' } }],
@@ -123,7 +123,7 @@ describe('a stored schedule that cannot be evaluated', () => {
     expect([record()?.state.isUnscheduled, record()?.state.problem]).toEqual([true, undefined]);
   });
 
-  it('runs once a later leader is able to evaluate it', () => {
+  it('runs once a later leader is able to interpret it', () => {
     const { advance, lead, calls, record } = group({ problem: 'Unknown time zone', nextDueAt: null });
 
     lead('serving');
@@ -163,7 +163,7 @@ describe('the job scheduler of a leader that is elected but not serving yet', ()
   });
 
   it.each([true, undefined] as const)(
-    'runs an overdue one-off run once after a pause, whether the run was kept or had to be scheduled again (hold: %p)',
+    'runs an overdue one-off job once after pause and resume, whether the pause kept it or it was rescheduled (hold: %p)',
     (hold) => {
       const { advance, lead, request, calls } = group({ schedule: once(1000) });
       advance(5000);
