@@ -28,7 +28,7 @@ async function bootstrap(service: ServiceRun): Promise<void> {
 
   service.attach(app);
   const { host, port, internalHost, internalPort } = app.get<FrontendConfig>(frontendConfig.KEY);
-  // The internal application listens first, because the catalog calls it as soon as the cache has a lease.
+  // Open the internal port first, because the catalog sends invalidations to it as soon as the cache has a lease.
   const internalUrl = await service.listen(internalApp, { host: internalHost, port: internalPort });
   app.get(CacheLease).start(internalUrl);
   await service.listen(app, { host, port });

@@ -5,7 +5,7 @@ import type { OrderOutcome } from '@toystore/contracts';
 import { parseOrderRecords } from '@toystore/lab';
 import { startStoreUnderTest, until, type StoreUnderTest } from './store-under-test.js';
 
-describe('the cost of an order', () => {
+describe('an order’s total price (the cost field)', () => {
   let sut: StoreUnderTest;
   beforeAll(async () => {
     sut = await startStoreUnderTest({ stock: 1_000 });
@@ -31,7 +31,7 @@ describe('the cost of an order', () => {
     expect(await get('/orders/0?include=cost')).toBe('{"data":{"number":0,"name":"tux","quantity":3,"cost":29.97}}');
   });
 
-  it('is the only valid value of ?include, and any other value gets 400 without placing an order', async () => {
+  it('is requested with ?include=cost, and any other value of include gets 400 without placing an order', async () => {
     const responses = [
       await post('/orders?include=price', 'x'),
       await fetch(`${sut.store.url}/orders/0?include=price`),

@@ -13,7 +13,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 const lab = 'tools/lab/dist/main.js';
 const limitMs = 240_000;
 
-// The programs run from a copy, because the other tests would read a settings file in the real checkout.
+// The programs run from a copy of the checkout, because a `.env.local` in the real one would affect other tests.
 describe('a store whose settings are in .env.local [needs symbolic links]', () => {
   let checkout: string;
   let port: number;

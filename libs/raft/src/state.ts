@@ -26,7 +26,7 @@ const noEntries: readonly Entry[] = Object.freeze([]);
  */
 export class RaftState {
   readonly id: ReplicaId;
-  /** The id of the log store on which this process runs. See `StoredState.storeId`. */
+  /** The id of this replica's persistent storage, which changes if its data is lost. See `StoredState.storeId`. */
   readonly storeId: number;
   readonly membership: Membership;
   /** The other voters in the current configuration. */
@@ -59,7 +59,7 @@ export class RaftState {
   leadership: Leadership | undefined;
   incomingSnapshot: IncomingSnapshot | undefined;
 
-  /** The time of this step on the driver's clock. It never decreases. */
+  /** The time of the input that is being processed, on the caller's clock. It never decreases. */
   now: number;
   out = new Outbox();
 
@@ -242,8 +242,8 @@ export class RaftState {
   }
 
   /**
-   * Sends a message once the current term and vote, and the batch `after`, are durable. A replica must not send a
-   * message that depends on state that it could lose in a restart.
+   * Sends a message once the current term and vote, and the disk write with the sequence number `after`, are durable. A
+   * replica must not send a message that depends on state that it could lose in a restart.
    */
   send(to: ReplicaId, unsigned: Message, after = 0): void {
     const message = this.withStoreId(unsigned);
@@ -268,7 +268,7 @@ export class RaftState {
     this.out.send({ from: this.id, to, message: this.withStoreId(message) });
   }
 
-  /** Adds this replica's `storeId` to a response. The id 0 is omitted. */
+  /** Adds `storeId`, which identifies this replica's storage, to a response. The default id, 0, is omitted. */
   private withStoreId(message: Message): Message {
     return this.storeId !== 0 && isResponse(message) ? { ...message, storeId: this.storeId } : message;
   }
@@ -332,7 +332,7 @@ export class RaftState {
   }
 }
 
-/** The fields of the status whose changes are reported to the driver. */
+/** The fields of the replica's status whose changes are reported to the code that runs the Raft core. */
 type Announced = Pick<
   RaftStatus,
   'role' | 'term' | 'leader' | 'committedInTerm' | 'transferringTo' | 'members' | 'pendingChange'

@@ -4,9 +4,7 @@ import { type CacheGeneration, reportCache, titles } from './cache-report.js';
 
 const extent = { rounds: 2, seconds: 0.5, connections: 16 };
 
-/**
- * Builds the results of one set of server processes from each contestant's CPU time per request in two rounds, in µs.
- */
+/** Builds a benchmark result. `micros` has each compared server's CPU time per request in two measurements, in µs. */
 function generation(micros: Readonly<Record<string, readonly [number, number]>>, deleteMs = 0.2): CacheGeneration {
   const took = (name: string) => ({ name, coldMs: [4], latenciesMs: [deleteMs, deleteMs] });
   return {
@@ -21,7 +19,7 @@ function generation(micros: Readonly<Record<string, readonly [number, number]>>,
 const goalsOf = (...generations: CacheGeneration[]) => reportCache(generations, extent).goals;
 
 describe('the report of the cache benchmark', () => {
-  it('computes ratios round by round over several benchmark runs, and reports their range across the runs', () => {
+  it('compares only measurements from the same round, and reports the range of those ratios across benchmark runs', () => {
     const [rawGoal] = goalsOf(
       generation({ [titles.bare]: [50, 500], [contestantTitles.raw]: [50, 500] }),
       generation({ [titles.bare]: [60, 60], [contestantTitles.raw]: [50, 50] }),

@@ -28,7 +28,7 @@ describe('median', () => {
 });
 
 describe('ratiosByRound', () => {
-  it("divides each round's value by the other series' value of the same round", () => {
+  it('divides two series of benchmark results element by element', () => {
     expect(ratiosByRound([10, 40, 30], { to: [20, 10, 30] })).toEqual([0.5, 4, 1]);
   });
 

@@ -7,7 +7,7 @@ export interface RestartFigures {
   readonly loading: Readonly<Record<string, readonly number[]>>;
   readonly outages: readonly number[];
   readonly outagesWithManyOrders: readonly number[];
-  /** The memory of each idle process. */
+  /** The memory that each process uses while it is idle, in MB. */
   readonly idleMegabytes: readonly number[];
   readonly idleSeconds: number;
   readonly manyOrders: number;

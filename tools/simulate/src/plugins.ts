@@ -5,7 +5,7 @@ import type { Campaign } from './campaign/campaign.js';
 import { UsageError } from './command-line/usage-error.js';
 import { inWorkspace } from './workspace.js';
 
-/** What another tool adds to this tool's command line, as the exports of its `src/plugin.ts`. */
+/** The simulations and commands that another tool's `src/plugin.ts` adds to the simulator's command line. */
 export interface Plugin {
   readonly campaigns: readonly Campaign[];
   readonly commands?: () => readonly Command[];
@@ -17,8 +17,8 @@ interface Plugins {
 }
 
 /**
- * Loads a plugin by its path. Plugins import this project, so it cannot import them, and it builds and runs its own
- * campaigns without them.
+ * Loads another tool's plugin by its file path. A static import would be circular, because the plugins import the
+ * simulator, which must also build and run without them.
  *
  * @throws UsageError if the plugin has not been built
  */

@@ -5,7 +5,7 @@ import { BeforeShutdown, ConfigError, JsonLogger } from '@toystore/service';
 import { filter, firstValueFrom, startWith } from 'rxjs';
 import { ToysFileError } from '../toys/toys-file-error.js';
 
-/** Waits for the stock at startup, and transfers leadership to a stand-by at shutdown. */
+/** Delays startup until the product stock is loaded, and transfers leadership to another replica at shutdown. */
 @Injectable()
 export class StockLifecycle implements OnModuleInit {
   constructor(
@@ -25,9 +25,9 @@ export class StockLifecycle implements OnModuleInit {
   }
 
   /**
-   * Resolves when this catalog is open for sales, or when it has the stock that another catalog has loaded.
+   * Resolves when this catalog replica accepts sales, or has replicated the initial stock from the leader.
    *
-   * @throws ConfigError when the initial stock cannot be used; it is a setting like any other
+   * @throws ConfigError if the initial stock file (`TOYS_CSV`) is invalid
    */
   async untilLoaded(): Promise<void> {
     const { opened } = this.opening;

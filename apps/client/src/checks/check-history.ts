@@ -8,7 +8,7 @@ import { counted } from './wording.js';
 
 const examplesMax = 3;
 
-/** Checks every requirement against a recorded history. The function is pure. */
+/** Checks the recorded reads and orders against every requirement for a correct toy store. The function is pure. */
 export function checkHistory(history: History, restock: RestockRule): readonly RequirementResult[] {
   const timelines = toyTimelines(history, restock);
   return [
@@ -49,10 +49,10 @@ function checkResponses(history: History): Finding {
   };
 }
 
-/** Whether no order was placed, although at least one should have been. */
+/** Whether the store accepted no order at all, although it should have accepted at least one. */
 function failsEveryOrder({ reads, orders }: History): boolean {
   if (orders.some(isPlaced)) return false;
-  // The lowest stock counts, because another shopper may have bought the toy between a read and an order.
+  // Compare orders with the lowest stock ever read, because another shopper may buy between a read and an order.
   const lowestStock = new Map<string, number>();
   for (const { toy, quantity } of reads) lowestStock.set(toy, Math.min(quantity, lowestStock.get(toy) ?? quantity));
   return orders.some(({ toy, quantity, outcome, sentMs, isAborted }) =>

@@ -22,7 +22,7 @@ const error = (code: number): PeerAnswer => ({
 class LabStore {
   readonly orders: { name: string; quantity: number }[] = [];
   readonly keysSeen: string[] = [];
-  /** Each entry replaces the response to one order, after the order was placed. */
+  /** Faulty responses to inject. The store places an order normally, and then sends the next of these instead. */
   readonly faults: PeerAnswer[] = [];
   stock = 40;
   shownStock: number | undefined;
@@ -171,7 +171,7 @@ describe('runFleet (the load-testing client) against a third-party implementatio
     [undefined, /name its toys with --toys/],
     [['tux'], /none of the toys tux/],
   ])(
-    'throws an error that explains what to change when it finds no toy with the toys option %j',
+    'throws an error that says how to fix --toys when no toy to order can be found (toys: %j)',
     async (toys, message) => {
       await expect(shop({ toys })).rejects.toThrow(message);
     },

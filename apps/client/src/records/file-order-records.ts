@@ -10,7 +10,7 @@ export interface OrderFiles {
   readonly folder: string;
   /** The client's name, which determines the file names: `client-1` writes `client-1.csv` and `client-1.journal`. */
   readonly client: string;
-  /** The store's address. */
+  /** The URL of the toy store at which the orders are placed. */
   readonly store: string;
 }
 
@@ -40,7 +40,7 @@ export class FileOrderRecords implements OrderRecords {
     const acknowledged = [...parseOrderRows(csv.text)];
     const pending = new Map(pendingOrders(journal.text, store).map((order) => [order.key, order]));
     const records = new FileOrderRecords(files, csv.handle, journal.handle, pending, acknowledged);
-    // After a crash between the two writes, the order is in the CSV file but still pending in the journal.
+    // An order is written to the CSV file before the journal marks it as done. Repair a crash between those steps.
     for (const { key } of acknowledged) if (pending.has(key)) await records.settle(key);
     return records;
   }

@@ -17,10 +17,12 @@ export interface ModelOptions {
   readonly visits: number;
   readonly toys: number;
   readonly stock: number;
-  /** When a toy is refilled to `level`. `top-up` refills all toys every few seconds, sold out or not. */
+  /**
+   * The policy for refilling a toy's stock to `level`. `top-up` refills all toys every few seconds, sold out or not.
+   */
   readonly restock: 'never' | 'immediately' | 'periodically' | 'when-low' | 'top-up';
   readonly level: number;
-  /** Shoppers whose requests are not in the history. */
+  /** The number of extra shoppers, whose orders change the stock but are left out of the recorded request history. */
   readonly outsiders?: number;
   /** The percentage of orders with an unknown outcome. */
   readonly unknownPercent?: number;

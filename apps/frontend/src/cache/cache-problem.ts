@@ -3,8 +3,8 @@ import { CacheOverloadedError, FillTimeoutError } from '@quorumkit/cache';
 import { ProblemError } from '@toystore/service';
 
 /**
- * The cache throws an HTTP exception when it has too many loads in flight (503) or a load times out (504). A failed read
- * has no unknown outcome, so the store responds with 503 in both cases.
+ * Maps the cache's errors for too many loads in flight (503) and for a load timeout (504) to 503. In this API, 504
+ * means that an order may or may not have been placed, which cannot apply to a read.
  */
 export function cacheProblem(error: unknown): ProblemError | undefined {
   const cause = error instanceof HttpException ? error.cause : undefined;

@@ -26,7 +26,7 @@ const fillTimeoutMs = 1800;
     CacheModule.registerAsync({
       isGlobal: true,
       inject: [CoherentCache],
-      // Values that are stored through `CACHE_MANAGER` have their own slots, so that they never evict a cached product.
+      // The private scope has its own capacity, so values stored through `CACHE_MANAGER` never evict a cached product.
       useFactory: (cache: CoherentCache) => coherentCacheManagerOptions(cache, { scope: 'private' }),
     }),
   ],
@@ -45,12 +45,12 @@ function cacheOptions(
     subscriberId: config.nodeId,
     origin: () => ({ url: catalog.leader.url, receiver: catalog.leader.id }),
     callbackUrl: () => config.callbackUrl ?? catalog.callbackUrl,
-    // CacheLease starts the lease once the internal application listens.
+    // `CacheLease` subscribes to the catalog later, once the internal port can receive its invalidations.
     autoStart: false,
     auth: authenticator.calling,
     capacity: config.cacheCapacity,
     privateCapacity: 64,
-    // The store serves the same products under every host name, and each product must take only one slot.
+    // Leave the host name out of the cache key: all host names serve the same products, so one entry is enough.
     perHost: false,
     fillTimeoutMs,
     minimumVersionHeader: headerNames.minCatalogSeq,

@@ -1,6 +1,6 @@
 import { afterAll, expect, it } from '@jest/globals';
 
-// The root module reads this flag when it is loaded.
+// The root module reads this variable on import, so set it before the dynamic import below.
 process.env['LAB_PAGE'] = 'off';
 const { publicApp } = await import('../testing/public-app.js');
 afterAll(() => void delete process.env['LAB_PAGE']);

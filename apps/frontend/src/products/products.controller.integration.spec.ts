@@ -135,7 +135,7 @@ describe('GET /products/:name', () => {
     expect(response.json()).toEqual({ data: { name: 'tux', price: 25.99, quantity: 100 } });
   });
 
-  it('explains how to encode a slash in a name, and that a proxy may have decoded it', async () => {
+  it('responds to a name with an unencoded slash with a 404 that suggests %2F and notes that a proxy may have decoded it', async () => {
     const response = await application.inject('/products/ball/big%20bat?a=1');
 
     expect(response.statusCode).toBe(404);
@@ -223,7 +223,7 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
     );
   });
 
-  it('reloads a cached toy that is older than the request’s Min-Catalog-Seq, even before an invalidation arrives', async () => {
+  it('reloads a cached toy if the Min-Catalog-Seq header demands a newer catalog version, even before an invalidation arrives', async () => {
     await get('fox');
     catalog.set('fox', { priceCents: 2999, quantity: 1 });
     const own = `${catalog.epoch};${catalog.sequence}`;
@@ -256,7 +256,7 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
     expect((await get('TUX')).statusCode).toBe(200);
   });
 
-  it('does not serve a cached "did you mean" suggestion when the request has a newer Min-Catalog-Seq', async () => {
+  it('bypasses a cached 404 ("did you mean") when the Min-Catalog-Seq header demands a newer catalog version', async () => {
     await get('TUX');
     catalog.set('TUX', { priceCents: 100, quantity: 1 });
 

@@ -115,7 +115,7 @@ class Nothing {
     const write = writerOn(log);
     await write();
     await server.restart();
-    // The log may report the broken connections, but it must handle the lost token transparently.
+    // The first read after the etcd restart may fail on a broken connection, but never on the lost auth token.
     const outcome = await log.read(1, 1).catch((error: Error) => error.message);
     expect(String(outcome)).not.toMatch(/token/);
 
@@ -136,7 +136,7 @@ class Nothing {
     let isWoken = false;
     follower.follow(() => (isWoken = true));
 
-    // The watch is restarted only after a delay.
+    // Keep appending, because the follower's failed etcd watch restarts only after a delay and may miss appends.
     while (!isWoken) {
       expect(await write()).toBe('appended');
       await sleep(20);
@@ -212,7 +212,7 @@ class Nothing {
     expect(log.advice).toEqual([expect.stringContaining('upgrade to 3.5.23')]);
   });
 
-  it('keeps an application serving, and logs the advice to upgrade etcd once', async () => {
+  it('keeps its leader serving after an etcd user is added, and warns only once that the etcd version is outdated', async () => {
     await signTokens('1h');
     await administrator.enable();
     const proxy = await EtcdProxy.before(server);

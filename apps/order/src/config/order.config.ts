@@ -20,7 +20,7 @@ import {
 
 const common = commonFields({ nodeId: 'order-1', port: 0, dataDir: 'data/var/order-1' });
 
-/** The doc comments are the descriptions in docs/reference/settings.md. */
+/** The doc comments on the settings below are published as their descriptions in docs/reference/settings.md. */
 export const schema = {
   ...common,
   /**

@@ -7,7 +7,7 @@ import { checkout } from '../readme-programs.js';
 import { run, RunningProgram } from '../run.js';
 
 export interface Installed {
-  /** An installation of NestJS 11 with its CLI and Jest. */
+  /** The folder of an existing npm installation of NestJS 11 with its CLI and Jest. */
   readonly nest11: string;
   readonly libraries: readonly string[];
 }
@@ -51,7 +51,7 @@ export async function startThree(folder: string): Promise<Instance[]> {
   for (const id of ids) ports.set(portIn(id), String(await freePort()));
   return ids.map((id) => {
     const members = /^LEADER_MEMBERS=(.+)$/m.exec(readText(folder, `env/${id}.env`))?.[1] ?? '';
-    // Variables in the environment take precedence over those in the file.
+    // These environment variables override the fixed ports in the example's `--env-file` with free ones.
     const settings = {
       PORT: ports.get(portIn(id)) ?? '',
       LEADER_MEMBERS: members.replaceAll(/(?<=:)\d+/g, (port) => ports.get(port) ?? ''),

@@ -47,7 +47,7 @@ export class EarlierRelease {
     return join(this.folder, 'release', 'node_modules', packageName, file);
   }
 
-  /** The environment variables that make a service of the store load the earlier release if it is selected for it. */
+  /** The environment variables that make the processes named in `install()` load the earlier release. */
   get env(): Record<string, string> {
     return { EARLIER_RELEASE: this.folder, NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
   }

@@ -38,7 +38,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** @param earlierNames - The members that run `release`. The others run the tested one. */
+/** @param earlierNames - The members that run the earlier release numbered `release`. The others run this build. */
 async function startGroup(release: number, earlierNames: readonly string[]): Promise<[Member, Member, Member]> {
   folder = await mkdtemp(join(tmpdir(), 'upgraded-jobs-'));
   earlier = await EarlierRelease.install(release, earlierNames);
@@ -72,7 +72,7 @@ function post({ transport }: Member, path: string): Promise<Reply> {
   );
 }
 
-/** Sends the request to `target` until the response matches `wanted`, first making `leader` lead if necessary. */
+/** Posts to `path` on `target` until the response matches `wanted`. Transfers leadership to `leader` if necessary. */
 async function sendUnder(leader: Member, target: Member, path: string, wanted: RegExp = /^201/): Promise<string> {
   let text = '';
   await until(`${target.name} responds to ${path} with ${wanted} while ${leader.name} leads`, async () => {
@@ -107,7 +107,7 @@ async function schedulesUnder(leader: Member): Promise<readonly string[]> {
   return jobs.flatMap(({ id }) => id ?? []);
 }
 
-/** Resolves when a member has replaced the snapshot that the server has now. */
+/** Resolves when a member has written a new snapshot to the database server that holds the group's log. */
 async function nextSnapshot({ url }: TestServer): Promise<void> {
   const log = (url.startsWith('etcd') ? etcd(url) : postgres(url)).open('main');
   const slot = async (): Promise<number> => (await log.loadSnapshot())?.mark.slot ?? 0;
@@ -140,8 +140,8 @@ for (const [place, isInstalled, startServer] of engines) {
       await sendUnder(first, first, '/schedule/user-7');
       await sendUnder(first, first, '/jobs/digest/history', /"outcome":"done"/);
       await sendUnder(first, old, '/schedule/to-new-leader');
-      // On PostgreSQL or etcd, this request stays in a separate log of schedule changes. The `/unschedule` request
-      // below bypasses that log, so applying the log again would wrongly restore the schedule.
+      // Create a schedule through an upgraded member, and delete it through an old one. On PostgreSQL or etcd, only the
+      // creation is stored in the log of job requests, so wrongly replaying that log would bring the schedule back.
       await sendUnder(first, second, '/schedule/withdrawn');
       expect(await schedulesUnder(first)).toContain('withdrawn');
       await sendUnder(first, old, '/unschedule/withdrawn');
@@ -154,7 +154,8 @@ for (const [place, isInstalled, startServer] of engines) {
       await sendUnder(first, old, '/jobs/report/run');
       await sendUnder(first, old, '/jobs/report/history', /"outcome":"(running|done)"/);
       await first.end('SIGKILL');
-      // Only the previous release is running, so the other members will start from its snapshot.
+      // Wait for a snapshot while only the previous release runs, so that the restarted members must restore its
+      // format.
       if (server !== undefined) await nextSnapshot(server);
       await replace(first, 'goBack');
       const reports = await sendUnder(old, old, '/jobs/report/history', /"outcome":"done"/);
@@ -177,7 +178,7 @@ for (const [place, isInstalled, startServer] of engines) {
   });
 }
 
-describe('a group whose leader runs the earlier release 0bb942a', () => {
+describe('a group whose leader runs a release (0bb942a) that cannot create job schedules at run time', () => {
   it('rejects a new job schedule with 409, and keeps the existing schedules', async () => {
     const [tested, , old] = await startGroup(release0bb942a, names.slice(1));
     await sendUnder(tested, tested, '/schedule/user-7');

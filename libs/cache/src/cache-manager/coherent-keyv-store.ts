@@ -44,8 +44,8 @@ export class CoherentKeyvStore {
   readonly opts = Object.freeze({ dialect: 'coherent-cache', url: '' });
   namespace: string | undefined;
   /**
-   * Guards `set` against values that were loaded before a write. Undefined if another service owns the data, because
-   * its versions already show how old a value is.
+   * Keeps `set` from caching a value that was loaded before a write made it stale. Undefined if another service owns
+   * the data, because that service's version numbers already reveal stale values.
    */
   readonly loads: OwnDataLoads | undefined;
 
@@ -82,7 +82,7 @@ export class CoherentKeyvStore {
       if (error instanceof UnversionedValueError) counters.unversionedSetsRefused += 1;
       if (!(error instanceof UncopyableError)) throw error;
       advice.uncopyable(key, error);
-      // The caller may have intended to replace the entry, so the old entry must be removed.
+      // The new value cannot be copied, so it is not cached. Remove the old entry, which the caller meant to replace.
       const remove = (): false => {
         forget(state, key);
         return false;

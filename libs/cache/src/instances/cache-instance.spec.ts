@@ -14,7 +14,7 @@ interface Link {
   failure?: Error | undefined;
   alter?: (response: CallResponse) => Promise<CallResponse>;
   readonly calls: string[];
-  /** Collects the calls and their responses. */
+  /** If set, collects the writing instance's calls to the leader, and their responses. */
   readonly sent?: object[];
 }
 
@@ -106,7 +106,7 @@ describe('a cache instance that cannot reach the leader, which coordinates inval
     [false, 12],
     [true, expect.objectContaining({ code: 'cache_change_refused' })],
   ])(
-    'may write when the leader lacks the acrossInstances option only if this instance caches nothing (serve: %s)',
+    'rejects writes if the leader was started without acrossInstances(), unless its own caching is off (serve: %s)',
     async (serve, outcome) => {
       const { time, link, writer } = await twoInstances({ serve });
       link.failure = new LeaderTakesNoPartError('404');
@@ -249,7 +249,7 @@ describe('a write that is expected to be fast (2 ms), so that other instances ca
     [3, true],
     [25, false],
   ])(
-    'calls the leader before and after it runs if the previous write took %i ms (runs without waiting: %s)',
+    'falls back to calling the leader both before and after the write if the last one took %i ms (starts immediately: %s)',
     async (tookMs, isImmediate) => {
       const { link, writer } = await afterOneChange({}, tookMs);
       let hasWritten = false;
@@ -288,7 +288,7 @@ describe('a write that is expected to be fast (2 ms), so that other instances ca
     [600, true, 'cache_change_refused'],
     [0, false, 'cache_change_refused'],
   ])(
-    'fails when started %i ms after the leader became unreachable (overlap: %s), with the code %s',
+    'fails if it starts %i ms after the leader became unreachable (may run before the leader responds: %s), with the code %s',
     async (ms, overlap, code) => {
       const { time, link, begin } = await afterOneChange({ overlap });
       link.failure = new Error('the cable is cut');

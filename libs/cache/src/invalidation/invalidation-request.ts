@@ -6,7 +6,10 @@ import type { Parsed, ShapeProblem } from '../protocol/shape.js';
 export const invalidationHeaders = {
   epoch: 'cache-epoch',
   sequence: 'cache-sequence',
-  /** The header with a cache `Session` ID: the addressed session in a request, and the current one in a response. */
+  /**
+   * The header with a `Session` ID, which changes whenever a subscriber empties its cache and subscribes again. A
+   * request has the ID that it is meant for, and a response has the subscriber's current ID.
+   */
   session: 'cache-session',
   capability: 'cache-capability',
   /** A response header with the invalidation's effect on the cache. See `InvalidateOutcome.applied`. */

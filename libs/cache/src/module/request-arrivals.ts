@@ -15,8 +15,8 @@ import type { FollowedDatabase } from '../serving/followed-database.js';
 import { routePredictor } from './route-predictor.js';
 
 /**
- * Marks the Fastify hook that records request arrival times as unnecessary for cache hits. An application that avoids
- * `createRawFastPath` when it would skip request hooks can therefore ignore this hook.
+ * Tags the cache's own Fastify hook as safe to skip on cache hits. `createRawFastPath` serves hits without running any
+ * hooks, so an application that checks for hooks before using it can ignore a hook with this tag.
  */
 const notForHits = Symbol.for('quorumkit.cache.notForHits');
 
@@ -39,7 +39,7 @@ export class RequestArrivals implements OnModuleInit {
   }
 
   onModuleInit(): void {
-    // Try again to mount the hook, because a testing module gets its HTTP adapter only after creating providers.
+    // Retry adding the `onRequest` hook: in a Nest testing module, the constructor ran before the HTTP adapter existed.
     if (this.adapterHost.httpAdapter?.getType() === 'fastify') this.mountInFramework();
     const { runtime } = this.cache;
     if (runtime.database !== undefined) this.predictRoute = routePredictor(this.survey.cachedRoutes());
@@ -73,8 +73,8 @@ export class RequestArrivals implements OnModuleInit {
   }
 
   /**
-   * Polls the database's change log as soon as a request for a cached route arrives. If only a later poll reported an
-   * earlier write, the cache could not know whether guards and middleware had seen it, and would discard the load.
+   * Polls the database for writes before the guards and middleware of a cached route run. If a write were discovered
+   * only afterwards, they might have read data from before that write, so the response could not be cached.
    */
   private pollBeforeGuards(database: FollowedDatabase, request: IncomingMessage): boolean | Promise<boolean> {
     const route = request.method === 'GET' ? this.predictRoute(request.url ?? '') : undefined;

@@ -24,7 +24,7 @@ function ownCache(options: OwnDataCacheOptions = {}): CoherentCache {
 }
 
 describe('a write through mutate() or invalidate()', () => {
-  it('makes a caller that joined a load from before a group invalidation run its own load if the shared load fails', async () => {
+  it('makes a later wrap() call load the value itself if the load that was running when a cache group was invalidated fails', async () => {
     const cache = ownCache();
     const mayFail = createGate();
     const early = cache.wrap('toys/tux', () => mayFail.passed.then(() => Promise.reject(new Error('not found'))));
@@ -112,7 +112,7 @@ describe('a load started by wrap()', () => {
     expect(cache.get('toys/tux')).toBe('read after it');
   });
 
-  it('runs the last caller’s load function when the cache has no lease and several callers wait for the same queued load', async () => {
+  it('is not shared with later callers while the cache has no lease: they share one new load, with the last caller’s function', async () => {
     const cache = ownCache();
     const gate = createGate();
     cache.runtime.state.lease = noLease;

@@ -29,8 +29,8 @@ interface Reachable {
 }
 
 /**
- * Creates the owner's side of the protocol on a network that the test provides. It uses the real publisher, and the
- * real controller as its endpoint.
+ * Creates the real publisher and controller of the service that owns the data and sends invalidations, on a network
+ * that the test provides.
  *
  * In `ports`, `callerOf` creates the client for the subscriber with a given ID, and `rules` replaces rules of the
  * protocol for model checks.
@@ -65,8 +65,8 @@ export function createPublisherInMemory(
 }
 
 /**
- * Creates a subscriber's cache and lease renewer on a network that the test provides. Its endpoint is the real handler
- * of the owner's DELETE requests.
+ * Creates the real cache and lease renewer of a service that caches another service's data, on a network that the test
+ * provides. Its endpoint is the real handler of invalidation (DELETE) requests.
  *
  * In `ports`, `rules` replaces rules of the protocol for model checks.
  */

@@ -4,14 +4,14 @@ import type { EngineAccess } from './engine-access.js';
 import { etcdArgumentsOf } from './etcd-arguments.js';
 import { postgresUrlOf } from './postgres-url.js';
 
-/** The settings for storing a store's logs on a server instead of on the local disks of its processes. */
+/** The settings for keeping the toy store's replicated logs in PostgreSQL or etcd instead of on local disks. */
 export interface StoreEngineSettings extends EngineAccess {
   /**
    * The server's URL, `postgres://…` or `etcd://…`. If it is undefined, the replicas use embedded Raft on their local
    * disks.
    */
   readonly engine: string | undefined;
-  /** The prefix of the names of this store's replication groups, which lets several stores share a database server. */
+  /** The prefix of the replication groups' names, which lets several toy store deployments share a database server. */
   readonly storeName: string;
 }
 

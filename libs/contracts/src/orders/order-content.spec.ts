@@ -5,7 +5,7 @@ import { parseDto } from '../validation/parse-dto.js';
 import { contentOf, KeyedOrder, keyedOrderOf } from './order-content.js';
 import { OrderView } from './order-view.js';
 
-describe('the content of an order', () => {
+describe('an order’s content (product name and quantity)', () => {
   it('is serialized for the log with a fixed set and order of fields (keyedOrderOf)', () => {
     const read = { outcome: 'sold', quantity: 3, name: 'tux', fingerprint: '0123456789abcdef', key: 'k' };
 
@@ -20,7 +20,7 @@ describe('the content of an order', () => {
     expect(contentOf(value)).toStrictEqual({ name: 'tux', quantity: 3 });
   });
 
-  it('may have a product name in a log entry that is invalid in the API, such as one with a leading space', () => {
+  it('may have a name with a leading space when it is parsed from the replicated log, but not in the HTTP API', () => {
     const order = { key: 'k', fingerprint: '0123456789abcdef', name: ' tux', quantity: 3 };
 
     expect(parseDto(KeyedOrder, order)).toMatchObject({ ok: true, value: order });

@@ -1,4 +1,4 @@
-/** The options that control how a toy list is read. Each is both a flag of `lab toys import` and a query parameter. */
+/** The options for parsing an imported product file. Each is a flag of `lab toys import` and a query parameter. */
 export const toyListOptions = [
   {
     name: 'column',

@@ -17,14 +17,14 @@ export async function findLabAccess(): Promise<LabAccess | undefined> {
   return access;
 }
 
-/** Handles a new token in the URL of the open page, which changes the fragment without loading the page. */
+/** Reloads the page when the URL fragment gets a new access token, because the browser does not reload for that. */
 export function watchForAnotherAccess(): void {
   addEventListener('hashchange', () => {
     if (parseLabAccess(location.hash)) location.reload();
   });
 }
 
-// Returns the stored fragment, or an empty string if there is none or the browser blocks storage.
+// Returns the saved URL fragment with the access token, or '' if there is none or the browser blocks storage.
 function storedFragment(): string {
   try {
     return sessionStorage.getItem(storageKey) ?? '';

@@ -11,8 +11,8 @@ export interface ClusterEvent {
 const missedViewsMin = 2;
 
 /**
- * Derives events from consecutive views of the store. It misses a change that is undone between two views. Sales and
- * cache hits are too frequent to report.
+ * Derives the dashboard's events by comparing consecutive polls of the cluster's status. It misses a change that is
+ * undone between two polls. Sales and cache hits are too frequent to report.
  */
 export class ClusterStory {
   private before: ClusterView | undefined;
@@ -20,12 +20,12 @@ export class ClusterStory {
   private readonly lost = new Map<string, 'gone' | 'silent'>();
   /** The number of consecutive polls to which each member has not responded. */
   private readonly missed = new Map<string, number>();
-  /** Members that came back behind the others and have not caught up yet. */
+  /** Restarted or reconnected replicas that have not yet caught up with the others. */
   private readonly behind = new Set<string>();
-  /** The catalog's last known epoch, which changes on a restart. Views lack it while the cache is disconnected. */
+  /** A number that changes when the catalog restarts. Remembered because polls omit it while the cache is offline. */
   private epoch: number | null = null;
 
-  /** Returns the events since the previous view, in the order in which they should be displayed. */
+  /** Compares the polled cluster status with the previous one, and returns the changes as events in display order. */
   next(view: ClusterView): readonly ClusterEvent[] {
     const before = this.before;
     this.before = view;
@@ -67,7 +67,7 @@ export class ClusterStory {
     if (answer === 'status') return this.present(now, group);
     this.behind.delete(id);
     const reported = this.lost.get(id);
-    // A member reported as dead is not reported again as unresponsive when its port, or a proxy for it, times out once.
+    // Skip repeats and short timeouts. A member already reported as dead is not reported again as unresponsive.
     if (reported === 'gone' || reported === answer || (answer === 'silent' && missed < missedViewsMin)) return [];
     this.lost.set(id, answer);
     return [
@@ -84,7 +84,7 @@ export class ClusterStory {
       if (behind > 0) this.behind.add(id);
       return [{ tone: 'good', text: `${id} is back${behind > 0 ? `, ${entries(behind)} behind` : ''}.` }];
     }
-    // A member's progress is unknown until its log is open.
+    // Do not report a member as caught up before it has opened its log, because its log index is unknown until then.
     if (behind > 0 || !isOpen(now) || !this.behind.delete(id)) return [];
     return [{ tone: 'good', text: `${id} has caught up to entry ${now.lastLogIndex}.` }];
   }

@@ -59,7 +59,7 @@ export function leaderLine({ frontend, leader, replicas }: ClusterView): string 
   if (leader === null) return `${frontend} knows no leader: its orders wait`;
   if (replicas.some(({ id, answer }) => id === leader.id && answer === 'silent'))
     return `${leader.id} does not respond: orders may wait`;
-  // The frontend remembers the last leader until it finds a new one, so the replica's own role takes precedence.
+  // The frontend's `leader` may be outdated, so report no leader if that replica itself reports another role.
   if (replicas.some(({ id, role }) => id === leader.id && role !== 'leader')) return 'No leader: orders wait';
   return `${leader.id} leads in term ${leader.term}`;
 }

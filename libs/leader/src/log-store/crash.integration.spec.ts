@@ -69,7 +69,7 @@ interface Death {
   readonly seed: number;
   readonly at: number;
   readonly crash: 'kill' | 'powerLoss';
-  /** Whether the disk supports write-through mode, as on Linux. */
+  /** Whether files can be opened so that each write is durable without an fsync, as with O_DSYNC on Linux. */
   readonly canWriteThrough: boolean;
 }
 

@@ -51,9 +51,7 @@ export const carrierAccess = {
 
 export const rootContext = contextOf(new Map());
 
-/**
- * Returns the registered components. The result is not cached, because an SDK may start after this package was loaded.
- */
+/** Returns the global OpenTelemetry components. They are not cached, because an SDK may start after this package. */
 export function registered(): Registered | undefined {
   return (globalThis as { [registryKey]?: Registered })[registryKey];
 }

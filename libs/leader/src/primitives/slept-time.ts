@@ -23,8 +23,8 @@ export class SleptTime {
   }
 
   /**
-   * Returns the monotonic time. Every reading must use this method, so that a suspension is detected before any later
-   * event gets its timestamp.
+   * Returns the monotonic time. Always read the clock through this method, so that a sleep of the machine is detected
+   * before any later event gets its timestamp.
    */
   now(): number {
     const now = this.monotonicMs();

@@ -34,7 +34,7 @@ export class TakeoverPatience {
     this.waived = undefined;
   }
 
-  /** Lets the peer receive leadership without the usual wait, once and only during the next `stableMs`. */
+  /** Lets the peer take over leadership once within the next `stableMs`, without first having been stable that long. */
   waive(peer: ReplicaId, now: number): void {
     this.waived = { peer, until: now + this.stableMs };
   }
@@ -45,8 +45,8 @@ export class TakeoverPatience {
   }
 
   /**
-   * Records the current leader, and forgets its earlier failures. If a different peer was offered leadership, that
-   * transfer counts as failed.
+   * Records who became leader, and resets the count of failed leadership transfers to it. If a transfer to a different
+   * peer was pending, that transfer counts as failed.
    */
   leaderIs(leader: ReplicaId, now: number): void {
     const { offeredTo } = this;

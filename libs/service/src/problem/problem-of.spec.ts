@@ -78,7 +78,7 @@ describe('problemOf (maps errors to problem+json responses)', () => {
     ['an undefined error', undefined],
     ['a failure of a plugin', { statusCode: 500 }],
     ['a 500 of Nest', new HttpException('secret', 500)],
-  ])('returns undefined for %s', (_label, error) => {
+  ])('returns undefined for %s, which has no problem mapping', (_label, error) => {
     expect(problemOf(error)).toBeUndefined();
   });
 

@@ -51,8 +51,8 @@ export function undecidedColumns(columns: ToyColumns, { sold, parents }: RowSele
       return [{ where, wanted: decisions.status }];
     }
     const likeness = likenessOf(column, columns);
-    // A column that repeats the price is harmless. One that repeats the stock is not, because two locations can have
-    // the same stock.
+    // An extra column with the same values as the price column can be ignored. One that equals the stock column cannot,
+    // because it may be the stock of a second warehouse.
     if (likeness === undefined || (likeness === 'price' && !changesPrice(word) && repeats(offset, 'price'))) return [];
     return [undecided(column, likeness, columns, sold)];
   });
@@ -88,7 +88,7 @@ function likenessOf({ word, cells }: Column, columns: ToyColumns): Likeness | un
   if (byHeader === 'quantity' && filled.length > 1 && filled.length <= statusValuesMax) return 'status';
   const sample = filled.slice(0, sampleMax);
   const amounts = sample.filter(isAmount);
-  // A hand-made sheet has cells such as "n/a" among its numbers.
+  // Half of the cells being numbers is enough, because hand-made sheets mix in cells such as "n/a".
   return amounts.length * 2 >= sample.length ? numericLikeness(amounts) : undefined;
 }
 

@@ -3,7 +3,10 @@ import { messageOf, readingOf, suggestionsFor, toysOf } from '../testing/read-li
 
 const csv = (rows: string): string => `${rows.replaceAll(' / ', '\n')}\n`;
 
-/** Retries the import with each suggested option, recursively. Returns each catalog or final error's first line. */
+/**
+ * Imports the CSV text, and recursively retries with each option that an error suggests. Returns every distinct
+ * outcome: the imported toys, or the first line of an error without suggestions.
+ */
 function outcomesOf(list: string, options = ''): readonly string[] {
   const message = messageOf(list, options);
   if (message === '') return [toysOf(list, options).join(', ')];
@@ -89,7 +92,7 @@ describe('a CSV row for a parent product with variant rows, when no type column 
     expect(outcomesOf(csv(rows))).toEqual([expect.stringMatching(/^line 2: "Kite" .* lines 3, 4/)]);
   });
 
-  it('stops the import when the SKU column is chosen as the column that distinguishes the variants', () => {
+  it('still stops the import with a “looks like the parent” error when --column option=sku makes the rows distinct', () => {
     const list = csv('sku,name,price,qty / K,Kite,2,9 / A,Kite,2,4 / B,Kite,2,5');
 
     expect(suggestionsFor(list)).toEqual([]);

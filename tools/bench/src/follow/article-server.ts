@@ -47,8 +47,8 @@ class ArticlesController {
   }
 
   /**
-   * The reads that follow writes have their own route, because the cache stops storing the responses of a route that
-   * keeps missing.
+   * A copy of `list` for the benchmark's read-after-write check. Those reads keep missing, which makes the cache stop
+   * caching the route, and that must not affect the measurement of `list`.
    */
   @Get('written')
   @Cached()

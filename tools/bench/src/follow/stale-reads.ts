@@ -1,7 +1,7 @@
 export interface StaleReadsOptions {
-  /** Returns the revision that a new request receives. */
+  /** Sends a request, and returns the revision number in the response. Each write sets a higher revision. */
   readonly read: () => Promise<number>;
-  /** Resolves when the revision is committed. */
+  /** Writes the given revision number to the database, and resolves when the write is committed. */
   readonly write: (revision: number) => Promise<unknown>;
   /** The revision numbers to write, in increasing order. They must exceed every revision that was written before. */
   readonly revisions: readonly number[];

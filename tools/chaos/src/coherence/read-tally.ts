@@ -13,8 +13,8 @@ export interface FrontendReads {
 }
 
 /**
- * A read that takes longer than this counts as late. The value equals the duration of a cache's lease, so such a read
- * was sent before or while the frontend stalled.
+ * A read that takes longer than this is counted as late, which indicates that the frontend stalled during the read. The
+ * value equals the duration of the frontend's cache lease.
  */
 export const lateMs = 2_000;
 const wrongShownMax = 50;

@@ -48,7 +48,7 @@ describe('generateFaults', () => {
     }
   });
 
-  it("injects only in-process faults that fit the target's role, and none into frontends or the log server", () => {
+  it('picks crash points that the target’s role can reach, and plans only plain kills for frontends and the database server', () => {
     const faults = first(4000, 4, { victims, pauseShare: 0, cutShare: 0, sufferShare: 1 });
     const processFaults = faults.flatMap((fault) => (fault.kind === 'suffer' ? [fault] : []));
 

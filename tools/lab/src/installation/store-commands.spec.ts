@@ -73,7 +73,7 @@ describe('the CLI commands suggested in a message', () => {
     );
   });
 
-  it('are unchanged in a clone of the repository [needs a POSIX shell]', () => {
+  it('are not rewritten to npx or docker commands when run from a clone of the repository [needs a POSIX shell]', () => {
     expect(asTypedHere(message)).toBe(message);
   });
 });

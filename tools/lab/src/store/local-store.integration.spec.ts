@@ -140,7 +140,7 @@ describe('LocalStore, which controls the processes of a local toy store cluster'
     });
   });
 
-  it('reports dead and paused replicas as unchecked by verify [needs POSIX signals]', async () => {
+  it('fails verify() and lists the replicas that it could not check because they are dead or paused [needs POSIX signals]', async () => {
     await store.kill('order-1');
     await store.pause('order-2');
 

@@ -67,8 +67,8 @@ async function takenAmong(ports: readonly StorePort[]): Promise<readonly StorePo
 }
 
 /**
- * Reserves all of the ports or none, by binding the UDP ports with the same numbers. `freePort` of
- * `@quorumkit/leader/testing` uses the same locks. It is not imported, because that would load Nest into the lab.
+ * Reserves all of the TCP ports or none, by binding the UDP ports with the same numbers as locks. `freePort` of
+ * `@quorumkit/leader/testing` locks ports the same way, but importing it would load Nest into this CLI.
  */
 async function reserve(ports: readonly StorePort[]): Promise<boolean> {
   const locks = ports.map(({ port }) =>

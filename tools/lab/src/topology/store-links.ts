@@ -1,23 +1,23 @@
 import { LabError } from '../lab-error.js';
 import { portBlock, type FrontendPorts, type StoreSize } from './port-block.js';
 
-/** The connection from one process to another. In a store with faults, it goes through a proxy in the lab. */
+/** The connection from one process to another. With fault injection on, it goes through a proxy that can break it. */
 export interface StoreLink {
   /** The process that opens the connections. */
   readonly from: string;
   readonly to: string;
   /** The port of the proxy, which only `from` uses. */
   readonly port: number;
-  /** The port on which `to` itself listens. */
+  /** The real port of the called process (`to`), to which the proxy forwards. */
   readonly targetPort: number;
 }
 
 const firstOffset = 21;
 
 /**
- * Returns a proxy link for every pair of processes in which one calls the other, with ports from `basePort` + 21 on.
- * The links of the basic store come first, then five for each additional frontend, then those of additional catalogs. A
- * frontend has one address for the cache invalidations of all catalogs, which counts as the link from `catalog`.
+ * Returns a fault-injecting proxy link for every pair of processes in which one calls the other. Ports start at
+ * `basePort` + 21: first for the default processes, then five for each additional frontend, then for additional
+ * catalogs. All catalogs send cache invalidations to a frontend through one link, whose `from` is `catalog`.
  *
  * The ports are fixed instead of ephemeral, because a link that refuses connections closes its port, and must find it
  * free when it is healed.

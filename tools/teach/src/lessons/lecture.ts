@@ -3,26 +3,26 @@ import type { RaftMove } from './small-raft.js';
 import type { StoreMove } from './small-store.js';
 import type { Detail, SmallWorld } from './small-world.js';
 
-/** One lesson. To add a lesson, add a chapter to the list of its subject below. */
+/** A lesson that shows what breaks without one protocol rule. Add new ones to a list below, such as `raft`. */
 export interface Chapter<Kind extends string = string> {
-  /** The planted bug that removes the rule. The lesson uses its description and source. */
+  /** The name of the injected bug that disables the rule being taught. The lesson uses its description and source. */
   readonly bug: string;
-  /** The kinds of simulated actions (moves) that the search for a failing schedule may use. */
+  /** The kinds of simulated actions that may be combined in the search for a run that exposes the lesson's bug. */
   readonly moves: readonly Kind[];
-  /** The guarantee that the lesson shows being violated. The full simulation's checks may report another one first. */
+  /** The guarantee that the lesson shows being violated. A regular simulation of the bug may hit another first. */
   readonly harm: string;
-  /** Explains the rule to the reader. */
+  /** The lesson's text on why the protocol needs the rule that it demonstrates. */
   readonly why: string;
-  /** A detail that this lesson's recordings include, although the other lessons of its subject omit it. */
+  /** A kind of event that the replays of simulated runs normally hide, but that this lesson needs to show. */
   readonly detail?: Detail;
 }
 
 export interface Subject {
   readonly title: string;
-  /** The campaigns whose planted bugs remove the rules of this subject. */
+  /** The names of the simulations that define the injected bugs which this subject's lessons use. */
   readonly campaigns: readonly string[];
   readonly world: () => Promise<SmallWorld>;
-  /** Tells the reader which events the recordings omit. */
+  /** Returns a note for the student on which events the replay of a simulated run hides. */
   readonly leftOut: (detail: Detail | undefined) => string;
   readonly chapters: readonly Chapter[];
 }

@@ -1,4 +1,4 @@
-/** The guarantees that a verdict can name. */
+/** The properties that a Maelstrom test run can report as violated, each with its explanation. */
 export const maelstromGuarantees = {
   Linearizability:
     'Each operation takes effect at one moment between its request and its response. A rejected operation has no effect.',
@@ -13,5 +13,5 @@ export const maelstromGuarantees = {
   'Bounded Memory': 'A node and its child processes stay within the memory limit.',
 } as const;
 
-/** Ends the schedule with a verdict. @param node the node whose stderr may explain the failure */
+/** Fails the run for violating a guarantee. @param node the node whose stderr may explain the failure */
 export type Fail = (promise: keyof typeof maelstromGuarantees, detail: string, node?: string) => void;

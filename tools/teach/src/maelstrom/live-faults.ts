@@ -12,7 +12,7 @@ export const faultFamilies = {
 export type FaultFamily = keyof typeof faultFamilies;
 export type LiveRecipe = (typeof faultFamilies)[FaultFamily][number];
 
-/** Returns the families to which none of the recipes belongs. */
+/** Returns the fault categories (`faultFamilies`) that contain none of the given kinds of fault. */
 export function familiesWithout(recipes: readonly LiveRecipe[]): readonly FaultFamily[] {
   const families = Object.keys(faultFamilies) as FaultFamily[];
   return families.filter((family) => !faultFamilies[family].some((recipe) => recipes.includes(recipe)));
@@ -25,30 +25,29 @@ export interface FaultOptions {
   readonly stretch: number;
 }
 
-/** A fault without its victims. They depend on the leader and on earlier faults, so `aimFault` picks them later. */
+/** A fault whose target nodes are not chosen yet. `aimFault` picks them from the current leader and earlier faults. */
 export interface PlannedFault {
   readonly atMs: number;
   readonly forMs: number;
   readonly recipe: LiveRecipe;
-  /** Whether the leader is the preferred victim. */
+  /** Whether the fault should preferably target the leader. */
   readonly atLeader: boolean;
-  /** The seed for the remaining random choices. */
+  /** The seed for the random choices that are made when the fault is injected, such as which nodes it affects. */
   readonly seed: number;
 }
 
 /**
- * The minimum group size for each recipe, by default 2. With fewer nodes, a recipe has no effect or equals a simpler
- * one.
+ * The fewest nodes that each kind of fault needs, by default 2. With fewer, it does nothing or equals a simpler fault.
  */
 const nodesMin: Partial<Record<LiveRecipe, number>> = { pause: 1, kill: 1, quickRestart: 1, split: 4, ring: 4 };
-/** Ranges of durations, before they are multiplied by `stretch`. A long fault is meant to outlast an election. */
+/** Ranges of fault durations, before scaling by `FaultOptions.stretch`. A long fault should outlast an election. */
 const shortMs = [300, 1200] as const;
 const longMs = [1500, 3000] as const;
 const recoveryMs = [200, 500] as const;
 
 /**
- * Plans the faults of one schedule, sorted by time. The families take turns, so that even a short run includes them
- * all.
+ * Plans the faults of one test run, sorted by time. The fault categories (`faultFamilies`) take turns, so that even a
+ * short run includes them all.
  */
 export function planFaults(prng: Prng, nodeCount: number, options: FaultOptions): readonly PlannedFault[] {
   const { seconds, stretch } = options;
@@ -79,7 +78,7 @@ export function planFaults(prng: Prng, nodeCount: number, options: FaultOptions)
       atMs += forMs + span([100, 300]);
       plan.push({ atMs, forMs, ...choices });
     }
-    // Some faults overlap. After the others, the group gets time to elect a leader and serve clients.
+    // Decide whether the next fault overlaps this one. If not, the group first gets time to recover.
     const overlaps = family === 'network' || family === 'duplicate' || prng.chance(0.4);
     atMs += overlaps ? Math.round(forMs * prng.between(0.2, 0.6)) : forMs + span(recoveryMs);
   }

@@ -27,7 +27,7 @@ export class Shelf {
       for (const { target, isIntersecting } of changes)
         this.cards.get((target as HTMLElement).dataset['name'] ?? '')?.showNear(isIntersecting);
     },
-    // The margin of one screen height ensures that the next forms already exist when a keyboard user tabs to them.
+    // Render a toy's order form one screen before it scrolls into view, so that a keyboard user can tab to it.
     { rootMargin: '100% 0px' },
   );
 

@@ -17,7 +17,7 @@ export interface Statement {
   readonly localNames: Set<string>;
   /** The functions and operators that the statement may call. */
   readonly calls: Set<string>;
-  /** Each `b` in `a.b`, which calls a function if `a` has no such column. */
+  /** Each name after a dot. PostgreSQL treats `a.b` as the function call `b(a)` if `a` has no column `b`. */
   readonly attributes: Set<string>;
   /** Whether a transaction block is open after this SQL text. Undefined if the text neither opens nor ends one. */
   leavesTransactionOpen: boolean | undefined;
@@ -28,7 +28,7 @@ export interface Statement {
   isDdl: boolean;
 }
 
-/** Analysing longer texts would block the event loop noticeably. */
+/** The longest SQL text that is analysed. A longer one would block the event loop noticeably. */
 const charactersMax = 256 * 1024;
 const cachedCharactersMax = 4 * 1024 * 1024;
 /** PostgreSQL truncates longer names, so they would not be found in the catalog. */
@@ -106,12 +106,12 @@ function addCommand(statement: Statement, tokens: readonly Token[]): void {
 
 /** One level of parentheses or brackets. */
 interface Level {
-  /** Whether the scan is in a FROM clause at this level, where a comma is followed by a relation. */
+  /** Whether the SQL scanner is in a FROM clause at this nesting level, so that a comma is followed by a relation. */
   isInFrom: boolean;
   readonly isKeywordFunction: boolean;
 }
 
-/** The state of the scan. In `expects`, `target` means a relation that may be followed by a column list. */
+/** The SQL scanner's state. `expects` is the next token: `target` is a table that a column list may follow. */
 interface Position {
   readonly levels: Level[];
   expects: 'relation' | 'target' | undefined;
@@ -146,7 +146,7 @@ function afterSymbol({ levels, expects }: Position, level: Level, near: Near): P
   return isInFrom ? 'relation' : undefined;
 }
 
-/** Updates the position for a keyword that affects where relation names appear. Returns false for any other token. */
+/** Updates the scanner's state at a keyword such as FROM that affects where tables appear. Otherwise returns false. */
 function followKeyword(position: Position, level: Level, near: Near): boolean {
   const keyword = near(0)?.keyword;
   const before = near(-1)?.keyword;

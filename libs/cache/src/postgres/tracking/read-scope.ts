@@ -4,8 +4,8 @@ import type { ServerIdentity } from './server-identity.js';
 import type { Transaction, Writes } from './transactions.js';
 
 /**
- * An SQL statement or a `wrap` result that a cached value may have been built from. Times are ticks of the logical
- * clock in `RecentChanges`.
+ * An SQL statement or a `cache.wrap()` result that a cached value may have been built from. `startedAt` and `endedAt`
+ * are not in ms: they are values of the logical clock in `RecentChanges`.
  */
 export type Read = { readonly startedAt: number; endedAt: number } & (
   | {
@@ -30,17 +30,17 @@ const never = (): boolean => false;
 
 /** Collects the database reads of a request, a cache load or background code, including those of nested scopes. */
 export class ReadScope {
-  /** The database reads that this request or load depends on. A read is `borrowed` if another scope made it. */
+  /** The database reads that this request or load depends on. `borrowed` ones were made by another request or load. */
   readonly reads = new Map<Read, 'own' | 'borrowed'>();
-  /** The open transactions in which this scope has run statements. */
+  /** The open transactions in which this request, cache load or background task has run statements. */
   readonly transactions = new Set<Transaction>();
   /** The logical end time of the last read that was dropped to stay within `readsMax`, or 0 if none was dropped. */
   forgottenThrough = 0;
-  /** The number of connections that the scope has requested from a pool, and has not received yet. */
+  /** The number of pool connections that this request or load has requested and is still waiting for. */
   connectionsAwaited = 0;
-  /** Whether this scope's request or load is still in flight. Its timers and sockets can use the scope afterwards. */
+  /** Whether the tracked request or load is still in flight. Timers and sockets that it created can outlive it. */
   isRunning: () => boolean = never;
-  /** If set, it is called for each further read that this scope makes itself, but not for reads of other scopes. */
+  /** Called for each later database read that this request or load makes itself, not for those made by others. */
   onRead: ((read: Read) => void) | undefined;
 
   /** @param since - The logical time at which the scope's request arrived. */
@@ -78,10 +78,11 @@ export class ReadScope {
   }
 
   /**
-   * Adds to this scope everything that another scope, `lender`, has read since this scope's request arrived.
+   * Copies the database reads that `lender`, another request or load, has made since this scope's request arrived. This
+   * scope uses a result of `lender`, so it depends on those reads too.
    *
-   * @param workSince - The logical time at which `lender` began the work whose result this scope receives. If that was
-   * before the request arrived, the reads in between are added too.
+   * @param workSince - The logical time at which `lender` began to compute that result. If that was before the request
+   * arrived, the reads in between are copied too.
    */
   borrow(lender: ReadScope, workSince = Infinity): void {
     if (lender.isWithin(this)) return;

@@ -20,9 +20,9 @@ export interface Representation {
   readonly text: string | undefined;
   readonly contentLength: string;
   /**
-   * A strong ETag (RFC 9110 §8.8.3), made of the owner's version and a digest of the body and the variant. The digest
-   * prevents a new release that renders the same data differently from validating an old copy, and one variant from
-   * validating another.
+   * A strong ETag (RFC 9110 §8.8.3), made of the data's version and a digest of the body and of the request properties
+   * that the response varies by. The digest prevents a new release that renders the same data differently from
+   * validating an old copy, and one variant of the response from validating another.
    *
    * If the handler set its own ETag, that one is used. Otherwise, it is undefined for a body that cannot be serialized
    * as JSON.
@@ -38,7 +38,7 @@ const groupsInHeaderMax = 32;
 
 export const jsonContentType = 'application/json; charset=utf-8';
 
-/** Returns the entry's representation, which is computed on first use and then reused. */
+/** Returns the serialized body and headers of a cache entry. They are computed on first use and then reused. */
 export function representationOf(key: CacheKey, entry: Entry<Payload> & { readonly kind: 'value' }): Representation {
   return (entry.value.representation ??= represent(key, entry));
 }
@@ -74,8 +74,8 @@ function isPlain({ status, headers }: CachedResponse): boolean {
 
 function etagOf(key: CacheKey, version: Version, contents: string | readonly (string | Uint8Array)[]): string {
   const hash = createHash('sha256');
-  // The host is left out of the digest, so that all instances compute the same ETag: each omits the first host that it
-  // sees from its cache keys. An ETag is scoped to one URL anyway.
+  // Remove the host, so that all instances compute the same ETag. Their cache keys differ, because each instance treats
+  // the first Host header that it sees as the default and omits it. An ETag is scoped to one URL anyway.
   const variant = variantIn(key).replace(/(^|\n)host=[^\n]*$/, '');
   if (typeof contents === 'string') hash.update(JSON.stringify([variant, contents]));
   else for (const chunk of [JSON.stringify([variant]), ...contents]) hash.update(chunk);

@@ -1,16 +1,16 @@
 import type { SubscriberLedger } from '../../core/ledger-state.js';
 import type { NodeName, SimNetwork } from './sim-network.js';
 
-/** The time for which the owner has waited for one process during one partition of the link to or from it. */
+/** How long the service that owns the data has waited for one caching process during one network partition. */
 interface PartitionCost {
   readonly since: number;
   ms: number;
 }
 
 /**
- * Sums the time for which the owner waits for each process while a link to or from that process is partitioned. The
- * wait of a single order is checked elsewhere. This class checks that the combined wait of all orders is bounded for
- * each partition.
+ * Sums how long the data-owning service waits for each caching process to acknowledge invalidations while the two are
+ * partitioned. This class checks that the total is bounded for each partition. The delay of a single order is checked
+ * elsewhere.
  */
 export class WaitMeter {
   private readonly costs = new Map<string, PartitionCost>();
@@ -23,7 +23,7 @@ export class WaitMeter {
     private readonly report: (detail: string) => void,
   ) {}
 
-  /** Updates the total wait time of each partition. Call it after every change of the `SubscriberLedger`. */
+  /** Updates the time spent waiting for each partitioned subscriber. Call it after every change of `ledger`. */
   look(ledger: SubscriberLedger, now: number): void {
     for (const [instance, name] of this.blockers) {
       this.add(`${instance}, nothing arriving there`, this.network.cutSince('owner', name), now);

@@ -1,7 +1,7 @@
 import { invariant } from './invariant.js';
 import type { InitialProduct } from './stock-command.js';
 
-/** The stock accounts of one product. `initial`, `restocked`, `sold`, `current` and `adjusted` count units. */
+/** One product's price and stock counters. `initial`, `restocked`, `sold`, `current` and `adjusted` count units. */
 export interface ProductFigures {
   readonly name: string;
   readonly priceCents: number;
@@ -11,7 +11,7 @@ export interface ProductFigures {
   readonly current: number;
   /** The log index of the last entry that changed `current`. */
   readonly changedAt: number;
-  /** Net units added by corrections. Absent until the stock is corrected, so that earlier releases compute the same digest. */
+  /** Net units added by stock corrections. Absent until the first, so the state digest matches earlier releases'. */
   readonly adjusted?: number;
 }
 

@@ -49,7 +49,7 @@ export class ScriptedGroup {
   private readonly everyReplica: ScriptedReplica[] = [];
   leader: ScriptedReplica | undefined;
   term = 0;
-  /** The highest log version that any entry has required. */
+  /** The highest command version that any proposal has required with its `needs` option. */
   commandsNeeded = 0;
   /** The timestamp that new log entries get, in ms. */
   time = 1_000;
@@ -68,14 +68,14 @@ export class ScriptedGroup {
     return replica;
   }
 
-  /** Commits an order as an intent, as an earlier release does before it calls the catalog. */
+  /** Commits an `intent` entry: an order whose stock is not debited yet, as only earlier releases log it. */
   leaveIntent(order: OrderRequest): void {
     const command = { kind: 'intent', ...keyedOrderOf({ ...order, fingerprint: fingerprintOf(order) }) } as const;
     this.entries.push({ index: this.entries.length + 1, term: this.term, time: this.time, command });
   }
 
   /**
-   * Returns the log version that each member other than `self` supports, or undefined for a member that has crashed.
+   * Returns the newest command version that each member other than `self` can apply, or undefined if it has crashed.
    */
   commandsOfOthersThan(
     self: ScriptedReplica,
@@ -141,13 +141,13 @@ export class ScriptedGroup {
   }
 }
 
-/** One replica, which runs the real order service on the scripted consensus. */
+/** One replica, which runs the real order service on `ScriptedGroup`, a fake of Raft that the test controls. */
 export class ScriptedReplica {
   readonly machine = new OrderStateMachine();
   readonly service: OrderService;
   readonly logVersion: LogVersion;
   isAlive = true;
-  /** The log version that this replica reports to the others. Lower it to make them treat it as an earlier release. */
+  /** The newest command version that this replica claims to support. Lower it to simulate an earlier release. */
   knownVersion = logVersionMax;
   private readonly results = new Map<number, OrderCommandResult>();
   private applied = 0;

@@ -21,8 +21,8 @@ export interface ManagedService {
    */
   readonly isStorageReplicated: boolean;
   /**
-   * The name of the service's own lossless failover. It is used in the message about standbys that users can see but
-   * cannot make synchronous.
+   * Describes the provider's own failover, which loses no commits. The message about asynchronous standbys mentions it
+   * as the safe alternative to promoting a read replica.
    */
   readonly failover: string;
 }

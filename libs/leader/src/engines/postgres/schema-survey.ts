@@ -1,7 +1,7 @@
 import type { Client } from 'pg';
 import { qualified, type TableName, tableNames } from './postgres-tables.js';
 
-/** The schema of new groups. */
+/** The PostgreSQL schema in which a new replication group creates its tables by default. */
 export const ownSchema = 'quorumkit';
 /** The default schema of earlier releases, and the fallback for a role that may not create a schema. */
 export const publicSchema = 'public';
@@ -12,9 +12,9 @@ export const publicSchema = 'public';
  */
 export const markerName = 'quorumkit_marker';
 /**
- * The name of a PostgreSQL domain (a type) that is created in `public` if the tables are in `quorumkit`. Earlier
- * releases look only in `public`, and would start a second group there. They cannot create their log table while a type
- * has its name.
+ * The name of a dummy type (a PostgreSQL domain) in the `public` schema, created if the tables are in `quorumkit`.
+ * Earlier releases look for the tables only in `public`, and would start a second, separate log there. The type
+ * prevents that by taking the name of their log table.
  */
 export const guardName = 'quorumkit_log';
 
@@ -36,7 +36,8 @@ export interface SchemaSurvey {
 
 type CatalogRow = Omit<SchemaSurvey, 'holds'> & { readonly mayRead: boolean };
 
-// A single statement sees all or none of what another instance creates. Reading the catalog needs no privileges.
+// One statement, so that it sees all or none of the tables that another instance is creating concurrently. It reads
+// only PostgreSQL's system catalogs, which needs no privileges.
 const catalogQuery = `SELECT wanted.name AS schema, current_user::text AS role, place.oid IS NOT NULL AS exists,
     coalesce(has_schema_privilege(place.oid, 'CREATE') AND has_schema_privilege(place.oid, 'USAGE'),
       has_database_privilege(current_database(), 'CREATE')) AS "mayCreate",
@@ -62,7 +63,7 @@ export async function surveySchemas(
   return surveys;
 }
 
-/** The name of an auxiliary log is the name of its group, a dot and a suffix. A group's own name has no dot. */
+/** `log` is a group's name, which has no dot, or `<group>.<suffix>` for an additional log of that group (`SideLog`). */
 async function contentOf(client: Client, schema: string, log: string): Promise<SchemaSurvey['holds']> {
   const table = qualified(schema, 'quorumkit_log');
   const { rows } = await client.query<Pick<SchemaSurvey, 'holds'>>(

@@ -8,7 +8,7 @@ import { listenOnLoopback } from '../../../test/loopback.js';
 const ends: (() => Promise<unknown>)[] = [];
 afterEach(() => Promise.all(ends.splice(0).map((end) => end())));
 
-/** A server at a member's URL. `kill` closes its port and connections, as the end of its process would. */
+/** Starts a fake member's HTTP server. `kill` closes its port and connections, as the exit of its process would. */
 async function listen(bootId: string): Promise<{ readonly server: Server; readonly url: string; kill(): void }> {
   const status = { id: 'a', term: 1, role: 'leader', leader: null, inOffice: true, bootId, history: 'some' };
   const result = { ...status, lastLogIndex: 1, lastLogTerm: 1, leaderContactAgeMs: 0, configuration: null };
@@ -75,7 +75,7 @@ function contactWith(url: string) {
   };
 }
 
-describe('LeaderContact', () => {
+describe('LeaderContact, with which a follower monitors the leader’s process', () => {
   it("reports immediately that the leader's process has ended", async () => {
     const leader = await listen('boot-1');
     const contact = contactWith(leader.url);
@@ -98,7 +98,7 @@ describe('LeaderContact', () => {
     expect([contact.found, contact.gone()]).toEqual([['alive'], undefined]);
   });
 
-  it('does not report the leader as gone if its port refuses connections but only another process responded there', async () => {
+  it('does not take a refused connection as the leader’s exit if only a different process ever responded at that address', async () => {
     const other = await listen('boot-2');
     const contact = contactWith(other.url);
     await contact.request();

@@ -6,8 +6,8 @@ import type { JobChange, JobsEntry, RequestPosition } from './core/job-record.js
 const prefix = '{"jobs":';
 
 /**
- * Encodes job changes as the data of a `noop` entry. Releases without job records store and replicate such an entry,
- * but skip it.
+ * Encodes changes to the state of scheduled jobs as the data of a `noop` log entry. Earlier releases that do not
+ * persist job state then store and replicate the entry without applying it.
  */
 export function encodeJobsEntry(entry: JobsEntry): Uint8Array {
   const { changes, requests } = entry;
@@ -26,10 +26,10 @@ export function jobsEntryIn({ kind, data }: Entry): JobsEntry | undefined {
 }
 
 /**
- * Encodes the position in the request log as an idempotency key. A member on release 0.2.0 ignores an entry's
- * `requests` field, so its snapshot would lack the position, and the next leader would apply requests again. The
- * returned changes create and delete a record, which leaves only the key behind. `JobLedger.restore` reads the position
- * from it.
+ * Stores how far the queue of job requests (`RequestLog`) has been applied, in a form that survives release 0.2.0. That
+ * release ignores an entry's `requests` field, so after its snapshot the next leader would apply requests again. It
+ * does keep idempotency keys, so the returned changes create and delete a dummy job whose key encodes the position.
+ * `JobLedger.restore` reads it back.
  */
 function positionAsKey({ log, slot }: RequestPosition): readonly JobChange[] {
   const counts = { term: 0, retries: 0, retryDelayMs: 0, historyMax: 0, settledAt: 0 };

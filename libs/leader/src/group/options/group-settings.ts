@@ -8,7 +8,7 @@ import { sharedSecret } from '../../wire/signing/shared-secret.js';
 
 /** A member as the application configures it, with an optional priority. */
 export type MemberSettings = Omit<MemberOptions, 'priority'> & {
-  /** Defaults to 1. If all members have the same priority, the current leader keeps its leadership. */
+  /** Members with a higher priority are preferred as leader. Among equals, the leader stays. Defaults to 1. */
   readonly priority?: number;
 };
 
@@ -128,7 +128,9 @@ function isTrue(name: string, value = 'false'): boolean {
   throw new InvalidOptionsError('LeaderModule', [`${name}: must be true or false, got ${JSON.stringify(value)}`]);
 }
 
-/** On a shared log, a process does not need to know the others. It lists only itself, by default under a unique id. */
+/**
+ * On PostgreSQL or etcd, a process need not know the other members. It lists only itself, by default under a unique id.
+ */
 function soleMemberOf(
   { engine, nodeId }: GroupSettings,
   given: (name: string) => string | undefined,

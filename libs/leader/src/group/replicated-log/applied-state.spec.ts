@@ -36,7 +36,7 @@ function copyOf(state: AppliedState): ReturnType<typeof newState> {
   return copy;
 }
 
-describe('AppliedState', () => {
+describe('AppliedState, which applies committed log entries to the state machine', () => {
   it('applies a command once, however often its idempotency key appears in the log', () => {
     const { state, seen } = newState();
     const first = state.apply(entry(1, 'k', 0));
@@ -83,7 +83,7 @@ describe('AppliedState', () => {
     expect(state.appliedIndex).toBe(1);
   });
 
-  it('keeps the required command version in later snapshots, so that an older application cannot restore them', () => {
+  it('records in snapshots the command version that applied entries required, so that an older release cannot restore them', () => {
     const { state } = newState(2);
     const versions = [JSON.parse(state.snapshot().toString('utf8')) as unknown];
     state.apply(entry(1, undefined, 0, 1, 2));
@@ -122,7 +122,7 @@ describe('AppliedState', () => {
     expect(copy.logTime).toBe(state.logTime);
   });
 
-  it("advances the log's clock after a restore by the time since the snapshot, not since the start of the term", () => {
+  it('computes the same log time for the next entry whether or not it was restored from a snapshot in mid-term', () => {
     const { state } = newState();
     state.apply(entry(1, undefined, 0));
     state.apply(entry(2, undefined, 60 * minute, 2));

@@ -1,8 +1,8 @@
-/** The number of values in one piece. Serializing this many takes well under a millisecond. */
+/** How many values are serialized per chunk of JSON text. This many take well under a millisecond. */
 const valuesPerPiece = 2000;
-/** When the size of a piece is estimated, a string counts as one more value per this many characters. */
+/** When the cost of serializing a chunk is estimated, this many characters of a string count as one extra value. */
 const charactersPerValue = 64;
-/** At this depth, a value is passed to `JSON.stringify` whole, which also throws for a circular structure. */
+/** Values nested this deep are not split further but passed to `JSON.stringify`, which throws if they are circular. */
 const levelsMax = 16;
 
 /**
@@ -25,7 +25,7 @@ export function* jsonPieces(value: unknown, level = 0): Generator<string> {
     const text = JSON.stringify(isList ? run.map(([, item]) => item) : Object.fromEntries(run)).slice(1, -1);
     run = [];
     runSize = 0;
-    // The text is empty if `run` (the items collected for this piece) is empty, or has only properties that JSON omits.
+    // The pending items produce no text if there are none, or if JSON omits them all (undefined properties).
     if (text === '') return '';
     const before = separator;
     separator = ',';

@@ -9,7 +9,7 @@ class NotesOfRelease extends Notes {
   }
 }
 
-it('a member on an older release stops with advice at a command that it cannot apply, while the others continue', async () => {
+it('a member on an older release stops with an explanatory error at a command that it cannot apply, while the others continue', async () => {
   const clock = new ManualClock();
   let release = 1;
   const cluster = new InMemoryCluster({ clock, stateMachine: () => new NotesOfRelease(release) });

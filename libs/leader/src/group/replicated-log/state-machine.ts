@@ -36,15 +36,15 @@ export interface CommittedEntry<C = unknown> {
  */
 export interface SnapshotParts {
   /**
-   * Stores a part and returns the name under which `restore` can read it, on this and every other member. The bytes
-   * must never change, and their size is limited to 64 MiB. Pass the same object for each snapshot, so that its name is
-   * computed only once.
+   * Stores a byte array separately from the snapshots that refer to it, and returns the name under which `restore` can
+   * read it on any member. The bytes must never change, and their size is limited to 64 MiB. Pass the same object for
+   * each snapshot, so that its name is computed only once.
    */
   keep(bytes: Uint8Array): string;
   /**
-   * Returns the part with the given name. The caller must not modify the bytes.
+   * Returns the bytes for which `keep` returned this name. The caller must not modify them.
    *
-   * @throws `RangeError` if the snapshot does not refer to that part.
+   * @throws `RangeError` if the snapshot does not refer to that name.
    */
   read(name: string): Uint8Array;
 }
@@ -91,11 +91,11 @@ export interface StateMachine<C = unknown, R = unknown> {
   /**
    * Returns everything that `restore` needs, as a value that can be serialized as JSON.
    *
-   * A snapshot is taken in one step. A large state should therefore pass data that will no longer change to `parts`,
-   * and include only the returned names in the snapshot. If a new release of your application introduces parts, use
-   * them only when every member runs that release (see `commands`).
+   * A snapshot is taken synchronously. A large state should therefore store data that will no longer change with
+   * `parts.keep()`, and include only the returned names in the snapshot. If a new release of your application starts to
+   * use `parts`, do so only when every member runs that release (see `commands`).
    *
-   * @param parts - Undefined if the snapshot must contain all data itself.
+   * @param parts - Storage for byte arrays outside the snapshot. Undefined if the snapshot must contain all data.
    */
   snapshot(parts?: SnapshotParts): unknown;
   /**

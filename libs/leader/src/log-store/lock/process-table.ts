@@ -15,7 +15,9 @@ export interface ProcessIdentity {
    * The start time of the process in the kernel's units (on Linux, clock ticks since boot), or undefined if unknown.
    */
   readonly started: string | undefined;
-  /** The id of the machine's boot to which `started` is relative, or undefined if unknown. */
+  /**
+   * Identifies the OS boot during which the process started, because `started` counts from it. Undefined if unknown.
+   */
   readonly boot: string | undefined;
   /**
    * The pid namespace of the process on Linux, where each container has its own. It is undefined on systems where all
@@ -135,8 +137,8 @@ function readProc(path: string): string | undefined {
   return unlessAbsent(() => readFileSync(path, 'utf8'));
 }
 
-// Synchronous reads are acceptable here, because procfs is served from memory and this runs only while a store is being
-// opened.
+// Synchronous reads are acceptable here, because procfs is served from memory and this runs only while a log store is
+// being opened.
 function unlessAbsent<T>(read: () => T): T | undefined {
   // On Windows, `/proc` would be an ordinary folder on the current drive.
   if (process.platform === 'win32') return undefined;

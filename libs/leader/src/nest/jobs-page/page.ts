@@ -29,8 +29,8 @@ export const contentSecurityPolicy = [
 ].join('; ');
 
 /**
- * Renders the page as one self-contained document whose links consist only of a query. It therefore works under any
- * path and in a bundled application.
+ * Renders the jobs page as one self-contained HTML document whose links are only query strings (`?…`). It therefore
+ * works under any path and in a bundled application.
  */
 export function pageOf({ job, groups, view }: Page): string {
   const leaders = groups.map(({ name, leader }) =>

@@ -3,7 +3,7 @@ import type { JobOptions } from './job-options.js';
 import type { LeaderJobOptions } from './leader-job.decorator.js';
 import type { LeaderCronOptions } from './leader-cron.decorator.js';
 
-/** A decorated method of one provider. */
+/** A provider's method that has a scheduling decorator such as `@LeaderCron`. */
 export interface ScheduledMethod {
   /** The name as `Class.method`, for log messages. */
   readonly name: string;

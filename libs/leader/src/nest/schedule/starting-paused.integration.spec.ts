@@ -51,7 +51,7 @@ describe('the option pauseJobs, which pauses all jobs at startup,', () => {
     expect(warnings).toContainEqual(expect.stringMatching(/pausing these jobs.*report, remind/));
   });
 
-  it('also pauses a stored job handler that the code does not declare, and the pause outlasts a restart without the option', async () => {
+  it('also pauses a job that only an earlier deployment declared, which stays paused after a restart without the option', async () => {
     await leaveOverdueRun();
 
     await start([everyTenSeconds()], paused);
@@ -63,7 +63,7 @@ describe('the option pauseJobs, which pauses all jobs at startup,', () => {
     expect(await pausedJobs()).toEqual(['remind', 'report']);
   });
 
-  it('prevents runs of jobs that record no history, and pauses a recorded job that has never been stored', async () => {
+  it('stops interval jobs and jobs with record: false from running, and lists a new job that keeps a run history as paused', async () => {
     const unrecorded = [LeaderInterval(1000), LeaderCron('* * * * * *', { record: false })];
 
     await start([everyTenSeconds(), ...unrecorded.map((decorator) => provider(decorator))], paused);

@@ -27,7 +27,7 @@ function newCalls(): HttpMemberCalls {
 
 const status = { id: 'a', term: 3, role: 'follower', leader: null, lastLogIndex: 5, lastLogTerm: 2, inOffice: false };
 
-describe('HttpMemberCalls', () => {
+describe('HttpMemberCalls, the HTTP client that queries the members of a group', () => {
   it("returns the group's member list as part of a member's status", async () => {
     const configuration = {
       asOfIndex: 4,
@@ -52,7 +52,7 @@ describe('HttpMemberCalls', () => {
     ],
     [{}, { commitIndex: undefined, appliedIndex: undefined, storage: undefined }],
   ])(
-    'returns only the valid log indexes and storage condition from a status response with %j',
+    'passes on commitIndex, appliedIndex and storage only if they are valid, for a status response with %j',
     async (logged, expected) => {
       const url = await startMember({ ...status, ...logged });
 
@@ -63,7 +63,7 @@ describe('HttpMemberCalls', () => {
     },
   );
 
-  it('finds a member that has moved at its new address', async () => {
+  it('uses the new URL when it is called with the same member id and a changed URL', async () => {
     const [before, after] = [await startMember(status), await startMember({ ...status, term: 4 })];
     const calls = newCalls();
 
@@ -110,7 +110,7 @@ describe('HttpMemberCalls', () => {
     );
   });
 
-  it('treats a response from a different member as no response', async () => {
+  it('treats a member as unresponsive if the status returned at its URL has another member’s id', async () => {
     const url = await startMember(status);
 
     expect(await newCalls().status({ id: 'b', url, priority: 1 }, 5000)).toMatchObject({

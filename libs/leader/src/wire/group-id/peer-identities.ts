@@ -7,9 +7,9 @@ import { type Introduction, encodeIntroduction, parseIntroduction } from './intr
  */
 export interface OtherGroup {
   readonly peer: string;
-  /** The URL of the other process, if it is known. */
+  /** The URL of the peer that belongs to another group, if it is known. */
   readonly url: string | undefined;
-  /** The id of the other group, or undefined if it has none yet. */
+  /** The group id that the peer sent, or undefined if its group has none yet. */
   readonly theirs: string | undefined;
   /** The id of this member's group, or undefined if it has none yet. */
   readonly own: string | undefined;
@@ -55,7 +55,7 @@ export class PeerIdentities {
     return encodeIntroduction({ groupId, isSettled, url: this.url });
   }
 
-  /** Whether `peer` runs a release that has group ids, judging by its last message. */
+  /** Whether the last message from `peer` shows that its release is new enough to send the group id header. */
   knowsIds(peer: string): boolean {
     return this.identities.get(peer)?.introduction !== undefined;
   }

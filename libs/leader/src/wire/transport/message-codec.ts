@@ -144,7 +144,7 @@ function writeBody(frame: FrameWriter, message: Message): FrameWriter {
   }
 }
 
-/** Returns the bytes that version 2 appends to a message, or undefined if the message can be sent as version 1. */
+/** Returns the bytes that version 2 of the wire format appends to a message, or undefined if version 1 suffices. */
 function extensionOf(message: Message): Buffer | undefined {
   if (message.kind === 'snapshotRequest') {
     if (message.configuration === undefined) return undefined;

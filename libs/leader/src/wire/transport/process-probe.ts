@@ -18,7 +18,7 @@ export interface ProbeOptions {
    * connection that is reset a moment later. The port is then probed again.
    */
   readonly steadyMs: number;
-  /** The number of consecutive dropped connections after which the process counts as gone. */
+  /** How many probe connections in a row must be dropped before the probed process counts as dead. */
   readonly attemptsMax: number;
 }
 

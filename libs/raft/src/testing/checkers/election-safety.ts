@@ -33,7 +33,7 @@ export class OneVoteATerm implements Checker {
   /** The candidate that received each vote, by term and then by voter. */
   private readonly votes = new Map<number, Map<string, ReplicaId>>();
 
-  /** @param storeId The id of the sender's store. */
+  /** @param storeId Identifies the sender's storage. A replica whose disk was replaced counts as a different voter. */
   observeSent({ from, to, message }: Envelope, storeId: number): void {
     if (message.kind === 'voteResponse' && message.granted) this.record(nameOf(from, storeId), message.term, to);
     if (message.kind === 'voteRequest') this.record(nameOf(from, storeId), message.term, from);

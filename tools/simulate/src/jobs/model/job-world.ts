@@ -36,7 +36,7 @@ export function runJobPlan(plan: JobPlan, random: Prng, witness?: Witness): Pick
     if (plan.reports === 'stored') new RequestWorld(random).run();
     return { breach: undefined, counts };
   } catch (error) {
-    // `Intl` throws a RangeError for an unknown time zone, which would end a real process.
+    // Count a RangeError as a crash: `Intl` throws one for an unknown time zone, which would end a real process.
     if (error instanceof RangeError)
       return { breach: { promise: 'No Crash', detail: error.message, atMs: time.now }, counts: {} };
     if (!(error instanceof GuaranteeViolation)) throw error;
@@ -198,8 +198,8 @@ class JobWorld implements SimulatedEnvironment {
   }
 
   /**
-   * Only the member `C` takes snapshots while it runs an earlier release, whose snapshots omit the job records. If all
-   * members did, the records would be lost and could not be checked.
+   * Snapshots taken by an earlier release omit the job history. Of the members on such a release, only member `C` takes
+   * snapshots, so that the others keep the history that the simulation checks.
    */
   private takeSnapshots(): void {
     for (const [member, process] of this.processes) {
@@ -224,7 +224,7 @@ class JobWorld implements SimulatedEnvironment {
     const candidates = present.filter(
       ({ member }) => member.hasHistory || member.ledger.jobs.size === checks.ledger.jobs.size,
     );
-    // Only stopping members have the job records. Elect one, because they need a leader to report job outcomes to.
+    // If only members that are shutting down have the job history, elect one: they need a leader to report outcomes to.
     if (candidates.length === 0)
       for (const process of this.processes.values())
         if (process.isStopping && process.member.awayUntil <= time.now && process.member.hasHistory)
@@ -235,7 +235,7 @@ class JobWorld implements SimulatedEnvironment {
 
   private begin(process: SimulatedProcess, then?: () => void): void {
     const { member } = process;
-    // Some elections have no winner.
+    // Sometimes skip a term number, to simulate an election that had no winner.
     this.terms += this.random.integer(1, 2);
     process.apply(this.commit(this.terms));
     this.checks.mayForgetKeys ||= !member.hasHistory;

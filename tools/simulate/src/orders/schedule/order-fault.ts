@@ -1,8 +1,8 @@
 import type { NetworkConditions } from '@quorumkit/raft/internal/testing';
 
 /**
- * A process name, `leader` or `serving catalog` (`catalog in office` in older replay files). `leader` is the replica
- * that leads when the fault is injected, or the first replica if none does.
+ * The process that a fault targets: a name, `leader`, or `serving catalog` (`catalog in office` in older replay files).
+ * `leader` is the order replica that leads when the fault is injected, or the first replica if none does.
  */
 export type Victim = string;
 
@@ -46,7 +46,7 @@ export type OrderFault =
   | { readonly kind: 'disk full'; readonly victim: Victim; readonly forMs: number }
   /** Replaces a replica's disk by an empty one, unless the group could not survive that. */
   | { readonly kind: 'lost store'; readonly victim: Victim; readonly downMs: number }
-  /** A membership change at the leader. A rejected change is skipped. */
+  /** Requests a membership change from the current leader. If the leader rejects it, the simulation goes on. */
   | { readonly kind: 'add learner'; readonly member: string }
   | { readonly kind: 'promote'; readonly member: string }
   | { readonly kind: 'demote'; readonly member: string }

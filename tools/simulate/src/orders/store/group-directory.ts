@@ -50,7 +50,7 @@ export function groupDirectory(store: Store, process: VirtualProcess, found: Fou
         return { kind: 'failed', why: (error as Error).message };
       }
     },
-    // The simulation never tells members who the leader is. Such hints are advisory, and change no member's state.
+    // A no-op: a hint only tells a member who the leader is, and changes no state, so the simulation omits it.
     hint: () => Promise.resolve(undefined),
     close: () => Promise.resolve(),
   };

@@ -6,7 +6,7 @@ import type { Store } from './store.js';
 /** Observes one replica to determine why it gives up leadership. */
 export class LeadershipWatch {
   private isRequested = false;
-  /** The target of the leadership transfer at the last state change. */
+  /** The last seen target of this replica's leadership transfer, kept so that each transfer is counted only once. */
   private successor: string | undefined;
 
   constructor(
@@ -46,9 +46,7 @@ export class LeadershipWatch {
     store.priorityTransfer = undefined;
   }
 
-  /**
-   * Classifies a transfer that the replica started itself: for a slow or full disk, its removal, or a higher priority.
-   */
+  /** Counts an unrequested leadership transfer by cause: slow or full disk, removal, or a higher-priority successor. */
   private countTransfer(successor: string, term: number): void {
     const { store, replica } = this;
     const { disk, raft, name } = replica;

@@ -3,8 +3,10 @@ import type { Message, RaftNode } from '../starter/raft-node.js';
 import { describePaperMessage } from './describe-paper-message.js';
 
 /**
- * Checks that a message describes its sender's state. A wrong field would otherwise show much later, as a follower
- * that never catches up. @param node the sender, after the call in which it sent the message
+ * Checks that a Raft message's fields, such as its term, match its sender's state. A wrong field would otherwise show
+ * much later, as a follower that never catches up.
+ *
+ * @param node the sender, after the call in which it sent the message
  */
 export function checkAccurate(id: string, message: Message, node: RaftNode): void {
   const problem = problemOf(message, node);

@@ -8,7 +8,7 @@ import { broken } from '../broken.js';
 import type { CreateNode, Host, RaftNode } from '../starter/raft-node.js';
 
 interface Compiled {
-  /** Takes the globals and returns the function that evaluates the CommonJS module. */
+  /** Takes the sandbox's replacements for global variables, and returns the student file's CommonJS wrapper. */
   readonly bind: (...globals: unknown[]) => (...commonJs: unknown[]) => void;
   readonly map: SourceMap;
 }
