@@ -9,12 +9,12 @@ function seriesOf(service: string, rates: readonly number[]): OrderSeries[] {
   return [1, 16, 64].map((connections) => ({ service, connections, rounds }));
 }
 
-describe('ordersReport', () => {
+describe('the report of the order throughput benchmark', () => {
   const store = seriesOf(orderServiceNames.store, [1000, 3000, 9000]);
-  // The ratios by round are 0.5, 3 and 1, whereas the ratio of the medians is 1.5.
+  // The three ratios of `store` to `plain` are 0.5, 3 and 1. Their median is 1, but the ratio of the medians is 1.5.
   const plain = seriesOf(orderServiceNames.plain, [2000, 1000, 9000]);
 
-  it('reports the median and range of all rounds, and computes ratios round by round', () => {
+  it('reports the median and range of repeated measurements, and computes ratios between services per repetition', () => {
     const [throughput] = ordersReport([...store, ...plain], '');
 
     expect(throughput?.rows.filter(([connections]) => connections === 16)).toEqual([
@@ -23,7 +23,7 @@ describe('ordersReport', () => {
     ]);
   });
 
-  it('decides whether each performance goal is met by the median of the rounds', () => {
+  it('decides whether each performance goal is met by the median of the repeated measurements', () => {
     const [throughput] = ordersReport([...store, ...plain], '');
 
     expect(throughput?.goals.map(({ met }) => met)).toEqual([true, false, true, true, false, false]);
@@ -36,7 +36,7 @@ describe('ordersReport', () => {
     expect(throughput?.goals).toHaveLength(3);
   });
 
-  it('lists the CPU time of each role and of the load generator', () => {
+  it('lists the CPU time of the leader, the followers and the load generator', () => {
     const [, cpu] = ordersReport(store, '');
 
     expect(cpu?.rows).toEqual([

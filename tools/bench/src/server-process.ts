@@ -14,7 +14,7 @@ export function startBenchServer(script: string, env: Record<string, string>): P
   return startServer(fileURLToPath(new URL(`../dist/${script}`, import.meta.url)), env);
 }
 
-/** Starts a script that prints its port, and exits when its IPC channel closes. */
+/** Starts a server script. The script must print its port, and must exit when its IPC channel closes. */
 export async function startServer(entry: string, env: Record<string, string>): Promise<ServerProcess> {
   const child: ChildProcess = spawn(process.execPath, [entry], {
     env: { ...process.env, ...env },

@@ -2,7 +2,7 @@
 const unprintable = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 const excerptLengthMax = 600;
 
-/** Replaces the characters that a terminal could interpret with `\uXXXX`. Compact JSON keeps its meaning. */
+/** Escapes characters that a terminal could interpret as `\uXXXX`. Unindented JSON still parses to the same value. */
 export function printable(text: string): string {
   return text.replace(unprintable, (character) =>
     character
@@ -14,7 +14,7 @@ export function printable(text: string): string {
 
 /** Returns the beginning of a text that comes from the store, as one printable line. */
 export function excerpt(text: string): string {
-  // Indentation does not count towards the limit, so that the excerpt of an HTML page reaches its message.
+  // Take more than fits, because whitespace is collapsed next. An HTML error page may be mostly indentation.
   const head = text.slice(0, 10 * excerptLengthMax);
   const line = printable(head.replace(/\s+/g, ' ').trim());
   const isComplete = head.length === text.length && line.length <= excerptLengthMax;

@@ -13,7 +13,7 @@ import { LeaderWatch } from './leader-watch.js';
  */
 const attemptTimeoutMs = 750;
 
-/** Provides the `LeaderDirectory`, which tracks the leader of the order replicas and triggers an election if needed. */
+/** Lets the frontend track the order replicas' leader and, if it fails, request that a replica start an election. */
 @Module({
   providers: [
     {
@@ -37,7 +37,7 @@ function createDirectory(
       group: 'orders',
       members,
       auth: authenticator.calling,
-      // LeaderWatch runs the heartbeat as a scheduled job.
+      // Disable the built-in check of the leader, because `LeaderWatch` runs it as a scheduled job.
       heartbeatIntervalMs: 0,
       attemptTimeoutMs,
       trace: traceTo(logger),

@@ -16,7 +16,7 @@ export class SuggestionsService {
     private readonly catalog: CatalogReader,
   ) {}
 
-  /** The product that an unknown name may mean; undefined when there is none or the catalog is unavailable. */
+  /** Suggests a product for a misspelled name. Undefined if none is similar or the catalog is unavailable. */
   async similarTo(name: string): Promise<string | undefined> {
     const cached = await this.cached(name);
     if (cached !== undefined) return cached;
@@ -25,9 +25,7 @@ export class SuggestionsService {
     return absence?.similar;
   }
 
-  /**
-   * Returns the cached suggestion for a name. A cached suggestion also proves that the name itself is still unknown.
-   */
+  /** Returns the cached "did you mean" suggestion for `name`. If there is one, no product has that name yet. */
   cached(name: string): Promise<string | undefined> {
     return this.cache.get<string>(keyOf(name));
   }
@@ -42,8 +40,8 @@ export class SuggestionsService {
 }
 
 /**
- * Returns the cache key of a suggestion. It is a variant of the product's key, so every invalidation of that product
- * name covers it.
+ * Returns the cache key of a "did you mean" suggestion. It extends the product's key, so invalidating that product name
+ * also removes the suggestion.
  */
 function keyOf(name: string): string {
   return variantOf(productKey(name), 'suggestion');

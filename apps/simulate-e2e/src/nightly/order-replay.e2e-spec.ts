@@ -11,9 +11,9 @@ import type { OrderPlan } from '@toystore/simulate/orders/schedule/order-plan';
 import type { OrderFailure } from '@toystore/simulate/orders/schedule/plan-outcome';
 import { type Finished, runTool } from '@toystore/simulate/testing/run-tool';
 
-describe('a simulated order schedule that fails because of an injected bug', () => {
+describe('a simulation run of orders and faults that fails because of an injected bug', () => {
   const mutant = plant(mutantCalled(orderMutants, 'debit not idempotent'));
-  /** In this schedule, one process runs an earlier release for a while. */
+  /** This seed generates a simulation run in which one process runs an earlier release for a while. */
   const seed = 29;
   let folder: string;
   let campaign: Finished;
@@ -30,7 +30,7 @@ describe('a simulated order schedule that fails because of an injected bug', () 
 
   afterAll(() => rm(folder, { recursive: true, force: true }));
 
-  it('is reported with the violated guarantee, the messages exchanged and a command that replays the schedule', () => {
+  it('is reported with the violated guarantee, the messages exchanged and a command that replays the run', () => {
     expect(campaign.exitCode).toBe(1);
     expect(campaign.text).toContain(`npm run simulate -- orders --replay ${path}`);
     expect(campaign.text).toMatch(/→ catalog POST \/debits/);

@@ -107,8 +107,8 @@ export class ApiServer {
       'kube-controller-manager',
       `--kubeconfig=${join(this.folder, 'kubeconfig')}`,
       '--controllers=statefulset,disruption,serviceaccount',
-      // The default of this feature gate depends on the Kubernetes release. The manual describes a cluster in which it
-      // is off.
+      // The default of this feature gate depends on the Kubernetes release. This project's documentation assumes that
+      // it is off.
       '--feature-gates=MaxUnavailableStatefulSet=false',
       '--leader-elect=false',
       '--secure-port=0',

@@ -7,7 +7,7 @@ import { leaseEnd, leaseInForce, noLease, type Grant, type Lease } from './lease
 import { noteChangeOfEverything } from './recent-changes.js';
 import type { Version } from './version.js';
 
-/** An invalidation in a heartbeat response. Its `Version` is the response's `epoch` with this `sequence`. */
+/** An invalidation that the service that owns the data delivers in its response to a lease heartbeat. */
 export interface PendingInvalidation {
   readonly key: CacheKey;
   readonly sequence: number;
@@ -26,26 +26,26 @@ export function flush<V>(cache: CoherentCacheState<V>): void {
 }
 
 /**
- * Empties the cache and starts a new session. Call this *before* registering with the service that owns the data,
- * because that service takes a registration as proof that the old session's entries are gone.
+ * Empties the cache and starts a new subscription (`session`). Call this *before* subscribing at the service that owns
+ * the data, because that service then assumes that all entries cached under the previous subscription are gone.
  */
 export function beginSession<V>(cache: CoherentCacheState<V>, session: string): void {
   if (cache.rules.newSessionStartsEmpty()) flush(cache);
   cache.lease = { kind: 'asked', session, grant: undefined };
 }
 
-/** Empties the cache and ends its session, for a shutdown. */
+/** Empties the cache and ends its subscription to invalidations, for a shutdown. */
 export function endSession<V>(cache: CoherentCacheState<V>): void {
   flush(cache);
   cache.lease = noLease;
 }
 
 /**
- * Stores the data owner's response to this cache's registration (the grant). A grant is not a lease yet.
+ * Stores `grant`, the response with which the service that owns the data accepted this cache as a subscriber. The cache
+ * has no lease yet.
  *
- * Returns false and changes nothing if the session has ended or already has a grant. A session accepts only one grant,
- * so that its heartbeats belong to the registration that was sent with an empty cache, and not to a duplicate that
- * reached the owner later.
+ * Returns false and changes nothing if this subscription (`session`) has ended or was already accepted. Its heartbeats
+ * must belong to the subscription request that was sent with an empty cache, not to a duplicate that arrived later.
  */
 export function takeGrant<V>(cache: CoherentCacheState<V>, session: string, grant: Grant): boolean {
   const { lease } = cache;
@@ -69,19 +69,19 @@ export interface LeaseResponse {
 }
 
 /**
- * The result of applying a heartbeat response:
+ * The result of applying the response to a lease heartbeat:
  *
- * - `applied`: the next heartbeat must carry `acknowledge`. `news` is true if at least one invalidation had not already
- *   arrived by another path.
- * - `obsolete`: the response belongs to a session that has ended, and nothing was changed.
- * - `other-epoch`: the owner has restarted, and the caller must begin a new session.
+ * - `applied`: the next heartbeat must acknowledge the invalidations in `acknowledge`. `news` is true if the cache had
+ *   not already received all of them.
+ * - `obsolete`: the heartbeat belongs to a subscription that has ended, and nothing was changed.
+ * - `other-epoch`: the service that owns the data has restarted, and the caller must subscribe again.
  */
 export type LeaseResponseOutcome =
   | {
       readonly kind: 'applied';
       readonly acknowledge: readonly PendingInvalidation[];
       readonly news: boolean;
-      /** The effect of each invalidation. */
+      /** What each invalidation in the heartbeat response did to the cache, such as removing an entry. */
       readonly applied: readonly InvalidateOutcome['applied'][];
     }
   | { readonly kind: 'obsolete' }
@@ -116,8 +116,8 @@ function extended<V>(
     marginMs: cache.rules.leaseMargin(cache.limits.leaseMarginMs),
   });
   if (lease.kind === 'held') return { ...lease, until: Math.max(end, lease.until) };
-  // This is the session's first lease, so older values must not be stored. The session was not notified of earlier
-  // writes, and responses from before a restart of the data owner may still be in flight.
+  // This is the first lease since the cache subscribed, so values older than this response must not be stored. The
+  // cache missed earlier invalidations, and responses from before a restart of the data's owner may still be in flight.
   const { epoch, sequence } = response;
   noteChangeOfEverything(cache.changes);
   if (cache.rules.firstLeaseRaisesFloor()) raiseGlobalFloor(cache.floors, { epoch, sequence });

@@ -1,25 +1,25 @@
 import { baseOf, collectionOf, isGroup, wholeCollection, type CacheKey } from './cache-key.js';
 
 /**
- * The maximum number of keys in each of the maps `newer` and `older`. When `newer` is full, it replaces `older`. A load
- * that started before a discarded record is treated as invalidated.
+ * The maximum number of keys in each of the two maps of `RecentChanges`. When `newer` is full, it replaces `older`,
+ * whose invalidations are forgotten. Every load that started before a forgotten invalidation counts as invalidated.
  */
 const keysMax = 8192;
 
 /**
- * Records when each key was last invalidated without a version. Time is measured in ticks of a logical clock that
- * requests and invalidations share. A load can therefore be checked against every invalidation since its request
- * arrived.
+ * Records when each key was last invalidated, for invalidations that carry no data version to compare. Requests and
+ * invalidations take their times from one counter, `tick`. The cache can therefore check whether a key was invalidated
+ * after the request that loads it arrived.
  */
 export interface RecentChanges {
   tick: number;
-  /** The logical time at which every key counts as invalidated, for example because the cache was emptied. */
+  /** The last `tick` at which all keys were invalidated together, for example because the cache was emptied. */
   everythingAt: number;
-  /** The logical time of the latest invalidation of any group of entries, or of the whole cache. */
+  /** The `tick` of the latest invalidation of any group (entries that share a tag), or of the whole cache. */
   anyGroupAt: number;
   newer: Map<CacheKey, number>;
   older: Map<CacheKey, number>;
-  /** The logical time up to which the map `older` records invalidations. */
+  /** The value of `tick` when the map `older` stopped receiving invalidations. */
   olderThrough: number;
 }
 
@@ -47,7 +47,7 @@ export function noteChangeOfEverything(changes: RecentChanges): void {
   changes.anyGroupAt = changes.everythingAt;
 }
 
-/** Whether the key, its base key (if it is a variant) or its collection was invalidated after the tick `since`. */
+/** Whether the key was invalidated after the tick `since`, directly or through a broader key that covers it. */
 export function keyChangedSince(changes: RecentChanges, since: number, key: CacheKey): boolean {
   if (changes.everythingAt > since) return true;
   return [key, baseOf(key), wholeCollection(collectionOf(key))].some((each) => changedAt(changes, each) > since);

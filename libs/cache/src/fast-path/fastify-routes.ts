@@ -55,7 +55,7 @@ export class FastifyRoutes {
     this.fastify?.addHook('onReady', async () => check());
   }
 
-  /** Returns the hooks and serializers that a response would skip if the given hook of the cache sent it. */
+  /** Returns the Fastify hooks and serializers that would not run if `hook` sent a cached response itself. */
   stepsAfter(options: CachedOptions, stage: EarlyStage, hook: FastifyHook): readonly SkippedStep[] {
     const routes = this.seen.get(options);
     if (routes === undefined)

@@ -38,8 +38,8 @@ export class CacheInstance implements OtherInstances {
   private hasWarned = false;
 
   /**
-   * @param leaderScheduler - A scheduler whose clock never runs fast. The runtime's clock, in contrast, never runs
-   * slow.
+   * @param leaderScheduler - Times the leases that this instance grants as leader. Its clock must never run fast, or
+   * they would end early. The clock of `runtime`, which times the lease that this instance holds, must never run slow.
    */
   constructor(
     private readonly runtime: CacheRuntime,
@@ -52,8 +52,8 @@ export class CacheInstance implements OtherInstances {
     const nextId = (): string => `${runtime.instance}.${(lastId += 1)}`;
     this.holdOffs = new HoldOffs(leaderScheduler, (key) => noteChange(runtime.state.changes, key));
     this.leader = new LeaderCalls(group, runtime.scheduler, (term, call) => this.handleCall(term, call));
-    // The leader registers without a URL so that writers never send it a direct (peer) invalidation. Every write calls
-    // the leader anyway.
+    // Writers send invalidations directly to each instance that publishes a URL. The leader publishes none, because
+    // every write calls the leader anyway.
     const url = () => (group.leader()?.isSelf === true ? undefined : group.url?.());
     this.holder = new LeaseHolder(runtime, this.holdOffs, this.leader, config.serve, url);
     this.reports = new ChangeReports(runtime, this.leader, config);
@@ -173,8 +173,8 @@ export class CacheInstance implements OtherInstances {
       if (outcome.kind === 'done') this.overlaps.heartbeatAcknowledged(updates, sentAt);
       if (outcome.kind === 'no-response') {
         counters.heartbeatsFailed += 1;
-        // Reconnect, because the connection may be dead, or may have reached another process that shares the leader's
-        // port.
+        // Reconnect, because the connection may be dead, or may have reached another cluster worker that listens on the
+        // same port as the leader.
         this.leader.hangUp(outcome.cause.message);
       } else void this.reports.sendPending();
       this.logOutage();

@@ -24,17 +24,17 @@ export interface InstanceOptions {
    */
   readonly withoutLeader?: 'refuse' | 'proceed';
   /**
-   * Whether a fast write may run concurrently with its call to the leader, provided that the leader responded to the
-   * last heartbeat. With `false`, every write waits for the leader before it runs. The default is `true`.
+   * Whether a write may start before the leader has confirmed which keys it changes. This applies only if recent writes
+   * to the same collections took less than 25 ms, and the leader responded to the last heartbeat. With `false`, every
+   * write waits for the leader before it runs. The default is `true`.
    *
-   * An instance may not have noticed that it lost the leader up to 0.6 s before a fast write. The write then runs and
-   * fails with 504. Set `false` if such writes should fail with 503 before they run. Instances then connect only to the
-   * leader.
+   * An instance may need 0.6 s to notice that it has lost the leader. A write in that time runs and then fails with
+   * 504. Set `false` if it should fail with 503 before it runs. Instances then connect only to the leader.
    */
   readonly overlap?: boolean;
   /**
-   * How long a write waits for the leader before it runs, and again afterwards. The range is 3,000 to 600,000, and the
-   * default is 5,000.
+   * How long a write waits for the leader to respond. The limit applies both before the write runs and when its
+   * invalidation is sent afterwards. The range is 3,000 to 600,000, and the default is 5,000.
    *
    * At shutdown, an instance's writes in flight also get this long to finish. Only then does the instance transfer
    * leadership and run `@OnDeposed` hooks.

@@ -8,13 +8,13 @@ import type { InvalidationRequest } from './invalidation-request.js';
 
 export interface AppliedInvalidation {
   readonly applied: InvalidateOutcome['applied'];
-  /** The ID of the cache's current `Session`. The data owner counts the acknowledgement for this session only. */
+  /** The ID of the cache's current subscription. The sender counts the acknowledgement for that subscription only. */
   readonly session: string;
 }
 
 /**
- * Applies an invalidation from the owner. The function is synchronous, so its result is still accurate if the caller
- * responds in the same turn of the event loop.
+ * Applies an invalidation from the service that owns the data. The function is synchronous, so its result is still
+ * accurate if the caller responds in the same turn of the event loop.
  */
 export function applyInvalidation(cache: CoherentCache, { key, version }: InvalidationRequest): AppliedInvalidation {
   const applied = cache.invalidate(key, version);

@@ -59,7 +59,7 @@ describe('acrossInstances, which keeps the caches of several instances coherent 
     expect(events).toEqual(['committed', 'deposed']);
   });
 
-  it('opens direct connections between followers for short writes, and leaves no stale entry on any instance', async () => {
+  it('connects followers to each other for direct invalidation, and leaves no stale entry on any instance', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'peers-'));
     const ports = [await freePort(), await freePort(), await freePort()];
     const members = ports.map((port) => ({ id: `m${port}`, url: `http://127.0.0.1:${port}` }));

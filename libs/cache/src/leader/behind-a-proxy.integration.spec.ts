@@ -150,13 +150,13 @@ describe('cache instances behind a proxy that does not forward HTTP Upgrade requ
     expect(leader.get('toys/tux')).toBeUndefined();
   });
 
-  it('let a non-caching follower (serve: false) write when the leader confirms that it lacks the acrossInstances option', async () => {
+  it('let a non-caching follower (serve: false) write if the leader confirms that it runs without acrossInstances()', async () => {
     const { follower } = await twoMembers({ leaderUsesInstances: false, follower: { serve: false } });
 
     expect(await follower.mutate('toys/tux', () => 12)).toBe(12);
   });
 
-  it("reject a non-caching follower's write if the proxy forges the response that the leader lacks the acrossInstances option", async () => {
+  it("reject a non-caching follower's write if the proxy falsely responds that the leader runs without acrossInstances()", async () => {
     const content = JSON.stringify({ kind: 'absent', leadsIn: 1 });
     const intercept = (response: ServerResponse) => void response.end(JSON.stringify({ content, proof: '' }));
     const { leader, follower } = await twoMembers({

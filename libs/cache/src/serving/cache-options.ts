@@ -29,7 +29,7 @@ export interface KeepingOptions {
    * `-`, and starts with a letter. Default: `cache`.
    */
   readonly name?: string;
-  /** The maximum number of shared entries, from 0 to 100,000. With 0, none are stored. Default: 1,000. */
+  /** The maximum number of entries that all users share, from 0 (store none) to 100,000. Default: 1,000. */
   readonly capacity?: number;
   /**
    * The maximum estimated memory of shared and private entries together, in bytes, from 0 to 1 TiB. At the limit, the
@@ -110,7 +110,7 @@ export interface KeepingOptions {
    */
   readonly fillTimeoutMs?: number;
   /**
-   * Whether responses list the entry's groups in the `Cache-Groups` header (RFC 9875). Default: false.
+   * Whether the `Cache-Groups` header (RFC 9875) lists a response's groups (invalidation tags). Default: false.
    *
    * The header is not sent for an entry with more than 32 groups. A name that does not consist of 1 to 128 printable
    * ASCII characters appears in a shortened form with a hash.

@@ -41,7 +41,7 @@ export type DebitBatchResult =
   | {
       readonly kind: 'results';
       readonly results: readonly DebitResult[];
-      /** The catalog's version after the batch, `<epoch>;<sequence>`. */
+      /** The version of the catalog's data after the batch of stock deductions, as `<epoch>;<sequence>`. */
       readonly version?: string | undefined;
     }
   /** The catalog has seen a higher term, so the caller is no longer the leader. Nothing was changed. */
@@ -52,7 +52,7 @@ export type SessionResult =
   | {
       readonly kind: 'till';
       readonly till: SessionView;
-      /** The catalog's data version, which already reflects every earlier sale that this result hands to the leader. */
+      /** The version of the catalog's data. It already reflects all the earlier sales that `till` lists. */
       readonly version?: string | undefined;
     }
   /** The catalog, or one of its standbys, runs a release that is too old to support `openSession` and `sell`. */
@@ -70,10 +70,10 @@ export type SalesBatchResult =
   | {
       readonly kind: 'results';
       readonly results: readonly SaleResult[];
-      /** The catalog's version after the batch. */
+      /** The version of the catalog's data after this batch of sales. */
       readonly version?: string | undefined;
     }
-  /** A later `openSession` call, possibly a duplicate of the caller's own, closed this session. Nothing was changed. */
+  /** A later `openSession` call, possibly a duplicate, replaced the session that `sell` used. Nothing was changed. */
   | { readonly kind: 'till_closed' }
   | { readonly kind: 'stale_term'; readonly term: number }
   | Unavailable;
@@ -109,7 +109,7 @@ export type ToyCorrectionResult =
   | { readonly kind: 'corrected'; readonly report: ToyCorrectionReport }
   /** The toy is not in the catalog, the request cannot be applied, or a catalog runs an earlier release. */
   | { readonly kind: 'unknown_product' | 'rejected' | 'unsupported'; readonly detail: string }
-  /** The correction may have been applied. Retry with the same key. */
+  /** The change to the toy may have been applied. Retry with the same idempotency key. */
   | { readonly kind: 'outcome_unknown'; readonly detail: string }
   | Unavailable;
 
@@ -159,8 +159,8 @@ export class CatalogClient {
   }
 
   /**
-   * Executes debits, or returns the recorded outcomes of those that were already executed. There is one result per
-   * debit, in the order of the batch.
+   * Deducts stock for each item (debit) of the batch, and returns their results in order. A debit that was already
+   * executed returns its recorded outcome.
    */
   async debit(batch: DebitBatch, options: CallOptions = {}): Promise<DebitBatchResult> {
     const { response, target } = await this.sender.post(catalogRoutes.debits, batch, options);
@@ -182,7 +182,7 @@ export class CatalogClient {
     return unavailableOrThrow(problem, target);
   }
 
-  /** Opens a new order leader's session for `sell` calls. A retry is safe, as only the latest session is valid. */
+  /** Opens the session that a new leader of the order service needs for `sell`. A retry safely replaces it. */
   async openSession(term: number, options: CallOptions = {}): Promise<SessionResult> {
     const { response, target } = await this.sender.post(catalogRoutes.sessions, { term }, withAllFields(options));
     if (response.status === 200) {
@@ -214,8 +214,8 @@ export class CatalogClient {
   }
 
   /**
-   * Executes the sales for orders that are not yet in the order log, or returns their recorded outcomes if the batch is
-   * a retry.
+   * Deducts the stock for a batch of orders that the caller has not logged yet. If the batch is a retry, the catalog
+   * returns the outcomes that it recorded the first time.
    */
   async sell(batch: SalesBatch, options: CallOptions = {}): Promise<SalesBatchResult> {
     const { response, target } = await this.sender.post(catalogRoutes.sales, batch, withAllFields(options));
@@ -283,8 +283,8 @@ export class CatalogClient {
   }
 
   /**
-   * Returns the stock accounting from the local state of the called catalog replica, whether or not it is the leader. A
-   * replica that is not the leader reports `epoch: 0`.
+   * Returns each product's initial, restocked, sold and current quantities from the local state of the called catalog
+   * replica, whether or not it is the leader. A replica that is not the leader reports `epoch: 0`.
    */
   auditCopy(options: CallOptions = {}): Promise<CatalogAuditResult> {
     return this.books(catalogRoutes.auditCopy, options);

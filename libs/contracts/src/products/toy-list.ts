@@ -19,12 +19,12 @@ export const toyListColumnsMax = 500;
 /** The maximum number of skipped rows that an import report lists. The same limit applies to adjusted rows. */
 export const toyListRowsReportedMax = 1_000;
 
-/** The file in a catalog's data folder that holds the {@link FirstImport}. */
+/** The file in a catalog's data folder that holds the report on the import of its initial toys. */
 export const firstImportFile = 'first-import.json';
 
 /** The report on the toy list that the catalog imports when it first starts. */
 export interface FirstImport {
-  /** False if errors in the list prevented the catalog from starting. */
+  /** False if errors in the initial CSV file of toys prevented the catalog from starting. */
   readonly usable: boolean;
   readonly text: string;
 }

@@ -4,7 +4,7 @@ import { IntegerProperty, ListProperty, OneOfProperty } from '../validation/prop
 
 export const salesPerBatchMax = 1024;
 
-/** The maximum number of sales that the catalog holds until the order leader confirms that it has logged them. */
+/** The most sales that the catalog remembers while the order service has not confirmed that it has logged them. */
 export const openSalesMax = 8192;
 
 export const saleOutcomes = ['sold', 'insufficient_stock', 'unknown_product'] as const;
@@ -35,8 +35,8 @@ export class OpenSale extends OrderForSale {
 }
 
 /**
- * An order leader's new session with the catalog, and those sales of earlier sessions that may still be missing from
- * the order log. Messages and logs call a session a `till`.
+ * The catalog's response when the order service's leader connects: the session under which that leader sends orders
+ * (`till` in messages and logs), and the earlier sales that may still be missing from the order log.
  */
 export class SessionView {
   @IntegerProperty({ min: 1, description: 'the session number, which each sale of the session includes' })
@@ -84,7 +84,7 @@ export class SaleResults {
   results!: SaleResult[];
 }
 
-/** Omits the costs from the sales in a response, unless the caller's release (`Log-Version`) supports them. */
+/** Removes `costCents` from the sales if the `Log-Version` header shows that the caller's release predates it. */
 export function internalSaleViews<T extends SaleResult>(
   sales: readonly T[],
   logVersionHeader: string | undefined,

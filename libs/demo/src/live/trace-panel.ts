@@ -7,13 +7,13 @@ import { TraceMemory } from './trace-memory.js';
 const pollMs = 400;
 /** The time span that the chart shows at full speed. It shrinks in proportion to the playback speed. */
 const spanMs = 2_000;
-/** The chart lags real time by this much, so that each message has arrived and both replicas have reported it. */
+/** The chart lags real time by this much, so that each message's sender and receiver have both reported it. */
 const delayMs = 700;
 /** A message that has not been received within this time is drawn as lost. */
 const lostAfterMs = 400;
 const linesMax = 12;
 
-/** Shows the tails of the replicas' logs and, when expanded, their messages: live, slowed or of the last election. */
+/** Shows each replica's last log entries, and a chart of Raft messages: live, slowed, or from the last election. */
 export class TracePanel {
   private readonly details = byId<HTMLDetailsElement>('trace');
   private readonly speed = byId<HTMLSelectElement>('trace-speed');
@@ -57,7 +57,6 @@ export class TracePanel {
     this.onLogs(replicas);
   }
 
-  /** Restarts playback from the current time. */
   private begin(): void {
     this.play = { fromMs: this.memory.nowMs - delayMs, sinceMs: performance.now() };
     this.election = this.speed.value === 'election' ? this.memory.lastElection() : undefined;

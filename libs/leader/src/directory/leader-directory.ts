@@ -144,8 +144,8 @@ export class LeaderDirectory {
    */
   survey(): Promise<readonly MemberReport[]> {
     this.surveying ??= Promise.all(
-      // These requests are not shared with the search, because a request that was sent before the leader became
-      // suspected must not clear that suspicion.
+      // The search for the leader must not reuse these status requests. One that was sent before the leader was
+      // suspected to have failed could wrongly confirm that leader.
       this.members().map(async (member) => ({ member, reply: await this.probes.probeSeparately(member) })),
     ).finally(() => (this.surveying = undefined));
     return this.surveying;
@@ -341,8 +341,8 @@ export class LeaderDirectory {
   }
 
   /**
-   * Publishes the loss of the leader only if no leader is adopted within `probeTimeoutMs`. Subscribers are therefore
-   * not notified of a suspicion that the next responses clear.
+   * Makes `leader$()` emit undefined only if no leader is found within `probeTimeoutMs`. Subscribers are therefore not
+   * notified if a leader that seemed to have failed turns out to be healthy.
    */
   private showLossLater(): void {
     const before = this.adoptions;

@@ -45,7 +45,7 @@ describe('failover', () => {
     expect(times[Math.floor(runs / 2)]).toBeLessThan(40);
   });
 
-  it('if only one follower notices the failure at first, it retries before an election timeout has passed', () => {
+  it('a follower that notices the leader’s crash before its peer does retries its election within one election timeout', () => {
     const times = failovers({ noticesGoneProcesses: false }, (cluster, leader) => {
       cluster.replica(leader).crash();
       const [first, second] = cluster.replicas.filter((replica) => replica.id !== leader);

@@ -41,7 +41,7 @@ const codeOfSign: ReadonlyMap<string, string> = new Map(
     .map((pair) => pair.split('=') as [string, string]),
 );
 
-/** Returns the ISO 4217 code of a currency as a list writes it, unless several currencies share the sign. */
+/** Returns the ISO 4217 code for text such as `€` or `EUR`, or undefined for an ambiguous sign such as `$`. */
 export function currencyCodeOf(text: string): string | undefined {
   return codes.has(text.toUpperCase()) ? text.toUpperCase() : codeOfSign.get(text.toLowerCase());
 }
@@ -62,7 +62,7 @@ export function withoutCurrency(word: string): string {
 
 const localSigns = new Map<string, string | undefined>();
 
-/** Compares two currencies, each of which is a code or a shared sign. `$` matches USD and CAD, but not EUR. */
+/** Compares two currencies, each an ISO code or an ambiguous sign. `$` matches USD and CAD, but not EUR. */
 export function isSameCurrency(a: string, b: string): boolean {
   return a === b || localSignOf(a) === b || localSignOf(b) === a;
 }

@@ -25,7 +25,7 @@ export type Role = AssignableRole | keyof typeof headersOf | DetectedRole;
 /** The normalized values of the row filters `--only` or `--skip`, by column index. */
 export type RowFilter = ReadonlyMap<number, readonly string[]>;
 
-/** What each column of a list is used for. */
+/** What each column of an imported CSV file of toys is used for. */
 export interface ToyColumns {
   readonly header: ListHeader;
   /** The column indexes for each role, such as name, price or quantity. */
@@ -36,7 +36,7 @@ export interface ToyColumns {
   readonly dismissed: ReadonlySet<number>;
   /** The columns that have no value in any row. */
   readonly empty: ReadonlySet<number>;
-  /** Whether the list has the store's own three headers and no column that a shop system would add. */
+  /** Whether the only recognized columns are those with the exact headers `name`, `quantity` and `price`. */
   readonly isPlain: boolean;
 }
 
@@ -58,7 +58,7 @@ function bestMatch(header: ListHeader, role: keyof typeof headersOf, taken: Read
 }
 
 /**
- * Assigns a role to each column that an option names or that has a known header. Options take precedence.
+ * Determines what each CSV column contains (name, price, …), from the options or else from its header.
  *
  * @throws ToyListError if an option names a column that the list does not have
  */
@@ -146,7 +146,7 @@ function assignedByOptions(header: ListHeader, options: ListOptions): Map<Role, 
   return roles;
 }
 
-/** A header may contain `=`, so every `=` is tried as the separator. */
+/** Parses `COLUMN=VALUE` conditions. A column name may contain `=`, so every `=` is tried as the separator. */
 function filterOf(header: ListHeader, name: 'only' | 'skip', conditions: readonly string[]): RowFilter {
   const filter = new Map<number, readonly string[]>();
   for (const condition of conditions) {
@@ -167,7 +167,7 @@ function resolve(header: ListHeader, column: string, where: string): readonly nu
   throw new ToyListError({ where, wanted: `the name of one of the columns ${names.join(', ')}` });
 }
 
-/** Returns a row's cell in the first column of a role, or an empty string if the list has no such column. */
+/** Returns the row's value for a field (`role`) such as the price, or an empty string if no column has that field. */
 export function cellOf(row: Row | undefined, { roles }: ToyColumns, role: Role): string {
   return row?.cells[roles.get(role)?.[0] ?? -1] ?? '';
 }

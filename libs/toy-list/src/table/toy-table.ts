@@ -153,8 +153,8 @@ function noHeader(text: string, candidates: readonly Candidate[], options: ListO
 }
 
 /**
- * Builds the problem for a missing required column. It lists the columns whose values fit the role, and suggests one
- * only if there is no other candidate.
+ * Builds the error for a missing name, quantity or price column. The error lists the columns whose values would fit,
+ * and suggests one only if there is no other candidate.
  */
 function missingColumn({ header, line, below }: Candidate, role: RequiredRole, options: ListOptions): ToyProblem {
   const taken = requiredRoles.flatMap((each) => requiredColumns(header, each, options));

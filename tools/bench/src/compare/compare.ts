@@ -6,7 +6,7 @@ import type { Comparison } from './comparison.js';
 import { type MeasureName, measureNames, measures } from './measures.js';
 
 export interface CompareOptions extends Partial<Schedule> {
-  /** The root of another built checkout. */
+  /** The root folder of the checkout to compare this one with. It must already be built. */
   readonly baseline: string;
   readonly only?: readonly MeasureName[] | undefined;
   readonly kills?: number | undefined;

@@ -23,8 +23,8 @@ let durableCopies = 0;
 let nextNumber = 0;
 
 function sell(): void {
-  // Batch as the real store does: call the catalog only when the queue has at least half as many orders as the catalog
-  // has confirmed and the followers have not yet replicated.
+  // Batch as the real order service does: call the catalog only when the waiting orders number at least half of those
+  // that are sold but not yet replicated.
   const isBatchReady = waiting.length > 0 && waiting.length >= (sold.length + replicating.length) / 2;
   if (selling.length > 0 || !isBatchReady) return;
   selling = waiting.splice(0, batchMax);
@@ -59,7 +59,7 @@ serveChannels<Order, Placed>((channel) => {
   frontend = channel;
   frontend.onMessage((order) => {
     waiting.push(order);
-    // Deferred, so that orders that arrived in the same read join the same batch.
+    // Defer the call, so that all orders from one socket read join the same batch.
     queueMicrotask(sell);
   });
 });

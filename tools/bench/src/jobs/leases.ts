@@ -5,14 +5,14 @@ import { median, medianAndRange } from '../figures.js';
 import type { Measurement } from '../measurement.js';
 import { JobGroup, type JobMember } from './job-group.js';
 
-/** Taking the median of several windows excludes the server's background work, such as an autovacuum. */
+/** How often the idle load is measured. The median excludes PostgreSQL's background work, such as autovacuum. */
 const windows = 5;
 const windowMs = 5000;
 /** The measurement window for a group that only runs jobs and has the default leader lease. It spans three renewals. */
 const defaultWindowMs = 20_000;
 const leasesMs = [1000, 5000, 15_000];
 
-/** Measures how much a longer lease saves while a group is idle, and how much it delays a failover. */
+/** Measures how much a longer leader lease reduces the idle load on PostgreSQL, and how much it delays failover. */
 export async function benchLeases({ rounds = 3 }: { readonly rounds?: number }): Promise<Measurement> {
   const server = await startPostgres({ settings: ['shared_preload_libraries=pg_stat_statements'] });
   const database = new Client(server.url);
@@ -81,7 +81,7 @@ async function idleCost(group: JobGroup, database: Client): Promise<string[]> {
 
 type Rates = readonly [countPerSecond: number, walMegabytesPerDay: number];
 
-/** Measures how fast a counter and the write-ahead log grow. */
+/** Measures how fast the number that `counterSql` selects and PostgreSQL's write-ahead log grow. */
 async function ratesOver(durationMs: number, database: Client, counterSql: string): Promise<Rates> {
   const position = async (): Promise<readonly [number, number]> => {
     const { rows } = await database.query<{ count: string; bytes: string }>(

@@ -12,7 +12,7 @@ const expected: ReadResponse[] = [
   { status: 503, hit: false, version: undefined, body: '{}' },
 ];
 
-describe('ResponseStream', () => {
+describe('ResponseStream, a minimal parser of HTTP responses,', () => {
   it('parses pipelined responses wherever the chunks are split', () => {
     const bytes = Buffer.from(hit + miss + down);
 
@@ -28,7 +28,7 @@ describe('ResponseStream', () => {
     expect([...Buffer.from(hit + miss + down)].flatMap((byte) => stream.push(Buffer.of(byte)))).toEqual(expected);
   });
 
-  it('counts the length of a body in bytes', () => {
+  it('counts Content-Length in bytes, not in characters', () => {
     const fox = Buffer.from('{"data":{"name":"füchse"}}');
     const stream = new ResponseStream();
 

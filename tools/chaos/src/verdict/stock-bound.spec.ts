@@ -7,7 +7,7 @@ function tux(level = 100): StockBound {
   return bound;
 }
 
-/** Attempts a sale and acknowledges it. */
+/** Records in `bound` that an order was sent and that it succeeded. */
 function sell(bound: StockBound, quantity: number): void {
   bound.attempted('tux', quantity);
   bound.sold('tux', quantity);
@@ -72,7 +72,7 @@ describe('StockBound, which checks that the stock in a response is possible give
     expect(bound.judge('tux', { quantity: 3 }, bound.known('tux'))).toBeUndefined();
   });
 
-  it('requires a response to reflect a restock once a later sale is acknowledged', () => {
+  it('infers a restock when a sold-out product is sold again, and requires later responses to reflect it', () => {
     const bound = tux(3);
     sell(bound, 3);
     sell(bound, 1);
@@ -83,7 +83,7 @@ describe('StockBound, which checks that the stock in a response is possible give
     }
   });
 
-  it('still rejects stale stock when an earlier restock is reported late', () => {
+  it('still rejects stale stock when it learns of a restock only after a sale that followed the restock', () => {
     const bound = tux(3);
     sell(bound, 3);
     sell(bound, 2);
@@ -107,7 +107,7 @@ describe('StockBound, which checks that the stock in a response is possible give
     expect(judged(1, 20)).toMatch(/version 1\.20; /);
   });
 
-  it('keeps the newest version when responses arrive out of order', () => {
+  it('remembers the highest stock version when the responses to two orders arrive out of order', () => {
     const bound = tux();
     bound.attempted('tux', 2);
     bound.sold('tux', 1, { epoch: 2, sequence: 1 });
@@ -122,7 +122,7 @@ describe('StockBound, which checks that the stock in a response is possible give
     const known = bound.known('tux');
     bound.attempted('tux', 2);
 
-    // A position counts sold units and restocks: 3 is sold out, 4 is the restock, and 5 and 6 are the order in flight.
+    // Each sold unit and each restock is one step. Step 3 sells out, 4 restocks, and 5 and 6 are the pending order.
     expect([0, 3, 2, 1].map((quantity) => bound.locate('tux', quantity, known))).toEqual([3, 4, 5, 6]);
     expect(bound.restockingBefore('tux', 6)).toBe(4);
     expect(bound.restockingBefore('tux', 3)).toBe(0);

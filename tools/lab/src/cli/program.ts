@@ -52,7 +52,7 @@ export interface ProgramPorts {
   readonly demo: () => Promise<number>;
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
-  /** Called before a command runs, with the store that it applies to. */
+  /** Called before a command runs, with the location of the toy store that the command acts on. */
   readonly onStore?: (store: StoreLocation) => void;
   /** Called with the exit code if it is not 0. */
   readonly exitCode: (code: number) => void;

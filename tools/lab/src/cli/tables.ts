@@ -95,7 +95,7 @@ export function cutLines({ cut }: CutReport): string {
   return [...lines, 'To heal every cut: npm run lab -- heal'].join('\n');
 }
 
-/** Drawing a table of ten thousand products takes longer than checking them. */
+/** Limits the printed table, because rendering ten thousand products takes longer than verifying them. */
 const productsShownMax = 100;
 
 export function verifyTables(report: VerifyReport): string {

@@ -34,7 +34,7 @@ async function run(replies: Reply[]): Promise<{ outcome: unknown; sent: ToyCorre
   return { outcome: await outcome, sent };
 }
 
-describe('correctToy', () => {
+describe('correctToy, which changes or removes a toy in the catalog,', () => {
   it('retries with the same idempotency key through a failover of the catalog service', async () => {
     const { outcome, sent } = await run(['lost', 'no_leader', unavailable, { kind: 'corrected', report }]);
 

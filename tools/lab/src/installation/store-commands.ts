@@ -14,7 +14,7 @@ export interface StoreCommands {
 
 const ofCheckout: StoreCommands = { lab: 'npm run lab --', up: 'npm start --', client: 'npm run client --' };
 
-/** The commands that exist for a store that was installed in `folder`. */
+/** Returns the shell commands with which a user runs the toy store that is installed in `folder`. */
 export function commandsIn(
   folder: string | undefined,
   env: NodeJS.ProcessEnv = process.env,
@@ -35,7 +35,7 @@ function portableCommandsIn(folder: string | undefined, env: NodeJS.ProcessEnv):
   }
   if (folder === undefined) return ofCheckout;
   const manifest = join(folder, 'package.json');
-  // The folder has no manifest after `npm install --global`.
+  // After `npm install --global`, the installation folder has no package.json and the commands are on the PATH.
   if (!existsSync(manifest)) return named('toystore', 'toystore-client');
   const { _npx: run } = JSON.parse(readFileSync(manifest, 'utf8')) as { _npx?: { packages: readonly string[] } };
   if (run === undefined) return named('npx toystore', 'npx toystore-client');
@@ -60,7 +60,7 @@ const commandsHere = commandsIn(installedIn(fileURLToPath(import.meta.url)));
 /** The program's name in help texts. */
 export const programName = commandsHere.lab.endsWith(' run lab --') ? 'lab' : 'toystore';
 
-/** Rewrites the commands in a text for this installation. Messages are written with the commands of a checkout. */
+/** Replaces commands such as `npm run lab --` in a message with their form in this installation, e.g. `toystore`. */
 export function asTypedHere(text: string, commands = commandsHere): string {
   if (commands === ofCheckout) return text;
   return text

@@ -4,22 +4,22 @@ import type { ServicePeer } from './service-peers.js';
 
 /** How long sales and restocks have waited for caches to acknowledge invalidations since the catalog started. */
 export interface CacheWaits {
-  /** The pid of the catalog process that measured these waits. The figures start at 0 in a new process. */
+  /** The pid of the catalog process. The other fields start again at 0 when it changes. */
   readonly pid: number;
   readonly waits: number;
   readonly longestMs: number;
   /**
-   * The longest wait for cache acknowledgements, excluding the time in which the process was paused, blocked or not
-   * scheduled. It is at most the sum of the cache's `leaseMs`, its `renewGuardMs` and {@link timerAllowanceMs}.
+   * The longest time that a write waited for caches to acknowledge an invalidation, excluding stalls of the catalog. It
+   * is at most the sum of {@link timerAllowanceMs} and the `CachePublisher` options `leaseMs` and `renewGuardMs`.
    */
   readonly longestRunningMs: number;
-  /** The sum of all waits, excluding the time in which the process was not running. */
+  /** The total time spent waiting for caches to acknowledge invalidations, excluding stalls of the catalog. */
   readonly totalRunningMs: number;
 }
 
 /**
- * The measurement error that a wait may have, in ms: timers are rounded up, and the catalog does not detect stalls of
- * less than 25 ms.
+ * The error, in ms, with which the catalog measures its wait for cache acknowledgements. Timers are rounded up, and the
+ * catalog does not detect its own stalls of less than 25 ms.
  */
 export const timerAllowanceMs = 50;
 
@@ -32,8 +32,8 @@ const series = {
 } as const;
 
 /**
- * Reads the waits from the catalog's metrics. Resolves to undefined if the catalog is not running or does not respond
- * in time, and rejects if the metrics are missing.
+ * Reads from the catalog's metrics how long its writes have waited for cache invalidations. Resolves to undefined if
+ * the catalog is not running or does not respond in time, and rejects if the metrics are missing.
  */
 export async function cacheWaitsOf(
   { pid, state }: SupervisedService,

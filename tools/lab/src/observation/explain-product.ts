@@ -5,12 +5,11 @@ import type { ServicePeer } from './service-peers.js';
 
 /** A group of past requests for the product at one frontend that had the same outcome for the same reason. */
 export interface PastRequests {
-  /** `hit`, `miss`, `bypass` or `error`. */
+  /** How the cache handled the requests: `hit`, `miss`, `bypass` or `error`. */
   readonly outcome: string;
-  /** The reason for the outcome, in one sentence. */
+  /** One sentence that explains why these requests were cache hits, misses, bypasses or errors. */
   readonly because: string;
   readonly count: number;
-  /** The time since the most recent of these requests. */
   readonly lastAgoMs: number;
 }
 
@@ -18,16 +17,16 @@ export interface PastRequests {
 export type FrontendExplanation = { readonly name: string } & (
   | {
       readonly kind: 'explained';
-      /** How a request would be served now: `hit`, `load`, `join`, `pass`, … */
+      /** How the cache would serve a request now, e.g. `hit`, `load`, `join` (share a load) or `pass` (not cache). */
       readonly wouldServe: string;
       /** The version of the cached entry as `epoch.sequence`, or null if the product is not cached. */
       readonly version: string | null;
       readonly ageMs: number | null;
       /** The remaining time of the lease, or 0 if there is no valid lease. */
       readonly leaseRemainingMs: number;
-      /** The reason for `wouldServe`, in one sentence. */
+      /** One sentence that explains why a request would be served as `wouldServe` predicts. */
       readonly because: string;
-      /** The groups of past requests, most recent first. */
+      /** The earlier requests for the product, grouped by cache outcome and reason, most recent first. */
       readonly pastRequests: readonly PastRequests[];
     }
   | { readonly kind: 'silent'; readonly why: string }
@@ -48,7 +47,7 @@ export function requireProductName(text: string): string {
   return name;
 }
 
-/** Queries one frontend. The query has no side effects, not even on the LRU order. Never rejects. */
+/** Queries how a frontend's cache would serve `product`, without changing even its LRU order. Never rejects. */
 export async function explainAt(
   { name, state }: SupervisedService,
   { internal }: ServicePeer,

@@ -76,7 +76,7 @@ export function reportStatus(
   return { leader: leaderOf(rows, 'order'), catalogLeader: leadingCatalogOf(rows), services: rows, cut };
 }
 
-/** Whether the process may be working although the lab learned nothing from it. */
+/** Whether the process is unreachable or rejects status requests, in which case it may still be working. */
 export function isUnknown({ state, rejection }: ServiceStatus): boolean {
   return state === 'silent' || rejection !== undefined;
 }

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { LabError } from '../lab-error.js';
 
 /**
- * Throws if the `ENGINE` setting would start an empty store instead of the existing one. That happens if the store is
- * on a server and no engine is given, or if it is on local disk and an engine is given.
+ * Throws if the `ENGINE` setting would start an empty toy store instead of the existing one. That happens if the orders
+ * are in PostgreSQL or etcd and `ENGINE` is not set, or if they are on local disk and it is set.
  */
 export function requireUnchangedEngine(
   dataDir: string,

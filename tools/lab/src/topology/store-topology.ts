@@ -69,13 +69,13 @@ export function storeTopology({
   const hosts = storeHosts({ HOST, INTERNAL_HOST });
   const urlOf = (port: number): string => listenerUrl(hosts.internal, port);
   const ports = portBlock(basePort, { frontends, catalogs });
-  /** The URL with which `from` is configured to reach `to`, which listens on `port`. */
+  /** Returns the URL at which the process `from` calls the process `to`: `port`, or a proxy in front of it. */
   const urlFor = (from: string, to: string, port: number): string => {
     const link = links.find((link) => link.from === from && link.to === to);
     return link === undefined ? urlOf(port) : listenerUrl(loopback, link.port);
   };
-  // The catalogs have equal priorities, so leadership is never transferred back to a former leader. Each transfer would
-  // delay sales by one lease duration.
+  // The catalogs have equal priorities, so leadership is never transferred back to a former leader. After each
+  // transfer, sales would have to wait for the frontends' cache leases to expire.
   const catalogMembersFor = (from: string): string =>
     ports.catalogs.map(({ name, port }) => `${name}=${urlFor(from, name, port)};1`).join(',');
   const catalogEnvFor = (from: string): Record<string, string> =>

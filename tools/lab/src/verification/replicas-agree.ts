@@ -44,8 +44,8 @@ export function agreementViolations(replicas: readonly ReplicaSnapshot[]): reado
 }
 
 /**
- * Compares the costs that both replicas have. A replica that ran an earlier release may lack some, so costs are not
- * part of the hash, and every pair of replicas must be compared.
+ * Compares the cost of each order for which both replicas store one. A replica that ran an earlier release may lack
+ * some costs, so the state hash does not cover them, and every pair of replicas must be compared.
  */
 function firstCostDifference(replica: ReplicaSnapshot, other: ReplicaSnapshot): string | undefined {
   for (const [offset, { number, cost }] of replica.orders.entries()) {

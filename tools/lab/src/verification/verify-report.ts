@@ -13,7 +13,6 @@ export interface VerifyReport {
   readonly ok: boolean;
   /** The number of placed orders on the replica that has applied the most. */
   readonly orders: number;
-  /** The replicas that were checked. */
   readonly replicas: readonly { readonly name: string; readonly appliedIndex: number; readonly hash: string }[];
   /**
    * The replicas that were not checked because they are dead or paused. Each is a violation unless `allowUnchecked` is
@@ -25,8 +24,8 @@ export interface VerifyReport {
 }
 
 /**
- * Checks the invariants. In a busy store, orders are not compared with sales, because they are equal only when the
- * store is idle. A replica that cannot be queried counts as a violation, unless `allowUnchecked` is set.
+ * Checks the toy store's invariants. The logged orders are compared with the catalog's sales only if no orders are in
+ * flight. A replica that cannot be queried counts as a violation, unless `allowUnchecked` is set.
  */
 export function judgeStore(
   snapshot: StoreSnapshot,

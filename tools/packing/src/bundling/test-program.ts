@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
-// These paths are valid from both `src` and `dist`.
+// This path and the next resolve correctly whether this file runs from `src` or from `dist`.
 const bundler = fileURLToPath(new URL('../../dist/bundling/write-test-program.js', import.meta.url));
 /** Bundles are written inside `node_modules`, so that they can resolve the packages that they do not contain. */
 const folder = fileURLToPath(new URL('../../../../node_modules/.cache/test-programs', import.meta.url));

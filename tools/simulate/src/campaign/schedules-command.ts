@@ -90,7 +90,7 @@ async function runSchedules(simulation: Simulation, options: SchedulesOptions): 
   return verdict.failures.length === 0;
 }
 
-/** Records the first failing schedule after shrinking it, or the first schedule if none failed. */
+/** Saves a replayable recording of the first failing run, after shrinking it, or of the first run if none failed. */
 async function record(
   simulation: Simulation,
   { failures: [failure] }: Verdict,

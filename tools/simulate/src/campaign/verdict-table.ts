@@ -1,7 +1,7 @@
 import Table from 'cli-table3';
 import type { Counts, Verdict } from './campaign.js';
 
-/** Formats the totals and the averages per schedule. The averages show whether the schedules exercised anything. */
+/** Formats the totals and the averages per simulation run. The averages show whether the runs tested anything. */
 export function verdictTable({ totals, failures, elapsedMs, cpuSeconds }: Verdict): string {
   const { schedules, repeated, ...counts } = totals;
   const rowsOf = (sums: Counts, indent = ''): string[][] =>

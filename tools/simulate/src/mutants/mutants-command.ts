@@ -95,7 +95,7 @@ async function runMutants(targets: readonly Target[], options: MutantsOptions): 
   if (caught === targets.length) process.exitCode = 0;
 }
 
-/** The control run: without a mutant, the cache must pass the same schedules in the variants `store` and `ledger`. */
+/** The control run: without a mutant, the cache must pass both of its simulations with the same seeds. */
 async function checkUnchangedCache(options: MutantsOptions): Promise<void> {
   for (const variant of options.control ? ['store', 'ledger'] : []) {
     const range = { first: options.seed, count: options.schedules, repeatEvery: Infinity, variant };

@@ -1,12 +1,12 @@
-/** A deviation from the protocol that does not end the schedule. */
+/** A violation of the Maelstrom protocol that is reported but does not stop the test run. */
 export interface Warning {
   readonly text: string;
   readonly count: number;
-  /** The first occurrence. */
+  /** The details of the first occurrence of this warning. */
   readonly example: string;
 }
 
-/** @param text the same for every occurrence of a kind of deviation. */
+/** @param text describes the kind of protocol violation. Warnings with equal text are counted together. */
 export type Warn = (text: string, example: string) => void;
 
 const exampleLengthMax = 240;

@@ -11,8 +11,8 @@ export interface Grade {
 }
 
 /**
- * Grades the scenarios and stages. A stage that was chosen but not run counts as failed, so that the maximum score is
- * the same for every program.
+ * Grades the scripted scenarios and the stages (sets of random fault schedules). A stage that was chosen but not run
+ * counts as failed, so that the maximum score is the same for every student's program.
  */
 export function gradesOf(
   scenarios: readonly ScenarioVerdict[],
@@ -60,7 +60,7 @@ function caseHead(suite: Grade['suite'], name: string): string {
   return `    <testcase classname="own-raft.${suite}" name="${escaped(name)}"`;
 }
 
-/** The text may contain a student's values. XML cannot represent most control characters at all. */
+/** Escapes text for XML. A student's output may contain control characters, most of which XML cannot represent. */
 function escaped(text: string): string {
   return text
     .replaceAll(/(?!\n)[\p{Cc}\p{Cs}\ufffe\uffff]/gu, ' ')

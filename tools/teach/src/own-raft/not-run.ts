@@ -2,11 +2,11 @@ import type { StageVerdict } from './run-stage.js';
 import { scenarios } from './scenarios/all-scenarios.js';
 import { defaultSchedules, schedulesOf, stages, type Stage } from './stages.js';
 
-/** What the command line left out, compared with a run without options. */
+/** The tests of a student's Raft implementation that were skipped because of command-line options. */
 export interface NotRun {
   readonly scenarios: readonly string[];
   readonly stages: readonly Stage[];
-  /** How many schedules are missing from each stage that passed with fewer than the default. */
+  /** For each test stage that passed, how many fewer random fault schedules it ran than the default. */
   readonly schedules: Readonly<Partial<Record<Stage, number>>>;
 }
 
@@ -26,7 +26,7 @@ export function notRunOf(chosen: Selection, verdicts: readonly StageVerdict[]): 
   };
 }
 
-/** Returns `undefined` after a full run. */
+/** Lists the skipped tests in one sentence, or returns `undefined` if none was skipped. */
 export function notRunText(notRun: NotRun): string | undefined {
   const parts = [
     ...(notRun.scenarios.length > 0 ? [`${notRun.scenarios.length} of the ${scenarios.length} scenarios`] : []),
@@ -39,7 +39,7 @@ export function notRunText(notRun: NotRun): string | undefined {
   return parts.length === 0 ? undefined : `Not run: ${parts.join(', ')}.`;
 }
 
-/** The conclusion of a run without a failure. */
+/** Returns the summary that is printed when the student's code has passed every test that was run. */
 export function passedText(notRun: NotRun): string {
   return notRunText(notRun) === undefined
     ? 'Your Raft upheld every guarantee.'

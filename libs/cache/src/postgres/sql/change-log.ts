@@ -8,8 +8,8 @@ const trimLock = 0x716b636163686532n;
 const version = 2;
 
 /**
- * This lock timeout is shorter than the default `deadlock_timeout`, so that a database restore never becomes the victim
- * of a deadlock with a poll.
+ * This lock timeout is shorter than the default `deadlock_timeout`. If the cache's poll for changes deadlocks with a
+ * database restore, the poll therefore fails, and not the restore.
  */
 const shortLockTimeout = `set lock_timeout = '500ms'`;
 
@@ -33,8 +33,8 @@ export function hasTrigger(relation: string): string {
 }
 
 /**
- * Takes the lock that serializes installations. The lock lasts until the end of the transaction, so it works through a
- * transaction pooler.
+ * Takes the lock that lets only one process at a time install the cache's SQL objects. The lock lasts until the end of
+ * the transaction, so it works through a transaction pooler.
  */
 export const lockForInstall = `select pg_advisory_xact_lock(${installLock});`;
 
@@ -268,5 +268,5 @@ end $$;
 `;
 }
 
-/** The triggers depend on their function, and are dropped with it. */
+/** Dropping the schema also drops the triggers on the application's tables, because their function is in it. */
 export const uninstallChangeLog = 'drop schema if exists quorumkit_cache cascade;\n';

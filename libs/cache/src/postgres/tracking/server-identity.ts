@@ -20,7 +20,7 @@ interface Address {
 
 type Callback = (error: unknown, result?: { readonly rows: readonly (readonly string[])[] }) => void;
 
-/** Returns the server's start time, in the same format as a poll of the change log. */
+/** Selects PostgreSQL's start time, in the same format as the query with which the cache polls for changes. */
 export const identitySql = 'select extract(epoch from pg_catalog.pg_postmaster_start_time())';
 
 const asText = { getTypeParser: () => (text: string) => text };
@@ -37,8 +37,8 @@ export function identityOf(client: Address): ServerIdentity {
 }
 
 /**
- * Queries the server's start time on an application connection with the same address as the server that the cache
- * polls. It does so once for each start of that server, because a connection to a pooler outlives a restart.
+ * Queries PostgreSQL's start time on an application connection, to check that it reaches the server that the cache
+ * polls. The query is repeated after each restart of that server, because a connection to a pooler outlives a restart.
  */
 export function identify(
   client: Address,
@@ -51,7 +51,7 @@ export function identify(
   identity.queriedFor = followed.startedAt;
   identity.pending = new Promise((resolve) => {
     const record: Callback = (_error, result) => {
-      // After an error, `startedAt` is undefined, so loads that use this connection are not cached.
+      // If the query failed, the server stays unidentified, and data read over this connection is not cached.
       identity.startedAt = result?.rows[0]?.[0];
       identity.pending = undefined;
       resolve();

@@ -8,8 +8,8 @@ import { type InitialStock, InitialStockError, initialStockToken } from './initi
 import { LoggedLeases } from './logged-leases.js';
 
 /**
- * Opens the catalog once its log is applied. It loads the initial stock on the very first start, and then opens the
- * cache publisher under a new epoch.
+ * Makes the catalog ready to serve once its log is applied. It loads the initial stock on the very first start, and
+ * then opens the `CachePublisher`, which grants leases to the frontends' caches and invalidates them.
  *
  * After a restart or a leader change, the catalog acknowledges no sale until all leases that earlier catalog processes
  * may have granted have expired, whatever lease duration those processes used. Reads are served immediately.
@@ -19,7 +19,7 @@ export class CatalogOpening {
   private readonly logger = new Logger(CatalogOpening.name);
   private settle!: { readonly resolve: () => void; readonly reject: (error: unknown) => void };
 
-  /** Resolves when the catalog is open. Rejects with an `InitialStockError` if the initial stock cannot be used. */
+  /** Resolves when the catalog can serve. Rejects with an `InitialStockError` if the initial stock is unusable. */
   readonly opened = new Promise<void>((resolve, reject) => {
     this.settle = { resolve, reject };
   });
@@ -37,9 +37,9 @@ export class CatalogOpening {
   }
 
   /**
-   * Begins a new epoch, unless one is still open. In a group, `CatalogLeadership` ended the epoch with the previous
-   * term, because another catalog may have been the leader since. A catalog without standbys keeps its epoch in later
-   * terms, so its caches and versions remain valid.
+   * Starts serving, with the Raft term as the new epoch (the first component of every stock version). A replicated
+   * catalog needs a new epoch in each term, because another replica may have led in between. A catalog without standbys
+   * keeps its epoch in later terms, so cached stock remains valid.
    */
   @OnElected('catalog')
   async open({ term }: Fence, signal: AbortSignal): Promise<void> {

@@ -31,7 +31,7 @@ function restored(snapshot: string): StockStateMachine {
 const earlierSnapshotOf = (machine: StockStateMachine): string =>
   JSON.stringify({ ...machine.ledger.snapshot(), openCosts: undefined });
 
-describe('the cost that the catalog stores for a sale that is not yet in the order log', () => {
+describe('the cost (price times quantity) that the catalog stores for a sale until the order service has logged it', () => {
   it('is unchanged when the batch is resent after a price change', () => {
     expect(apply(catalogWithOpenSales(), batch)).toEqual({
       kind: 'sold',
@@ -40,7 +40,7 @@ describe('the cost that the catalog stores for a sale that is not yet in the ord
     });
   });
 
-  it('survives a snapshot and is returned to the next order leader', () => {
+  it('survives a snapshot and is returned to the order service’s next leader', () => {
     const machine = restored(JSON.stringify(catalogWithOpenSales().snapshot()));
 
     expect(apply(machine, { kind: 'till', term: 2 })).toHaveProperty('open', [
@@ -49,7 +49,7 @@ describe('the cost that the catalog stores for a sale that is not yet in the ord
     ]);
   });
 
-  it('is absent, and not computed from the new price, after a snapshot of an earlier release', () => {
+  it('is omitted, not recomputed from the new price, after restoring a snapshot from a release that stored no costs', () => {
     const machine = restored(earlierSnapshotOf(catalogWithOpenSales()));
 
     expect(apply(machine, batch)).toHaveProperty('results', [{ outcome: 'insufficient_stock' }, { outcome: 'sold' }]);

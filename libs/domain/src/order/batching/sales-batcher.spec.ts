@@ -19,8 +19,8 @@ afterEach(() => group.end());
 
 const orderOf = (key: string) => ({ key, name: 'tux', quantity: 1 });
 
-describe('the order leader’s batching of sales to the catalog', () => {
-  it('writes one log entry when it opens a session with the catalog, and one more for a single order', async () => {
+describe('SalesBatcher, with which the order service’s leader sends orders to the catalog in batches', () => {
+  it('writes one log entry when it connects to the catalog, and one more for a single order', async () => {
     await shop(group, orderOf('a'));
 
     expect(group.entries.map(({ command }) => command)).toMatchObject([

@@ -1,7 +1,7 @@
 import type { OrderRequest, PlaceOrderResult } from '@toystore/contracts';
 import type { ScriptedGroup, ScriptedReplica } from './scripted-group.js';
 
-/** The time limit of a wait in a test. It only detects broken code, so it is long enough for a stalled machine. */
+/** The timeout of the polling helpers below. It is long, so that broken code reaches it but a slow machine does not. */
 const waitTimeoutMs = 30_000;
 
 /** The responses after which a shopper does not retry. */
@@ -52,7 +52,7 @@ export function untilSessionIsOpen({ service }: ScriptedReplica): Promise<void> 
 async function untilGone(group: ScriptedGroup, target: ScriptedReplica): Promise<{ kind: 'gone' }> {
   const giveUpAt = performance.now() + waitTimeoutMs;
   while (group.leader === target && target.isAlive) {
-    // Throw, because a test that kept waiting would hide the defect and keep running after it has ended.
+    // Give up on a leader that never responds. Polling forever would hide the bug and outlive the test.
     if (performance.now() > giveUpAt)
       throw new Error(`${target.id} is the leader and has not responded for ${waitTimeoutMs} ms.`);
     await soon();

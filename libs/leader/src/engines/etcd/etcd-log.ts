@@ -99,8 +99,8 @@ export class EtcdLog implements SharedLog {
         range_end: this.logEnd,
         limit: String(Math.min(limit, slotsMax - slots.length)),
       });
-      // If a later page times out, return the slots read so far. The next read requests the rest, starting with a small
-      // page.
+      // If a later page times out, return the log records read so far. The next read requests the rest, starting with a
+      // small page.
       const { kvs = [], more } = await (slots.length === 0 ? response : response.catch((): RangeResponse => ({})));
       const found = kvs.map(slotIn);
       // The log was trimmed between two pages. The caller detects the gap when it continues reading from here.

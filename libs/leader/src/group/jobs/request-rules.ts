@@ -7,7 +7,7 @@ import type { JobRequest } from './core/job-request.js';
 const kinds = ['run', 'pause', 'resume', 'cancel', 'schedule', 'unschedule', 'remove'];
 const textLengthMax = 200;
 const dataBytesMax = 4096;
-/** The latest accepted time, which is 9999-12-31. */
+/** The latest time for which a job can be scheduled: 9999-12-31, in ms since the Unix epoch. */
 const instantMax = 253_402_214_400_000;
 
 /** Whether the text can be the id of a schedule or the name of a handler. */
@@ -16,8 +16,8 @@ export function isJobId(text: unknown): boolean {
 }
 
 /**
- * Returns what is wrong with a request, or undefined if it is valid. Both the caller and the leader validate it,
- * because a stored schedule that cannot be evaluated would stop all jobs.
+ * Returns what is wrong with a request to run or manage a job, or undefined if it is valid. Both the caller and the
+ * leader validate it, because a stored schedule that cannot be evaluated would stop all jobs.
  */
 export function jobRequestProblem(request: JobRequest): string | undefined {
   const { kind, job, id } = request;

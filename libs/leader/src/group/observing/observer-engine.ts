@@ -8,9 +8,7 @@ import { ObserverDriver } from './observer-driver.js';
 
 const retryMs = 100;
 
-/**
- * The engine of an observer, which is not a member. Its replica copies what a member has applied, with a short delay.
- */
+/** Runs an observer: a process outside the group that copies the entries that a member has applied, with a delay. */
 export class ObserverEngine implements GroupEngine {
   /**
    * @param source - The member to query first. It is then replaced by the member that responded last, because all

@@ -8,8 +8,9 @@ export interface ProposeOptions {
    * proposal returns the first result with `replayed: true` and is not applied again. Never use one key for different
    * commands.
    *
-   * The group remembers a key across restarts and leader changes for `limits.resultTtlMs` of log time. The default of
-   * 25 h lasts at least 24 real hours, whatever the wall clocks show. At most `limits.resultsMax` keys are remembered.
+   * The group remembers a key across restarts and leader changes for `limits.resultTtlMs`, measured by the timestamps
+   * of log entries. The default of 25 h lasts at least 24 real hours, whatever the wall clocks show. At most
+   * `limits.resultsMax` keys are remembered.
    */
   readonly key?: string;
   /**
@@ -17,10 +18,10 @@ export interface ProposeOptions {
    */
   readonly deadline?: number;
   /**
-   * The lowest `StateMachine.commands` that a member needs to apply this command. Defaults to 0, so every member can
-   * apply it.
+   * The lowest command version (`StateMachine.commands`) that a member must support to apply this command. Defaults to
+   * 0, so every member can apply it.
    *
-   * A member with a lower number stops at this entry without changing anything, and so does a member whose release
+   * A member with a lower version stops at this entry without changing anything, and so does a member whose release
    * predates this option. Only the first command of a new kind needs the option, because a member that stops there
    * never reaches the later ones.
    */

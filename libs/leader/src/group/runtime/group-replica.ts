@@ -47,7 +47,7 @@ export class GroupReplica {
   private readonly candidacy: Candidacy;
   private readonly turn: TurnBatch;
   private readonly memberList: MemberList;
-  /** The boot ids of the processes that also had no log when this process determined that its group was new. */
+  /** The ids of the other processes that founded the group with this one, when all of their logs were empty. */
   beganWith: readonly string[] = [];
   private readonly founding: Founding | undefined;
   private resigning = false;
@@ -112,7 +112,7 @@ export class GroupReplica {
     return this.appliedLog.applier;
   }
 
-  /** Returns a part of a snapshot that this replica may be sending to another member. See `SnapshotParts`. */
+  /** Returns a named byte array (see `SnapshotParts`) of a snapshot that this replica may be sending to a member. */
   snapshotPart(name: string): Uint8Array | undefined {
     return this.appliedLog.parts.held.find(name);
   }
@@ -121,7 +121,7 @@ export class GroupReplica {
     return this.appliedLog.feed;
   }
 
-  /** Undefined before `start` and after `stop`. */
+  /** This replica's Raft status. It is undefined before `start` and after `stop`. */
   get status(): RaftStatus | undefined {
     return this.driver === undefined ? undefined : this.raftStatus;
   }
@@ -157,7 +157,7 @@ export class GroupReplica {
     return this.memberList.all;
   }
 
-  /** Whether this replica knows that the group has a log. Members that start with an empty store query this. */
+  /** Whether the group is known to have log entries. A member with an empty disk uses it to detect a new group. */
   get history(): 'unknown' | 'none' | 'some' {
     if (!this.isOpen) return 'unknown';
     if (this.driver === undefined) return 'none';
@@ -194,7 +194,7 @@ export class GroupReplica {
     return obstacleOf({ hasFailed, storeCondition, serverProblem, status, lagEntries }, lagMax);
   }
 
-  /** Called when the store runs out of space or has space again. A leader without space gives up its leadership. */
+  /** Called when the log's disk becomes full or has space again. A leader with a full disk gives up leadership. */
   storeConditionChanged(condition: StoreCondition): void {
     if (condition === this.storeCondition) return;
     this.driver?.holdAppends(condition === 'full');
@@ -248,8 +248,8 @@ export class GroupReplica {
     const { driver } = this;
     this.reluctant = reluctance;
     driver?.setReluctant?.(reluctance !== undefined);
-    // A replica that is configured not to lead stops campaigning, but only on a shared log. With embedded Raft, it may
-    // be the only member whose log allows it to win an election.
+    // A replica that is configured not to lead stops starting elections, but only if the log is in PostgreSQL or etcd.
+    // With embedded Raft, it may be the only member whose log is recent enough to win.
     if (reluctance === 'configured' && driver?.setUnfit !== undefined) driver.quiesce();
   }
 
@@ -327,8 +327,8 @@ export class GroupReplica {
   }
 
   /**
-   * Passes a hint from outside the group to the driver. Returns the reason why it was ignored, or undefined if it was
-   * accepted.
+   * Passes Raft a suggestion from a process outside the group: to forget the leader, or to start an election. Returns
+   * the reason why the suggestion was ignored, or undefined if it was accepted.
    */
   hint(input: Extract<Input, { kind: 'forgetLeader' | 'nominate' }>): string | undefined {
     this.rejection = undefined;
@@ -408,9 +408,9 @@ export class GroupReplica {
     if (this.memberList.update(status.members)) this.ports.reach?.(this.members);
   }
 
-  // After a transfer, the successor has every appended entry, so the outcomes arrive shortly. A partitioned leader
-  // cannot expect any outcomes, so its callers are rejected immediately and can retry on the new leader with the same
-  // key.
+  // After a leadership transfer, the successor has every appended entry, so pending proposals get a short time to
+  // commit. A partitioned leader cannot learn whether they commit, so it rejects them immediately. Their callers can
+  // retry on the new leader with the same idempotency key.
   private leadershipLost(successor: ReplicaId | undefined, status: RaftStatus): void {
     if (successor !== undefined || this.resigning || status.leader !== undefined)
       this.flights.shorten(this.ports.clock.now() + this.config.limits.handoverGraceMs);

@@ -8,17 +8,17 @@ export class PartPersistence {
     private readonly store: () => PartStore | undefined,
   ) {}
 
-  /** Whether this replica can store parts of a snapshot separately. See `SnapshotParts`. */
+  /** Whether this replica can store `SnapshotParts`, the immutable byte arrays that snapshots refer to. */
   get isPossible(): boolean {
     return this.store() !== undefined;
   }
 
-  /** Resolves when all the parts are durable. Only then may a stored snapshot refer to them. */
+  /** Writes the byte arrays that a snapshot refers to. They must be durable before that snapshot is stored. */
   async save(parts: Parts): Promise<void> {
     await this.store()?.save(parts);
   }
 
-  /** Deletes from disk the parts that no snapshot in memory refers to. Call it when the newest snapshot is durable. */
+  /** Deletes the `SnapshotParts` files that no snapshot in memory uses. The newest snapshot must be durable first. */
   async tidy(): Promise<void> {
     await this.store()?.retain(new Set(this.held.all().keys()));
   }

@@ -35,7 +35,7 @@ describe('LogReplay, which rebuilds a log from its segment files,', () => {
       { ...begin, hardState: { ...begin.hardState, votedFor: 'b' as ReplicaId }, lastIndex: 2 },
     ],
     ['the log of another store', { ...begin, lastIndex: 2, storeId: 9 }],
-  ])('rejects a segment whose header says that it continues %s', (_, mark) => {
+  ])('rejects a segment whose header does not match the log replayed so far, but describes %s', (_, mark) => {
     expect(() => twoEntries().checkMark(mark)).toThrow(/it follows a log that ends at index/);
   });
 

@@ -55,8 +55,8 @@ const logFiles = (disk: SimulatedDisk): Map<string, string> =>
       .map(([path, bytes]) => [path, bytes.toString('hex')]),
   );
 
-describe('a corrupted log that the store may archive and replace', () => {
-  it('is archived byte for byte, and replaced by an empty store with a new id', async () => {
+describe('recovery from corrupted log files by archiving them and starting with an empty log', () => {
+  it('preserves the corrupted files byte for byte, and gives the empty log a new store id', async () => {
     const disk = await damagedLog();
     const before = logFiles(disk);
     const events: StoreTrace[] = [];
@@ -75,7 +75,7 @@ describe('a corrupted log that the store may archive and replace', () => {
     );
   });
 
-  it('stays replaced by the new store after a restart', async () => {
+  it('keeps the new log and the archived files after a restart', async () => {
     const disk = await damagedLog();
     const store = storeOn(disk);
     await store.open();
@@ -88,7 +88,7 @@ describe('a corrupted log that the store may archive and replace', () => {
     expect(kept(disk).size).toBeGreaterThan(2);
   });
 
-  it('is rejected and left unchanged unless archiving is enabled', async () => {
+  it('happens only if it is enabled; otherwise open() fails and leaves the files unchanged', async () => {
     const disk = await damagedLog();
     const before = logFiles(disk);
 
@@ -97,7 +97,7 @@ describe('a corrupted log that the store may archive and replace', () => {
     expect(logFiles(disk)).toEqual(before);
   });
 
-  it('is rejected instead of being archived if a later version wrote it', async () => {
+  it('fails instead of archiving files that are in the format of a later release', async () => {
     const disk = await damagedLog();
     const path = join('/data/log.00000002.wal');
     const text = disk.contents().get(path)!;
@@ -113,7 +113,7 @@ describe('a corrupted log that the store may archive and replace', () => {
     expect(kept(disk).size).toBe(0);
   });
 
-  it('is never reopened partially or overwritten, at whichever step of archiving the process dies', async () => {
+  it('never reopens a partial log or overwrites the corrupted files, at whichever step the process dies', async () => {
     for (let at = 1, survived = false; !survived; at++) {
       const disk = await damagedLog();
       const before = [...logFiles(disk).values()];

@@ -21,7 +21,7 @@ interface FencesFile {
 export interface DurableFencesOptions {
   /** The file operations to use. Default: the real file system. */
   readonly files?: FileOps;
-  /** See `FencesModuleOptions.termJumpMax`. */
+  /** How far a token's term may exceed the highest term seen. See `FencesModuleOptions.termJumpMax`. */
   readonly termJumpMax?: number;
 }
 

@@ -3,7 +3,7 @@ import type { FitnessCheck } from '../../group/election/fitness.js';
 import type { LeadershipHooks } from '../../group/election/leadership.js';
 import type { ScheduledJobs } from '../schedule/scheduled-jobs.js';
 
-/** The hooks, jobs and fitness checks that a set of providers contributes to one group. */
+/** The leadership hooks, scheduled jobs and fit-to-lead checks that some Nest providers declare for one group. */
 export interface WorkOfProviders {
   readonly hooks: LeadershipHooks;
   readonly hasDeposedHooks: boolean;
@@ -12,16 +12,13 @@ export interface WorkOfProviders {
 }
 
 interface Part extends WorkOfProviders {
-  /**
-   * The result of calling these providers' `@OnElected` methods in the current term, or undefined if they have not been
-   * called.
-   */
+  /** Settles when these providers' `@OnElected` methods end. Undefined until they are called in the current term. */
   entered: Promise<void> | undefined;
 }
 
 /** All hooks and jobs that the application runs as the leader of one group. Lazily loaded modules add to them. */
 export class LeaderWork implements LeadershipHooks {
-  /** The fitness checks. Lazily loaded modules append to this array. */
+  /** The checks of whether this process is fit to lead. Lazily loaded modules append to this array. */
   readonly fitness: FitnessCheck[];
   private readonly parts: Part[];
   private leadership: { readonly fence: Fence; readonly signal: AbortSignal } | undefined;

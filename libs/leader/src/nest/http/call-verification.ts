@@ -26,14 +26,14 @@ export class UnverifiedCallError extends HttpException {
 @Injectable()
 export class CallVerification {
   /**
-   * The rejection of each request that failed verification. An authenticator that detects replays must not see the same
-   * call twice.
+   * The error of each request that failed authentication. A second check of the request reuses it, because an
+   * authenticator that detects replays must not see the same request twice.
    */
   private readonly rejected = new WeakMap<object, HttpException>();
 
   constructor(private readonly groups: LeaderGroups) {}
 
-  /** Whether any group can verify calls. If not, only the application's own guards check them, if it has any. */
+  /** Whether any group's authenticator has a `verify` method. If not, only the application's guards check calls. */
   get isPossible(): boolean {
     return verifiersIn(this.groups.all).length > 0;
   }
@@ -71,9 +71,8 @@ export class CallVerification {
   }
 
   /**
-   * Returns the authenticators that may accept the call. For a peer message, this is only the authenticator of its
-   * group. Other calls may also be accepted by the authenticator of the first group, which represents the whole
-   * process.
+   * Returns the authenticators that may accept the call. A message between members needs that of the group in its path.
+   * Other calls may also use that of the first configured group, which represents the whole process.
    */
   private verifiersOf({ params, query, body }: MemberCall): readonly Verifier[] {
     const first = this.groups.all[0];

@@ -19,8 +19,8 @@ export class MisroutedRequests {
   constructor(private readonly warn: (line: string) => void) {}
 
   /**
-   * Builds the error for the case that the leader's address reaches this follower. The status is 503, because a 421
-   * would direct the client to the same address again.
+   * Builds the error for a follower that was reached at the leader's address, because both announce the same URL. The
+   * status is 503, because a 421 would direct the client to that URL again.
    */
   bySharedAddress({ id, leader }: Place): HttpException {
     this.log(

@@ -45,7 +45,7 @@ async function run({ failures }: { readonly failures: number }): Promise<void> {
   while ((await app.get(LeaderJobs).list())[0]?.last?.key !== key) await sleep(2);
 }
 
-/** Returns the metric values, keyed by outcome, or otherwise by the metric's name without its prefix. */
+/** Returns the metrics of the job `report`, keyed by their `outcome` label, or by name if they have none. */
 async function scraped(): Promise<Record<string, number>> {
   const lines = (await metrics.metrics()).matchAll(
     /^leader_job_(\w+)\{group="main",node="a",name="report"(?:,outcome="(\w+)")?\} (.+)$/gm,
@@ -85,7 +85,7 @@ it('job metrics record the outcome and lateness once per run, and the duration o
   });
 });
 
-it('job metrics restore the last success time and the failing and paused gauges after a restart, but count no old run', async () => {
+it('job metrics restore the last success time and the failing and paused gauges after a restart, but reset the counters', async () => {
   await run({ failures: 0 });
   await run({ failures: 2 });
   await app.get(LeaderJobs).pause('report');
@@ -103,7 +103,7 @@ it('job metrics restore the last success time and the failing and paused gauges 
   });
 });
 
-it('job metrics report a failing job that was deleted from the code only in the "unassigned" gauge, until remove() is called', async () => {
+it('job metrics count a failing job whose code was deleted only as "unassigned", until LeaderJobs.remove() is called', async () => {
   await run({ failures: 2 });
 
   await app.close();

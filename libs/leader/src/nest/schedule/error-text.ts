@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 
 const lengthMax = 500;
-/** Limits the recursion, even if the causes form a cycle. */
+/** How many levels of nested `cause` errors are described. The causes may form a cycle. */
 const depthMax = 4;
 const membersMax = 5;
 

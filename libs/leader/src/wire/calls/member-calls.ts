@@ -99,7 +99,7 @@ export class HttpMemberCalls implements MemberCalls {
     throw new Error(rejectionIn(status, json, `a body that is not the fitness of ${member.id}`));
   }
 
-  /** Downloads a part of a snapshot. Rejects if the member does not have the part or does not respond. */
+  /** Downloads a named byte array that a snapshot refers to. Rejects if the member lacks it or does not respond. */
   async snapshotPart(member: GroupMember, name: string, timeoutMs: number): Promise<Uint8Array> {
     const path = `/leader/snapshot-part?group=${this.group}&name=${name}`;
     const { status, json } = await this.call(member, 'GET', path, undefined, timeoutMs);

@@ -40,7 +40,7 @@ describe('PeerProcesses, which detects two processes that use the same member id
     expect(reported.every((each) => each === undefined)).toBe(true);
   });
 
-  it('reports nothing for a missing or invalid boot id header, or for many member ids and boot ids that never repeat', () => {
+  it('reports nothing if the header that identifies the sending process is missing, invalid or different every time', () => {
     const processes = new PeerProcesses(() => 0);
 
     for (let count = 0; count < 1000; count++) {

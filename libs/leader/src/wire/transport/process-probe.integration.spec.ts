@@ -12,7 +12,7 @@ async function listen(
 
 const longTimeout = { timeoutMs: 10_000, steadyMs: 20, attemptsMax: 3 };
 
-describe('probeProcess', () => {
+describe('probeProcess, which opens a TCP connection to check whether a peer is running,', () => {
   it('reports a process as alive if it keeps the connection open', async () => {
     const { server, url } = await listen((socket) => socket.on('error', () => socket.destroy()));
 
@@ -39,7 +39,7 @@ describe('probeProcess', () => {
     server.close();
   });
 
-  it('probes again if a dying process dropped one last connection', async () => {
+  it('connects again, instead of reporting the process as gone, if only the first connection is dropped', async () => {
     let accepted = 0;
     const { server, url } = await listen((socket) => {
       accepted++;

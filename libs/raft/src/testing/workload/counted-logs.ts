@@ -10,7 +10,7 @@ export interface Append {
   readonly value: number;
 }
 
-/** The length and the last value of the list under a key. */
+/** All that the test state machine stores of one append-only list: its length and its last value. */
 export interface Tail {
   readonly count: number;
   readonly last: number;

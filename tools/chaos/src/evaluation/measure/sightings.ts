@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterView } from '@toystore/contracts';
 import type { Sighting } from '../evaluation.js';
 
-/** A frontend refreshes its status view at most this often. */
+/** The poll interval. A frontend does not refresh the status that it reports more often than this. */
 const everyMs = 250;
 const deadlineMs = 5_000;
 
@@ -27,7 +27,7 @@ export async function fetchStatus(url: string): Promise<Sighting> {
   };
 }
 
-/** Resolves after the first product query, or when the signal fires. */
+/** Resolves when the frontend reports its first cache lookup, or when `stop` is aborted. */
 export async function firstLookUp(url: string, stop: AbortSignal): Promise<void> {
   const { lookUps } = await fetchStatus(url);
   while (!stop.aborted && (await fetchStatus(url)).lookUps === lookUps) await sleep(everyMs);

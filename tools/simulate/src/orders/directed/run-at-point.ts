@@ -105,8 +105,8 @@ export async function runAtPoint(
   const { world, points } = store;
   let reached = 0;
   points.watch = (visited, at) => {
-    // A term begins with open orders only if the previous leader left some, so kill a leader while it has an open
-    // order.
+    // Some injection points are reached only when a new leader finds unfinished orders. To get there, kill the current
+    // leader in the middle of an order.
     if (visited === leftOpenAt.get(point) && reached < visit && (points.counts.get(visited) ?? 0) % 2 === 0) {
       return restartLater(store, at);
     }
@@ -173,13 +173,13 @@ function hit(store: Store, fault: DirectedFault, at: string): void {
       for (const name of names) restartLater(store, name);
       return;
     case 'cut frontend-1 off and kill the leader':
-      // The sale now waits for the lease of a partitioned cache that shoppers still read, and the next leader sends the
-      // same stock deduction to the catalog again.
+      // The catalog cannot invalidate frontend-1's cache, so the sale waits for that cache's lease to expire.
+      // Meanwhile, shoppers still read that cache, and the next leader resends the same stock deduction.
       network.cut('catalog', 'frontend-1', world.now + faultMs);
       network.cut('frontend-1', 'catalog', world.now + faultMs);
       return restartLater(store, store.leader?.name ?? replicaNames[2]);
     case 'cut the replicas apart':
-      // The partition outlasts a shopper's deadline, so waiting requests get a response before there is a new leader.
+      // The partition outlasts the order deadline, so pending orders time out before a new leader can be elected.
       for (const from of replicaNames) {
         for (const to of replicaNames) network.cut(from, to, world.now + timing.orderDeadlineMs + faultMs);
       }
@@ -205,15 +205,18 @@ function restartLater(store: Store, name: string): void {
 
 export interface DirectedChoice {
   readonly seed: number;
-  /** The number of seeds for each fault at each point. Default 1. */
+  /** How many random seeds to run for each combination of a fault and an injection point. Default: 1. */
   readonly seeds?: number;
-  /** Whether the groups run without Nest (`bare`) or in the whole Nest module. Default: `bare`. */
+  /** Whether the simulated Raft groups run without Nest (`bare`, the default) or inside the Nest module. */
   readonly host?: HostKind;
-  /** At which arrivals at a point to inject the fault. Default: `usualVisit`. Ignored for points reached only once. */
+  /**
+   * For each n, one run injects the fault the nth time that its injection point is reached. Default: `usualVisit`.
+   * Ignored for points that are reached only once.
+   */
   readonly visits?: readonly number[];
 }
 
-/** Lists every combination of point, fault, visit and seed. */
+/** Lists a run for every combination of injection point, fault, occurrence of that point, and seed. */
 export function allDirectedRuns({ seed, seeds = 1, host = 'bare', visits }: DirectedChoice): readonly DirectedRun[] {
   const rounds = Array.from({ length: seeds }, (_unused, round) => seed + round * directedFaults.length);
   return protocolPoints.flatMap(({ name: point }) =>

@@ -3,7 +3,7 @@ import type { ProtocolPoint } from '../store/protocol-points.js';
 import type { StoreEvent } from '../store/store-events.js';
 import type { OrderFaultKind } from './order-fault.js';
 
-/** The statistics of one schedule, which are equal for equal plans. */
+/** The statistics of one simulation run. They are deterministic: the same `OrderPlan` gives the same values. */
 export interface OrderReport {
   readonly seed: number;
   readonly traceDigest: string;
@@ -28,7 +28,7 @@ export interface OrderFailure {
 
 export interface PlanOutcome {
   readonly report: OrderReport;
-  /** Undefined if every guarantee held. */
+  /** The guarantee that the simulation run violated, or undefined if all of them held. */
   readonly failure: OrderFailure | undefined;
   /** The events of the run, one per line. Empty unless they were requested. */
   readonly sequence: readonly string[];

@@ -1,12 +1,12 @@
 import type { HandlerPolicy } from '../core/decide-job.js';
 
-/** How one schedule uses the concurrency slots of its handler. */
+/** The state of one schedule with respect to the concurrency limit of its `@LeaderJob` handler. */
 export interface SlotUse {
   readonly isRunning: boolean;
   /** True if a call of the handler's method for this schedule has timed out and is still running. */
   readonly isOverrunning: boolean;
   readonly needsSlot: boolean;
-  /** A run is ready, but the schedule's own timed-out call blocks it. */
+  /** A run is due, but cannot start because this schedule's previous run has timed out and not yet returned. */
   readonly isBlocked: boolean;
 }
 
@@ -20,13 +20,13 @@ export function overrunsMaxOf({ concurrency, overrunsMax }: HandlerPolicy): numb
   return overrunsMax ?? Math.max(defaultOverrunsMax, concurrency);
 }
 
-/** Which schedules of one handler are running, and which wait for a slot. Slots are granted in the order of arrival. */
+/** Tracks which schedules of a `@LeaderJob` handler are running, and which are queued by its concurrency limit. */
 export class HandlerSlots {
   readonly running = new Set<string>();
   readonly overrunning = new Set<string>();
-  /** The schedules that wait for a slot, with the time since which they have been waiting, oldest first. */
+  /** The schedules that are queued by the concurrency limit, oldest first, with the time at which each was queued. */
   readonly queue = new Map<string, number>();
-  /** The schedules that wait for their own timed-out call to end, with the time since which they have waited. */
+  /** The schedules whose previous run has timed out but not yet returned, with the time since which they wait. */
   readonly blocked = new Map<string, number>();
 
   /** The schedule that has waited longest. */
