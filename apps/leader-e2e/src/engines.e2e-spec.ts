@@ -45,7 +45,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       return { first, second, dispose: async () => void (await Promise.all([first.close(), second.close()])) };
     });
 
-    it('a shared log keeps acknowledged writes through a server crash, and its client reconnects', async () => {
+    it('a log on PostgreSQL or etcd keeps acknowledged writes through a server crash, and its client reconnects', async () => {
       const log = engineOf(server.url).open('crash');
       await log.open();
       await log.append(1, 'genesis', 'kept', Buffer.from('kept'));
@@ -58,7 +58,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       await log.close();
     });
 
-    it('a shared log is served in small responses to a reader on a slow network link', async () => {
+    it('a log on PostgreSQL or etcd is served in small responses to a reader on a slow network link', async () => {
       const slots = 32;
       const log = engineOf(server.url).open('slow');
       await log.open();
@@ -78,7 +78,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       await proxy.dispose();
     });
 
-    it('a shared log rejects a snapshot whose state is too large, before anything is written', async () => {
+    it('a log on PostgreSQL or etcd rejects a snapshot whose state is too large, before anything is written', async () => {
       const log = (name === 'etcd' ? etcd : postgres)(server.url, { maxSnapshotBytes: 1024 * 1024 }).open('large');
       await log.open();
 
@@ -180,7 +180,7 @@ describe('a server address for the PostgreSQL or etcd engine', () => {
     },
   );
 
-  it('never reveals its password', () => {
+  it("appears without its password in the engine's description and in errors", () => {
     expect(postgres('postgres://ada:secret@db1,db2:5433/shop?sslmode=require').server).toBe(
       'PostgreSQL at db1,db2:5433/shop',
     );

@@ -14,7 +14,7 @@ export async function singleMemberSettings(): Promise<{ url: string; settings: R
   return { url, settings: { PORT: port, LEADER_MEMBERS: `a=${url}`, LEADER_DATA_DIR: `data/${port}` } };
 }
 
-/** Runs the leader manual's counter as a single member, kills it, and checks that the count survives the restart. */
+/** Runs the manual's counter example as one member, kills it, and checks that the count survives the restart. */
 export async function expectCountSurvivesKill(application: string, [program, ...args]: Command): Promise<void> {
   const { url, settings } = await singleMemberSettings();
   const countWith = async (amount: number, signal: NodeJS.Signals): Promise<unknown> => {
@@ -31,7 +31,7 @@ export async function expectCountSurvivesKill(application: string, [program, ...
   expect(await countWith(3, 'SIGTERM')).toMatchObject({ result: 5 });
 }
 
-/** Runs the leader manual's counter as a group of three. The members must reach each other, and stop on SIGTERM. */
+/** Runs the manual's counter example as three members, which must reach each other and stop on SIGTERM. */
 export async function expectThreeToCountTogether(application: string, [program, ...args]: Command): Promise<void> {
   const places = [await singleMemberSettings(), await singleMemberSettings(), await singleMemberSettings()];
   const LEADER_MEMBERS = places.map(({ url }, index) => `${index}=${url}`).join();

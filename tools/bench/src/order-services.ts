@@ -11,7 +11,7 @@ import { startBenchServer } from './server-process.js';
 export interface OrderService {
   readonly name: string;
   readonly url: string;
-  /** Returns the CPU time that each of its processes has used so far, in µs. */
+  /** Returns the CPU time that each of the service's processes has used so far, in µs. */
   cpuMicros(): Readonly<Record<string, number>>;
   /** Maps process names to their current roles, such as leader, for the processes whose role can change. */
   roles?(): Promise<Readonly<Record<string, string>>>;
@@ -41,7 +41,7 @@ export async function bareRoute(): Promise<OrderService> {
   return { name: orderServiceNames.bareRoute, url, cpuMicros: () => ({ route: cpuMicrosOf(pid) }), stop };
 }
 
-/** Starts a service on PostgreSQL with a synchronous standby. Resolves to undefined if it is not installed. */
+/** Starts an order service on PostgreSQL with a synchronous standby. Resolves to undefined without PostgreSQL. */
 export async function plainService(): Promise<OrderService | undefined> {
   if (!hasPostgres) return undefined;
   const { primary, standby } = await startPostgresPair();

@@ -22,7 +22,7 @@ export interface WorkspacePackage {
   readonly manifest: Manifest;
 }
 
-/** Whether this is one of the three `@quorumkit` packages. Unlike the store's packages, they consist only of modules. */
+/** Whether this is a published `@quorumkit` library. Those have no assets, so imports reach all their files. */
 export function isQuorumkit({ name }: Manifest): boolean {
   return name.startsWith('@quorumkit/');
 }

@@ -5,7 +5,7 @@ import { HmacAuthenticator, METRICS_REGISTRY } from '@toystore/service';
 import type { Registry } from 'prom-client';
 import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
 
-/** The number of HTTP connections to each frontend. Invalidations use them while no stream to it is open. */
+/** The size of the HTTP pool to each frontend. Invalidations use it while no multiplexed connection is open. */
 const connections = 8;
 
 /** Provides the `CachePublisher`, which grants leases to the frontends' caches and invalidates them with DELETE. */
@@ -32,7 +32,7 @@ function publisherOptions(
     mode: invalidationMode,
     auth: authenticator.calling,
     metrics,
-    // Every sale waits for the frontends to acknowledge its invalidation, so these use a persistent stream.
+    // Every sale waits until the frontends acknowledge its invalidation, so send those on a persistent connection.
     openCaller: ({ id, callbackUrl }, defaultCaller) => {
       const stream = { takes: () => true, sendsAtOnce: true };
       const frontend = peers.open({ id, url: callbackUrl }, { connections, stream });

@@ -51,7 +51,7 @@ export class ToysFile implements InitialStock {
     }
   }
 
-  /** Saves the report of the first import in a file, which `lab up` prints whatever the log level is. */
+  /** Saves the report on the initial toy import to a file, so that `lab up` can print it at any log level. */
   private async record(report: FirstImport): Promise<void> {
     const { dataDir } = this.settings;
     try {

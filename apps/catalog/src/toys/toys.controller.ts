@@ -34,8 +34,8 @@ export class ToysController {
   }
 
   /**
-   * Imports a toy list. Without `apply=true` it only reports what would change. A client that sends import options uses
-   * `/toys/imports`. A catalog that would ignore the options lacks that route, so the request fails instead.
+   * Imports a toy list. Without `apply=true` it only reports what would change. Clients that send import options use
+   * the alias `/toys/imports`, which older releases lack, so that those fail instead of ignoring the options.
    */
   @Post(['', 'imports'])
   @HttpCode(200)

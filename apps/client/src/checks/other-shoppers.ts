@@ -1,8 +1,8 @@
 import type { History, OrderEvent, OtherOrder } from './history.js';
 
 /**
- * How many skipped order numbers are looked up beyond those that rejected orders and orders with an unknown outcome can
- * explain.
+ * To detect other shoppers, the client looks up order numbers that it was not given: one for each of its own orders
+ * that was rejected or has an unknown outcome, plus this many.
  */
 const spareLookupsCount = 50;
 const spareFollowingCount = 4;
@@ -21,7 +21,7 @@ export function numbersToLookUp({ orders }: History): { gaps: readonly number[];
   const step = recent.reduce((divisor, number) => greatestCommonDivisor(divisor, number - lowest), 0);
   const unused = (range: { from: number; to: number; count: number }): readonly number[] => {
     const found = new Set<number>();
-    // Two clients that take turns look like a store that counts in steps of 2, so consecutive numbers are tried as well.
+    // Also try a stride of 1: order numbers that seem to rise by 2 may mean that another client gets every second one.
     for (const stride of [1, step || 1]) {
       let left = range.count;
       for (let number = range.from; number < range.to && left > 0; number += stride) {
@@ -46,9 +46,9 @@ export function numbersToLookUp({ orders }: History): { gaps: readonly number[];
 }
 
 /**
- * Returns the time from which {@link firstOutsideOrder} detects all shoppers other than the test clients. An order with
- * a lower number than the clients' first one may or may not have been placed during the run. Unless the store has no
- * such order, detection therefore starts with the clients' first sale.
+ * Returns the time from which {@link firstOutsideOrder} can detect orders of shoppers other than the test clients. That
+ * is the time of the clients' first sale, because orders with lower numbers may predate the test. If the store has no
+ * such orders, the whole test is covered and the result is -Infinity.
  */
 export function coveredSinceMs({ orders, otherOrders }: History): number {
   const [lowest = Infinity] = numbersOfThisRun(orders);
@@ -56,7 +56,7 @@ export function coveredSinceMs({ orders, otherOrders }: History): number {
   return orders.filter(isSaleOfThisRun).reduce((first, { endedMs }) => Math.min(first, endedMs), Infinity);
 }
 
-/** An order that was resumed from an earlier run may have an old number. */
+/** Excludes orders resumed from an earlier client run (`sentMs` is -Infinity), whose order numbers may be old. */
 function isSaleOfThisRun({ outcome, sentMs }: OrderEvent): boolean {
   return outcome.kind === 'placed' && sentMs > -Infinity;
 }
@@ -76,7 +76,10 @@ function greatestCommonDivisor(a: number, b: number): number {
   return b === 0 ? a : greatestCommonDivisor(b, a % b);
 }
 
-/** Returns the first order during the run that no client placed, allowing for orders with an unknown outcome. */
+/**
+ * Returns the first order that a shopper other than the test clients placed during the run. An order does not count if
+ * it may be one of the clients' own orders whose outcome is unknown.
+ */
 export function firstOutsideOrder({ orders, otherOrders }: History): OtherOrder | undefined {
   const unknown = orders.filter(({ outcome }) => outcome.kind === 'unknown');
   const [lowest = -Infinity] = numbersOfThisRun(orders);
@@ -90,7 +93,7 @@ export function firstOutsideOrder({ orders, otherOrders }: History): OtherOrder 
   });
 }
 
-/** Explains why the stock checks cannot decide when other shoppers are present. */
+/** Returns the message that the stock checks are inconclusive, because another shopper may have placed orders. */
 export function otherShoppersNote({ number, content }: OtherOrder): string {
   const evidence =
     content === undefined

@@ -33,7 +33,7 @@ type Failure = Extract<Awaited<ReturnType<ShopperApi['product']>>, { kind: 'abse
 const nameFields = ['name', 'product_name', 'productName', 'product', 'toy'];
 const quantityFields = ['quantity', 'stock', 'qty'];
 const numberFields = ['order_number', 'orderNumber', 'number', 'order_id', 'orderId', 'id'];
-/** Statuses that reject the form of a request, and so are not a decision about a toy or an order. */
+/** HTTP statuses that mean the request itself was unacceptable, not that a toy is unknown or out of stock. */
 const protocolErrors: ReadonlySet<number> = new Set([401, 405, 411, 415]);
 /** Statuses with which a store declines to process a request for now. */
 const busyStatuses: ReadonlySet<number> = new Set([408, 429]);
@@ -44,7 +44,7 @@ const busyStatuses: ReadonlySet<number> = new Set([408, 429]);
  * project's store guarantees. In particular, an order may have been placed after any 5xx response, including 503.
  */
 export class AssignmentStore implements ShopperApi {
-  /** The name under which each order was sent, by order number. Some stores change the case of names. */
+  /** The toy name as sent in each order, by order number. Some stores return the name in a different case. */
   private readonly spellings = new Map<number, string>();
 
   constructor(

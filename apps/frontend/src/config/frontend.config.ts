@@ -38,7 +38,7 @@ export const schema = {
    * ports](docs/store/deploy.md#ports-and-files) are derived.
    */
   port: common.port,
-  /** The folder next to which the cluster secret is located. A frontend stores no data. */
+  /** Only locates the default `cluster-secret` file, which is next to this folder. A frontend stores no data. */
   dataDir: common.dataDir,
   /**
    * The address on which the frontend listens for the catalog's invalidations.
@@ -55,7 +55,7 @@ export const schema = {
    */
   callbackUrl: optionalText('CALLBACK_URL'),
   ...catalogFields(),
-  /** The `MEMBERS` of the order replicas. */
+  /** The list of order replicas. Use the same value as in their own `MEMBERS` setting. */
   members: members('MEMBERS', { default: localReplicas }),
   /** How often the frontend checks that the order leader is still the leader. */
   heartbeatIntervalMs: durationMs('HEARTBEAT_INTERVAL_MS', {

@@ -1,7 +1,7 @@
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { ServiceAdapter } from '@toystore/service';
 
-/** Calls `onHit` for each response that the fast path serves. Call it before the application is initialized. */
+/** Calls `onHit` for each cache hit that is served before Nest sees the request. Call it before `init()`. */
 export function watchFastPath(application: NestFastifyApplication, onHit: () => void): void {
   const adapter = application.getHttpAdapter() as unknown as ServiceAdapter;
   const useFastPath = adapter.useFastPath.bind(adapter);

@@ -73,8 +73,8 @@ class LedgerController {
   }
 
   /**
-   * The number of followers that have received a status response. Only those send a second request on the same
-   * connection.
+   * Counts the followers that have received a status response from this process. A second status request on a
+   * connection proves that the first response arrived.
    */
   @Get('followers')
   followers(): number {
@@ -88,8 +88,8 @@ class LedgerController {
 }
 
 /**
- * Runs one instance of an application whose log is on a server. The arguments are the server's address, the instance's
- * port, and the lease in ms.
+ * Runs one instance of an application whose replicated log is on PostgreSQL or etcd. The arguments are that server's
+ * address, the instance's port, and the leader lease in ms.
  */
 async function main([server = '', port = '', leaseMs = '']: readonly string[]): Promise<void> {
   const url = `http://127.0.0.1:${port}`;

@@ -28,8 +28,8 @@ export class OrdersFile {
   }
 
   /**
-   * Ensures that the file continues with `text`, and writes it unless it is already there. If this method rejects,
-   * `repeat` must succeed before it is called again.
+   * Appends `text` after the verified part of the file, unless the file already has it there. If this method rejects,
+   * the write must be retried successfully with `repeat` before `follow` is called again.
    */
   async follow(text: string): Promise<void> {
     const bytes = Buffer.from(text);
@@ -50,8 +50,8 @@ export class OrdersFile {
   }
 
   /**
-   * Resumes at offset `bytes` if `text` ends exactly there, and returns whether it does. Everything before the text is
-   * assumed to be correct. Call this method before the first `follow`.
+   * Skips verification of the file's first `bytes` bytes, provided that they end with `text`, and returns whether they
+   * do. Call this method before the first `follow`.
    */
   async skipTo(bytes: number, text: string): Promise<boolean> {
     const expected = Buffer.from(text);

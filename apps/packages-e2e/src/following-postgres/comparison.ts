@@ -50,7 +50,7 @@ export class Comparison {
     return actual.flat().every(({ isHit }) => isHit);
   }
 
-  /** Repeats the comparison until every path is a hit on every cached instance. Rejects on the first difference. */
+  /** Compares cached with uncached responses until all cached instances serve only hits. Rejects if they differ. */
   async untilAllHit(after: string): Promise<void> {
     let attempt = Promise.resolve(false);
     await untilTrue(() => (attempt = this.expectSame(after)).catch(() => true));

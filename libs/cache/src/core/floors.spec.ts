@@ -45,7 +45,7 @@ describe('version floors (the oldest version that may still be cached for a key)
     expect(floorOf(floors, 'p/never-seen')).toEqual(at(4));
   });
 
-  it('never decrease when the cache-wide floor is raised to an older version', () => {
+  it('do not decrease when the floor for the whole cache is given a version older than its current one', () => {
     const floors = emptyFloors(2);
     raiseGlobalFloor(floors, at(7));
     raiseGlobalFloor(floors, at(0, 1));

@@ -57,7 +57,7 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
   private loop: Promise<void> | undefined;
   private stopping = false;
   private failing = false;
-  /** The data owner's epoch, which rises with each restart, at the last registration. Undefined before the first. */
+  /** The data owner's epoch (restart counter) when this cache last subscribed to it. Undefined until then. */
   private lastEpoch: number | undefined;
   private wake: () => void = () => undefined;
 
@@ -167,8 +167,8 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     ] += 1;
     this.lastEpoch = epoch;
     const grant = { epoch, number: granted.grant };
-    // If the renewer was stopped while it was registering, `takeGrant` has no effect, and the session is recorded only
-    // so that `stop` can release it.
+    // If the renewer was stopped during the subscribe request, `takeGrant` has no effect. The new subscription
+    // (`session`) is then remembered only so that `stop` can cancel it at the data owner.
     takeGrant(state, session, grant);
     this.registered = { session, grant };
     this.heartbeatMs = Math.max(10, Math.min(heartbeatMs, granted.heartbeatMs));
@@ -199,14 +199,14 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
   }
 
   /**
-   * Abandons the session, because an invalidation may have been missed. `register` empties the cache before it contacts
-   * the owner again.
+   * Abandons the subscription to the data owner, because an invalidation may have been missed. `register` empties the
+   * cache before it subscribes again.
    */
   private loseSession(sentAt: number): number {
     this.runtime.counters.sessionVoids += 1;
     this.registered = undefined;
-    // Register again immediately only if the session had a lease. Otherwise, a subscriber and an owner that keep
-    // disagreeing would call each other in a busy loop.
+    // Subscribe again immediately only if the lost subscription had obtained a lease. Without this condition, a cache
+    // whose subscriptions keep failing would call the data owner in a busy loop.
     return this.runtime.state.lease.kind === 'held' ? 0 : this.untilNext(sentAt);
   }
 

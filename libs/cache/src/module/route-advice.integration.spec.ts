@@ -113,7 +113,7 @@ describe.each([
     expect(logged).toEqual([]);
   });
 
-  it('shares an entry only among anonymous requests when configured as in the manual for optional login', async () => {
+  it('with optional login, caches one response for all anonymous requests, one per user, and none for unverified credentials', async () => {
     await start(Pages);
     const requests: readonly (readonly [Record<string, string>, string])[] = [
       [{ authorization: 'ann' }, 'for ann (stored)'],

@@ -27,19 +27,19 @@ export class Barrier {
   }
 
   /**
-   * Returns whether the cache reflects every commit from before the logical time `since`, and waits for a poll if
-   * necessary. If the last poll failed, it returns false without waiting for another.
+   * Returns whether the cache reflects every database commit from before the logical time `since`. It waits for a poll
+   * of the change log if necessary, but returns false without waiting if the last poll failed.
    */
   pass(since: number, maxStalenessMs: number): boolean | Promise<boolean> {
     const { confirmed, running } = this;
     if (confirmed === undefined) return false;
     if (confirmed.tick > since || this.clock.now() - confirmed.now < maxStalenessMs) return true;
-    // Share the running poll only if it started after the request arrived. An older snapshot may lack a commit.
+    // Share the running change log poll only if it started after the request arrived. An older poll may miss a commit.
     if (running !== undefined && running.tick > since) return running.done;
     return this.nextPoll();
   }
 
-  /** Returns the result of the next poll, which starts after this call. */
+  /** Resolves to whether the next poll of the database's change log succeeded. That poll starts after this call. */
   nextPoll(): Promise<boolean> {
     return (this.next ??= this.startWhenIdle());
   }

@@ -20,11 +20,11 @@ const headersMax = 32;
  */
 export interface Loss {
   readonly hitRate: number;
-  /** A header that has a new value in nearly every request. */
+  /** The request header that prevents hits, because it is in the cache key and differs in nearly every request. */
   readonly header: string | undefined;
   /** The table whose writes invalidated the most results, if writes caused at least half of the discarded results. */
   readonly table: string | undefined;
-  /** Whether at least half of the loads could not be cached at all. */
+  /** Whether at least half of the route's misses produced a result that could not be cached at all. */
   readonly isUncacheable: boolean;
 }
 
@@ -34,7 +34,7 @@ class Observation {
   loads = 0;
   uncacheableLoads = 0;
   readonly lossesByTable = new Map<string, number>();
-  /** The distinct values of each request header, sampled from the first `lostLoadsMin` loads. */
+  /** The distinct values of each request header, sampled from the route's first `lostLoadsMin` cache misses. */
   readonly headerValues = new Map<string, Set<string>>();
 
   constructor(
@@ -44,14 +44,14 @@ class Observation {
 }
 
 /**
- * Decides whether caching pays for one route. A load is lost if its result was not stored, or once its entry is gone.
- * Loads whose entries are still cached do not count, so a cold start never pauses a route.
+ * Decides whether to pause caching for a route with too few hits. A miss counts against the route only if its result
+ * was not stored or has since left the cache, so the misses of a cold start never cause a pause.
  */
 export class HitRate {
   private observation: Observation | undefined;
   private evaluateAtLoads = lostLoadsMin;
   private pausedUntil = -Infinity;
-  /** The duration of the last pause in caching, or 0 if the route has reached `hitRateMin` since. */
+  /** How long caching of this route was last paused, or 0 if its hit rate has since reached `hitRateMin`. */
   private pauseMs = 0;
 
   /** @param countEntries - Counts the route's entries that can still be hit. It may take linear time. */
@@ -65,17 +65,17 @@ export class HitRate {
     if (this.observation !== undefined) this.observation.hits += 1;
   }
 
-  /** Records that a write to the table has removed an entry, or has prevented a load from being stored. */
+  /** Records that a write to the table has evicted a cached result, or has prevented a result from being cached. */
   lostTo(table: string): void {
     const losses = this.observation?.lossesByTable;
     losses?.set(table, (losses.get(table) ?? 0) + 1);
   }
 
   /**
-   * Records a load before its result is stored.
+   * Records a cache miss, before the loaded result is stored.
    *
-   * @param headers - Returns the headers in the load's key, with a digest of each value.
-   * @returns The reason, if the route is paused as of this call.
+   * @param headers - Returns the request headers in the cache key, with a digest of each value.
+   * @returns The reason for the low hit rate, if this call pauses caching of the route.
    */
   loaded(now: number, isUncacheable: boolean, headers: () => Iterable<readonly [string, string]>): Loss | undefined {
     if (this.isPaused(now)) return undefined;
@@ -89,8 +89,8 @@ export class HitRate {
     const entries = this.countEntries(now);
     const { hits, loads, entriesAtStart, startedAt } = observation;
     const lost = loads - (entries - entriesAtStart);
-    // The number of loads between evaluations grows with the number of entries, so that counting the entries takes
-    // amortized constant time per load.
+    // The more entries are cached, the more misses pass between two evaluations of the hit rate. Counting the entries
+    // therefore takes amortized constant time per miss.
     const lostMin = this.pauseMs === 0 ? lostLoadsMin : lostLoadsMinAfterPause;
     const interval = Math.max(lostMin, entries / 8);
     this.evaluateAtLoads = loads + interval;

@@ -7,7 +7,7 @@ import { ShapeReader, type Parsed } from './shape.js';
 /** Body of `POST /subscribers`. */
 export interface SubscribeRequest {
   readonly id: string;
-  /** The session ID, in the form `<instance>.<ordinal>`. See `Session`. */
+  /** Identifies this subscription, as `<random process ID>.<subscription counter>`. See `Session`. */
   readonly session: string;
   readonly callbackUrl: string;
   /** A random token with which the data owner authenticates its invalidations, in the `Cache-Capability` header. */

@@ -1,6 +1,6 @@
 /**
- * Durable storage for one number: the longest lease duration that a run of the owner may have granted.
- * `CachePublisher.openRecorded` uses that number as its grace period after a restart.
+ * Durable storage for one number: the longest cache lease duration that the service that owns the data may have
+ * granted. After a restart, `CachePublisher.openRecorded` allows that long for earlier leases to expire.
  *
  * The record must survive every failure that the data survives. Test your implementation with `describeLeaseRecord`
  * from `@quorumkit/cache/testing`.
@@ -18,22 +18,22 @@ export interface LeaseRecord {
   write(longestLeaseMs: number): Promise<void>;
 }
 
-/** How long a restarted owner must wait for the leases that it granted before, and what it must record. */
+/** How long a restarted data owner must wait for its earlier cache leases to expire, and what duration to persist. */
 export interface LeasePlan {
   /** The time for which leases that the data owner granted before it restarted may still be valid. */
   readonly graceMs: number;
   /** The lease duration that the `LeaseRecord` must contain before this process grants its first lease. */
   readonly longestMs: number;
-  /** Whether `longestMs` exceeds the current lease duration, so that the record can be lowered after `graceMs`. */
+  /** Whether earlier leases were longer than the new ones, so the stored duration can be lowered after `graceMs`. */
   readonly shrinks: boolean;
 }
 
 /**
- * Computes the grace period of a new run, and the value to record.
+ * Computes how long a restarted data owner waits for its earlier cache leases to expire, and the duration to persist.
  *
- * @param leaseMs - The lease duration of this run.
- * @param past - `recordedMs` is the value in the record. `unrecordedMs` applies if the record is empty: it is the
- * longest lease duration of earlier runs that kept no record, or 0 if there was no earlier run.
+ * @param leaseMs - The duration of the leases that this process grants.
+ * @param past - `recordedMs` is the value in the `LeaseRecord`. `unrecordedMs` applies if that is empty: it is the
+ * longest lease duration granted before the record was introduced, or 0 at the very first start.
  */
 export function planLeases(
   leaseMs: number,
@@ -41,7 +41,7 @@ export function planLeases(
 ): LeasePlan {
   const graceMs = past.recordedMs ?? past.unrecordedMs;
   // If this process crashes within `graceMs`, both its own leases and those from before its start may be valid. The
-  // record therefore keeps the longer duration until `graceMs` has passed.
+  // `LeaseRecord` therefore stores the longer of the two lease durations until `graceMs` has passed.
   const longestMs = Math.max(graceMs, leaseMs);
   return { graceMs, longestMs, shrinks: longestMs > leaseMs };
 }

@@ -10,8 +10,8 @@ const keysMax = 10_000;
  */
 const lateMissesMax = 8;
 /**
- * After a recent `get` miss has been evicted from `AwaitedSets`, any `set` within this time is treated as if it might
- * store the value that was loaded for that miss.
+ * `AwaitedSets` remembers a limited number of `get` misses. For this long after it has evicted a recent one, a `set`
+ * without a known miss may belong to the evicted miss, and is treated as possibly stale.
  */
 const forgottenMissMs = 60_000;
 
@@ -22,8 +22,8 @@ export interface Read {
   /** The number of invalidations that happened before this read. */
   readonly position: number;
   /**
-   * The cache's session at the time of the read. It is undefined if there was no valid lease or another instance was
-   * writing the key, in which case the loaded value may predate a write.
+   * The ID of the cache's subscription to invalidations when `get` was called. It is undefined if there was no valid
+   * lease or another instance was writing the key, in which case the loaded value may predate a write.
    */
   readonly session: string | undefined;
 }
@@ -45,9 +45,12 @@ export type SetVerdict = 'fresh' | 'overtaken' | 'late' | 'unasked';
 export class AwaitedSets {
   /** For each key, the misses that have not been followed by a `set` yet, oldest first. */
   private readonly misses = new Map<CacheKey, readonly Read[]>();
-  /** For each key, collection and group, the counter `position` at its last invalidation. The oldest comes first. */
+  /** Maps each key, or name of a set of keys, to the ordinal number of its last invalidation, oldest first. */
   private readonly invalidatedAt = new Map<CacheKey, number>();
-  /** Reads with a lower `position` count as invalidated. It rises when a record is evicted from `invalidatedAt`. */
+  /**
+   * A `get` that precedes the invalidation with this ordinal number counts as invalidated, because the history up to
+   * there has been evicted from `invalidatedAt`.
+   */
   private floor = 0;
   private position = 0;
   private isUnsureUntil = -Infinity;
@@ -82,8 +85,8 @@ export class AwaitedSets {
   }
 
   /**
-   * Returns true if the session is unchanged, and neither the key, its collection nor any of the loaded value's groups
-   * has been invalidated since the read.
+   * Returns true if a value loaded after this `get` may be cached: the cache has stayed subscribed to invalidations,
+   * and neither the key, its collection nor any of the value's tags (`groups`) has been invalidated since.
    */
   isCurrent({ key, position, session }: Read, groups: readonly CacheKey[]): boolean {
     if (session === undefined || session !== sessionOf(this.runtime.state.lease) || position < this.floor) return false;
@@ -92,9 +95,9 @@ export class AwaitedSets {
   }
 
   /**
-   * Matches a `set` with the miss that it follows, and removes that miss from the record. The `set` is `fresh` only if
-   * no recent miss of the key has been invalidated, because it may belong to any of them. If the matching miss is
-   * unknown, the newest one is removed, so that the oldest stays on record the longest.
+   * Matches a cache-manager `set` with the `get` miss that preceded it, and forgets that miss. The result is `fresh`
+   * only if the key has not been invalidated since any of its recent misses, because the `set` may belong to any of
+   * them. If the matching miss is unknown, the newest one is forgotten, so that the oldest is remembered the longest.
    *
    * @param own - The miss that happened in the async context of the `set`, if there is one.
    */

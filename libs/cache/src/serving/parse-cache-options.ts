@@ -71,7 +71,7 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
     fillsInFlightMax: integer('fillsInFlightMax', { min: 1, max: 100_000, fallback: 1_024 }),
     fillTimeoutMs: integer('fillTimeoutMs', { min: 1, max: 600_000, fallback: database ? 60_000 : 5_000 }),
     leaseMarginMs: check.integer('leaseMarginMs', subscriber?.leaseMarginMs, { min: 0, max: 60_000, fallback: 50 }),
-    // Data that the application owns itself has a constant version, so the minimum-version header is disabled for it.
+    // Requesting a minimum version needs a remote data owner. Without one, the version is constant, so disable it.
     minimumVersionHeader: subscriber === undefined ? '' : minimumVersionHeaderOf(check, subscriber),
     groupsHeader: options.groupsHeader ?? false,
     logDecisions: options.logDecisions ?? false,

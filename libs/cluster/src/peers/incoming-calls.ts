@@ -12,7 +12,7 @@ import {
 import { callStreamPath, callStreamPurpose } from '../streams/stream-transport.js';
 import { traceRequests } from '../tracing/call-spans.js';
 
-/** How long callers have to receive their responses before a stream is closed, in ms. */
+/** How long pending calls may take to finish at shutdown before their persistent connection is closed, in ms. */
 const drainMs = 1_000;
 
 /** Accepts streams (persistent connections that multiplex calls), and dispatches their calls through Nest. */
@@ -26,8 +26,8 @@ export class IncomingCalls implements OnModuleInit, BeforeApplicationShutdown {
     @Inject(SERVICE_SETTINGS) private readonly settings: ServiceSettings,
     beforeShutdown: BeforeShutdown,
   ) {
-    // Shutdown steps run in reverse order. Other providers add theirs later, in a lifecycle hook, so this step runs
-    // last. Pending orders therefore still get their responses on their stream after leadership has been transferred.
+    // Shutdown steps run in reverse order, and other providers add theirs later, so this step runs last. The peers'
+    // persistent connections thus stay open for the responses to pending orders until leadership has been transferred.
     beforeShutdown.add('end the streams', () => this.drain());
   }
 

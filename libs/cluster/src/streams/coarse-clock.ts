@@ -2,9 +2,7 @@ import type { Timer } from '@quorumkit/leader';
 import { SystemClock } from '@quorumkit/leader/internal';
 import { Deadlines } from './deadlines.js';
 
-/**
- * Delays shorter than this use exact timers. Such delays occur during leader discovery, while no order can be placed.
- */
+/** Delays shorter than this use exact timers, because leader discovery uses such delays and orders wait for it. */
 const coarseFromMs = 500;
 
 /**

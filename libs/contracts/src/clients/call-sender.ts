@@ -19,7 +19,7 @@ export interface Exchanged {
   readonly target: CallTarget;
 }
 
-/** Adds the `Log-Version` header, without which a service omits the response fields that earlier releases reject. */
+/** Requests all response fields. Without `Log-Version`, a service omits the fields that older callers reject. */
 export function withAllFields({ deadlineMs, signal, headers }: CallOptions): CallOptions {
   return { deadlineMs, signal, headers: { [headerNames.logVersion]: String(logVersionMax), ...headers } };
 }

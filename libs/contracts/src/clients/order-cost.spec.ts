@@ -15,7 +15,7 @@ const order = { ...content, key: 'k', deadlineMs: 5_000 };
 const keyed = { ...content, key: 'k', fingerprint: '0123456789abcdef' };
 const sale: OpenSale = { ...keyed, outcome: 'sold', costCents: 7_797 };
 
-/** A service that builds its response from the caller's `Log-Version` header. */
+/** A fake service whose response depends on the data format version that the caller sends in `Log-Version`. */
 const serving = (respond: (logVersion: string | undefined) => unknown): MemoryTransport =>
   new MemoryTransport(({ headers }) => ({
     kind: 'answer',

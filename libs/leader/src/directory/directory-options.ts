@@ -89,7 +89,7 @@ export type DirectoryEvent =
   | { readonly kind: 'nominated'; readonly nominee: string; readonly observedTerm: number }
   | { readonly kind: 'nominationRefused'; readonly nominee: string; readonly why: string }
   | { readonly kind: 'waiting'; readonly why: string }
-  /** A request to one member failed. The directory takes the missing response into account in its decision. */
+  /** A request to one member failed. The directory continues to look for the leader without that response. */
   | { readonly kind: 'memberFailed'; readonly member: string; readonly what: string; readonly why: string };
 
 /** The options of `LeaderDirectory.call`. */

@@ -9,8 +9,8 @@ import { electionToken, replicatedLogToken } from '../../src/nest/tokens.js';
 import { Diary } from './diary.js';
 
 /**
- * A test process with a one-member group that appends notes to a diary until it is killed. It takes snapshots
- * constantly, so it is usually killed while it writes or deletes their parts.
+ * A test process with a one-member group that appends text notes to a state machine (the diary) until it is killed. It
+ * takes snapshots constantly, so it is usually killed while it writes or deletes snapshot files.
  *
  * Its argument is the data directory. It prints `open <text of the diary as JSON>`, and then the number of each
  * acknowledged note.

@@ -43,7 +43,7 @@ describe('the time for which a higher-priority follower must be stable before it
     expect(patience.neededMs(b, 0)).toBe(2 * stableMs);
   });
 
-  it('returns to its base value when the last failed transfer is 64 times that value in the past', () => {
+  it('returns to the configured duration once no leadership transfer has failed for 64 times that duration', () => {
     const patience = new TakeoverPatience(stableMs);
     patience.refused(b, 0);
 

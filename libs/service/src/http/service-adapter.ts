@@ -117,7 +117,7 @@ export class ServiceAdapter extends FastifyAdapter {
     return undefined;
   }
 
-  /** Excludes Nest's middleware plugin from `middlewareCount`, because it is idle until the application uses it. */
+  /** Keeps the middleware plugin that `super.init()` installs out of `middlewareCount`: it is idle until used. */
   override async init(): Promise<void> {
     const { middlewareCount } = this;
     await super.init();

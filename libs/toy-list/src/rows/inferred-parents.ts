@@ -9,8 +9,8 @@ import { ToyListError } from '../toys-problem.js';
 const depthMax = 8;
 
 /**
- * Finds the parent product rows that no type column declares. A row is a parent if another row refers to it, or if it
- * lacks the options (such as size) that the other rows of its product have. The order of the rows does not matter.
+ * Finds the rows that are parents of product variants, although no type column says so. A row is a parent if another
+ * row refers to it, or if it lacks the options (such as size) that its product's other rows have, in any row order.
  *
  * @throws ToyListError if the references form a cycle
  */
@@ -20,8 +20,8 @@ export function withInferredParents(all: readonly ProductRow[], columns: ToyColu
   const name = columns.roles.get('name')?.[0] ?? -1;
   const references =
     column === undefined ? new Map<Row, Row>() : referencesIn(rows, column, keyIndexes(columns.header, rows, name));
-  // A row with a handle (a product id shared by all variants) is a parent only if the list has a parent column.
-  // Otherwise the handle may just equal the name of the first variant.
+  // Without a parent column, rows are linked by a product id that all variants share. A row that has such an id itself
+  // is then not a parent: it may be a variant whose name happens to equal the id.
   const isReference = ([, parent]: readonly [Row, Row]): boolean =>
     columns.roles.has('parent') || cellOf(parent, columns, 'product') === '';
   const sets = new Set(all.filter(({ kind }) => kind === 'set').map(({ row }) => row));
@@ -59,7 +59,7 @@ function ancestorsOf(row: Row, parentOf: ReadonlyMap<Row, Row>): readonly Row[] 
   return ancestors;
 }
 
-/** Links each row of a product to the parent whose option values are a prefix of its own: (red, L) to (red). */
+/** Links each variant row to the parent row whose option values are a prefix of its own: (red, L) to (red). */
 function linksByOptions(product: readonly ProductRow[], columns: ToyColumns): readonly (readonly [Row, Row])[] {
   const nameOf = (row: Row): string => folded(cellOf(row, columns, 'name'));
   const [shortest = ''] = product.map(({ row }) => nameOf(row)).sort((a, b) => a.length - b.length);

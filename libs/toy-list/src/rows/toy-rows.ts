@@ -58,7 +58,7 @@ export function readToyRows(
     };
     const problems: ToyProblem[] = [];
     const sums = { quantity: quantity.value, priceCents: price.value };
-    // A nameless row inherits the name above it, but may be a totals row. Check its own cell unless it is a variant.
+    // To detect a totals row, use the row's own name cell, not a name inherited from above, unless it is a variant.
     const ownName = parts[offset]?.suffix === '' ? cells.name : text;
     if (offset === rows.length - 1 && isTotalRow({ ...cells, name: ownName }, sums, result.toys)) {
       const where = `line ${line}: ${quoted(Object.values(cells).join(','))} looks like the total of the list`;
@@ -98,7 +98,7 @@ export function readToyRows(
   return result;
 }
 
-/** Suggests the columns, such as the colour, in which rows with the same name or without a name differ. */
+/** Suggests columns, such as the colour, to append to toy names so that duplicate or empty names become unique. */
 function distinguishingChoices(
   rows: readonly ProductRow[],
   names: readonly string[],

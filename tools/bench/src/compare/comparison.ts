@@ -1,4 +1,4 @@
-/** A limit on the median of the round-by-round ratio, this checkout ÷ baseline. */
+/** A limit on a metric's ratio of this checkout to the baseline checkout, as the median over the benchmark rounds. */
 export interface Budget {
   readonly kind: 'at least' | 'at most';
   readonly ratio: number;

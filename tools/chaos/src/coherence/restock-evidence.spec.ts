@@ -3,8 +3,8 @@ import { StockBound } from '../verdict/stock-bound.js';
 import { RestockEvidence } from './restock-evidence.js';
 
 /**
- * Creates a `RestockEvidence` for two products with 3 units each. A position counts a product's sold units and
- * restocks: 3 is sold out, and 4 is the first restock.
+ * Returns a function that feeds one polled product list to a `RestockEvidence`. Both products start with 3 units. Their
+ * state is given as units sold plus restocks so far: 3 means sold out, and 4 means just restocked.
  */
 function evidence() {
   const bound = new StockBound();
@@ -36,13 +36,13 @@ describe('RestockEvidence, which infers from polled product lists which restocks
     expect(note(14, { tux: 4, fox: 4 })).toEqual([]);
   });
 
-  it('infers nothing from a second restock that may have happened as early as the first', () => {
+  it("infers nothing from a second product's restock if a gap in the polls means that both restocks may have been simultaneous", () => {
     const note = evidence();
 
     note(10, { tux: 3, fox: 3 });
     note(14, { tux: 4 });
 
-    // The poll at sequence 14 has no data for fox, so fox may have been restocked in the same batch as tux.
+    // The previous poll lacks the product `fox`, so `fox` may have been restocked in the same batch as `tux`.
     expect(note(15, { tux: 4, fox: 4 })).toEqual([]);
   });
 

@@ -96,14 +96,12 @@ async function inflict(store: LocalStore, fault: Fault, { names, counterparts, s
   }
 }
 
-/** Arms the faults in the process. Stops early if the process dies. */
+/** Enables the injected faults in the named process. Stops early if the process dies. */
 async function armFaults(store: LocalStore, name: string, faults: ProcessFaults): Promise<void> {
   for (const fault of faults) if (!(await unlessItDies(() => store.fault(name, fault)))) return;
 }
 
-/**
- * Restarts the process if it has died, or else disarms its faults as soon as it responds. Resolves when it is ready.
- */
+/** Restarts the process if it has died, or else clears its injected faults. Resolves when the process is ready. */
 async function disarmFaults(store: LocalStore, name: string): Promise<void> {
   const isDead = (): boolean => store.services.some((service) => service.name === name && service.state === 'dead');
   const ready = (): Promise<void> => store.waitUntilReady({ limitMs: recoveryLimitMs, names: [name] });

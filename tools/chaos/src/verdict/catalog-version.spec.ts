@@ -18,7 +18,7 @@ describe('parseVersion', () => {
   );
 });
 
-describe('isOlder', () => {
+describe('isOlder, which compares catalog versions', () => {
   it.each([
     ['1.9', '2.1', true],
     ['2.1', '1.9', false],

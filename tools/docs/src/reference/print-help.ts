@@ -10,7 +10,7 @@ export interface PrintedHelp {
   readonly description: string;
   /** The arguments and the options, each with its description. */
   readonly parameters: readonly (readonly [string, string])[];
-  /** The text that follows the options. */
+  /** The text that `--help` prints after the list of options. */
   readonly notes: string;
   readonly commands: readonly PrintedHelp[];
 }

@@ -26,12 +26,15 @@ describe('the suggested commands for a running store', () => {
       'cut --data-dir /tmp/store catalog frontend',
       'create a network partition',
     ],
-  ])('include the matching fault command and its effect for a store with %s', (_, traits, command, what) => {
-    expect(suggestionsFor({ ...store, ...traits })).toContainEqual({
-      command: asTypedHere(`npm run lab -- ${command}`),
-      what,
-    });
-  });
+  ])(
+    'include a suitable fault injection command, with a description, for a store with %s',
+    (_, traits, command, what) => {
+      expect(suggestionsFor({ ...store, ...traits })).toContainEqual({
+        command: asTypedHere(`npm run lab -- ${command}`),
+        what,
+      });
+    },
+  );
 
   it('include no partition or fault command if the store was started without --faults', () => {
     const commands = suggestionsFor({ ...store, hasFaults: false }).map(({ command }) => command);

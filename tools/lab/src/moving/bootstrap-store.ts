@@ -23,8 +23,8 @@ export function requireNoHalfImport(dataDir: string): void {
 }
 
 /**
- * Throws if the folder already contains a store, even one without orders. Also throws if `STORE_NAME` is set, because
- * another store or a partial import could exist under that name on the server.
+ * Throws if the folder already contains a toy store's data, even without orders. Also throws if `STORE_NAME` is set,
+ * because PostgreSQL or etcd could hold another store or a partial import under that name.
  */
 export function requireNewStore(dataDir: string, storeName: string | undefined): void {
   if (storeName)
@@ -73,7 +73,7 @@ async function bootstrapGroups({ states }: StoreFile, { specs, env }: NewStore):
     ['orders', 'order'],
   ] as const) {
     const members = specs.filter((spec) => spec.kind === kind);
-    // All members share a log that is on a server, so it is created only once.
+    // On PostgreSQL or etcd (`engine`), all members share one log, so it is created only once.
     for (const { nodeId, internalUrl, dataDir } of engine ? members.slice(0, 1) : members) {
       const self = { id: nodeId, url: internalUrl, priority: 1 };
       const options = { name, nodeId, members: [self], dataDir, auth: 'none' as const };

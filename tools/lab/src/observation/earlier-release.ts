@@ -26,7 +26,7 @@ async function lacksFirstCost({ transport }: ServicePeer): Promise<boolean | und
     if (status !== 200) return undefined;
     return (JSON.parse(body.toString('utf8')) as OrdersPage).orders.some(({ cost }) => cost === undefined);
   } catch {
-    // An unresponsive process is not an error of the command.
+    // An unresponsive order replica must not fail the `lab` command, so report the result as unknown.
     return undefined;
   }
 }

@@ -12,7 +12,7 @@ function pidFile(dataDir: string): string {
   return join(dataDir, 'service.pid');
 }
 
-/** Records which process uses the folder, so that the next lab can wait for it if this lab is killed. */
+/** Records which process uses the folder, so that the next `lab up` can wait for it if its supervisor is killed. */
 export function writePidFile(dataDir: string, pid: number): void {
   writeFileSync(pidFile(dataDir), `${pid} ${processStart(pid) ?? ''}\n`);
 }
@@ -22,7 +22,7 @@ export function forgetPid(dataDir: string): void {
 }
 
 /**
- * Waits until the processes that a killed supervisor left in the folders have shut themselves down. Gives up silently
+ * Waits until the orphaned processes of a killed supervisor, which still use `dataDirs`, have exited. Gives up silently
  * after `limitMs`, because a remaining process still holds its folder or port, which a later check reports.
  */
 export async function leftoversEnded(
@@ -43,7 +43,7 @@ function hasLeftover(dataDir: string, startOf: typeof processStart): boolean {
   const running = pid === undefined ? undefined : startOf(Number(pid));
   // Earlier releases wrote only the pid to the file, so `start` may be missing.
   if (running === undefined || (start !== undefined && start !== running)) return false;
-  // Windows reuses pids quickly and reports no start time, but a process of the store keeps its log open.
+  // Windows reuses pids quickly and reports no start time, so also check that the service's log file is still open.
   return process.platform !== 'win32' || isOpenOnWindows(serviceLogPath(dataDir));
 }
 

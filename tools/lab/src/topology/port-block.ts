@@ -1,15 +1,14 @@
 import { LabError } from '../lab-error.js';
 
-/** The two listeners of one frontend. */
 export interface FrontendPorts {
-  /** `frontend` for the first one, `frontend-2` and so on for the others. */
+  /** The process name: `frontend` for the first frontend process, then `frontend-2` and so on. */
   readonly name: string;
   readonly public: number;
   readonly internal: number;
 }
 
 export interface CatalogPort {
-  /** `catalog` for the first one, `catalog-2` and so on for the others. */
+  /** The process name: `catalog` for the first catalog process, then `catalog-2` and so on. */
   readonly name: string;
   readonly port: number;
 }
@@ -19,21 +18,21 @@ export interface PortBlock {
   /** Each frontend has two ports. With base port P, the first uses P and P+1, and the others start at P+3. */
   readonly frontends: readonly [FrontendPorts, ...FrontendPorts[]];
   readonly catalog: number;
-  /** All catalogs: the first one on the base port + 2, the others from the base port + 14 on. */
+  /** All catalog processes. The first listens on base port + 2, and the others on base port + 14, + 15 and so on. */
   readonly catalogs: readonly CatalogPort[];
   readonly orders: readonly [number, number, number];
 }
 
-/** The number of frontends that fit into the ports below those of the order replicas. */
+/** A sixth frontend's ports would collide with those of the order replicas. */
 const frontendsMax = 5;
-/** More catalogs would fit into the ports below those of the proxies, but a larger group is only slower. */
+/** The port range has room for more catalog processes, but more replicas would only make the catalog slower. */
 const catalogsMax = 5;
 const highestOffsetOf = (catalogs: number): number => 12 + catalogs;
 
 export interface StoreSize {
   /** The number of frontends. Default 1. */
   readonly frontends?: number;
-  /** The number of catalogs. Default 1. */
+  /** The number of catalog service processes. Default 1. */
   readonly catalogs?: number;
 }
 

@@ -6,7 +6,7 @@ const rootPackages = [
   ...['@quorumkit/leader', '@quorumkit/cache', '@quorumkit/raft'],
 ];
 
-/** Returns the projects of the installed package: those listed above and their transitive dependencies. */
+/** Returns the workspace projects to bundle into one npm package: `rootPackages` and all that they depend on. */
 export function partsOf(packages: ReadonlyMap<string, WorkspacePackage>): readonly WorkspacePackage[] {
   const found = new Set<WorkspacePackage>();
   const visit = (name: string): void => {

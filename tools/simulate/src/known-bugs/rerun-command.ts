@@ -16,7 +16,7 @@ export function rerunCommand(evidence: Evidence): string {
 /** Builds a Jest name pattern from the longest part of the title that has no placeholder. */
 export function titlePattern(title: string): string {
   const [longest = ''] = title.split(/%[a-z]|\$\w+/).sort((one, other) => other.length - one.length);
-  // A quote would end the shell argument, so it is replaced with a wildcard.
+  // Replace each quote in the test title with the regex wildcard, because a quote would end the shell argument.
   const pattern = longest
     .trim()
     .replaceAll(/[\\^$*+?()[\]{}|]/g, '\\$&')

@@ -6,7 +6,7 @@ export class Prng {
     this.state = (Math.imul(seed ^ 0x9e3779b9, 0x85ebca6b) ^ Math.imul(Math.trunc(seed / 2 ** 32), 0xc2b2ae35)) | 0;
   }
 
-  /** Starts at exactly this state, without mixing it. `tools/chaos` and the `cache-modules` simulation use this. */
+  /** Creates a generator with exactly this internal state, whereas the constructor hashes its seed. */
   static fromState(state: number): Prng {
     const prng = new Prng(0);
     prng.state = state | 0;

@@ -32,7 +32,7 @@ export function findingText(finding: Finding, explained: JobResult | undefined, 
         ownRaftGuarantees,
       ) + steps
     );
-  // A scenario can also fail because of a rule other than its own.
+  // Each scenario tests one Raft rule, but the student's code may have broken a different rule while running it.
   const isOwn = scenarios.some((each) => each.name === finding.scenario && each.promise === promise);
   const rule = isOwn ? finding.rule : ownRaftGuarantees[promise as OwnRaftGuarantee];
   return `${section(`Your Raft broke "${promise}" (scenario ${finding.scenario})`, detail.split('\n'))}The rule: ${rule}${steps}`;

@@ -60,7 +60,7 @@ export class PgDriver {
     );
   }
 
-  /** Wraps every copy of `pg`. Call it again to find new copies where the module loader cannot be observed. */
+  /** Instruments every loaded copy of `pg`. If module loading cannot be hooked, call it again to find new copies. */
   attach(): void {
     this.stopSearch?.();
     this.stopSearch = findCopiesOfPg(({ Client, Pool }) => {
@@ -135,8 +135,8 @@ export class PgDriver {
   }
 
   /**
-   * Queries which server the client is connected to. The query must stay out of transactions, where it could fix the
-   * snapshot or abort the transaction.
+   * Queries which PostgreSQL server the client is connected to. This must not happen inside the application's
+   * transaction, where the query could make it take its snapshot early, or abort it by failing.
    */
   private identifyIfIdle(client: PgClient, call: Call): void {
     if (client.readyForQuery !== true || this.transactions.isOpenOn(client)) return;

@@ -5,7 +5,7 @@ import type { StockCommand, StockResult } from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
 import { LoggedLeases } from './logged-leases.js';
 
-/** One run of the catalog. It applies its log from the beginning, and applies new proposals immediately. */
+/** Simulates a start of the catalog service: replays the log `entries`, and applies new proposals immediately. */
 function runOver(entries: StockCommand[]): LoggedLeases {
   const machine = new StockStateMachine();
   const apply = (index: number, command: StockCommand) => machine.apply({ index, term: 1, time: 0, command });

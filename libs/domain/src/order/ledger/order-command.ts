@@ -8,8 +8,8 @@ import type { VersionCommand } from '../../upgrade/log-version.js';
 export type OrderCommand = SalesCommand | VersionCommand | IntentCommand | OutcomesCommand;
 
 /**
- * An order that was logged before its sale. Only earlier releases write this command. The index of its log entry is the
- * intent id, which identifies the debit at the catalog.
+ * An order that was logged before the catalog was asked to deduct its stock. Only earlier releases write this command.
+ * The index of its log entry (the intent id) identifies the deduction at the catalog.
  */
 export interface IntentCommand extends KeyedOrder {
   readonly kind: 'intent';
@@ -20,7 +20,8 @@ export interface OutcomesCommand {
   readonly kind: 'outcomes';
   readonly outcomes: readonly IntentOutcome[];
   /**
-   * The catalog's version after these outcomes, as `<epoch>;<sequence>`. It is absent in entries from earlier releases.
+   * The version of the catalog's data after these outcomes, as `<restart counter>;<write sequence number>`. It is
+   * absent in entries from earlier releases.
    */
   readonly version?: string | undefined;
 }
@@ -43,7 +44,7 @@ export interface SalesCommand {
 
 export interface RecordedSale extends KeyedOrder {
   readonly outcome: DebitOutcome;
-  /** Price × quantity at the time of sale. Earlier releases ignore it, so it does not raise the log version. */
+  /** Price × quantity at the time of sale. Earlier releases ignore this field, so it needs no new log format. */
   readonly costCents?: number;
 }
 

@@ -1,20 +1,20 @@
 import type { SnapshotParts } from '@quorumkit/leader';
 
 /**
- * A block of the ledger in a snapshot: either the name of a separately stored snapshot part, or the block's bytes in
- * Base64.
+ * A chunk of the order ledger's data in a snapshot: either the name under which it is stored outside the snapshot (see
+ * `SnapshotParts`), or its bytes in Base64.
  */
 export type StoredBlock = { readonly part: string } | { readonly base64: string };
 
 export interface BlockBytes {
   readonly bytes: Buffer;
-  /** True if the block will never change again. In that case, `bytes` is the same object every time. */
+  /** True if this chunk of ledger data will never change again. `bytes` is then the same object every time. */
   readonly isFinal: boolean;
 }
 
 /**
- * Stores a final block as a snapshot part, which is written only once, if `parts` is available. Any other block is
- * stored inline as Base64.
+ * Encodes a chunk of ledger data for a snapshot. If the chunk will never change and `parts` is available, it is written
+ * once, outside the snapshot, and referred to by name. Any other chunk is stored inline as Base64.
  */
 export function storeBlock({ bytes, isFinal }: BlockBytes, parts: SnapshotParts | undefined): StoredBlock {
   return isFinal && parts !== undefined ? { part: parts.keep(bytes) } : { base64: bytes.toString('base64') };

@@ -53,8 +53,8 @@ export async function openLog(client: Client, options: OpeningOptions, schemaInU
   await client.query(`SELECT pg_advisory_xact_lock(${creationLock})`);
   // Look again, because another instance may have created the group while this one waited for the lock.
   const { isNew, place, surveys } = await locate(client, options, schemaInUse);
-  // Skip the check for data loss on failover if this is an auxiliary log of an open group (`schemaInUse`), because that
-  // group must keep working.
+  // Reject a new log if a PostgreSQL failover could lose its writes. The exception is an additional log of a group that
+  // is already running (`schemaInUse`), because that group must keep working.
   const risk =
     isNew && schemaInUse === undefined && !options.acceptLoss ? lossRiskOf(await stateOf(client)) : undefined;
   if (risk !== undefined) throw rejection(options, risk);

@@ -17,7 +17,7 @@ interface SlotRow {
 const responseBytes = 256 * 1024;
 const deleteBatchSize = 1024;
 
-/** Reads the committed slots of a group in order, and removes those that a snapshot covers. */
+/** Reads a group's log slots (rows that each hold a batch of entries), and removes those that a snapshot covers. */
 export class PostgresSlots {
   constructor(
     private readonly reader: PostgresConnection,
@@ -27,22 +27,22 @@ export class PostgresSlots {
   ) {}
 
   /**
-   * Returns as many slots as fit into one response, and at least one if there is any. A large record is fetched with
-   * several queries.
+   * Returns as many log slots (batches of entries) as fit into one response, and at least one if there is any. A large
+   * slot is fetched with several queries.
    */
   async read(from: number, slotsMax: number): Promise<readonly Slot[]> {
     const rows = await this.rowsFrom(from, slotsMax);
     const slots: Slot[] = [];
     for (const { slot, id, length, record: beginning } of rows) {
       const record = await this.whole(Number(slot), Buffer.from(beginning, 'base64'), length);
-      // Log compaction has deleted this slot during the read. Another read finds out what follows it.
+      // Log compaction deleted this row during the read. Return the rows before it, or read again if there are none.
       if (record === undefined) return slots.length > 0 ? slots : this.read(from, slotsMax);
       slots.push({ slot: Number(slot), id, record });
     }
     return slots;
   }
 
-  /** Deletes the slots in batches, because a long log cannot be removed within one call. */
+  /** Deletes the log rows below `before` in batches, because a long log cannot be removed within one query. */
   async trim(before: number): Promise<void> {
     await this.connections.during(async (connection) => {
       for (let removed = deleteBatchSize; removed === deleteBatchSize;)

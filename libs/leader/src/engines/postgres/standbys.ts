@@ -3,7 +3,7 @@ import type { ManagedService } from './managed-service.js';
 /** A connection that receives the server's write-ahead log (WAL), as shown in `pg_stat_replication`. */
 export interface ReplicationClient {
   readonly name: string;
-  /** Null if this role may only see the connection's name. */
+  /** The `state` in `pg_stat_replication`. Null if the database role lacks the privilege to see it. */
   readonly state: string | null;
   readonly sync: string | null;
   /** Whether the client reports how far it has replayed the WAL. A client that only stores the WAL does not. */

@@ -1,21 +1,21 @@
 import type { Mark, SlotId } from '../../log-store/shared-log.js';
 
 interface Place {
-  /** The index of the first entry in this slot or, if it has none, in a later slot. */
+  /** The log index of the first entry in this slot (a batch of entries), or of the next entry if the slot is empty. */
   readonly first: number;
   readonly slot: number;
   readonly after: SlotId;
 }
 
 /**
- * Maps the entries since the last snapshot to their slots in the shared log, to determine where reading continues after
- * a snapshot.
+ * Remembers which slot (a batch of entries stored on PostgreSQL or etcd) holds each entry since the last snapshot, to
+ * determine where reading continues after a snapshot.
  */
 export class LogPlaces {
   private places: Place[] = [];
 
   note(place: Place): void {
-    // If the previous slot had no entries, this one replaces it, so the list does not grow in an idle group.
+    // Drop the previous log slot (batch of entries) if it was empty, so that `places` does not grow in an idle group.
     if (this.places.at(-1)?.first === place.first) this.places.pop();
     this.places.push(place);
   }
@@ -29,7 +29,7 @@ export class LogPlaces {
     return place && { index, term, slot: place.slot, after: place.after };
   }
 
-  /** Discards the slot positions that are only needed for entries up to and including `index`. */
+  /** Forgets where the log entries up to and including `index` are stored. */
   forget(index: number): void {
     const kept = this.places.findLastIndex(({ first }) => first <= index + 1);
     if (kept > 0) this.places = this.places.slice(kept);

@@ -3,7 +3,7 @@ import type { ServerFindings, SharedLog } from '../../log-store/shared-log.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { ServerWatch } from './server-watch.js';
 
-it('ServerWatch warns once about a data loss risk that appears at run time, and notices when the risk is gone', async () => {
+it("ServerWatch warns once when the log's database server becomes liable to lose writes, and notices when it is safe again", async () => {
   const safe: ServerFindings = { risksLoss: false, warnings: [] };
   const risky: ServerFindings = { risksLoss: true, warnings: ['a standby'] };
   let findings: ServerFindings | undefined = safe;

@@ -33,7 +33,7 @@ const pollMs = 10;
 export interface JobLinks {
   readonly bootId: string;
   readonly probe: OwnerProbe;
-  /** The channel for reports about attempts. Undefined for an observer, and for a group with a custom transport. */
+  /** Carries job outcomes to the leader. Undefined in a non-member process, and with a custom transport. */
   readonly reports: ReportChannel | undefined;
   /** The group's log on PostgreSQL or etcd. Undefined with embedded Raft. */
   readonly server: ServerLog | undefined;
@@ -52,7 +52,7 @@ interface Started {
  * Manages a group's jobs on one replica: its copy of the job records, its own attempts, and a scheduler while it leads.
  */
 export class GroupJobs {
-  /** The limit of schedules in the group. Set it before calling `start`. */
+  /** The maximum number of job schedules that can be created at run time. Set it before calling `start`. */
   schedulesMax = defaultSchedulesMax;
   private readonly declared = new Map<string, RunnableJob>();
   private readonly unrecorded = new Set<string>();
@@ -68,14 +68,14 @@ export class GroupJobs {
     private readonly election: Pick<Election, 'isLeader'>,
   ) {}
 
-  /** @param job - Undefined for a job with `record: false`. */
+  /** @param job - Undefined for a job whose runs are not recorded in the replicated log (`record: false`). */
   declare(name: string, job?: RunnableJob): void {
     this.names.add(name);
     if (job === undefined) this.unrecorded.add(name);
     else this.declared.set(name, job);
   }
 
-  /** Applies the `pauseJobs` option. Call it before `start`, with the fingerprint of this process's secret. */
+  /** Pauses jobs at startup (the `pauseJobs` option). Call it before `start`, with a hash of the group's secret. */
   pauseInitially(fingerprint = 'none'): void {
     this.initialPause = new InitialPause(fingerprint, (names) =>
       this.warn(
@@ -97,13 +97,14 @@ export class GroupJobs {
     return this.declared.has(name);
   }
 
-  /** Returns the facts about this process that the leader needs in order to decide a request. */
+  /** Describes this process to the leader: whether it has a handler for the job, and whether it is running the job. */
   private callerOf(target: JobTarget): JobCaller {
     const { own } = this.running.runtime;
     const name = recordName(target);
     return {
       declaresHandler: this.declared.get(target.job)?.handler && true,
-      // A timed-out call of the job's method may hang for days, so it does not count as the source of this request.
+      // Tells the leader that the request may come from the running job itself. A run that has timed out does not
+      // count, because it may hang for days.
       isRunning: (own.isBusy(name) && !own.isOverrunning(name)) || undefined,
     };
   }
@@ -112,12 +113,12 @@ export class GroupJobs {
     return this.declares(name) || this.ledger.jobs.has(name);
   }
 
-  /** Whether this process declares a job with run history that no leader has added to the `JobLedger` yet. */
+  /** Whether this process declares a job that belongs in the replicated `JobLedger`, but is not in it yet. */
   get hasUnrecorded(): boolean {
     return [...this.declared.keys()].some((name) => !this.ledger.jobs.has(name));
   }
 
-  /** Whether this process has every job that the leader has. */
+  /** Whether this process's code declares every job that the leader's code declares. */
   get hasJobsOfLeader(): boolean {
     return this.ledger.coverage?.has.every((name) => this.names.has(name)) ?? true;
   }
@@ -127,23 +128,22 @@ export class GroupJobs {
     return this.lists.unassigned();
   }
 
-  /** Whether an attempt's outcome can still be recorded after leadership has moved. */
+  /** Whether the outcome of a job that runs here can still be recorded after this process has lost leadership. */
   get outlastLeadership(): boolean {
     const replica = this.replica();
     return this.started?.reports !== undefined || (replica?.status !== undefined && replica.running.isSole);
   }
 
-  /** Returns the jobs from this replica's copy of the ledger, sorted by name and id. */
+  /** Returns the jobs from this replica's copy of the replicated job state, sorted by name and id. */
   list(name?: string): readonly JobStatus[] {
     return listJobs([this.lists], { name });
   }
 
-  /** Queries this replica's copy of the ledger. */
   get lists(): JobLists {
     return new JobLists(this.ledger, this.group, this.replica()?.ports.clock.epochMs() ?? 0);
   }
 
-  /** Returns the history from this replica's copy of the ledger, or undefined for a schedule that is not in it. */
+  /** Returns a job's run history from this replica's `JobLedger`, or undefined for an unknown schedule. */
   history(target: JobTarget, limit?: number): readonly JobRow[] | undefined {
     return this.lists.history(target, limit);
   }
@@ -157,7 +157,7 @@ export class GroupJobs {
     return this.observers.reduce((inner, observer) => () => observer.around?.(run, inner) ?? inner(), call)();
   }
 
-  /** Notifies the observers that an attempt has ended in this process. */
+  /** Notifies each `JobObserver` that a job attempt has ended in this process. */
   attemptEnded(ended: Omit<JobEnded, 'group'>): void {
     for (const observer of this.observers) observer.ended?.({ group: this.group, ...ended });
   }
@@ -237,14 +237,17 @@ export class GroupJobs {
     this.started.offering?.statusChanged();
   }
 
-  /** To be called when jobs were declared, when this process has become ready, and when it has begun to serve. */
+  /**
+   * Re-evaluates job scheduling. Call it when jobs were declared, when this process has become ready, and when it has
+   * begun to serve.
+   */
   review(): void {
     this.started?.offering?.reconsider();
     this.placement?.review();
     this.started?.runtime.scheduler?.reviewAll();
   }
 
-  /** Handles another member's report. Returns false if this process does not lead, and so cannot act on it. */
+  /** Handles another member's report about its jobs. Returns false if this process is not the leader. */
   received(report: MemberReport): boolean {
     if (report.kind === 'attempts') this.started?.runtime.others.received(report);
     else this.placement?.received(report);
@@ -262,8 +265,8 @@ export class GroupJobs {
   }
 
   /**
-   * Called at shutdown. Abandons the attempts that are still running, and waits until every outcome is recorded or
-   * durably reported.
+   * Called at shutdown. Abandons the job attempts that are still running, and waits until every outcome is in the
+   * replicated log or has been stored durably for the leader.
    */
   async finish(): Promise<void> {
     if (this.started === undefined) return;
@@ -291,12 +294,12 @@ export class GroupJobs {
     const { calls } = this.running;
     const caller = this.callerOf(request);
     const isHandler = caller?.declaresHandler ?? this.ledger.jobs.get(request.job)?.state.isHandler ?? false;
-    // Check here, because a request that is stored on the server may be acknowledged before a leader has checked it.
+    // Check the job here: a request queued on PostgreSQL or etcd may be acknowledged before a leader sees it.
     if (request.kind === 'schedule' && !isHandler) throw new UnknownJobError(request.job, { needsHandler: true });
     return calls.request({ ...request, caller });
   }
 
-  /** Waits until the ledger has every change that a leader recorded before the call. Rejects if it cannot. */
+  /** Waits until this replica has every job state change from before the call. Rejects if it cannot catch up. */
   catchUp(timeoutMs?: number): Promise<void> {
     return this.running.calls.catchUp(timeoutMs);
   }
@@ -308,7 +311,7 @@ export class GroupJobs {
    */
   async take(replica: GroupReplica, request: JobRequest, timeoutMs: number): Promise<JobReceipt> {
     const { runtime } = this.running;
-    // Start the scheduler if necessary, because a leader without any job has none yet.
+    // A leader without jobs has no scheduler yet. Start one, because this request may add the first job.
     if (request.caller?.declaresHandler && replica.termLed !== undefined) runtime.lead(replica.termLed);
     const { scheduler } = runtime;
     if (scheduler === undefined && replica.leadership.isServing) throw new UnknownJobError(request.job);

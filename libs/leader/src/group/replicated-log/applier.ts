@@ -11,7 +11,7 @@ export interface ApplierListener {
   failed(error: unknown): void;
 }
 
-// Applying a tiny entry can cost less than reading the clock, so the clock is read only once for this many of them.
+// The time slice is checked only once per this many tiny entries, since reading the clock can cost more than one entry.
 const entriesPerClockReading = 32;
 const tinyEntryBytesMax = 1024;
 

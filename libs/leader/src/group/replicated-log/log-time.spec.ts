@@ -34,7 +34,7 @@ const anyStep: fc.Arbitrary<Step> = fc.record({
   ),
 });
 
-/** Returns the log time after each entry, with the total time that the leaders had measured until then. */
+/** Returns the replicated clock (`LogTime`) after each entry, with the leaders' total monotonic time until then. */
 function run(steps: readonly Step[]): { readonly time: LogTime; readonly measuredMs: number }[] {
   let time = beforeTheFirstEntry;
   let stamp: TimeStamp = { wallMs: 0, term: 1, leadingMs: 0 };
@@ -52,7 +52,7 @@ function run(steps: readonly Step[]): { readonly time: LogTime; readonly measure
 }
 
 describe('log time (the clock that replicas derive from the timestamps of log entries)', () => {
-  it('between any two entries is within 1/24 of the time that the leaders measured, regardless of the wall clocks', () => {
+  it("advances between any two entries by the leaders' elapsed monotonic time, give or take 1/24, whatever the wall clocks show", () => {
     fc.assert(
       fc.property(fc.array(anyStep, { minLength: 2, maxLength: 30 }), fc.nat(), fc.nat(), (steps, one, other) => {
         const times = run(steps);

@@ -37,13 +37,13 @@ export interface RaftPorts extends CommonPorts {
   readonly engine?: undefined;
   readonly store: LogStore;
   readonly transport: PeerTransport;
-  /** The id of this run of the process. Other members list it in `beganWith` if they started a new group with it. */
+  /** An id that changes with each restart. Peers use it to confirm that this process helped to start the group. */
   readonly bootId?: string;
   /** Tracks the group's id and which peers share it. If it is omitted, the group has no id. */
   readonly peerIdentities?: PeerIdentities;
-  /** Queries whether a member has a log. If it is omitted, an empty store is assumed to belong to a new group. */
+  /** Queries whether a peer has a Raft log. If omitted, a replica with an empty log assumes that the group is new. */
   readonly queryHistory?: QueryPeerHistory;
-  /** Fetches a snapshot part from a member. If it is omitted, snapshots contain all their data and have no parts. */
+  /** Fetches a blob that a snapshot refers to (`SnapshotParts`). If omitted, snapshots contain all their data. */
   readonly fetchPart?: (member: GroupMember, name: string) => Promise<Uint8Array>;
   /** Called whenever the membership changes, with the members that the transport must be able to reach. */
   readonly reach?: (members: readonly GroupMember[]) => void;

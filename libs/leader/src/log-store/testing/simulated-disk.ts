@@ -62,10 +62,7 @@ export class SimulatedDisk implements FileOps {
     this.#canWriteThrough = options.canWriteThrough ?? false;
   }
 
-  /**
-   * A process table in which each run between two crashes is a separate process. All processes before the last crash
-   * are dead.
-   */
+  /** A fake OS process table. Each simulated crash starts a new process, and all earlier ones are reported as dead. */
   readonly processes: ProcessTable = {
     self: () => this.#identity(this.#incarnation),
     look: (pid) => (pid === this.#incarnation ? { kind: 'running', started: `${pid}` } : { kind: 'gone' }),
@@ -92,7 +89,7 @@ export class SimulatedDisk implements FileOps {
     this.#syncedNames.delete(path);
   }
 
-  /** Returns an independent disk with the same files. The copy treats the current process as dead. */
+  /** Returns an independent disk with the same files, on which the process that holds a lock file counts as dead. */
   copy(): SimulatedDisk {
     const copy = new SimulatedDisk({ blockBytes: this.#blockBytes, canWriteThrough: this.#canWriteThrough });
     copy.#incarnation = this.#incarnation + 1;

@@ -143,21 +143,21 @@ export class HostedGroup {
    */
   usedOnlyForJobs({ hasJobs }: { readonly hasJobs: boolean }): void {
     const engine = this.config.sharedLog?.forJobs;
-    // A process that has no jobs but may lead uses the group for leader election, so it keeps the default lease.
+    // A process without jobs that may lead evidently wants leader election, so it keeps the shorter default lease.
     if (engine === undefined || (!hasJobs && this.options.lead !== false)) return;
     this.options = { ...this.options, engine };
     this.parsed = parseGroupOptions(this.options, this.seed);
   }
 
-  /** The id of the leader's process (`bootId`) if the leader has the same URL as this process, or else undefined. */
+  /** The leader's `bootId` if it shares this process's URL, as cluster workers on one port do, or else undefined. */
   get leaderBehindOwnUrl(): string | undefined {
     const leader = this.sharedLog?.leader;
     return leader?.url === this.config.self.url ? leader.bootId : undefined;
   }
 
   /**
-   * Returns the path of the leader's local socket if the leader is another process on this machine that shares this
-   * process's URL. Unlike the URL, the socket reaches only the leader. It does not use TLS.
+   * Returns the path of the leader's Unix socket if the leader is another process on this machine with the same URL, as
+   * with cluster workers on one port. Unlike the URL, the socket reaches only the leader. It does not use TLS.
    */
   async leaderSocket(): Promise<string | undefined> {
     const bootId = this.leaderBehindOwnUrl;
@@ -165,7 +165,7 @@ export class HostedGroup {
     return (await isColocated(bootId)) ? processSocketOf(bootId) : undefined;
   }
 
-  /** Whether a failover of the log's server could lose acknowledged writes; undefined if that is not known. */
+  /** Whether a failover of the database that stores the log could lose acknowledged writes; undefined if unknown. */
   get serverRisksLoss(): boolean | undefined {
     return this.sharedLog?.risksLoss;
   }
@@ -183,9 +183,9 @@ export class HostedGroup {
   }
 
   /**
-   * Returns the built-in fitness checks, which apply in addition to the application's own and keep an observer from
-   * leading. They are needed only if a server stores the log, because with embedded Raft an observer does not take part
-   * in elections.
+   * Returns the built-in checks that, like the application's `@FitToLead` methods, can keep this process from leading.
+   * They fail for an observer (a non-member, such as a script). Only PostgreSQL and etcd need them, because with
+   * embedded Raft an observer does not take part in elections.
    */
   objections(): readonly FitnessCheck[] {
     if (this.config.sharedLog === undefined) return [];
@@ -230,8 +230,8 @@ export class HostedGroup {
   }
 
   /**
-   * The fingerprints of the secrets that this process accepts, or undefined to skip checking them against the group's.
-   * An observer skips the check because it never leads, so it cannot take over a group.
+   * Hashes of the authentication secrets that this process accepts, to compare with the group's secret. Undefined for
+   * an observer (a non-member, such as a script), which needs no comparison because it can never take over the group.
    */
   private get acceptedSecrets(): readonly string[] | undefined {
     const { auth } = this.config;
@@ -250,8 +250,8 @@ export class HostedGroup {
   }
 
   /**
-   * Whether startup can wait until this process has caught up with the log. It cannot if that needs other members,
-   * which can reach this member only after its startup, or a test clock, which is advanced only later.
+   * Whether startup can wait for this process to catch up with the log without deadlocking. It would deadlock if
+   * catching up needs other members, which can connect only after startup, or a test clock that is advanced later.
    */
   private get canCatchUp(): boolean {
     const { sharedLog, members, isJoining, ports } = this.config;
@@ -354,7 +354,7 @@ export class HostedGroup {
     return new StoredReports({ engine, group, clock: this.clock }, (report) => this.jobs.received(report));
   }
 
-  // Writes the `IdentityFile` without awaiting it. If the disk rejects writes, the log store also reports that.
+  // Saves this member's ids to its data folder without waiting. The log store also reports a disk that rejects writes.
   private storeIdentity(observer: ReplicaObserver, groupId: string | undefined): void {
     this.folder
       ?.write({ member: this.config.nodeId, groupId, bootId: this.bootId, url: this.config.self.url })

@@ -6,7 +6,7 @@ import type { HostedGroup } from '../hosting/hosted-group.js';
 const labelNames = ['group', 'node', 'name'];
 const buckets = [0.01, 0.1, 1, 10, 60, 600, 3600];
 const outcomes: readonly JobOutcome[] = ['done', 'failed', 'interrupted', 'missed'];
-/** A history row for more than 1000 missed runs has no exact count, so the runs counter grows by this amount. */
+/** The job history counts at most 1000 missed runs in a row. For a longer gap, the runs metric grows by this much. */
 const uncountedTimes = 1000;
 const runsName = 'leader_job_runs_total';
 
@@ -119,7 +119,7 @@ export class JobMetrics {
     });
   }
 
-  /** @param read - Returns undefined for a job that has no such series. */
+  /** @param read - Returns the gauge's value for a job, or undefined to export no value for that job. */
   private gauge(name: string, help: string, read: (job: JobStatus, now: number) => number | undefined): void {
     const gauge: Gauge = new Gauge({
       name,
@@ -142,7 +142,7 @@ export class JobMetrics {
    */
   private forEachJob(visit: Visit): void {
     if (this.scraped === undefined) {
-      // A scrape calls all collectors synchronously, so they share one pass over the schedules.
+      // Prometheus collectors run synchronously in a scrape, so compute the job summaries once for all of them.
       this.scraped = [...this.groups].flatMap((group) =>
         group.jobs.lists
           .summaries()

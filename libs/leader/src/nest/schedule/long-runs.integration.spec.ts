@@ -168,7 +168,7 @@ describe('catching up on missed job runs', () => {
     expect(await history()).toEqual(['00:00:10 another release or schedule led']);
   });
 
-  it('after the cron expression changed, runs the most recent missed time that matches both expressions', async () => {
+  it('after a change of the cron expression, runs the latest missed time that matches both the old and the new expression', async () => {
     await start([everyTenSeconds()]);
     await stop();
     clock.jump(32_000);
@@ -182,7 +182,7 @@ describe('catching up on missed job runs', () => {
     ]);
   });
 
-  it('repeats no run when the clock is set back to before the oldest history row', async () => {
+  it('repeats no run when the clock is set back to a time before the oldest run that is still in the job history', async () => {
     await start([provider(LeaderCron('*/5 * * * *', { name: 'report', utcOffset: 0, historyMax: 2 }))]);
     const pass = async (minutes: number) => {
       for (let step = 0; step < minutes / 5; step++) {

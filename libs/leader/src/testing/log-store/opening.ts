@@ -3,7 +3,7 @@ import { StoreInUseError } from '../../log-store/errors.js';
 import { type LogStoreBehaviours, openStore, stateAfterCrash } from './log-store-under-test.js';
 import { assertState, batch, run, snapshot, vote } from './stored-state.js';
 
-/** Tests the store's id, its exclusive use of the storage, and that it accepts batches only while it is open. */
+/** Tests a log store's id, its exclusive use of the storage, and that it accepts writes only while it is open. */
 export const opening: LogStoreBehaviours = {
   'keeps its store id across restarts and snapshots': async (storage) => {
     const store = storage.newStore();

@@ -1,7 +1,7 @@
 /** Body of `POST /leader/read-index`. */
 export interface LeaderQuery {
   readonly group: string | undefined;
-  /** The id of the intended leader. Another process may have taken over its address. */
+  /** The id of the leader that this request is for. It is sent because another process may now have that address. */
   readonly to: string;
 }
 

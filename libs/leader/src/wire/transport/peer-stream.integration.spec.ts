@@ -88,7 +88,7 @@ async function members(withStreams: readonly string[] = ['a', 'b', 'c']) {
   return { transports, kill, dispose, single };
 }
 
-/** Sends requests from `a` to `b` until one uses a stream, or until `callsMax` have used plain HTTP. */
+/** Sends requests from member `a` to `b` until one uses the persistent connection, or `callsMax` used plain HTTP. */
 async function exchange(
   { transports, single }: Awaited<ReturnType<typeof members>>,
   callsMax = Infinity,
@@ -114,7 +114,7 @@ describePeerTransport('HttpPeerTransport over streams', async () => {
   return group;
 });
 
-describe('members that support stream connections', () => {
+describe('members that can send Raft messages over a persistent connection (a stream)', () => {
   it('fall back to plain HTTP requests for a member that does not support streams', async () => {
     const group = await members(['a', 'c']);
 

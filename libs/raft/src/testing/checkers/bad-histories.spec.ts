@@ -125,7 +125,7 @@ describe("the simulator's invariant checkers detect a violation of", () => {
     expect(() => new OneVoteATerm().observe(elected)).toThrow(/its own vote, which is not on its disk/);
   });
 
-  it('Terms Are Adopted: a term that decreases, and a later term that is ignored', () => {
+  it('Terms Are Adopted: a replica whose term decreases, and a replica that ignores a higher term in a message', () => {
     const checker = new TermsAreAdopted();
     const message = {
       kind: 'appendResponse',

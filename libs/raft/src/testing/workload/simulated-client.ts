@@ -43,7 +43,6 @@ export class SimulatedClient {
   private leader: ReplicaId | undefined;
   private sequence = 0;
   private attempt = 0;
-  /** The number of timeouts of the current operation. */
   private timeouts = 0;
   private current:
     { readonly operation: ClientOperation; readonly offset: number; readonly sequence: number } | undefined;

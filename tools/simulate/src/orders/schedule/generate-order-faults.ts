@@ -3,13 +3,12 @@ import { frontendNames, replicaNames } from '../store/process-names.js';
 import type { Prng } from '../../world/prng.js';
 import type { OrderFault, OrderFaultKind, TimedOrderFault } from './order-fault.js';
 
-/** The processes that a fault can hit. */
 interface FaultTargets {
   readonly replicas: readonly string[];
   readonly all: readonly string[];
   /** Processes with a disk. */
   readonly disks: readonly string[];
-  /** The replicas that join and leave the group. The spare, if there is one, is picked more often. */
+  /** The replicas that join and leave the group. One that starts as a non-member is picked more often. */
   readonly movers: readonly string[];
 }
 
@@ -90,12 +89,12 @@ export const orderFaultKinds = Object.keys(recipes) as readonly GeneratedKind[];
 const membershipKinds: readonly GeneratedKind[] = ['add learner', 'promote', 'demote', 'remove'];
 
 /**
- * Picks a few kinds of fault per schedule, so that each occurs often. Membership changes are enabled all together or
- * not at all.
+ * Picks only a few kinds of fault for one simulation run, so that each occurs often. The kinds that change the
+ * membership are enabled all together or not at all.
  */
 export function generateKinds(random: Prng): readonly GeneratedKind[] {
   const others = orderFaultKinds.filter((kind) => !membershipKinds.includes(kind)).filter(() => random.chance(0.3));
-  // Adding and promoting are weighted higher, because a group that only shrinks soon runs out of possible changes.
+  // Favour adding and promoting members, because a Raft group that only shrinks soon allows no more membership changes.
   const growing: readonly GeneratedKind[] = ['add learner', 'promote', 'add learner', 'promote'];
   const membership = random.chance(0.3) ? [...membershipKinds, ...growing] : [];
   const kinds = [...others, ...membership];

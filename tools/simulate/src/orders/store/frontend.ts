@@ -29,7 +29,7 @@ export type ReadResponse =
   | { readonly kind: 'absent' }
   | { readonly kind: 'unavailable' };
 
-/** How long after its deadline a response may arrive. */
+/** How long after an order's deadline its response may arrive without counting as a liveness violation. */
 const responseSlackMs = 20;
 
 interface Run {
@@ -104,7 +104,6 @@ export class Frontend implements Service {
     return run?.invalidations(call) ?? { status: 503, headers: {}, body: Buffer.from('{}') };
   }
 
-  /** `GET /products/:name`. */
   async read(product: string): Promise<ReadResponse> {
     const { run } = this;
     if (run === undefined) return { kind: 'unavailable' };
@@ -117,7 +116,6 @@ export class Frontend implements Service {
     }
   }
 
-  /** `POST /orders`. */
   async placeOrder(order: OrderRequest): Promise<OrderOutcome> {
     const { run, store, name } = this;
     if (run === undefined) return { kind: 'no_leader', detail: 'starting' };
@@ -129,7 +127,7 @@ export class Frontend implements Service {
     return outcome;
   }
 
-  /** Reports a violation if an order gets no response by its deadline, regardless of faults. */
+  /** Reports a liveness violation unless the returned function is called by the order's deadline. */
   private expectResponse(key: string): () => void {
     const { process, store, name } = this;
     let hasResponded = false;
@@ -137,15 +135,14 @@ export class Frontend implements Service {
       if (!hasResponded)
         store.world.violate('Liveness', `${name} has not responded to the order of ${key} by its deadline`);
     };
-    // Wait in two steps, because after a pause all overdue timers fire at the same moment, and the check could run
-    // before the response.
+    // Use two chained timers. After a process pause, all overdue timers fire together, so a single timer could run
+    // `check` before the order's own timeout has produced a response.
     process.after(timing.orderDeadlineMs + responseSlackMs / 2, () => void process.after(responseSlackMs / 2, check));
     return () => {
       hasResponded = true;
     };
   }
 
-  /** `GET /orders/:number`. */
   async findOrder(number: number): Promise<FoundOrder> {
     const { run } = this;
     if (run === undefined) return { kind: 'no_leader' };

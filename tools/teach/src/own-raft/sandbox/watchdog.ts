@@ -5,7 +5,7 @@ import type { SandboxOptions, Stopped } from './sandbox.js';
 
 const { file, hangSeconds, memoryMb } = JSON.parse(process.argv[2] ?? '') as SandboxOptions;
 const pollEveryMs = 50;
-/** The time limit for a whole job, as a multiple of the limit for one call. */
+/** The time limit for one simulation run, as a multiple of the limit for one call into the student's code. */
 const hangsPerJob = 20;
 
 const runningCall = new Int32Array(new SharedArrayBuffer(4));

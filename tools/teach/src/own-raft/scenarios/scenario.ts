@@ -4,9 +4,9 @@ import type { Group } from './group.js';
 /** A directed test of one rule. Every node in it runs the student's code, and the scenario decides what happens when. */
 export interface Scenario {
   readonly name: string;
-  /** The guarantee that a failed expectation violates. */
+  /** The Raft guarantee that is reported as violated if this scenario fails. */
   readonly promise: OwnRaftGuarantee;
-  /** The rule in one sentence, with its place in the paper. */
+  /** The Raft rule that the scenario tests, in one sentence, with its section in the Raft paper. */
   readonly rule: string;
   run(group: Group): void;
 }

@@ -3,7 +3,7 @@ import type { JobLedger } from '../core/job-ledger.js';
 import { type EntryId, type StoredRow, isSameEntry, runningRowOf } from '../core/job-record.js';
 
 export interface AttemptId {
-  /** The name of the job's record in the ledger. See `recordName`. */
+  /** The job's key in `JobLedger`: its name, followed by the schedule id if it has one. See `recordName`. */
   readonly name: string;
   readonly start: EntryId;
 }
@@ -14,7 +14,7 @@ export type ReportedEnd = AttemptId & AttemptEnd;
 export interface AttemptReport {
   readonly kind: 'attempts';
   readonly bootId: string;
-  /** The newest term that the sender knows. Only a report of the leader's own term proves that the sender is alive. */
+  /** The sender's newest term. The leader takes the report as proof of life only if this is the current term. */
   readonly term: number;
   readonly ends: readonly ReportedEnd[];
 }
@@ -23,13 +23,13 @@ export function keyOf({ name, start }: AttemptId): string {
   return `${start.term}.${start.sequence} ${name}`;
 }
 
-/** Returns the attempt's row if the ledger records the attempt as running. */
+/** Returns the job attempt's row in the run history, if the attempt is still recorded as running. */
 export function rowOf({ name, start }: AttemptId, ledger: JobLedger): StoredRow | undefined {
   const running = runningRowOf(ledger.jobs.get(name)?.state);
   return isSameEntry(running?.ownership?.start, start) ? running : undefined;
 }
 
-/** Returns true if the ledger has an outcome for the attempt, or will never contain its start. */
+/** Returns true if the job attempt's outcome is in the replicated job state, or its start can no longer commit. */
 export function isClosed(attempt: AttemptId, ledger: JobLedger): boolean {
   return ledger.hasPassed(attempt.start) && rowOf(attempt, ledger) === undefined;
 }

@@ -7,15 +7,16 @@ import { type AttemptId, type AttemptReport, type ReportedEnd, isClosed, keyOf }
 const silenceMsMax = 30_000;
 const probeEveryMs = 500;
 /**
- * The most that one liveness check adds to the time for which a process that runs a job has been silent, in ms. A stall
- * of the leader itself must not count against that process.
+ * The leader adds up how long a process that runs a job has not reported. Each periodic check adds at most this many
+ * ms, so that a stall of the leader itself does not make that process time out.
  */
 const countedMsMax = 2000;
 
 /**
- * - `dead`: the process has ended, and everything that it sent has been received.
- * - `maybeAlive`: nothing proves its end, and everything that it sent has been received.
- * - `unknown`: reports cannot be received at present.
+ * What the leader knows about another process that was running a job:
+ * - `dead`: the process has ended, and all its job reports have been received.
+ * - `maybeAlive`: there is no proof that it has ended, and all its job reports have been received.
+ * - `unknown`: job reports cannot be received at present.
  */
 export type OwnerState = 'dead' | 'maybeAlive' | 'unknown';
 
@@ -35,8 +36,8 @@ interface Watched {
   readonly instance: string;
   attempts: AttemptId[];
   /**
-   * How long the process that runs the attempts has not reported. It accumulates over this leader's terms, so that
-   * frequent elections cannot postpone the timeout forever.
+   * How long the process that runs the job attempts has sent no report. It accumulates over this leader's terms, so
+   * that frequent elections cannot forever postpone declaring that process lost.
    */
   silentMs: number;
   contactAt: number;
@@ -48,14 +49,13 @@ interface Watched {
 export class OtherOwners {
   private readonly ends = new Map<string, ReportedEnd>();
   private watched = new Map<string, Watched>();
-  /** The term in which this process leads, or undefined while it does not lead. */
   private term: number | undefined;
 
   constructor(private readonly ports: OtherOwnersPorts) {}
 
   /**
-   * Starts watching the owners of running attempts. Only a leader starts attempts, so all of them are known when a term
-   * begins.
+   * Starts monitoring the former leaders that still run job attempts. Only a leader starts attempts, so all such
+   * processes are known when this leader's term begins.
    */
   lead(term: number): void {
     const before = this.watched;
@@ -66,7 +66,7 @@ export class OtherOwners {
       if (ownership === undefined || ownership.owner.bootId === this.ports.bootId) continue;
       const { owner, start } = ownership;
       const known = before.get(owner.bootId);
-      // Keep `silentMs` from an earlier term only for the same attempts. Starting a newer one was a sign of life.
+      // Carry over how long the job's process has been silent, unless it has since started an attempt and so was alive.
       const isSame = known?.attempts.some((each) => each.start.term >= start.term) === true;
       const blank = { owner, instance, attempts: [], contactAt: -Infinity, verdict: undefined, timer: undefined };
       const watched: Watched = this.watched.get(owner.bootId) ?? { ...blank, silentMs: Infinity };
