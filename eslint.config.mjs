@@ -119,8 +119,8 @@ export default tseslint.config(
     rules: { '@typescript-eslint/no-require-imports': 'off', 'no-restricted-syntax': 'off' },
   },
   {
-    // Architecture invariant: a service does not depend on `@toystore/demo`. Only its root module may import it, as an
-    // observer.
+    // Architecture invariant: a service does not depend on `@toystore/demo`. Only its root module may import the demo,
+    // to register it as a listener for the service's events.
     basePath: import.meta.dirname,
     files: ['apps/{catalog,frontend,order}/src/**/*.ts'],
     ignores: ['apps/*/src/app.module.ts', '**/*.spec.ts', '**/testing/**'],

@@ -4,7 +4,7 @@ import { runTool } from '@toystore/simulate/testing/run-tool';
 type Totals = Record<'schedules' | 'repeated' | 'operations', number> &
   Record<'faults' | 'events', Record<string, number>>;
 
-// SIMULATE_SCHEDULES and SIMULATE_SEED select other schedules.
+// SIMULATE_SCHEDULES sets the number of random fault schedules, and SIMULATE_SEED selects different ones.
 const schedules = Number(process.env['SIMULATE_SCHEDULES'] ?? 10_000);
 const seed = process.env['SIMULATE_SEED'] ?? '1';
 

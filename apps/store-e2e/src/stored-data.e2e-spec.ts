@@ -18,7 +18,7 @@ afterEach(async () => {
   for (const folder of folders.splice(0)) await rm(folder, { recursive: true, force: true });
 });
 
-/** Selects the parts of a report that stay constant while no orders are placed. */
+/** Selects the fields of a `lab verify` report that stay constant while no orders are placed. */
 const atRest = ({ ok, orders, replicas, products, violations }: VerifyReport): unknown => ({
   ok,
   orders,

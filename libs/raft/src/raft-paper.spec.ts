@@ -150,16 +150,19 @@ describe('Raft §5.2, leader election', () => {
     [5, [true, false], 'candidate'],
     [5, [true, true], 'leader'],
     [5, [false, false, true, true], 'leader'],
-  ] as const)('with %i voters, the responses %j make the candidate a %s', (size, responses, role) => {
-    const names = ['a', 'b', 'c', 'd', 'e'].slice(0, size);
-    const a = new DrivenReplica({ voters: names });
-    a.tick();
-    for (const peer of a.peers) if (a.status.role === 'preCandidate') a.answer(peer, 'preVote', true);
+  ] as const)(
+    'with %i voters, the RequestVote results %j (true means granted) leave the candidate as a %s',
+    (size, responses, role) => {
+      const names = ['a', 'b', 'c', 'd', 'e'].slice(0, size);
+      const a = new DrivenReplica({ voters: names });
+      a.tick();
+      for (const peer of a.peers) if (a.status.role === 'preCandidate') a.answer(peer, 'preVote', true);
 
-    responses.forEach((granted, offset) => a.answer(names[offset + 1] ?? '', 'vote', granted));
+      responses.forEach((granted, offset) => a.answer(names[offset + 1] ?? '', 'vote', granted));
 
-    expect(a.status.role).toBe(role);
-  });
+      expect(a.status.role).toBe(role);
+    },
+  );
 
   it('the same vote, repeated by the network, counts once', () => {
     const a = new DrivenReplica({ voters: ['a', 'b', 'c', 'd', 'e'] });
@@ -306,7 +309,7 @@ describe('Raft §5.3, log replication', () => {
     expect(a.committed).toMatchObject([{ index: 1, kind: 'noop' }]);
   });
 
-  it("the leader's own copy counts when it is durable, and not before", () => {
+  it("the leader's own copy of an entry counts towards the majority only once it is durable", () => {
     const a = leaderWithHeldDisk();
 
     a.confirmAppend('b');
@@ -318,7 +321,7 @@ describe('Raft §5.3, log replication', () => {
     expect(a.status.commitIndex).toBe(1);
   });
 
-  it("two followers commit without the leader's disk (dissertation §10.2.1)", () => {
+  it("an entry commits once two followers have stored it, before the leader's own write ends (dissertation §10.2.1)", () => {
     const a = leaderWithHeldDisk();
 
     a.confirmAppend('b');
@@ -439,7 +442,7 @@ describe('Raft §5.3, log replication', () => {
     expect(a.status.lastLogIndex).toBe(0);
   });
 
-  it('a leader that contradicts a committed entry violates an invariant', () => {
+  it('a follower throws an invariant violation if the leader contradicts a committed entry', () => {
     const a = new DrivenReplica();
     a.append('b', { term: 1, prev: [0, 0], entries: [1, 1], commit: 2 });
 

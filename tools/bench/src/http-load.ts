@@ -3,7 +3,7 @@ import { cpuMicrosOf } from './cpu-time.js';
 
 export interface LoadOptions {
   readonly url: string;
-  /** The server whose CPU time is counted. */
+  /** The id of the HTTP server's process, whose CPU time is measured. */
   readonly pid: number;
   readonly seconds: number;
   readonly connections: number;

@@ -14,11 +14,11 @@ interface Replica {
 
 export const payloadBytes = 240;
 
-/** A group of three member processes, in which the leader proposes the commands. */
+/** Three processes that share a replicated log. The leader's process proposes the benchmark's commands. */
 export class LogGroup {
   private constructor(private readonly replicas: readonly Replica[]) {}
 
-  /** @param server the URL of the log server, or undefined for embedded Raft in `folder` */
+  /** @param server the URL of the database that stores the log, or undefined for embedded Raft in `folder` */
   static async start(folder: string, server: string | undefined): Promise<LogGroup> {
     const members: { id: string; url: string; priority: number }[] = [];
     for (const id of ['a', 'b', 'c'])

@@ -1,4 +1,4 @@
-/** Puts the count before the noun in the right number, as in `1 order` and `2 orders`. */
+/** Formats a count with the singular or plural noun, as in `1 order` and `2 orders`. */
 export function counted(count: number, noun: string, plural: string = `${noun}s`): string {
   return `${count} ${count === 1 ? noun : plural}`;
 }

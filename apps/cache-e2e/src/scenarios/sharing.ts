@@ -28,8 +28,8 @@ const resolveWaiters: Share = (work) => {
 };
 
 /**
- * A request joins work that other code has started, after the work has read the price and the price has changed. The
- * request receives the old price, as it would without a cache, but it must not store it.
+ * Tests a request that awaits a shared load which read the price before the price changed. The request receives the old
+ * price, as it would without a cache, but its response must not be cached.
  */
 async function expectLateJoinerNotStored(bed: TestBed, share: Share, starter: 'request' | 'timer'): Promise<void> {
   const [hasRead, hasJoined] = [createGate(), createGate()];
@@ -72,7 +72,7 @@ async function inTransaction(bed: TestBed, statements: readonly string[]): Promi
   client.release();
 }
 
-/** Test cases in which the async context does not show which request made a query, or on which server it runs. */
+/** Test cases in which the cache cannot tell from the async context which request or database a query belongs to. */
 export const sharingScenarios: readonly Scenario[] = [
   {
     title: 'a request joins the promise of another route after its first query',
@@ -115,7 +115,7 @@ export const sharingScenarios: readonly Scenario[] = [
       const ping = await connectToEcho(bed);
       const handler = async (): Promise<unknown> => {
         isWaiting.open();
-        // The cache's query tracker does not know this promise, because it was created before the application.
+        // The cache tracks which promises a request awaits, but cannot know this one, which predates the application.
         await hasWorked.passed;
         await Promise.all([ping(), initialized]);
         return bed.read(price);

@@ -16,7 +16,7 @@ export class RestockService implements OnApplicationBootstrap {
     @Inject(catalogConfig.KEY) private readonly config: CatalogConfig,
   ) {}
 
-  /** A decorator cannot read the configuration, so the job's timer is removed or replaced here. */
+  /** `@Interval` cannot read the configuration, so its timer is removed or replaced here to match the settings. */
   onApplicationBootstrap(): void {
     const { isRestocking, restockIntervalMs } = this.config;
     if (!isRestocking) {

@@ -18,7 +18,7 @@ export function orderNames(orders: readonly OrderEvent[]): string {
   return `${numbers.length === 1 ? 'order' : 'orders'} ${numbers.slice(0, ordersNamedMax).join(', ')}${more}`;
 }
 
-/** Returns a sentence, with a leading space, if the stock checks cover only the beginning of the run. */
+/** Returns a sentence to append to a check's result if only the first stock reads of the run were examined. */
 export function omissionNote({ reads, readsOmitted }: History): string {
   return readsOmitted > 0
     ? ` Only the first ${reads.length} of ${reads.length + readsOmitted} reads were examined.`

@@ -35,7 +35,7 @@ export function decideAfterAttempt(
   if (attempt.kind !== 'retryable') return { kind: 'done', outcome: attempt };
   // A definite failure now does not rule out that an earlier, interrupted attempt placed the order.
   const mayBePlaced = history.mayBePlaced || !attempt.definite;
-  // Without idempotency keys, the store would treat the retry as a second order.
+  // Do not retry without idempotency keys, because the shop would treat the retry as a second order.
   if (mayBePlaced && policy.idempotencyKeys === false)
     return { kind: 'done', outcome: { kind: 'unresolved', detail: attempt.detail } };
   if (history.retries < policy.retriesMax) return { kind: 'retry', afterMs: policy.retryDelayMs, mayBePlaced };

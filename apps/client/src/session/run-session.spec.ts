@@ -6,7 +6,7 @@ import { MemoryOrderRecords } from '../records/order-records.js';
 import { FakeStore, problem } from '../testing/fake-store.js';
 import { type Interruption, runSession, type SessionClock } from './run-session.js';
 
-/** A clock that advances only when the session sleeps. */
+/** A clock that advances only when the simulated shopper sleeps. */
 class FakeClock implements SessionClock {
   readonly sleeps: number[] = [];
   private nowMs = 0;
@@ -282,7 +282,7 @@ describe('runSession (one simulated shopper)', () => {
     expect(clock.sleeps).toEqual([50, 50]);
   });
 
-  it('records an order before it sends it', async () => {
+  it('saves an order in its own records before it sends the order to the shop', async () => {
     const store = new FakeStore();
     const records = new MemoryOrderRecords();
     const intend = records.intend.bind(records);

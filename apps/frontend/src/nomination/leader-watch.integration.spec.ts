@@ -42,7 +42,7 @@ async function watch({
   return { application, known, did, lines, leaderWatch: application.get(LeaderWatch) };
 }
 
-describe('LeaderWatch', () => {
+describe('LeaderWatch (tracks the leader of the order replicas for the frontend)', () => {
   it('starts leader discovery at startup, and stops it at shutdown', async () => {
     const { application, did } = await watch();
     expect(did).toEqual(['start']);

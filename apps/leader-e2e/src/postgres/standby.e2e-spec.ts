@@ -9,7 +9,7 @@ import {
 } from '@quorumkit/leader/internal/testing';
 import { postgres } from '@quorumkit/leader/postgres';
 
-/** Retries a call whose outcome is unknown, as a member does. */
+/** Retries a failing call for up to 40 s, as a group member retries a log call whose outcome is unknown. */
 async function repeated<Result>(call: () => Promise<Result>): Promise<Result> {
   const deadline = performance.now() + 40_000;
   for (;;) {
@@ -36,7 +36,7 @@ async function promote(standby: TestServer): Promise<void> {
   let admin: Client;
 
   beforeAll(async () => {
-    // The outcome of a command must not depend on the language of the server's messages or on the role's message level.
+    // Use German messages and hide warnings from the role, to show that the log's outcomes depend on neither setting.
     ({ primary, standby } = await startPostgresPair({ language: 'de' }));
     admin = new Client({ connectionString: primary.url });
     admin.on('error', () => undefined);
@@ -73,7 +73,7 @@ async function promote(standby: TestServer): Promise<void> {
   /** Appends while the standby is down, and cancels the commit's wait so that the row becomes visible. */
   async function appendAndCancel(slot: number, id?: string): Promise<string> {
     const outcome = append(slot, id).catch(() => 'unknown');
-    // A cancellation is delivered as a signal, so the row becomes visible some time after it was sent.
+    // Poll, because `pg_cancel_backend` only sends a signal, and the row becomes visible some time later.
     await repeated(async () => {
       for (const backend of await waiting()) await admin.query('SELECT pg_cancel_backend($1)', [backend]);
       const { rows } = await admin.query('SELECT FROM public.quorumkit_log WHERE slot = $1', [slot]);
@@ -95,7 +95,7 @@ async function promote(standby: TestServer): Promise<void> {
     expect(await append(2, 'other').catch(() => 'unknown')).toBe('unknown');
   });
 
-  it('leaks few connections while the standby is missing, and continues when it is back', async () => {
+  it('leaves at most four connections blocked while the standby is down, and accepts appends again when it is back', async () => {
     for (let tries = 0; tries < 8; tries++) {
       const outcomes = await Promise.allSettled([append(3), idsOf(2)]);
       expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'rejected']);

@@ -65,7 +65,7 @@ export class Shop {
     return fetch(`${this.urls.at(-1)}/toys/tux`, { method: 'PUT', headers, body: JSON.stringify(body) });
   }
 
-  /** Retries the write, because it is rejected or not acknowledged while there is no leader. */
+  /** Sets the price and expects it on all instances. The write is retried, because it fails without a leader. */
   async expectChangeEverywhere(price: number): Promise<void> {
     await untilTrue(async () => (await this.change({ price })).ok);
     expect(await this.prices()).toEqual([price]);

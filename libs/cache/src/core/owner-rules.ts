@@ -1,15 +1,15 @@
 import { supersedes, type Session } from './session.js';
 
 /**
- * The coherence rules of the service that owns the data, as one function per rule. The model checks disable them one at
- * a time, to show that each is needed.
+ * The cache coherence rules of the service that owns the data, as one function per rule. The model-checking tests
+ * disable the rules one at a time, to show that each is needed.
  */
 export interface OwnerRules {
-  /** Whether a cache gets a lease on registering, before the data owner knows that its responses reach that cache. */
+  /** Whether a cache gets a lease as soon as it subscribes, before a heartbeat proves that it receives responses. */
   registrationGetsLease(): boolean;
-  /** Whether the number in a heartbeat (`echoed`) proves receipt of the registration response with `granted`. */
+  /** Whether the number in a cache's heartbeat (`echoed`) matches the one it was given on subscribing (`granted`). */
   recognises(granted: number, echoed: number): boolean;
-  /** Whether a heartbeat was meant for the current run (`epoch`) of the data owner, not one before a restart. */
+  /** Whether a cache's heartbeat is meant for the data owner's current run (`epoch`), not one before a restart. */
   isOfThisLife(epoch: number, echoed: number): boolean;
   /** Whether a lease may be renewed while the subscriber's oldest unacknowledged invalidation has this age. */
   mayRenew(oldestOutstandingMs: number | undefined, renewGuardMs: number): boolean;
@@ -19,25 +19,23 @@ export interface OwnerRules {
   graceHolds(graceEndsAt: number, now: number): boolean;
   /** Whether a mutation must wait for a subscriber whose lease expires at `leaseEndsAt`. */
   mustWaitFor(leaseEndsAt: number, now: number): boolean;
-  /**
-   * Whether a subscriber that misses a write must start a new session, given that its lease expires at `leaseEndsAt`.
-   */
+  /** Whether a cache whose lease expires at `leaseEndsAt` is unsubscribed instead of being notified of a write. */
   forgetsWhoMissed(leaseEndsAt: number, now: number): boolean;
-  /** Whether the registration of the session `later` proves that the session `earlier` no longer serves anything. */
+  /** Whether a new subscription (`later`) proves that the cache of the subscription `earlier` serves nothing more. */
   registrationEnds(later: Session, earlier: Session): boolean;
-  /** Whether the cache session `addressee` has ended, given that `responder` responded to its invalidation. */
+  /** Whether the subscription `addressee` has ended, given that `responder` replied to an invalidation sent to it. */
   answerEnds(responder: Session, addressee: Session): boolean;
-  /** Whether acknowledging the sequence `acknowledged` also acknowledges the sequence `announced`. */
+  /** Whether a cache's acknowledgement of write number `acknowledged` also covers write number `announced`. */
   covers(acknowledged: number, announced: number): boolean;
 }
 
 export const ownerRules: OwnerRules = Object.freeze<OwnerRules>({
-  // A subscriber that receives no responses registers repeatedly. If each registration obtained a lease, mutations
-  // would wait for leases that are never used.
+  // A cache that receives no responses subscribes again and again. If each attempt obtained a lease, writes would wait
+  // for leases that are never used.
   registrationGetsLease: () => false,
 
-  // Each accepted registration gets a new number, which heartbeats must echo. A late duplicate of an ended session's
-  // registration therefore cannot make a cache that has missed an invalidation pass for an empty one.
+  // Each time a cache subscribes, it gets a new number that its heartbeats must echo. Without this check, a delayed
+  // duplicate of its request could revive an ended subscription, although the cache has missed an invalidation.
   recognises: (granted, echoed) => granted === echoed,
 
   isOfThisLife: (epoch, echoed) => epoch === echoed,
@@ -57,8 +55,8 @@ export const ownerRules: OwnerRules = Object.freeze<OwnerRules>({
 
   registrationEnds: supersedes,
 
-  // Only a response from a later session of the same process ends a session. A response from a different process proves
-  // nothing about the lease holder, so the data owner keeps waiting for the holder.
+  // A cache's subscription ends only if its own process responds to an invalidation under a newer subscription. A
+  // response from another process proves nothing about that cache, so the write keeps waiting for it.
   answerEnds: supersedes,
 
   covers: (acknowledged, announced) => announced <= acknowledged,

@@ -22,19 +22,19 @@ export const invalidationsPerResponseMax = 256;
 
 export type SubscribeDecision =
   /**
-   * The session is registered but has no lease yet. The first heartbeat that echoes `grant` obtains one, because it
-   * proves that this response has arrived.
+   * The cache is subscribed but has no lease yet. It gets a lease with its first heartbeat that echoes the number
+   * `grant`, which proves that this response has arrived.
    */
   | { readonly kind: 'granted'; readonly grant: number }
-  /** A later session of the same instance is already registered, so this request was delayed in the network. */
+  /** The same cache instance already has a newer subscription, so this request was delayed in the network. */
   | { readonly kind: 'superseded' }
-  /** The ledger is full: `subscribersMax` sessions hold leases. */
+  /** The subscription is rejected, because `subscribersMax` caches already hold leases. */
   | { readonly kind: 'full' };
 
 /**
- * Registers a session of a cache that was emptied before it sent the request. Earlier sessions of the same instance are
- * dropped, because they no longer serve anything. The request may be a duplicate that arrives arbitrarily late, and the
- * response may be lost.
+ * Starts a subscription (session) for a cache, which was emptied before it sent the request. Earlier subscriptions of
+ * the same instance are dropped, because they no longer serve anything. The request may be a duplicate that arrives
+ * arbitrarily late, and the response may be lost.
  */
 export function subscribe(ledger: SubscriberLedger, facts: SubscriberFacts, now: number): SubscribeDecision {
   expireLeases(ledger, now);
@@ -59,7 +59,7 @@ export function subscribe(ledger: SubscriberLedger, facts: SubscriberFacts, now:
 export interface Heartbeat {
   readonly subscriberId: string;
   readonly session: string;
-  /** Identifies the data owner's run. The subscriber received it, together with `grant`, when it registered. */
+  /** A number that grows with each restart of the data owner. The cache got it, with `grant`, on subscribing. */
   readonly epoch: number;
   readonly grant: number;
   /** The invalidations from earlier heartbeat responses that the cache has applied. */
@@ -68,20 +68,20 @@ export interface Heartbeat {
 
 export type HeartbeatDecision =
   /**
-   * The session is valid. A `leaseMs` of 0 means that the lease was not renewed, and that the subscriber must apply and
+   * The cache is still subscribed. A `leaseMs` of 0 means that its lease was not renewed, and that it must apply and
    * acknowledge the invalidations first.
    */
   | {
       readonly kind: 'known';
       readonly leaseMs: number;
       /**
-       * The highest write sequence number announced so far. Values that a cache stores under its first lease must be at
-       * least this new.
+       * The highest write sequence number for which invalidations were issued. A newly subscribed cache may store only
+       * values that are at least this new.
        */
       readonly sequence: number;
       readonly invalidations: readonly PendingInvalidation[];
     }
-  /** The session is unknown or has missed an invalidation. The cache must be emptied and register again. */
+  /** The subscribing cache is unknown or has missed an invalidation. It must be emptied and subscribe again. */
   | { readonly kind: 'void' };
 
 export function heartbeat(ledger: SubscriberLedger, beat: Heartbeat, now: number): HeartbeatDecision {
@@ -95,16 +95,16 @@ export function heartbeat(ledger: SubscriberLedger, beat: Heartbeat, now: number
   return { kind: 'known', leaseMs, sequence: ledger.sequence, invalidations: outstandingOf(session) };
 }
 
-/** Drops a session whose cache is empty and will stay empty. Mutations no longer wait for it. */
+/** Removes a subscriber whose cache is empty and will stay empty. Writes no longer wait for it. */
 export function unsubscribe(ledger: SubscriberLedger, sessionName: string): void {
   const session = ledger.sessions.get(sessionName);
   if (session !== undefined) dropSession(ledger, session);
 }
 
 /**
- * Handles an invalidation that was sent to one cache session but received a response from another. If the responder is
- * a later session of the same process, the original session has ended and is dropped. A response from another process
- * proves nothing about the lease holder, so mutations keep waiting for the holder.
+ * Handles an invalidation that was addressed to one cache but got its response from another. If the responder is the
+ * same process, which has emptied its cache and subscribed again, the old subscription (session) is dropped. A response
+ * from another process proves nothing about the addressed cache, so writes keep waiting for that cache.
  */
 export function recordResponder(ledger: SubscriberLedger, sessionName: string, responderName: string): void {
   const session = ledger.sessions.get(sessionName);
@@ -116,13 +116,13 @@ export function recordResponder(ledger: SubscriberLedger, sessionName: string, r
 export interface Announcement {
   readonly mutation: MutationId;
   readonly keys: readonly CacheKey[];
-  /** The owner's write sequence number after the mutation. */
+  /** The write counter of the service that owns the data, after this write. */
   readonly sequence: number;
   /** If false, the invalidations are still delivered, but the mutation does not wait for acknowledgements. */
   readonly awaited: boolean;
   /**
-   * The sessions to skip, because they have already invalidated the keys, or because another process notifies them and
-   * waits for them.
+   * The subscribed caches to skip, because they have already invalidated the keys, or because another process notifies
+   * them and waits for them.
    */
   readonly except?: string | readonly string[] | undefined;
 }
@@ -140,7 +140,7 @@ export function announce(ledger: SubscriberLedger, change: Announcement, now: nu
   for (const session of [...ledger.sessions.values()]) {
     if (session.leaseEndsAt === neverLeased) continue;
     if (except?.includes(session.name) === true) continue;
-    // A session whose lease has expired would miss this write. It is dropped, so it must start empty if it returns.
+    // A cache whose lease has expired would miss this write. It is unsubscribed, and must start empty if it returns.
     if (ledger.rules.forgetsWhoMissed(session.leaseEndsAt, now)) dropSession(ledger, session);
     else for (const key of change.keys) enqueue(ledger, session, key, change, now);
   }
@@ -201,7 +201,7 @@ export function acknowledge(
   if (pending.queued === undefined && pending.sent === undefined) forgetPending(ledger, session, pending);
 }
 
-/** Returns the mutations that may be acknowledged now. Each mutation is returned only once. */
+/** Returns the writes that no longer have to wait for any cache. Each write is returned only once. */
 export function takeReleased(ledger: SubscriberLedger, now: number): readonly MutationId[] {
   expireLeases(ledger, now);
   if (ledger.waitingForGrace.length > 0 && !ledger.rules.graceHolds(ledger.graceEndsAt, now)) {
@@ -225,14 +225,14 @@ export function nextLedgerDeadline(ledger: SubscriberLedger): number {
   return deadline;
 }
 
-/** Returns the time by which all leases from this run of the owner, and from earlier runs, have expired. */
+/** Returns the time by which all leases granted to caches have expired, including those from before a restart. */
 export function lastLeaseEnd(ledger: SubscriberLedger): number {
   return Math.max(ledger.graceEndsAt, ...[...ledger.sessions.values()].map(({ leaseEndsAt }) => leaseEndsAt));
 }
 
 /**
- * Takes over the waiting mutations when the data owner opens a new ledger within the same process. Instead of waiting
- * for the old ledger's subscribers, they now wait out the grace period in which those leases expire.
+ * Takes over the writes that await acknowledgements when the publisher is reopened and forgets its subscribers. These
+ * writes now wait for the grace period to end, by which time the leases of those subscribers have expired.
  */
 export function adoptWaiting(ledger: SubscriberLedger, previous: SubscriberLedger): void {
   ledger.released.push(...previous.released);
@@ -275,8 +275,8 @@ function nextDelivery(ledger: SubscriberLedger, pending: PendingKey): Delivery |
 }
 
 /**
- * Returns the session's unacknowledged invalidations, oldest first and at most `invalidationsPerResponseMax`. The rest
- * are delivered by a later heartbeat response or by their DELETEs.
+ * Returns a cache's unacknowledged invalidations, oldest first and at most `invalidationsPerResponseMax`. The rest are
+ * delivered by a later heartbeat response or by their own HTTP DELETE requests.
  */
 export function outstandingOf(session: SubscribedSession): readonly PendingInvalidation[] {
   const outstanding: PendingInvalidation[] = [];
@@ -298,8 +298,8 @@ function renew(ledger: SubscriberLedger, session: SubscribedSession, now: number
 }
 
 /**
- * Drops each session whose lease has expired with unacknowledged invalidations, because that cache has missed a write.
- * An expired session that has missed nothing is kept, so that a subscriber that was only paused keeps its entries.
+ * Unsubscribes each cache whose lease has expired with unacknowledged invalidations, because it has missed a write. A
+ * cache that has missed nothing stays subscribed, so that a process that was only paused keeps its entries.
  */
 function expireLeases(ledger: SubscriberLedger, now: number): void {
   for (const session of [...ledger.sessions.values()]) {

@@ -4,7 +4,7 @@ import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import { cacheKey, variantOf, type CacheKey } from '../core/cache-key.js';
 import type { CachedOptions } from './cached.decorator.js';
 
-/** The name in the key of a path that has only one segment: `/toys` has the key `toys/index`. */
+/** The second segment of the cache key for a path with only one segment: `/toys` has the key `toys/index`. */
 const indexName = 'index';
 
 const urlLengthMax = 1_024;
@@ -14,7 +14,7 @@ type Part = { readonly text: string } | { readonly parameter: string };
 /** The path, versions and host that a handler's decorators declare. */
 interface DeclaredRoute {
   readonly parts: readonly Part[];
-  /** The route's API versions. Handlers for different versions or hosts may share a URL. */
+  /** The route's API versions. They are part of the cache key, because several versions may share a URL. */
   readonly versions: string;
   readonly isForHost: boolean;
 }
@@ -28,8 +28,8 @@ interface Handler {
 const handlers = new WeakMap<CachedOptions, Handler>();
 
 /**
- * Registers the handler of a route without `key`. Its path is read later, because a `@Get` above `@Cached` has not been
- * applied yet.
+ * Records the handler of a `@Cached` route without the `key` option. The route's path is read later, because a `@Get`
+ * above `@Cached` has not been applied yet.
  */
 export function rememberHandler(options: CachedOptions, controller: object, handler: object): void {
   handlers.set(options, { controller, handler });

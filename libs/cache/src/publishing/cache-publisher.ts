@@ -39,7 +39,7 @@ import { StallWatch } from './stall-watch.js';
 import type { SubscriberCalls } from './subscriber-calls.js';
 
 /**
- * The outcome of a committed write. `sequence` is the owner's sequence number after the write. Every later read must
+ * The outcome of a committed write. `sequence` is the data owner's write counter after the write. Every later read must
  * report at least this number.
  */
 export interface Committed<T> {
@@ -60,7 +60,7 @@ export interface Acknowledged<T> extends Committed<T> {
 
 /**
  * The keys that a write invalidates: one key, a list of keys, or a function that computes the list from the write's
- * result. A key may also name a group or a whole collection. An empty list invalidates nothing.
+ * result. A key may also name a group of cache entries or a whole collection. An empty list invalidates nothing.
  */
 export type MutatedKeys<T> = CacheKey | readonly CacheKey[] | ((result: T) => readonly CacheKey[]);
 
@@ -69,7 +69,7 @@ export interface PublisherParts {
   readonly scheduler: Scheduler;
   readonly calls: SubscriberCalls;
   readonly counters: PublisherCounters;
-  /** The rules of the protocol. Defaults to `ownerRules`, which only model checks replace. */
+  /** The rules of the cache coherence protocol. Defaults to `ownerRules`, which only model-checking tests replace. */
   readonly rules?: OwnerRules;
 }
 
@@ -167,8 +167,8 @@ export class CachePublisher implements OnApplicationShutdown {
     }: { readonly unrecordedMs?: number; readonly signal?: AbortSignal } = {},
   ): Promise<void> {
     const { config, scheduler } = this.parts;
-    // Cancel any scheduled lowering of the recorded lease duration first. The duration that is read next must stay in
-    // the record until all leases from earlier runs have expired.
+    // `record` stores the longest lease duration granted so far. Cancel any timer that would lower that value, because
+    // it must stay stored until all leases from before this call have expired.
     this.cancelShrink();
     const recordedMs = await record.read();
     const { graceMs, longestMs, shrinks } = planLeases(config.leaseMs, { recordedMs, unrecordedMs });
@@ -192,7 +192,7 @@ export class CachePublisher implements OnApplicationShutdown {
     }
   }
 
-  /** The number of this service's run, as last passed to `open` or `openRecorded`, or `undefined` before that. */
+  /** The number that grows with each restart, as last passed to `open` or `openRecorded`. Undefined before that. */
   get epoch(): number | undefined {
     return this.ledger?.epoch;
   }
@@ -233,7 +233,7 @@ export class CachePublisher implements OnApplicationShutdown {
     if (typeof keys !== 'function') checkKeys(listOf(keys), true);
     return this.counted(async () => {
       const { sequence, result } = await fn();
-      // Read the epoch (the run number in the write's version) only now, because `open` may have run during `fn`.
+      // Read the epoch for the write's version only now, because `open` may have set a new one while `fn` ran.
       const { epoch } = this.ledgerAfterCommit();
       const changed = typeof keys === 'function' ? keys(result) : listOf(keys);
       const waitedMs = await this.publish(changed, sequence, options.mode ?? this.parts.config.mode);
@@ -392,7 +392,7 @@ export class CachePublisher implements OnApplicationShutdown {
 
   private async deliver(ledger: SubscriberLedger, delivery: Delivery, attempt: number): Promise<void> {
     const outcome = await this.parts.calls.deliver(delivery, ledger.epoch);
-    // If `open` ran again during the request, ignore the outcome: the write now waits for all old leases to expire.
+    // Ignore the response if the publisher was reopened meanwhile: writes then wait for all old leases to expire.
     if (ledger !== this.ledger || this.isStopped) return;
     switch (outcome.kind) {
       case 'acknowledged':

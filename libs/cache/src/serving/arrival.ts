@@ -17,8 +17,8 @@ type Stamped = { [stamp]?: Stamp };
 
 /** Advances the logical clock that orders loads and invalidations, and returns the start time for a new load. */
 export function arrive(runtime: CacheRuntime): number {
-  // Remove expired hold-offs (periods in which a key must not be cached) first. The end of a hold-off is recorded as a
-  // change of its key, and must not count as later than this arrival.
+  // First remove expired hold-offs (periods in which a key must not be cached). Removing one counts as a write to its
+  // key, so doing it after the clock advances would make the new load look outdated.
   runtime.instances?.holdOffs.prune();
   return nextTick(runtime.state.changes);
 }

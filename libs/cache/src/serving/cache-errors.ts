@@ -81,8 +81,8 @@ export class ForeignDataError extends Error {
 }
 
 /**
- * Thrown when a load or a route names a group with a value that is not a string. Such a group could never be
- * invalidated. Ignoring it would lead to stale responses, so the read fails and nothing is stored.
+ * Thrown when a load or a route tags its cache entry with an invalidation group that is not a string. Such a group
+ * could never be invalidated. Ignoring it would lead to stale responses, so the read fails and nothing is stored.
  */
 export class UnusableGroupsError extends Error {
   override readonly name = 'UnusableGroupsError';

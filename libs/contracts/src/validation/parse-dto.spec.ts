@@ -153,7 +153,7 @@ describe('parseDto', () => {
     });
   });
 
-  it('lists a bounded number of problems', () => {
+  it('limits the number of validation errors that it lists', () => {
     const debits = Array.from({ length: 500 }, () => 1);
 
     const parsed = parseDto(DebitBatch, { term: 1, settledThrough: 0, debits });

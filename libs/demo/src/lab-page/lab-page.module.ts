@@ -4,7 +4,7 @@ import { FrontendObserver } from './frontend-observer.js';
 import { LabPageController } from './lab-page.controller.js';
 import { PageFiles } from './page-files.js';
 
-/** Observes a frontend, and serves everything below `/lab`. */
+/** Serves the live demo page and its API below `/lab`. It starts watching the cluster once the frontend is up. */
 @Global()
 @Module({
   controllers: [LabPageController],

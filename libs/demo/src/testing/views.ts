@@ -19,7 +19,7 @@ export function member(over: Partial<MemberView> = {}): MemberView {
   };
 }
 
-/** The view of a member that does not respond. */
+/** Returns the status that the demo page receives for a member that does not respond. */
 export function unresponsive(id: string, answer: 'gone' | 'silent'): MemberView {
   const nothing = { role: null, term: null, leader: null, lastLogIndex: null, commitIndex: null, appliedIndex: null };
   return member({ id, answer, ...nothing });
@@ -60,7 +60,7 @@ export function view(over: Partial<ClusterView> = {}): ClusterView {
   };
 }
 
-/** The healthy view with one replica replaced by `changed`. */
+/** Returns the status of a healthy cluster, with one replica's status replaced by `changed`. */
 export function withReplica(changed: MemberView, over: Partial<ClusterView> = {}): ClusterView {
   const whole = view(over);
   return { ...whole, replicas: whole.replicas.map((replica) => (replica.id === changed.id ? changed : replica)) };

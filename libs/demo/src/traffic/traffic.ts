@@ -68,7 +68,7 @@ export class Traffic {
     return result;
   }
 
-  /** Marks on the traffic chart an event that the store caused itself, such as an election. */
+  /** Marks an event that the user did not trigger, such as an election, on the traffic chart. */
   note(kind: TrafficMark['kind'], text: string): void {
     const nowMs = performance.now();
     this.shopping?.record.note({ kind, text, fromMs: nowMs, doneMs: nowMs });

@@ -35,7 +35,7 @@ async function setUp(options: Partial<LeaderDirectoryOptions> = {}) {
   return { clock, cluster, calls, directory, events };
 }
 
-/** Sets up a cluster and a directory that has adopted the cluster's leader. */
+/** Sets up a cluster, and a `LeaderDirectory` that has already found the cluster's leader. */
 async function withLeader(options: Partial<LeaderDirectoryOptions> = {}) {
   const parts = await setUp(options);
   await parts.cluster.start();
@@ -44,8 +44,8 @@ async function withLeader(options: Partial<LeaderDirectoryOptions> = {}) {
   return { ...parts, leader: parts.directory.current() as Leader };
 }
 
-describe('LeaderDirectory', () => {
-  it('triggers an election at startup, which the highest-priority member wins before any election timeout', async () => {
+describe('LeaderDirectory (a client that finds the leader of a Raft group)', () => {
+  it('requests an election at startup, which the highest-priority member wins before any election timeout', async () => {
     const { clock, cluster, calls, directory } = await setUp();
     await cluster.start();
     const startedAt = clock.now();
@@ -58,7 +58,7 @@ describe('LeaderDirectory', () => {
     expect(clock.now() - startedAt).toBeLessThan(300);
   });
 
-  it('accepts the leader when all status responses arrive between two polling rounds', async () => {
+  it('finds the leader even if every status response arrives after its polling round has timed out', async () => {
     const { clock, cluster, calls, directory } = await setUp();
     await cluster.start();
     await clock.until(() => cluster.member('r3').election.state().inOffice, 'a leader');
@@ -84,7 +84,7 @@ describe('LeaderDirectory', () => {
     expect(clock.now() - electedAt).toBeLessThan(60);
   });
 
-  it('ignores a member whose address leads to another group, and reports that once', async () => {
+  it('ignores a member whose URL is served by a different Raft group, and reports that once', async () => {
     const { clock, cluster, calls, directory, events } = await setUp();
     for (const [id, groupId] of Object.entries({ r1: 'a', r2: 'a', r3: 'b' })) calls.groupIds.set(id, groupId);
     await cluster.start();
@@ -149,7 +149,7 @@ describe('LeaderDirectory', () => {
     expect(clock.now() - startedAt).toBeLessThan(300);
   });
 
-  it('triggers an election to replace a hanging leader as soon as the replicas miss its heartbeats', async () => {
+  it('requests an election to replace a hanging leader as soon as the replicas miss its heartbeats', async () => {
     const { clock, cluster, calls, directory, leader } = await withLeader();
     calls.hanging.add(leader.id);
     cluster.network.isolate(leader.id, cluster.ids);
@@ -198,7 +198,7 @@ describe('LeaderDirectory', () => {
   });
 });
 
-describe('LeaderDirectory.survey', () => {
+describe('LeaderDirectory.survey (queries the status of all members)', () => {
   it('returns the status of each member, and which members are down or unresponsive', async () => {
     const { clock, cluster, calls, directory, leader } = await withLeader();
     const [gone = '', silent = ''] = cluster.ids.filter((id) => id !== leader.id);
@@ -239,8 +239,8 @@ describe('LeaderDirectory.survey', () => {
   });
 });
 
-describe('LeaderDirectory.call', () => {
-  it('passes the leader to the function and returns its result', async () => {
+describe('LeaderDirectory.call (sends a client’s request to the current leader)', () => {
+  it('passes the leader to the caller’s callback and returns the callback’s result', async () => {
     const { clock, directory } = await withLeader();
 
     const result = await outcome(
@@ -292,7 +292,7 @@ describe('LeaderDirectory.call', () => {
     ['a reset connection, which may have had an effect', Object.assign(new Error('reset'), { code: 'ECONNRESET' })],
     ['an IndeterminateError', new IndeterminateError(5, 1, 'leadershipLost')],
   ];
-  it.each(rethrown)('rethrows %s', async (_, failure) => {
+  it.each(rethrown)('does not retry, and rethrows %s', async (_, failure) => {
     const { clock, directory } = await withLeader();
     let attempts = 0;
     const reject = (): Promise<never> => {

@@ -45,11 +45,11 @@ interface Round {
 }
 
 /**
- * Searches for the leader of a group that has a member list. Each round queries all known members and may adopt a
- * leader or nominate a candidate. Rounds repeat until a leader is found.
+ * Searches for the leader of a group that has a member list. Each round queries all known members, and may accept a
+ * leader or ask a member to start an election. Rounds repeat until a leader is found.
  *
- * Searches in different processes do not interfere with each other, because nominations are rate-limited with jitter
- * and are postponed while an election is in progress.
+ * Searches in different processes do not interfere with each other, because their election requests are rate-limited
+ * with jitter and are postponed while an election is in progress.
  */
 export class LeaderSearch implements Search {
   private readonly passedOver = new Map<string, number>();

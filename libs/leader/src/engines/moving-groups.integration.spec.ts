@@ -48,7 +48,7 @@ async function inApplication<T>(
   }
 }
 
-/** Resolves once the process is the leader, which happens quickly because it is the only member. */
+/** Proposes a command, and retries until this process, the group's only member, has become the leader. */
 async function propose(log: ReplicatedLog<string, number>, name: string, key: string) {
   const deadline = performance.now() + 45_000;
   for (;;) {

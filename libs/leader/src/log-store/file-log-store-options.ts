@@ -56,20 +56,20 @@ export interface FileLogStoreOptions {
   /** Returns the names of the separately stored parts (`SnapshotParts`) that a snapshot refers to. Default: none. */
   readonly partsOf?: (data: Uint8Array) => readonly string[];
   /**
-   * Generates the id of a store that replaces an earlier one. The ids of one member's stores must all differ. The
-   * default is a random number.
+   * Generates the id of a new log that replaces a member's lost or damaged one. A member must never get the same id
+   * twice. The default is a random number.
    */
   readonly newStoreId?: () => number;
   /** Returns the wall-clock time in ms, which is used in folder names. The default is `Date.now`. */
   readonly epochMs?: () => number;
-  /** Receives an event for each action of the store. The function must not throw. By default, events are discarded. */
+  /** Receives an event for each action of the log store. It must not throw. By default, events are discarded. */
   readonly trace?: (event: StoreTrace) => void;
   /** Tests can replace `files` and `processes`. The defaults are the real disk and the real process table. */
   readonly files?: FileOps;
   readonly processes?: ProcessTable;
   /**
-   * Waits between two write attempts on a full disk, and between two writes of the `AcknowledgedNote`. The default uses
-   * a timer.
+   * Waits between two write attempts on a full disk, and between two updates of the file that records how much of the
+   * log was acknowledged. The default uses a timer.
    */
   readonly pause?: (ms: number) => Promise<void>;
 }

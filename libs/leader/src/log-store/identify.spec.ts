@@ -22,7 +22,7 @@ class ExclusiveDisk extends SimulatedDisk {
   }
 }
 
-describe('FileLogStore.identify', () => {
+describe('FileLogStore.identify (assigns an id to the log on disk)', () => {
   it('persists the new store id on a file system that cannot replace an open file', async () => {
     const disk = new ExclusiveDisk();
     const store = simulatedStore(disk);

@@ -1,6 +1,6 @@
 import type { StorageFailedError } from './errors.js';
 
-/** An event of the durable store, for logs and metrics. Correctness never depends on these events. */
+/** An event of the on-disk log store, for logging and metrics. Correctness never depends on these events. */
 export type StoreTrace =
   | {
       readonly kind: 'opened';
@@ -11,11 +11,11 @@ export type StoreTrace =
       readonly segments: number;
       readonly durationMs: number;
     }
-  /** The store took over the folder's lock from a dead process. */
+  /** The log store took over the data folder's lock from a dead process. */
   | { readonly kind: 'lockTakenOver'; readonly pid: number; readonly since: string }
   /** The store truncated a write that a crash had interrupted. That write was never acknowledged. */
   | { readonly kind: 'tornTailCut'; readonly path: string; readonly offset: number; readonly bytes: number }
-  /** The store moved a damaged log away. It is now empty and has a new id. */
+  /** The log store moved a damaged log to `folder`, and continues with an empty log and a new id. */
   | { readonly kind: 'setAside'; readonly folder: string; readonly storeId: number; readonly why: string }
   | { readonly kind: 'segmentStarted'; readonly path: string }
   /** The store removed segments and snapshots that a newer snapshot replaced, or files that a crash left behind. */

@@ -416,8 +416,8 @@ async function flipBit(data: string): Promise<void> {
   await writeFile(path, bytes);
 }
 
-describe('a LeaderDirectory over HTTP', () => {
-  it('triggers an election at startup, and redirects calls to the next leader when the first one stops', async () => {
+describe('LeaderDirectory (a client that finds the leader of a Raft group) over HTTP', () => {
+  it('asks a member to start the first election, and sends calls to the next leader when the first leader stops', async () => {
     const members = await loopbackMembers(3);
     const folder = await newFolder();
     const nodes = await Promise.all(members.map(({ id }) => startNode(members, id, folder)));
@@ -584,7 +584,7 @@ describe('the routes of LeaderModule', () => {
 });
 
 describe('LeaderTestingModule', () => {
-  it('lets an application lead immediately, without listening', async () => {
+  it('makes an application the leader immediately, even if it does not listen on a port', async () => {
     const module = await Test.createTestingModule({
       imports: [LeaderTestingModule.forGroups({ groups: ['counter'] })],
       providers: [Counter, HookCalls],

@@ -175,7 +175,7 @@ describe("the nominate input (a client's request that a replica start an electio
 });
 
 describe('the peerGone input (a hint that the process of a peer has exited)', () => {
-  it('about the leader makes a follower drop that leader immediately and schedule an election by priority rank', () => {
+  it('makes a follower forget an exited leader immediately, and schedule an election according to its priority', () => {
     const delays = ['a', 'b', 'c'].map((_name, rank) => {
       const names = ['x', 'b', 'c'];
       const priorities = [3 - rank, rank === 0 ? 2 : 3, rank === 2 ? 2 : 1];
@@ -200,7 +200,7 @@ describe('the peerGone input (a hint that the process of a peer has exited)', ()
     expect(delays[2]).toBeLessThanOrEqual(130);
   });
 
-  it("about the candidate that a replica voted for brings that replica's election forward once, and repeats have no effect", () => {
+  it('makes a replica start its election early if it voted for that peer, and has no further effect when repeated', () => {
     const a = new DrivenReplica({ term: 3 });
     a.vote('c', { term: 4, last: [0, 0] });
     a.give({ kind: 'peerGone', peer: toReplicaId('c') });
@@ -214,7 +214,7 @@ describe('the peerGone input (a hint that the process of a peer has exited)', ()
     expect(nextDeadline(a.raft)).toBe(due);
   });
 
-  it('about another follower changes nothing', () => {
+  it('changes nothing on a follower if that peer is another follower', () => {
     const a = follower();
 
     a.give({ kind: 'peerGone', peer: toReplicaId('c') });
@@ -222,7 +222,7 @@ describe('the peerGone input (a hint that the process of a peer has exited)', ()
     expect(a.status).toMatchObject({ role: 'follower', leader: 'b' });
   });
 
-  it('keeps a delayed message from the dead leader from restoring it as leader, though the message is processed', () => {
+  it('makes a follower accept delayed entries from the dead leader without regarding it as the leader again', () => {
     const a = follower();
     a.give({ kind: 'peerGone', peer: toReplicaId('b') });
 

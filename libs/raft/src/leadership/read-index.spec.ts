@@ -164,7 +164,7 @@ describe('the leader lease', () => {
     expect(a.status.leaseUntil).toBe(sentAt + 500);
   });
 
-  it('does not exist before a quorum has confirmed anything', () => {
+  it('does not exist until a quorum has responded to the new leader', () => {
     const a = electedLeader({ voters: ['a', 'b', 'c', 'd', 'e'] });
     a.confirmAppend('b');
 

@@ -115,8 +115,8 @@ function resultRejection(raft: RaftState, leadership: Leadership, configuration:
 
 function isPresent(raft: RaftState, follower: Follower | undefined): boolean {
   if (follower?.steadySince === undefined || !isInContact(raft, follower) || follower.hasLostStore) return false;
-  // After this process has been paused, responses from before the pause arrive late. They do not show that the follower
-  // is still reachable.
+  // Use the time at which the acknowledged request was sent. After this process has been paused, old responses arrive
+  // late, so their arrival does not show that the follower is still reachable.
   return raft.now - follower.confirmedSentAt < raft.options.electionTimeoutMaxMs;
 }
 

@@ -132,7 +132,7 @@ describe("the leader's replication pipeline to a follower", () => {
     expect(a.latest('appendRequest', 'b')).toMatchObject({ prevLogIndex: 0 });
   });
 
-  it('immediately probes which in-flight requests arrived when the process of a follower exits', () => {
+  it("immediately sends an empty AppendEntries to learn which entries arrived when the follower's process exits", () => {
     const a = drivenLeader();
     a.propose('p');
 

@@ -159,8 +159,8 @@ export class ElectionClock {
   }
 
   /**
-   * Starts this replica's campaign early, because `candidate`, which is ahead of it in priority order, lacks entries.
-   * This brings forward at most one campaign, so it cannot cause an election storm.
+   * Starts this replica's election early, because the higher-ranked `candidate` that it was waiting for lacks entries.
+   * This brings forward at most one election, so it cannot cause an election storm.
    */
   waitNoLonger(now: number, candidate: ReplicaId): void {
     const rank = this.ranking.indexOf(candidate);

@@ -140,7 +140,7 @@ function extensionsOf(response: string | object): Record<string, unknown> {
   return Object.fromEntries(Object.entries(response).filter(([name]) => !standardMembers.has(name)));
 }
 
-/** The problems for Fastify's own errors. The messages are fixed, so that they never echo the request. */
+/** The error responses for Fastify's own errors. The messages are fixed, so that they never echo the request. */
 const frameworkDetails: Readonly<Record<string, { code: ProblemCode; detail: string }>> = {
   FST_ERR_CTP_BODY_TOO_LARGE: { code: 'payload-too-large', detail: 'The body is too large.' },
   FST_ERR_CTP_INVALID_MEDIA_TYPE: {

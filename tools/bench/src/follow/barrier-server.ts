@@ -40,8 +40,8 @@ async function timeBarriers(seconds: number): Promise<BarrierRound> {
   return { micros, calls, misses };
 }
 
-// Use a plain HTTP server. In a Nest route, all calls would belong to one request and share its barrier (the poll of
-// the change log before a hit).
+// Use a plain HTTP server. The cache polls PostgreSQL's change log once per Nest request, so in a Nest route all the
+// measured cache hits would share one poll.
 const server = createServer(async (request, response) => {
   response.end(JSON.stringify(await timeBarriers(Number(request.url?.slice(1)))));
 });

@@ -14,7 +14,7 @@ export class Relay {
     return (this.server.address() as AddressInfo).port;
   }
 
-  /** @param isPartitioned evaluated for each connection, including those that are opened later */
+  /** @param isPartitioned whether to hold back traffic; evaluated for each open connection and each later one */
   partition(isPartitioned: () => boolean = () => true): void {
     this.isPartitioned = isPartitioned;
     for (const pair of this.pairs) this.regulate(pair);

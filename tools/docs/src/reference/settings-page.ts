@@ -57,7 +57,7 @@ export function settingsPage(printed: readonly (readonly PrintedSetting[])[], so
   );
 }
 
-/** The first paragraph of the doc comment goes into the table, and the others below it. */
+/** Documents one setting. The first paragraph of its doc comment goes into the table, and the rest below it. */
 function describe(field: PrintedSetting, path: string, sources: Sources): Setting {
   const { checker } = sources;
   const property = checker.getTypeOfSymbol(sources.exported(path, 'schema')).getProperty(field.key);

@@ -4,15 +4,15 @@ import { readIfPresent } from '../read-if-present.js';
 import { folderIdentity } from './folder-identity.js';
 
 /**
- * The content of `lab.json` in the data folder: the address of the lab that runs this store, and the token that it
- * requires.
+ * The content of `lab.json` in the data folder: the address and access token of the `lab` process that supervises the
+ * toy store's services.
  */
 export interface LabFile {
   readonly pid: number;
-  /** The control endpoint on the loopback interface. */
+  /** The loopback URL at which the running `lab` process accepts commands. */
   readonly controlUrl: string;
   readonly token: string;
-  /** The store's public address. */
+  /** The URL at which shoppers reach the toy store. */
   readonly storeUrl: string;
   readonly startedAt: string;
   /**
@@ -60,7 +60,7 @@ function parseLabFile(content: string): LabFile | undefined {
     : undefined;
 }
 
-/** Whether `dataDir` is a copy of the folder for which the file was written. */
+/** Whether this `lab.json` was written for another data folder, of which `dataDir` is a copy. */
 export function isCopied({ folder }: LabFile, dataDir: string): boolean {
   return folder !== undefined && folder !== folderIdentity(dataDir);
 }
@@ -87,7 +87,7 @@ export function claimLabFile(dataDir: string, file: LabFile): boolean {
   }
 }
 
-/** Removes the file of a lab that has exited, but keeps a file that another lab has created in the meantime. */
+/** Removes the `lab.json` of a `lab` process that has exited, unless another one has replaced the file meanwhile. */
 export function discardLabFile(dataDir: string, stale: LabFile | undefined): void {
   const aside = `${labFilePath(dataDir)}.stale.${process.pid}`;
   try {

@@ -7,7 +7,7 @@ export type Listener = 'public' | 'internal';
 /** Opens the connections to one listener of a process. */
 export type TransportFactory = (spec: ServiceSpec, listener: Listener) => HttpTransport;
 
-/** A group's exported state arrives in one response, so the limit is the maximum size of a Buffer in Node.js 20. */
+/** The largest Buffer in Node.js 20. The limit is this high because a whole state export arrives in one response. */
 const responseBytesMax = 4 * 1024 ** 3;
 
 /**
@@ -30,9 +30,9 @@ export function signedTransports(secret: string): TransportFactory {
 /** One process with the HTTP clients that call it. */
 export interface ServicePeer {
   readonly spec: ServiceSpec;
-  /** Calls `spec.url`. */
+  /** The HTTP client for the process's main URL, `spec.url`. */
   readonly transport: HttpTransport;
-  /** Calls the listener for signed calls. It differs from `transport` only for a frontend. */
+  /** The client for signed service-to-service calls. Only a frontend serves them on a separate port. */
   readonly internal: HttpTransport;
   readonly orders: OrderClient;
   readonly catalog: CatalogClient;

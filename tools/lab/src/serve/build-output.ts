@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { filesIn, projectFolders, unlessRemoved } from './project-files.js';
 
-/** The `watch` task and the `serve` tasks are separate processes, which communicate through this file. */
+/** The file through which the Nx `watch` task notifies the `serve` tasks, in other processes, of a new build. */
 const markerOf = (checkout: string): string => join(checkout, '.nx', 'last-build');
 
 export function announceBuild(checkout: string): void {

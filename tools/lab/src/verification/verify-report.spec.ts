@@ -247,7 +247,7 @@ describe('judgeStore, which checks the consistency of orders and stock', () => {
 });
 
 describe('the order costs that judgeStore checks', () => {
-  /** Returns a store snapshot with one replica per element of `costs`. Each replica has that cost for order 0. */
+  /** Returns the state of a shop with one order replica per element of `costs`, which is its cost for order 0. */
   const withCosts = (costs: readonly (number | undefined)[]): RestingStore => ({
     ...sound,
     replicas: costs.map((cost, offset) =>
@@ -281,8 +281,8 @@ describe('the order costs that judgeStore checks', () => {
   });
 });
 
-describe('parseOrderRecords', () => {
-  it('reads names that the client has escaped for spreadsheets', () => {
+describe('parseOrderRecords (parses a client’s CSV file of orders)', () => {
+  it('reads product names that the client has escaped for spreadsheets', () => {
     const text = `number,name,quantity,key\n0,"Lego® car (red), 3+",1,a\n1,'=1+1,2,b\n`;
 
     expect(parseOrderRecords(text, 'c.csv').map(({ name }) => name)).toEqual(['Lego® car (red), 3+', '=1+1']);

@@ -8,7 +8,7 @@ import { isQuorumkit, type WorkspacePackage, workspacePackages } from '../worksp
 import { partsOf } from './parts.js';
 import { withRelativeImports } from './relative-imports.js';
 
-/** The files that only a checkout needs. The files that remain in `src` are the pages that the frontend serves. */
+/** The files that are left out of the package. Only the web pages that the frontend serves remain in `src`. */
 const leftOut = [
   /\.tsbuildinfo$/,
   /\.map$/,
@@ -39,11 +39,11 @@ export function assemble(root: string): void {
   }
   for (const folder of bundledProjects) {
     for (const file of Object.values(bundleFiles)) cpSync(join(root, folder, file), join(target, folder, file));
-    // An installation is never rebuilt, so its bundles cannot become outdated. Their lists of input files are left
-    // empty.
+    // The list of a bundle's input files is used to detect an outdated bundle. An installed package is never rebuilt,
+    // so the list is left empty.
     writeFileSync(join(target, folder, bundleFiles.inputs), '[]');
     if (!isNestApplication(join(root, folder))) continue;
-    // Deployments of the container image start `dist/main.js`, so that file is replaced with a launcher too.
+    // Containers start `dist/main.js`, so replace that file too with the script that launches the bundle.
     renameSync(join(target, folder, 'dist/main.js'), join(target, folder, 'dist/main.unbundled.js'));
     for (const file of [`${folder}/${launcherFile}`, `${folder}/dist/main.js`]) {
       const text = withRelativeImports(launcher('../dist/main.unbundled.js'), {

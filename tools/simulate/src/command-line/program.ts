@@ -17,7 +17,7 @@ export async function pluginsFor([name = '']: readonly string[]): Promise<readon
   return standalone.includes(name) ? [] : [await loadPlugin('chaos'), await loadPlugin('teach')];
 }
 
-/** Builds the command line. If the arguments name a campaign, the code of the other campaigns is not loaded. */
+/** Builds the CLI. If the arguments name a simulation suite (campaign), the other suites' code is not loaded. */
 export async function programFor(args: readonly string[], plugins: readonly Plugin[] = []): Promise<Command> {
   const campaigns = [...ownCampaigns, ...plugins.flatMap((plugin) => plugin.campaigns)];
   const requested = args[0] === 'help' ? args[1] : args[0];

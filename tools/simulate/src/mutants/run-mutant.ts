@@ -9,15 +9,15 @@ export interface MutantLimits {
   /** The maximum number of random schedules, starting at `seed`. */
   readonly schedules: number;
   readonly seed: number;
-  /** Also runs random schedules on a mutant that a scenario has caught, to count how many it takes. */
+  /** Even if a scripted scenario catches the mutant, also counts how many random schedules it takes to catch it. */
   readonly random?: boolean;
-  /** Starts with the mutant's `likelySeed`, stops at the first catch, and skips the last-resort scenarios. */
+  /** Tries the seed that caught the mutant before, stops at the first failure, and skips `Simulation.lastResort`. */
   readonly quick?: boolean;
 }
 
 /**
- * Runs the campaign against one mutant. Resolves to undefined if the mutant survives, and rejects if nothing was
- * tested.
+ * Runs a suite of simulations or tests (`campaign`) against one mutant. Resolves to undefined if the mutant survives,
+ * and rejects if nothing was tested.
  */
 export async function runMutant(campaign: Campaign, mutant: Mutant, limits: MutantLimits): Promise<Catch | undefined> {
   if (campaign.runMutant !== undefined) return campaign.runMutant(mutant);
@@ -29,7 +29,7 @@ export async function runMutant(campaign: Campaign, mutant: Mutant, limits: Muta
   return (JSON.parse(stdout.slice(stdout.lastIndexOf('\n') + 1)) as Catch | null) ?? undefined;
 }
 
-/** Runs in the process that has the bug. Tries scenarios, then random schedules, then the last-resort scenarios. */
+/** Runs in the mutated process. Tries scripted scenarios, then random schedules, then `simulation.lastResort`. */
 export async function search(simulation: Simulation, mutant: Mutant, limits: MutantLimits): Promise<Catch | undefined> {
   const bySchedules = async (first: number, count: number): Promise<Catch | undefined> => {
     for (let schedules = 1; schedules <= count; schedules++) {

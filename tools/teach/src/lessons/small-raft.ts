@@ -12,13 +12,13 @@ const moveMs = 2_000;
 export interface RaftMove {
   readonly kind: keyof typeof actions;
   readonly actor: string;
-  /** The replica that is partitioned from both others during the move. */
+  /** The replica that is partitioned from the other two during this step of the lesson. */
   readonly away?: string | undefined;
 }
 
 /**
- * The simulation for the Raft lessons. Actions (moves) with a partitioned replica come first, because their recordings
- * have half as many messages.
+ * The three-replica simulation for the Raft lessons. Among the possible steps (`moves`), those that partition a replica
+ * are listed first, because their replays show half as many messages.
  */
 export const smallRaft: SmallWorld<RaftMove> = {
   moves: (Object.keys(actions) as RaftMove['kind'][]).flatMap((kind) =>
@@ -34,7 +34,7 @@ export const smallRaft: SmallWorld<RaftMove> = {
     try {
       return play(new ThreeReplicas(), moves);
     } catch (error) {
-      // An assertion in the core failed before any guarantee was violated.
+      // An internal assertion of Raft failed first, so these steps cannot demonstrate a violated guarantee.
       if (error instanceof InvariantViolation) return { kind: 'impossible' };
       throw error;
     }
@@ -79,7 +79,7 @@ function play(group: ThreeReplicas, moves: readonly RaftMove[], recorder?: Recor
     while (group.harm === undefined && clock.step(endMs));
     if (group.harm !== undefined) {
       recorder?.broken(group.harm.promise, group.harm.text);
-      // Finish the move despite the violation, so that the runs with and without the rule can be compared.
+      // Record the rest of this step, so that the lesson can compare the runs with and without the Raft rule.
       while (recorder !== undefined && clock.step(endMs));
       return { kind: 'broken' };
     }

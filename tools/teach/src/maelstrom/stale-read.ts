@@ -4,10 +4,10 @@ import { keyMissing } from './register.js';
 /** The operations that prove a read stale. */
 export interface StaleRead {
   readonly read: Call;
-  /** Wrote the value that the read returned. Undefined if the read found no key. */
+  /** The write whose outdated value the stale read returned. Undefined if that read reported the key as missing. */
   readonly olderWrite: Call | undefined;
   readonly newerWrite: Call;
-  /** Showed the newer value before the read began: the newer write itself, or else another read. */
+  /** The call that proves the newer value was visible before the stale read began: its write, or another read. */
   readonly witness: Call;
 }
 
@@ -15,7 +15,7 @@ function writtenBy({ request }: Call): unknown {
   return request['value'] ?? request['to'];
 }
 
-/** The value that the key had at some moment of a successful call. */
+/** Returns the value that a call read or wrote, or undefined if the call did not succeed. */
 function shownBy(call: Call): unknown {
   const body = call.response?.body;
   if (body === undefined || body['type'] === 'error') return undefined;
@@ -54,7 +54,7 @@ export function explainStaleRead(read: Call, history: readonly Call[]): StaleRea
   return witness && newerWrite && { read, olderWrite, newerWrite, witness };
 }
 
-/** Labels each operation of the proof, for the text and the diagram. */
+/** Labels each operation that proves a read stale, for the explanation and its diagram. */
 export function labelsOf({ read, olderWrite, newerWrite, witness }: StaleRead): ReadonlyMap<Call, string> {
   const labels = new Map<Call, string>();
   if (olderWrite !== undefined) labels.set(olderWrite, 'older write');

@@ -11,10 +11,10 @@ export const stages = {
 export type Stage = keyof typeof stages;
 
 export const defaultSchedules = 200;
-/** The stage without faults runs few schedules, because they differ in little but the size of the group. */
+/** The cap on simulation runs for the exercise stage without faults, whose runs differ in little but group size. */
 const calmSchedulesMax = 20;
 
-/** How many schedules the stage runs for a value of `--schedules`. */
+/** Returns how many random simulations an exercise stage runs, given the number requested with `--schedules`. */
 export function schedulesOf(stage: Stage, requested: number): number {
   return stage === 'calm' ? Math.min(requested, calmSchedulesMax) : requested;
 }
@@ -30,10 +30,10 @@ const beyondFigure2: readonly FaultKind[] = [
   'forgetLeader',
 ];
 
-/** Long enough for a leader that decrements `nextIndex` once per round trip, as in the paper. */
+/** The time allowed for recovery after the faults. It suffices even if `nextIndex` drops by one per round trip. */
 const recoveryMs = 120_000;
 
-/** Generates the `raft` campaign's schedule for this seed, without the faults that the stage excludes. */
+/** Generates the Raft simulation's fault schedule for this seed, without the faults that the exercise stage omits. */
 export function generateStage(stage: Stage, seed: number): SchedulePlan {
   const generated = drawPlan(seed, { recoveryMs });
   const timeoutMs = generated.group.raft.electionTimeoutMaxMs ?? 1000;

@@ -21,7 +21,7 @@ async function openSession({ takeSales }: ReturnType<typeof newCatalog>, term = 
   };
 }
 
-describe('TakeSales (sells stock to the order batches that an order leader sends within a session)', () => {
+describe('TakeSales (the catalog debits stock for batches of orders from the order leader)', () => {
   it('executes a resent batch only once and returns the same outcomes, even if the stock has run out since', async () => {
     const catalog = newCatalog();
     const { sell } = await openSession(catalog);
@@ -56,7 +56,7 @@ describe('TakeSales (sells stock to the order batches that an order leader sends
     expect(keys).toEqual([[], ['products/tux', 'products/fox'], [], ['products/fox']]);
   });
 
-  it('rejects sales in an old session once the same leader has opened a new one', async () => {
+  it('rejects a batch from a leader’s earlier session once that leader has opened a new session with the catalog', async () => {
     const catalog = newCatalog();
     const { sell } = await openSession(catalog);
     await openSession(catalog);
@@ -78,7 +78,7 @@ describe('TakeSales (sells stock to the order batches that an order leader sends
     expect(catalog.machine.ledger.find('fox')?.sold).toBe(0);
   });
 
-  it('restores a session from a snapshot, whose format version is raised to 2', async () => {
+  it('keeps sales that are not yet in the order log across a snapshot, which then has format version 2', async () => {
     const catalog = newCatalog();
     const { sell } = await openSession(catalog);
     await sell(1, [order('a')]);

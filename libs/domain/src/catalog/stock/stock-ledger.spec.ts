@@ -229,7 +229,7 @@ describe('the restock command of StockLedger', () => {
 });
 
 describe('the longest cache lease duration that StockLedger stores', () => {
-  it('is the value recorded last, even if it is shorter, and survives a snapshot', () => {
+  it('is replaced by each lease command, even with a shorter duration, and survives a snapshot', () => {
     const { ledger, apply, load } = ledgerWithLog();
     load();
     expect(ledger.longestLeaseMs).toBeUndefined();
@@ -299,7 +299,7 @@ describe('the import command of StockLedger', () => {
     expect(ledger.list()).toEqual(before);
   });
 
-  it('imports nothing when there would be too many toys', () => {
+  it('imports nothing if the catalog would exceed its maximum number of toys', () => {
     const { ledger, apply, load } = ledgerWithLog();
     load();
 

@@ -36,8 +36,8 @@ export class StockStateMachine implements StateMachine<StockCommand, StockResult
   }
 
   /**
-   * A digest of the state, which is small and rarely requested. It excludes costs, because catalogs of earlier releases
-   * compare their digests with this one.
+   * Hashes the whole state on each call, because the state is small and the digest is rarely requested. The costs of
+   * sales are excluded, so that the digest matches that of replicas on earlier releases, which do not store them.
    */
   digest(): string {
     const { openCosts: _openCosts, ...state } = this.ledger.snapshot();

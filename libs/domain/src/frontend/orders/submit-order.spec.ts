@@ -144,7 +144,7 @@ describe('SubmitOrder (forwards an order from the frontend to the order leader)'
     });
   });
 
-  it('returns an unknown outcome when an attempt times out in the leader discovery client', async () => {
+  it('returns an unknown outcome when the leader does not respond in time', async () => {
     const group = new ScriptedOrderGroup({});
     group.call = () =>
       Promise.reject(Object.assign(new Error('the leader did not answer within 1500 ms'), { definite: false }));

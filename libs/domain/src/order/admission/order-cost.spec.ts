@@ -26,7 +26,7 @@ async function costOf(key: string): Promise<number | undefined> {
 }
 
 describe('the cost of an order', () => {
-  it('is recorded starting with a new store’s first order, without raising the log format version', async () => {
+  it('is recorded from the very first order of a new shop, and needs no newer log format version', async () => {
     await group.elect(one);
 
     expect(await costOf('a')).toBe(77.97);
@@ -62,7 +62,7 @@ describe('the cost of an order', () => {
     expect([one.isAlive, two.machine.ledger.orderCount]).toEqual([false, 1]);
   });
 
-  it('is recorded in a store whose old orders have none, even while a member is down', async () => {
+  it('is recorded for new orders even if older orders have no cost and a replica is down', async () => {
     group.crash(two);
     catalog.prices.clear();
     await group.elect(one);

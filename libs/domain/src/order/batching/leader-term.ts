@@ -32,7 +32,6 @@ export interface CatalogCall {
 export class LeaderTerm {
   constructor(
     readonly number: number,
-    /** Aborted when the term is over. */
     readonly signal: AbortSignal,
     readonly ports: LeaderTermPorts,
   ) {}

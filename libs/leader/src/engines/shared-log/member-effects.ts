@@ -4,24 +4,24 @@ import type { Mark, Presence, PresencePoll, Slot, SlotId, StoredSnapshot } from 
 
 /** The inputs of a member that are specific to a shared log. Most are the results of calls to the log. */
 export type LogInput =
-  /** `lastSlot` is the number of the last slot that existed when this member opened the log. */
+  /** `lastSlot` is the last log position that existed when this member opened the log. */
   | { readonly kind: 'opened'; readonly snapshot: StoredSnapshot | undefined; readonly lastSlot?: number }
-  /** `presence` is the state of the leader's database session, if the read checked it and found no new slots. */
+  /** `presence` tells whether the leader's database session is open, if the read checked and found nothing new. */
   | { readonly kind: 'slotsRead'; readonly slots: readonly Slot[]; readonly presence?: Exclude<PresencePoll, 'slots'> }
   | { readonly kind: 'readFailed' }
   | { readonly kind: 'snapshotLoaded'; readonly snapshot: StoredSnapshot | undefined }
   | { readonly kind: 'appendCompleted'; readonly id: SlotId; readonly outcome: 'appended' | 'refused' | 'unknown' }
   | { readonly kind: 'snapshotSaved'; readonly mark: Mark; readonly bytes: number }
-  /** The snapshot was not stored on the server. The next attempt is likely to take just as long. */
+  /** The snapshot upload failed. The next snapshot will be as large, so it is delayed in proportion to `bytes`. */
   | { readonly kind: 'snapshotNotSaved'; readonly bytes: number }
   /**
-   * The server has a snapshot from another member. This member no longer needs the entries up to and including
+   * The database has a snapshot from another member. This member no longer needs the entries up to and including
    * `through`.
    */
   | { readonly kind: 'snapshotFound'; readonly mark: Mark; readonly through: number }
   /** The database session that shows that this member is alive has been opened, or has ended (undefined). */
   | { readonly kind: 'presenceChanged'; readonly presence: Presence | undefined }
-  /** A hint that another member may have appended a slot. */
+  /** A hint that another member may have appended to the log. */
   | { readonly kind: 'woken' }
   /** Whether this member is currently unsuitable as leader. If so, it does not claim leadership. */
   | { readonly kind: 'setUnfit'; readonly isUnfit: boolean }
@@ -40,7 +40,7 @@ export type LogCall =
       readonly id: SlotId;
       readonly record: Uint8Array;
     }
-  /** `presence` is the leader's database session. If there are no new slots, the read checks that it is open. */
+  /** Reads the log. If nothing is new, it also checks that the leader's database session (`presence`) is open. */
   | { readonly kind: 'read'; readonly from: number; readonly presence?: Presence }
   | { readonly kind: 'loadSnapshot' }
   | { readonly kind: 'saveSnapshot'; readonly mark: Mark; readonly state: Uint8Array };
@@ -57,7 +57,7 @@ export interface MemberEffects {
   status: RaftStatus | undefined;
   /** Whether the log has grown long enough that a snapshot should be taken to trim it. */
   crowded: boolean;
-  /** Set if the server has violated a guarantee. This member must then stop. */
+  /** The error message if PostgreSQL or etcd has violated a guarantee of the log. This member must then stop. */
   broken: string | undefined;
 }
 

@@ -17,13 +17,12 @@ const slotsPerRead = 64;
 export interface SharedLogDriverPorts {
   readonly clock: Clock;
   readonly log: SharedLog;
-  /** Receives the outcome of each read and append. */
+  /** Tracks the health of the database from the outcome of each read and append. */
   readonly health: ServerHealth;
   /** Detects that the leader's process has ended before its lease expires. */
   readonly contact?: Pick<LeaderContact, 'follow'>;
   /**
-   * Whether this member keeps a session open on the server to show that it is alive. See
-   * `SharedLogEngine.holdsPresence`.
+   * Whether this member keeps a database session open to show that it is alive. See `SharedLogEngine.holdsPresence`.
    */
   readonly holdsPresence?: boolean | undefined;
 }
@@ -46,7 +45,7 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
   private timerAt = Infinity;
   private stopFollowing: (() => void) | undefined;
   private saving = false;
-  /** The slot of the latest snapshot that this member knows about. */
+  /** The log position of the latest snapshot that this member knows about. */
   private newestSlot = 0;
 
   /** @param snapshot - The snapshot that the log had when it was opened. */
@@ -106,7 +105,7 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     return mark.index;
   }
 
-  /** @param lastSlot - The number of the last slot that the log had when it was opened. */
+  /** @param lastSlot - The last position in the log at the time when the log was opened. */
   start(lastSlot = 0): void {
     this.stopFollowing = this.ports.log.follow(() => this.submit({ kind: 'woken' }));
     const { snapshot } = this;

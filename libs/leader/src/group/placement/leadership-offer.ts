@@ -2,19 +2,19 @@ import type { Timer } from '../../primitives/clock.js';
 import type { GroupReplica } from '../runtime/group-replica.js';
 
 /**
- * A follower's offer to take over, because it has jobs that the leader lacks or because it can serve and the leader
- * cannot.
+ * A follower's offer to take over leadership, because its code declares jobs that the leader's does not, or because it
+ * can serve and the leader cannot.
  */
 export interface LeadershipOffer {
   readonly kind: 'offer';
   readonly term: number;
   readonly instance: string;
-  /** All of the follower's jobs. */
+  /** The names of all jobs that the follower's code declares. */
   readonly jobs: readonly string[];
   readonly canLead: boolean;
 }
 
-/** The delay before a follower offers to take over leadership. It gives a new leader time to publish its jobs. */
+/** The delay before a follower offers to take over. A new leader needs this time to announce which jobs it has. */
 const firstOfferMs = 300;
 export const offerEveryMs = 3000;
 /** How long a process that has lost or given up leadership waits before it offers to take over again. */
@@ -27,7 +27,7 @@ interface OfferPorts {
   send(offer: LeadershipOffer): Promise<void>;
 }
 
-/** The follower's side of job placement. It repeats its offer to take over for as long as the reason for it lasts. */
+/** Runs on a follower, and keeps offering to take over while the leader lacks one of its jobs or cannot serve. */
 export class Offering {
   private following: string | undefined;
   private leads = false;
@@ -46,7 +46,7 @@ export class Offering {
     this.reconsider();
   }
 
-  /** Schedules a check of whether to offer to lead. Call it when jobs are declared or this process can serve. */
+  /** Schedules a check of whether to offer to lead. Call it when this process gains jobs or becomes able to serve. */
   reconsider(afterMs = firstOfferMs): void {
     const { clock } = this.ports.replica.ports;
     this.timer?.cancel();

@@ -6,9 +6,9 @@ const partBytesMax = 64 * 1024 * 1024;
 const none: Parts = new Map();
 
 /**
- * Holds snapshot parts in memory. A part stays for as long as the data of a snapshot that refers to it is referenced,
- * either by the log (for the next follower) or by a transfer in progress. Most parts are the same byte arrays that the
- * state machine uses, not copies.
+ * Keeps snapshot parts (immutable byte arrays that are stored separately from a snapshot) in memory. A part stays while
+ * the log or a transfer to a follower references a snapshot that uses it. Most parts are the state machine's own byte
+ * arrays, not copies.
  */
 export class HeldParts {
   private readonly partsOf = new WeakMap<Uint8Array, Parts>();
@@ -16,7 +16,7 @@ export class HeldParts {
   private snapshots: WeakRef<Uint8Array>[] = [];
   private offered = none;
 
-  /** Returns a collector for the parts of a snapshot that is being written. */
+  /** Returns the object that collects the separately stored byte arrays (parts) while a snapshot is written. */
   collect(): SnapshotParts & { readonly parts: Parts } {
     const parts = new Map<string, Uint8Array>();
     const keep = (bytes: Uint8Array): string => {
@@ -38,9 +38,9 @@ export class HeldParts {
   }
 
   /**
-   * Returns the named parts, for restoring a snapshot.
+   * Returns the named parts (byte arrays stored separately from a snapshot), for restoring that snapshot.
    *
-   * @throws RangeError if one of them is not held.
+   * @throws RangeError if one of them is not in memory.
    */
   reader(names: readonly string[]): SnapshotParts & { readonly parts: Parts } {
     const found = new Map(names.map((name) => [name, partIn(this.all(), name)]));
@@ -49,7 +49,7 @@ export class HeldParts {
     return { ...this.collect(), parts: found, read: (name) => partIn(found, name) };
   }
 
-  /** Keeps a snapshot's parts in memory for as long as the snapshot's `data` is referenced. */
+  /** Keeps the byte arrays that a snapshot refers to in memory for as long as the snapshot's `data` is referenced. */
   hold(data: Uint8Array, parts: Parts): void {
     if (parts.size === 0) return;
     this.partsOf.set(data, parts);
@@ -64,7 +64,7 @@ export class HeldParts {
     return this.all().get(name);
   }
 
-  /** Returns all snapshot parts in memory: those of snapshots still in use, and those that wait for a restore. */
+  /** Returns all `SnapshotParts` byte arrays in memory: those of snapshots in use, and those awaiting a restore. */
   all(): Parts {
     const all = new Map(this.offered);
     this.snapshots = this.snapshots.filter((snapshot) => {

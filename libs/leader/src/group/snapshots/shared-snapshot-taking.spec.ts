@@ -13,7 +13,7 @@ const everyEntries = 100;
 function setUp({ leads = false, cells = 1, newest = (): number | undefined => undefined } = {}) {
   const clock = new ManualClock();
   const rows: number[] = [];
-  // Serializing a cell advances the manual clock by 0.02 ms, which simulates the time that encoding takes.
+  // A filler value for the snapshot. Serializing it advances the manual clock by 0.02 ms, to simulate encoding time.
   const cell = { toJSON: () => (clock.jump(0.02), 0) };
   const state = new AppliedState(
     {

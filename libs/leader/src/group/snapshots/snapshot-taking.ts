@@ -48,7 +48,7 @@ export class SnapshotTaking implements SnapshotTaker {
     this.schedule.restored(snapshot);
   }
 
-  /** The stored snapshot may use no `SnapshotParts`, because it was imported or written by a release without them. */
+  /** If an import or an old release stored the snapshot in one piece, the next is taken early, to split it up. */
   recovered(snapshot: Snapshot): void {
     const { persistence, held } = this.parts;
     this.schedule.restored(snapshot, { isWhole: persistence.isPossible && held.of(snapshot.data).size === 0 });
@@ -58,8 +58,8 @@ export class SnapshotTaking implements SnapshotTaker {
     if (this.schedule.isDue && !this.saving) this.take();
   }
 
-  // The snapshot is taken in one step, because the state must not change meanwhile and only the application knows its
-  // parts.
+  // The snapshot is taken synchronously, because the state must not change meanwhile and only the application knows how
+  // the state could be split up.
   take(): void {
     const index = this.state.appliedIndex;
     const started = this.clock.now();
@@ -70,8 +70,8 @@ export class SnapshotTaking implements SnapshotTaker {
   }
 
   /**
-   * Saves the snapshot's parts and then passes the snapshot to the log, which must not refer to parts that are not
-   * durable. Parts are immutable, so entries can be applied while they are written.
+   * Saves the byte arrays that the snapshot refers to (its parts), and passes the snapshot to the log only once they
+   * are durable. Parts are immutable, so entries can be applied while the parts are written.
    */
   private saveAndSubmit(taken: Taken): void {
     const parts = this.parts.held.of(taken.data);

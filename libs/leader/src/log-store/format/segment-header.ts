@@ -2,15 +2,15 @@ import { crc32 } from 'node:zlib';
 import type { HardState } from '@quorumkit/raft';
 import type { SnapshotRef } from './snapshot-ref.js';
 
-/** The state that results from all records before a position in the log, excluding the entries themselves. */
+/** A summary of the log up to some position, such as its last index. It does not include the entries themselves. */
 export interface LogMark {
   readonly hardState: HardState;
   readonly snapshot: SnapshotRef | undefined;
   /** The index of the last entry, or of the snapshot if no entry follows it. */
   readonly lastIndex: number;
   /**
-   * The id that distinguishes this store from the member's earlier ones (`StoredState.storeId`). It is absent for a
-   * member's first store.
+   * The id that distinguishes this log from earlier logs that the member has lost (`StoredState.storeId`). It is absent
+   * for a member's first log.
    */
   readonly storeId?: number;
 }

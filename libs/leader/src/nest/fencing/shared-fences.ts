@@ -5,22 +5,22 @@ import type { FenceStore } from './fence-store.js';
 import { rejectFence, termJumpMaxDefault } from './reject-fence.js';
 
 /**
- * Stores the highest term seen for each group on the server that stores this service's own log, for processes that have
- * no disk. All instances of the service share the terms. Each instance reads the stored term at the first call from a
- * group, and again whenever it sees a new term.
+ * Stores the highest fencing term seen for each group in PostgreSQL or etcd, for processes that have no disk. All
+ * instances of the service share the terms. Each instance reads the stored term at the first call from a group, and
+ * again whenever it sees a new term.
  *
- * The guarantees are those of `DurableFences`. A term is stored as the slot number of a snapshot, and the server keeps
- * the snapshot with the highest slot. Two instances can therefore write concurrently without one lowering the other's
- * term.
+ * The guarantees are those of `DurableFences`. A term is stored as the log position of a snapshot, and the database
+ * keeps the snapshot with the highest position. Two instances can therefore write concurrently without one lowering the
+ * other's term.
  */
 export class SharedFences implements FenceStore {
   /** For each group, the highest term that this process has seen. Lower terms are rejected. */
   private readonly seen = new Map<string, number>();
-  /** For each group, the term that is known to be stored on the server. */
+  /** For each group, the highest term that is known to be stored in PostgreSQL or etcd. */
   private readonly stored = new Map<string, number>();
   private readonly exchanges = new Map<string, Promise<void>>();
 
-  /** @param service - The name under which the server stores the terms that the instances of this service share. */
+  /** @param service - The name under which the database stores the terms that this service's instances share. */
   constructor(
     private readonly engine: SharedLogEngine,
     private readonly service: string,
@@ -28,13 +28,13 @@ export class SharedFences implements FenceStore {
 
   /**
    * @throws `StaleFenceError` or `ImplausibleFenceError`, as described in `FenceStore`.
-   * @throws `StorageFailedError` while the server is unavailable. The call must not be served in that case.
+   * @throws `StorageFailedError` while PostgreSQL or etcd is unavailable. The call must not be served in that case.
    */
   async admit(fence: Fence): Promise<void> {
     const { group, term } = fence;
     while (!this.stored.has(group)) await this.exchange(group);
     this.reject(fence);
-    // Record the term before the server has stored it, so that calls with a lower term are rejected from now on.
+    // Record the term before the database has stored it, so that calls with a lower term are rejected from now on.
     this.seen.set(group, term);
     while (term > (this.stored.get(group) ?? 0)) await this.exchange(group);
     this.reject(fence);
@@ -48,7 +48,7 @@ export class SharedFences implements FenceStore {
     rejectFence(fence, { highest: this.highest(fence.group), termJumpMax: termJumpMaxDefault });
   }
 
-  /** Synchronizes the group's term with the server. Concurrent callers share the exchange that is already in flight. */
+  /** Synchronizes the group's highest term with the database. Concurrent callers share the request in flight. */
   private exchange(group: string): Promise<void> {
     const inFlight = this.exchanges.get(group);
     if (inFlight !== undefined) return inFlight;

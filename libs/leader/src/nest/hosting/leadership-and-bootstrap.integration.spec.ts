@@ -33,7 +33,7 @@ function gate(): PromiseWithResolvers {
   return { promise, resolve };
 }
 
-/** A dependency of the leader's job. */
+/** Stands for a resource, such as a connection pool, that must not be destroyed before leadership has ended. */
 @Injectable()
 class Connections implements OnModuleDestroy {
   onModuleDestroy(): void {
@@ -157,7 +157,7 @@ describe('leadership during application startup and shutdown', () => {
     },
   );
 
-  it('leadership ends before the providers with hooks and their dependencies are destroyed', async () => {
+  it('leadership ends before Nest destroys the providers that have leadership hooks, or their dependencies', async () => {
     const clock = new ManualClock();
     const started = await newApplication(clock);
     bootstrap.resolve();

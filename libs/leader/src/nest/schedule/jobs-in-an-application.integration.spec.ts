@@ -79,7 +79,7 @@ class PerRequest {
 
 const runsOf = (name: string): number => ran.get(name) ?? 0;
 
-describe('jobs of an application without HTTP, a state machine or group names', () => {
+describe('@LeaderCron and @LeaderInterval jobs in a minimal application without HTTP', () => {
   let app: INestApplicationContext;
   let registry: SchedulerRegistry;
 
@@ -102,7 +102,7 @@ describe('jobs of an application without HTTP, a state machine or group names', 
     expect(registry.getCronJob('report').nextDate().setZone('Europe/Berlin').hour).toBe(3);
   });
 
-  it('run when triggered through the registry, with the fencing token of the term', async () => {
+  it('run when triggered through the SchedulerRegistry, and receive the fencing token of the current term', async () => {
     await registry.getCronJob('report').fireOnTick();
 
     expect(runsOf('report')).toBe(1);
@@ -130,7 +130,7 @@ describe('jobs of an application without HTTP, a state machine or group names', 
   });
 });
 
-it('an application with jobs that cannot run does not start, and the error explains the fix', async () => {
+it('an application with invalid job decorators, such as a bad cron expression, does not start, and the error explains the fix', async () => {
   @Injectable()
   class Impossible {
     @LeaderCron('jobs', 'at three') words(): void {}

@@ -66,7 +66,7 @@ describe('a multiplexed stream connection between two processes', () => {
   });
 
   it.each([7, 8])(
-    'accepts a caller with either the old or the new secret during a rotation (secret %i)',
+    'accepts a caller with the old or the new authentication secret during a rotation (secret %i)',
     async (byte) => {
       const { server, baseUrl } = await listen();
       serveAt(server, echo, { secondSecret: Buffer.alloc(32, 8) });
@@ -97,7 +97,7 @@ describe('a multiplexed stream connection between two processes', () => {
     expect([caller.isReady, served]).toEqual([false, []]);
   });
 
-  it('is closed if a client without the secret sends data after the handshake', async () => {
+  it('is closed if a client that lacks the shared authentication secret sends data after the handshake', async () => {
     const { server } = await listen();
     const served: string[] = [];
     serveAt(server, ({ head }) => served.push(head));
@@ -180,7 +180,7 @@ describe('a multiplexed stream connection between two processes', () => {
     const responses: Promise<string>[] = [];
     for (let count = 0; count < 6; count++) {
       responses.push(call(caller, String(count)));
-      // Send the calls in separate batches, because all calls of one batch are served regardless of the limit.
+      // Pause so that each call is sent separately. Calls that arrive in one batch are all served despite `callsMax`.
       await new Promise((resolve) => setTimeout(resolve, 2));
     }
     while (held.length > 0 || caller.inFlight > 0) {
@@ -211,7 +211,7 @@ describe('a multiplexed stream connection between two processes', () => {
   });
 });
 
-describe('an HTTP server that accepts stream connections from members', () => {
+describe('an HTTP server that upgrades connections from group members to a multiplexed stream', () => {
   it.each(['GET', 'POST'])(
     'serves a %s request that offers an upgrade to another protocol (h2c) as an ordinary request',
     async (method) => {

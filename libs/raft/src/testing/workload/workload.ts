@@ -29,7 +29,7 @@ export type ClientOperation<C = unknown, Q = unknown> =
   | { readonly kind: 'command'; readonly command: C; readonly key?: string }
   | { readonly kind: 'query'; readonly query: Q; readonly key?: string };
 
-/** The input of an operation, as the model receives it. */
+/** The command or query of a client operation, as the linearizability checker's model receives it. */
 export type OperationInput<C = unknown, Q = unknown> =
   { readonly kind: 'command'; readonly command: C } | { readonly kind: 'query'; readonly query: Q };
 

@@ -26,7 +26,7 @@ describe('the replica kills in a performance evaluation', () => {
     expect(slowestOrderMs).toBe(40);
   });
 
-  it('are reported without a gap between orders if no orders were placed', () => {
+  it('are reported with null as the longest gap between orders if no orders were placed', () => {
     expect(describeKill(outage, { runs: [shopping()], sightings: [] })).toMatchObject({
       withoutOrdersMs: null,
       slowestOrderMs: null,

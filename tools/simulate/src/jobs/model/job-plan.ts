@@ -39,8 +39,8 @@ export type Fault = { readonly atMs: number } & (
 export interface JobPlan {
   readonly seed: number;
   /**
-   * How accurate the members' wall clocks are. A plan deploys other releases only with exact clocks, because the checks
-   * could not otherwise determine when a leader ran a job without recording it.
+   * How accurate the members' wall clocks are. Application upgrades are simulated only with exact clocks, because the
+   * checks need them to determine when a job ran under a version that keeps no run history for it.
    */
   readonly clocks: 'exact' | 'seconds off' | 'years off';
   readonly commitMsMax: number;
@@ -54,7 +54,7 @@ export interface JobPlan {
   /** The version of the application with which all members start. */
   readonly firstVersion: 0 | 1;
   readonly jobs: readonly PlannedJob[];
-  /** Each fault affects the member that leads at that time. The list also includes operators' requests. */
+  /** The faults to inject, each into the member that leads at that time. Operators' requests are also listed here. */
   readonly faults: readonly Fault[];
 }
 
@@ -62,7 +62,8 @@ export function generateJobPlan(seed: number, random: Prng): JobPlan {
   const clocks = random.pick(['exact', 'exact', 'seconds off', 'years off'] as const);
   const isSlow = random.chance(0.25);
   const jobs = ['a', 'b', 'c'].slice(random.integer(0, 2)).map((name) => generateJob(name, { clocks, isSlow }, random));
-  // No dynamic schedules if clocks are years off: a leader would delete ended ones, whose history the checks need.
+  // Create no schedules at run time if clocks are years off. A leader would delete finished schedules as expired, and
+  // the checks need their history.
   const hasHandler = clocks !== 'years off' && random.chance(0.5);
   const requests = Array.from({ length: hasHandler ? random.integer(3, 30) : 0 }, (_, at) =>
     generateScheduleFault(at, random),

@@ -1,10 +1,10 @@
 import type { JobRequest } from '@quorumkit/leader/internal/testing';
 import type { Prng } from '../../world/prng.js';
 
-/** The data of a simulated schedule. It identifies the request that stored it. */
+/** The `data` of a simulated job schedule. `serial` identifies the request that created or updated the schedule. */
 export interface Payload {
   readonly serial: number;
-  /** The time of a one-off run. */
+  /** When the job is due, if it is scheduled to run only once. */
   readonly at?: number;
   /** How many more runs the job's handler schedules for itself, one after the other. */
   readonly steps?: number;
@@ -29,7 +29,7 @@ export function oneOff(id: string, payload: Payload & { readonly at: number }): 
   return { kind: 'schedule', job: 'h', id, schedule: { kind: 'once', at: payload.at }, data: JSON.stringify(payload) };
 }
 
-/** Generates a request for the handler `h`, which is made at the time `now`. */
+/** Generates a random request, made at the time `now`, that creates or manages a schedule of the simulated job `h`. */
 export function generateScheduling(
   { origin, now, serial }: { readonly origin: number; readonly now: number; readonly serial: number },
   random: Prng,
@@ -40,7 +40,7 @@ export function generateScheduling(
     return { kind: 'schedule', job: 'h', id, schedule, data: JSON.stringify({ serial }) };
   };
   const fixed = oneOff(`once-${number}`, { serial, at: origin + 5000 * number });
-  // No two requests move a run to the same time, so a due time that runs twice is always a bug.
+  // Adding `serial` gives each rescheduling a unique due time, so two job runs for one due time are always a bug.
   const at = now - (now % 1000) + 1000 * random.integer(-1, 3) + 10 * serial;
   const moved = oneOff(`once-moved-${random.integer(1, 2)}`, { serial, at, steps: random.pick([0, 0, 2]) });
   const id = random.pick([`cron-${number}`, `cron-${number}`, `once-${number}`, 'once-moved-1']);

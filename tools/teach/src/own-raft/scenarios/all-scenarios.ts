@@ -7,7 +7,7 @@ import { restriction } from './restriction.js';
 import type { Scenario } from './scenario.js';
 import { deniedVoteLeavesTimer, timers } from './timers.js';
 
-/** Later scenarios rely on the rules of earlier ones, so the first failure is the one to fix. */
+/** The tests for a student's Raft. Each relies on the rules tested before it, so start with the first failure. */
 export const scenarios: readonly Scenario[] = [
   ...[...elections, ...timers, ...followers, ...leaders],
   ...[...restriction, deniedVoteLeavesTimer, ...restarts, ...progress],

@@ -3,7 +3,7 @@ import type { AttemptReport, ReportedEnd } from './attempt-report.js';
 import type { OwnAttempts } from './own-attempts.js';
 
 const heartbeatMs = 2000;
-/** The pause between two reports, so that the outcomes of attempts are batched and a failing leader is not flooded. */
+/** The pause between two reports to the leader, which batches job outcomes and avoids flooding a failing leader. */
 const pauseMs = 100;
 const endsMax = 100;
 
@@ -13,9 +13,9 @@ interface ReporterPorts {
   send(report: AttemptReport, sent: (isDelivered: boolean) => void): void;
 }
 
-/** Reports this process's open attempts and their outcomes while another process leads, or none does. */
+/** While this process is not the leader, reports its running job attempts and their outcomes to the leader. */
 export class AttemptReporter {
-  /** The newest known term. Undefined while this process leads. */
+  /** The term of the leader that reports are sent to. Undefined while this process is the leader. */
   private term: number | undefined;
   private delivered = new WeakSet<ReportedEnd>();
   private heartbeatAt = 0;
@@ -31,11 +31,11 @@ export class AttemptReporter {
     return this.own.ends.every((end) => this.delivered.has(end));
   }
 
-  /** @param term the newest known term, or undefined when this process leads or has stopped */
+  /** @param term the term of the leader to report to, or undefined when this process is the leader or has stopped */
   follow(term: number | undefined): void {
     if (term === this.term) return;
     this.term = term;
-    // Send all outcomes again, because those that the previous leader received but did not record are lost.
+    // Send all job outcomes again, because those that the previous leader received but did not record are lost.
     this.delivered = new WeakSet();
     this.heartbeatAt = 0;
     this.report();
