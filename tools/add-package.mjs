@@ -19,7 +19,7 @@ import { basename, join } from 'node:path';
 
 const checkout = join(import.meta.dirname, '..');
 const project = process.cwd();
-/** Each package with the packages of this checkout that it depends on. */
+/** For each package name, the libraries of this repository to install: its dependencies and the package itself. */
 const folders = { leader: ['raft', 'leader'], cache: ['cache'], raft: ['raft'] };
 
 const names = process.argv.slice(2).map((name) => name.replace('@quorumkit/', ''));

@@ -54,7 +54,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     });
   });
 
-  it('caches a response as dependent on all tables if its table name exists in over 1,000 schemas', async () => {
+  it('makes a response depend on all tables if its query names a table that exists in over 1,000 schemas', async () => {
     const each = `execute format('create schema s%s; create table s%s.toys ()', n, n)`;
     await bed.sql(
       `do $$ begin for n in 1..1000 loop ${each}; end loop; end $$; ${postgres.installSql({ tables: 'all' })}`,
@@ -126,7 +126,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     },
   );
 
-  it("invalidates a private route that returns a row read by its guard only on writes to that row's table", async () => {
+  it("makes a per-user route that returns a row loaded by its guard depend only on that row's table", async () => {
     const me: Route = { handler: ({ row }) => row, scope: 'private', user: () => 1 };
     const guard = async (request: Request) => (request.row = await bed.read('select name from users'));
     const { cache, get, warm } = await bed.start({ guard, routes: { me } });
@@ -148,7 +148,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect((await get('seen')).isHit).toBe(true);
   });
 
-  it("still invalidates on mutate(), and hides entries that depend on tables from CACHE_MANAGER's get and has", async () => {
+  it("also invalidates on mutate(), and does not expose cached query results through CACHE_MANAGER's get and has", async () => {
     const { cache, get, warm } = await bed.start();
     const manager = createCoherentKeyv(cache);
     await manager.set('codes/1', 'abc');
@@ -171,7 +171,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect((await polls()) - before).toBeLessThan(20);
   });
 
-  describe('installation of the triggers and the change log table', () => {
+  describe('installing the triggers that log writes to a table', () => {
     it('does not happen with install: false, and caching starts once a migration has run installSql', async () => {
       const { get, warm } = await bed.start({ install: false, tables: ['toys'] });
       const before = [await get('price'), await get('price')].map(({ cacheStatus }) => cacheStatus);
@@ -184,7 +184,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       expect([await warm('price'), await bed.sql(triggers)]).toEqual([10, 'toys']);
     });
 
-    it('by another role lets a role without extra privileges read the change log', async () => {
+    it('as one database role lets an unprivileged role read the logged writes, but not delete them', async () => {
       await bed.sql(postgres.installSql({ tables: 'all' }));
       const { get, warm } = await bed.start({ url: bed.urlOf('writer'), install: false });
       await warm('price');
@@ -201,7 +201,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       await expect(bed.sql(postgres.installSql({ tables: 'all' }), 'test')).rejects.toThrow('belongs to another role');
     });
 
-    it('is completely removed by uninstallSql', async () => {
+    it('is completely undone by uninstallSql', async () => {
       await bed.sql(postgres.installSql({ tables: 'all', ignoreTables: ['sessions'] }));
       expect(await bed.sql(triggers)).toBe('toys users');
 
@@ -243,7 +243,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       expect(bed.logged(/theirs/)).toEqual([expect.stringContaining('on public.theirs, public.also_theirs.')]);
     });
 
-    it("by installSql with tables: 'all' skips tables that other roles own, and names them in a warning", async () => {
+    it("with installSql and tables: 'all' skips tables that other roles own, and names them in a warning", async () => {
       await bed.sql('create schema auth; create table auth.users (); create table theirs ()', 'test');
       const migration = await bed.session();
       const warnings: unknown[] = [];
@@ -258,7 +258,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     });
 
     it.each(['module', 'route'])(
-      'lets ignoreTables of the %s exclude a whole schema, and a parent table with its child tables',
+      'supports whole schemas and inherited tables in the ignoreTables option of the %s',
       async (where) => {
         await bed.sql(`create schema auth; create table auth.users (); create table events ();
         create table clicks () inherits (events); create table double_clicks () inherits (clicks)`);

@@ -219,7 +219,7 @@ afterEach(async () => {
   for (const part of running.splice(0).reverse()) await part.close();
 });
 
-describe('a data owner and frontend caches, as real Nest applications over HTTP', () => {
+describe('a service that owns data (the owner) and frontends that cache it, as Nest applications over HTTP', () => {
   let owner: Owner;
 
   beforeEach(async () => {

@@ -72,7 +72,7 @@ export class Outbox {
     this.events.push(event);
   }
 
-  /** Builds the step's effects. `sequence` is the number of the step's persist batch, if it has one. */
+  /** Builds the effects of one Raft step. `sequence` numbers the step's batch of disk writes, if there is one. */
   toEffects(outcome: {
     readonly sequence: number;
     readonly committed: readonly Entry[];

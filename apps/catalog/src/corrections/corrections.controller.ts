@@ -22,7 +22,7 @@ import { toRetryableProblem } from '../stock/repeat-later.js';
 const suggestionsMax = 3;
 
 /**
- * Applies an operator's corrections to toys. Status 504 means that the outcome is unknown. After 4xx, 501 and 503,
+ * Lets an operator change or remove a toy. Status 504 means that the outcome is unknown. After 4xx, 501 and 503,
  * nothing was changed.
  */
 @Controller(catalogRoutes.corrections)

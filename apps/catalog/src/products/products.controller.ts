@@ -11,7 +11,7 @@ import { ReadStock } from '@toystore/domain/catalog';
 import { ProblemError } from '@toystore/service';
 import { catalogStarting } from '../stock/open-epoch.js';
 
-/** Serves the stock together with its version. */
+/** Serves the products and their stock. Each response includes the catalog's data version. */
 @Controller(catalogRoutes.products)
 export class ProductsController {
   constructor(private readonly stock: ReadStock) {}

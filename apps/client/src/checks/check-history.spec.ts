@@ -22,7 +22,7 @@ function correctStore(seed: number, restock: ModelOptions['restock']): ModelOpti
     seed,
     restock,
     stock,
-    // The checks accept a refill of a toy that is not sold out only if it restores the toy's highest stock.
+    // These policies refill a toy before it sells out. `checkHistory` then requires a refill to its highest stock.
     level: restock === 'top-up' || restock === 'when-low' ? stock : pick(stock, 2, 7, 100),
     clients: pick(1, 2, 5, 12),
     visits: pick(5, 40),
@@ -107,12 +107,12 @@ const sale = (number: number, quantity: number, sentMs: number, more: Partial<Or
 const unknown = (quantity: number, sentMs: number): OrderEvent =>
   sale(0, quantity, sentMs, { outcome: { kind: 'unknown' }, metOutage: true });
 
-/** Builds a history that starts with order 0, which is for another toy. */
+/** Builds a history. It prepends an unrelated sale (of Fox), so that the order numbers start at 0. */
 function history(reads: ReadEvent[], orders: OrderEvent[], more: Partial<History> = {}): History {
   return { ...new HistoryLog(0).complete([]), reads, orders: [sale(0, 1, 0, { toy: 'Fox' }), ...orders], ...more };
 }
 
-describe('checkHistory with a hand-written history of reads and orders', () => {
+describe("checkHistory, which checks a history of reads and orders against the toy store's requirements,", () => {
   const stale = [read(50, 5), read(20, 10), read(20, 30)];
 
   it('marks no requirement as passed when there are no observations', () => {
@@ -163,7 +163,7 @@ describe('checkHistory with a hand-written history of reads and orders', () => {
     ['not-checked', 1, [{ number: 0 }]],
     ['not-checked', 8, []],
   ])(
-    'marks no-overselling as %s when orders from number %i on exceed the stock and other shoppers placed %j',
+    'marks no-overselling as %s when two sales exceed the stock (first order number: %i, orders of other shoppers: %j)',
     (status, first, otherOrders) => {
       const orders = [sale(first, 3, 20), sale(first + 1, 3, 20)];
       const observed = history([read(3, 10), read(0, 40)], [], { orders, otherOrders });

@@ -44,14 +44,14 @@ export class HitPath implements OnApplicationBootstrap {
     this.logger.log(`Cached products are served through Nest instead of the fast path, because ${reason}.`);
   }
 
-  /** @throws FastPathRefusedError, UnknownFastRouteError */
+  /** @throws if the product route is not cached, or has a step, such as a guard, that the fast path would skip. */
   private createFastPath(): FastPath {
     const log = new RequestLog(this.jsonLogger, 'info');
     // The fast path uses the application only to look up a provider, so a ModuleRef can replace it.
     const before = this.moduleRef as unknown as INestApplicationContext;
     const route = { prefix: productPath(''), key: productKeyInPath, public: true, before };
     if (!log.isEnabled) return createRawFastPath(this.cache, route);
-    // A hit is served and logged synchronously, so one start time is enough.
+    // A cache hit is served and logged synchronously, so all requests can share this variable.
     let startedAt = 0;
     const serve = createRawFastPath(this.cache, {
       ...route,

@@ -7,7 +7,7 @@ type StubResponse = { readonly status: number; readonly body: object | string } 
 
 /** A proxy in front of etcd that responds to selected paths itself, to imitate other releases and broken members. */
 export class EtcdProxy {
-  /** The proxy's own responses, keyed by the suffix of the path. */
+  /** Stub responses that the proxy sends instead of forwarding a request to etcd, keyed by the end of its path. */
   readonly responses = new Map<string, StubResponse>();
   readonly requestedPaths: string[] = [];
 

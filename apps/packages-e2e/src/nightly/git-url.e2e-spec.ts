@@ -9,7 +9,7 @@ import { run, RunningProgram } from '../run.js';
 
 let folder: string;
 let url: string;
-/** The folder in which npx caches the URL. Its `node_modules` match those of `npm install URL`. */
+/** The cache folder into which npx installed the git URL. It has the same `node_modules` as after `npm install`. */
 let installation: string | undefined;
 
 beforeAll(async () => {

@@ -34,7 +34,7 @@ describe('an application with the packed leader package', () => {
     await compile(application, { skipLibCheck: true });
   });
 
-  it("runs the leader manual's counter with Yarn's Plug'n'Play, without node_modules", async () => {
+  it("runs the manual's replicated counter example with Yarn's Plug'n'Play, without node_modules", async () => {
     const plugAndPlay = join(folder, 'plug-and-play');
     await installWithYarn(plugAndPlay, join(programs, 'yarn'), application);
     const loaded = ['--require', './.pnp.cjs', '--experimental-loader', './.pnp.loader.mjs'];
@@ -42,11 +42,11 @@ describe('an application with the packed leader package', () => {
     await expectCountSurvivesKill(plugAndPlay, [process.execPath, ...loaded, 'dist/counter.js']);
   });
 
-  it('runs the counter as a group of three on Bun', async () => {
+  it("runs three replicas of the manual's counter example on Bun", async () => {
     await expectThreeToCountTogether(application, [join(programs, 'bun'), 'dist/counter.js']);
   });
 
-  it('runs the counter as a group of three on Deno', async () => {
+  it("runs three replicas of the manual's counter example on Deno", async () => {
     const program = readText(application, 'dist/counter.js');
     // Deno cannot listen for all the signals that NestJS subscribes to by default.
     const signals = replaceOnce(program, 'enableShutdownHooks()', "enableShutdownHooks(['SIGINT', 'SIGTERM'])");

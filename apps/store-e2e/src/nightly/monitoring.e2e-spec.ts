@@ -77,11 +77,14 @@ describe('the runbook', () => {
     expect(rows.filter((row) => !runbook.text.includes(row))).toEqual([]);
   });
 
-  it.each(alertsThatLinkedToOldPage)('is reachable from docs/alerts.md for the released alert %s', async (name) => {
-    const section = (await read('../alerts.md')).split(/^## /m).find((text) => text.startsWith(`${name}\n`));
+  it.each(alertsThatLinkedToOldPage)(
+    'is linked from the section for %s in docs/alerts.md, the page that alert rules of earlier releases point to',
+    async (name) => {
+      const section = (await read('../alerts.md')).split(/^## /m).find((text) => text.startsWith(`${name}\n`));
 
-    expect(section).toContain(`(store/runbook.md#${name.toLowerCase()})`);
-  });
+      expect(section).toContain(`(store/runbook.md#${name.toLowerCase()})`);
+    },
+  );
 
   it('explains only log messages that exist in the source code', async () => {
     const messages = [...runbook.section('Log messages').matchAll(/^- `([^`]+)`:/gm)].map(([, found = '']) => found);
@@ -97,7 +100,7 @@ describe('the runbook', () => {
   });
 });
 
-describe('a running store', () => {
+describe('a running toy store', () => {
   let sut: StoreUnderTest;
   beforeAll(async () => void (sut = await startStoreUnderTest()), 180_000);
   afterAll(() => sut?.stop(), 60_000);

@@ -37,7 +37,7 @@ export function callInBackground(callee: HttpCaller, call: HttpCall): Promise<Ht
   return withoutTracing(() => callee.call({ ...call, headers }));
 }
 
-/** Suppresses the instrumentation of this process for `work`. */
+/** Runs `work` with OpenTelemetry tracing suppressed. */
 export function withoutTracing<T>(work: () => T): T {
   const { context } = registered();
   return context === undefined ? work() : context.with(contextOf(new Map([[suppressionKey, true]])), work);

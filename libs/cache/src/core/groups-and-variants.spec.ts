@@ -60,7 +60,7 @@ describe('a cache group (a tag for invalidating several entries together)', () =
     expect(cache.absences.size).toBe(0);
   });
 
-  it('prevents an earlier load from being stored when invalidated, even if the load names the group only at its end', () => {
+  it('when invalidated during a load, keeps the result out of the cache, even if the load declares the group only at its end', () => {
     const ticket = load(tux);
     invalidate(cache, plush, at(2));
 
@@ -86,7 +86,7 @@ describe('a cache group (a tag for invalidating several entries together)', () =
     expect(isHit(tux)).toBe(true);
   });
 
-  it('still blocks outdated values after its invalidation version is merged into the cache-wide minimum version', () => {
+  it('still rejects a value older than its invalidation after the bounded list of recent invalidations has overflowed', () => {
     invalidate(cache, plush, at(7));
     for (const name of ['a', 'b', 'c', 'd']) invalidate(cache, `products/${name}`, at(8));
 

@@ -37,7 +37,7 @@ const noFacts: CatalogFacts = {
   opaqueAttributes: [],
 };
 
-/** Reads the change log and the catalog, and reports what has changed since the last time. */
+/** Polls the table in which triggers log writes, and PostgreSQL's system catalog, and reports what has changed. */
 export class ChangeFeed {
   catalog = new Catalog(noFacts);
   polls = 0;
@@ -125,7 +125,7 @@ export class ChangeFeed {
     const poll = await connection.run<Poll>(`select quorumkit_cache.poll(${snapshot})`, pollTimeoutMs);
     this.previous = { ...poll, losses: connection.losses };
     this.polls += 1;
-    // A replaced change log may mean a database restore, which gives the tables new oids, so recheck the catalog.
+    // A new change log may mean that the database was restored and its tables have new OIDs, so look them up again.
     if (previous !== undefined && previous.log !== poll.log) this.expireCheck();
     if (previous === undefined || previous.losses !== connection.losses || hasGap(previous, poll))
       return this.listener.changedEverything(this.polls === 1 ? 'start' : 'gap');

@@ -11,8 +11,8 @@ import { Maintenance, needsInstallation } from './maintenance.js';
 const maintainEveryMs = 10_000;
 
 /**
- * Follows the change log from startup to shutdown. It polls while the application is idle, reconnects, installs the
- * triggers, and trims the log.
+ * Follows the change log (the table in which triggers record writes) from startup to shutdown. It polls while the
+ * application is idle, reconnects, installs the triggers, and trims the log.
  */
 export class LogFollower {
   readonly connection: Connection;
@@ -89,8 +89,8 @@ export class LogFollower {
     this.scheduleCheck();
     const { maintained, feed, barrier } = this;
     const isReachable = barrier.isUp || feed.catalog !== before;
-    // After the catalog was reloaded, install triggers and trim the change log immediately, unless the log was missing.
-    // In that state every check reloads the catalog, which is no reason to retry sooner.
+    // After the schema was reloaded, install triggers and trim the change log immediately. The exception is a missing
+    // change log table: every check then reloads the schema, so maintenance waits for its usual interval.
     const hasChanged =
       maintained === undefined || (maintained.catalog !== feed.catalog && maintained.catalog.facts.hasChangeLog);
     const isDue = hasChanged || this.clock.now() - maintained.at >= maintainEveryMs;

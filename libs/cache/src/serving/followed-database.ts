@@ -33,11 +33,11 @@ export interface TrackedTerms extends DatabaseTerms {
 
 export interface TrackedLoad<T> {
   readonly loaded: T;
-  /** For each table that the load depends on, the table's invalidation group and the logical time of its first read. */
+  /** Maps the cache tag of each table that the load depends on to the logical time at which it was first read. */
   readonly readAt: ReadonlyMap<CacheKey, number>;
   /** The result must be neither stored nor given to another caller. */
   readonly isUncacheable: boolean;
-  /** Call this with the invalidation groups of the load's result, so that hits on it are attributed to its route. */
+  /** Call this with the tags under which the result is cached, so that its hits count toward its route's hit rate. */
   storedAs(groups: readonly CacheKey[]): void;
 }
 
@@ -53,7 +53,7 @@ export interface FollowedDatabase {
   enterRequest(request: object, response: object, next?: () => void): void;
   /** Returns the cache key suffix derived from the request's headers, or undefined if no header is relevant. */
   headerVariant(request: object, route: RouteOptions): string | undefined;
-  /** Whether caching is paused because of a low hit rate, for a route or for the collection of a `wrap` key. */
+  /** Whether a low hit rate has paused caching for a route, or for keys with the same prefix as a `wrap()` key. */
   isPaused(route: RouteOptions | CacheKey): boolean;
   /**
    * A read barrier. It yields true once every commit from before the logical time `since` has been applied to the
@@ -66,18 +66,19 @@ export interface FollowedDatabase {
   /** Whether the entry is due to be compared with a fresh load (see `check`) before it is served again. */
   isCheckDue(entry: Entry<unknown>, now: number): boolean;
   /**
-   * Checks that the entry depends only on its key and its tables, and stops caching its route if it does not.
+   * Compares a cached entry with a fresh load, to verify that the value depends only on its key and its database
+   * tables. If it does not, the entry's route is no longer cached.
    *
-   * @param compare - Loads the value again, and resolves with the path of a difference if there is one.
+   * @param compare - Loads the value again, and resolves with the path of a property that differs, if there is one.
    * @returns Whether the entry may be served.
    */
   check(key: CacheKey, entry: Entry<unknown>, compare: () => Promise<string | undefined>): Promise<boolean>;
   /**
-   * Records that the caller has read an entry that was valid at the logical time `tick`, so that the caller depends on
-   * the entry's tables.
+   * Records that the calling code has read a cached entry, so that its result depends on the same tables as that entry.
+   * `tick` is the logical time at which the entry was known to be valid.
    */
   readEntry(entry: Entry<unknown>, tick: number): void;
-  /** Whether the entry depends on tables, so that it may be served only after `barrier` has returned true. */
+  /** Whether the entry depends on database tables, so that `barrier` must check for writes before it is served. */
   follows(entry: Entry<unknown>): boolean;
   explain(key: CacheKey, held: Entry<unknown> | undefined): DatabaseExplanation;
 }

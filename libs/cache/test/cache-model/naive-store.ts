@@ -2,8 +2,8 @@ import type { CacheKey } from '../../src/core/cache-key.js';
 import type { Version } from '../../src/core/version.js';
 
 /**
- * The owner's state of one key. `change` is the number of the write that produced it, counted across all runs of the
- * owner.
+ * The state of one key in the service that owns the data. `change` is the number of the write that produced it, counted
+ * across restarts of that service.
  */
 export interface KeyState {
   readonly change: number;
@@ -13,8 +13,8 @@ export interface KeyState {
 export const initialState: KeyState = { change: 0, present: true };
 
 /**
- * A reference model of what a reader may receive. It records the owner's history, and uses none of the cache's own
- * mechanisms.
+ * A reference model of the values that a cache read may return. It records the writes to the source data, and uses none
+ * of the cache's own mechanisms.
  */
 export class NaiveStore {
   changes = 0;
@@ -22,7 +22,7 @@ export class NaiveStore {
   epoch = 1;
   sequence = 0;
   readonly states = new Map<CacheKey, KeyState>();
-  /** For each key, the latest write that the cache has acknowledged, or for which the owner no longer waits. */
+  /** Per key, the latest write whose invalidation the cache has acknowledged, or the writer has stopped waiting for. */
   readonly acknowledged = new Map<CacheKey, number>();
   /** The cached keys in a plain array, starting with the least recently used. */
   recency: CacheKey[] = [];

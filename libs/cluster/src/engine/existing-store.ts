@@ -15,17 +15,16 @@ interface Traces {
   readonly hasLocalLog: boolean;
   /** Whether the folder has applied state but no Raft log, which shows that the log was on a database server. */
   readonly hasUsedServer: boolean;
-  /**
-   * The store name that `npm start` uses on the log server, read from the `store-name` file next to the data folder.
-   */
+  /** The `STORE_NAME` that `npm start` saved in the `store-name` file next to the data folder. */
   readonly labStoreName: string | undefined;
 }
 
 /**
- * Returns the engine of a process, like `storeEngine`. If the data folder belongs to an existing store whose log the
- * settings do not select, the process fails to start. With a new, empty log, order numbers would be issued again.
+ * Returns the database server that holds this process's log, or undefined if the log is on the local disk.
  *
- * The right server is recognized by having a log for the group, not by its address, which changes with a failover.
+ * Throws if the data folder was last used with a log other than the one that the settings select, because starting with
+ * a new, empty log would reuse order numbers. A server is accepted if it already has a log for the group. Its address
+ * is not compared, because a failover changes it.
  */
 export async function engineOfMember(
   settings: StoreEngineSettings & { readonly dataDir: string; readonly isStoreNameSet: boolean },

@@ -3,7 +3,7 @@ import type { RowRemark, ToyListReading } from './toy-list.js';
 const columnsShownMax = 80;
 const rowsShownMax = 20;
 
-/** Formats the columns, rows and currency of a toy list for a terminal or a log. The output is bounded. */
+/** Formats the report of a toy list import (columns used, rows skipped, currency) as a bounded number of lines. */
 export function toyListReadingLines(reading: ToyListReading): readonly string[] {
   const { columnsUsed, columnsIgnored, skipped, skippedCount, adjusted, adjustedCount } = reading;
   const currency = reading.currency ?? reading.currencySign;

@@ -25,8 +25,8 @@ interface TakenView {
 }
 
 /**
- * Provides this frontend's view of the running store. A view is reused for `viewIntervalMs` after it was requested, and
- * is ready when the members have responded. It has no side effects and never rejects.
+ * Queries the status of the toy store's replicas for the lab page. A result is reused for `viewIntervalMs` after it was
+ * requested. Querying has no side effects and never rejects.
  */
 export class ClusterWatch {
   private readonly clock: () => number;

@@ -29,7 +29,7 @@ export function cellOf(state: RunState, name: string, index: number): LogCell {
   return { entry, isCompacted, isCommitted, wasCommitted, lacks };
 }
 
-/** Returns the highest indexes that are in a replica's log or were ever committed, in ascending order. */
+/** Returns the log table's columns: the last `columnsMax` indexes that a replica has or that were ever committed. */
 export function latestIndexes(state: RunState, names: readonly string[]): readonly number[] {
   const held = names.flatMap((name) =>
     state

@@ -16,7 +16,7 @@ export interface Run {
   readonly recording: Recording;
 }
 
-/** Shows one run at one step: the current event, the messages, the logs and a card for each node. */
+/** Shows one step of a recorded simulation: the current event, the messages, the logs and each node's state. */
 export class RunView {
   readonly element = copyOf(byId<HTMLTemplateElement>('run'));
   private readonly events: readonly (PlayedEvent | undefined)[];
@@ -24,7 +24,7 @@ export class RunView {
   private readonly chart: RunChart | SequenceChart;
   private readonly nodes: readonly RecordedNode[];
   private readonly replicas: readonly string[];
-  /** The log indexes of all runs. If there are only a few, the table shows all of them from the first step on. */
+  /** Every log index in the displayed simulations. If there are only a few, the log table always shows them all. */
   private readonly indexes: readonly number[];
 
   /** @param side which of the side-by-side runs this is, as an index into each step's `events` */
@@ -91,7 +91,7 @@ export class RunView {
     showText(now, shownEvent ? wordsOf(shownEvent) : at === 0 ? 'Nothing has happened yet.' : 'Nothing at this step.');
   }
 
-  /** Highlights the facts on each card that differ from the same node's card in the other run. */
+  /** Highlights each node's displayed values that differ from those in `other`, the simulation shown for comparison. */
   markDifferences(other: RunView): void {
     const factsOf = (card: HTMLElement | undefined): readonly Element[] => [
       ...(card?.querySelectorAll('.badge, .facts span') ?? []),

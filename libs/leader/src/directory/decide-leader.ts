@@ -43,8 +43,7 @@ export function decideLeader(view: ElectionView): LeaderDecision {
   const statuses = view.voters
     .flatMap(({ id }) => statusIn(view.replies.get(id)))
     .filter(({ role }) => role !== 'stopped');
-  // If a server stores the log, the server determines the leader, and one member is enough for the group to make
-  // progress.
+  // If a database stores the log, the database determines the leader, so one running member is enough.
   const isOnServer = statuses.some(({ sharesLog }) => sharesLog === true);
   const majority = isOnServer ? 1 : Math.floor(view.voters.length / 2) + 1;
   const newest = Math.max(view.newestTerm, 0, ...statuses.map(({ term }) => term));

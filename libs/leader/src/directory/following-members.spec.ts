@@ -32,7 +32,7 @@ const votersOf = (directory: LeaderDirectory): string =>
     .flatMap(({ id, kind }) => (kind === 'voter' ? [id] : []))
     .join(' ');
 
-describe('LeaderDirectory, when the members of its group change,', () => {
+describe('LeaderDirectory, the client that finds the Raft leader or requests an election, when the membership changes,', () => {
   it('tracks membership changes even until none of the configured members is left', async () => {
     const group = await withGroup();
     const { directory } = directoryOf(group);
@@ -129,7 +129,7 @@ describe('LeaderDirectory, when the members of its group change,', () => {
     expect(next.term).toBeGreaterThan(leader.term);
   });
 
-  it('does not count learners: two of three voters are enough while two learners are down', async () => {
+  it('does not count learners toward the majority: two of three voters are enough while two learners are down', async () => {
     const group = await withGroup();
     const { directory } = directoryOf(group);
     for (const learner of [group.cluster.newcomer(), group.cluster.newcomer()])
@@ -176,7 +176,7 @@ describe('LeaderDirectory, when the members of its group change,', () => {
     const first = await group.leader();
     await group.clock.until(() => directory.current() !== undefined, 'the directory to know it');
     const newcomer = group.cluster.newcomer();
-    // This write makes the leader's commit index newer than that of the directory's member list.
+    // Advance the commit index, so that this leader's member list looks newer than the one that the directory has.
     await group.done(first.log.propose('a'));
     group.cluster.network.isolate(first.id, group.cluster.ids);
 
@@ -216,7 +216,7 @@ describe('LeaderDirectory, when the members of its group change,', () => {
     for (const id of ['r1', 'r2', 'r3']) await group.retire(id);
     directory.reportFailure(directory.current() as Leader, new Error('reset'));
     await group.clock.until(() => votersOf(directory) === 'r4 r5 r6', 'the directory to know the second generation');
-    // The directory sends no requests while the original members rejoin and their replacements are removed.
+    // Replace r4 to r6 with r1 to r3 again. The `LeaderDirectory` sends no requests meanwhile, so it does not notice.
     for (const id of ['r1', 'r2', 'r3']) await group.join({ id, url: `http://${id}.invalid`, priority: 1 });
     for (const id of ['r4', 'r5', 'r6']) await group.retire(id);
 

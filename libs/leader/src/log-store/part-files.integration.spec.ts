@@ -27,7 +27,7 @@ function partsFor(texts: readonly string[]): Parts {
 
 const generations = [['a', 'b'], ['b', 'c'], ['c', 'd', 'e'], ['e']].map((texts) => partsFor(texts));
 
-/** Takes a series of snapshots with parts, and removes the parts that the newest snapshot does not refer to. */
+/** Takes snapshots that store some data in separate files (parts), and removes the files that become unused. */
 async function takeSnapshots(store: FileLogStore, acknowledged: (generation: number) => void): Promise<void> {
   await store.open();
   await store.append(batch({ entries: run(1, generations.length, 1) }));
@@ -69,7 +69,7 @@ describe('the files that hold the separately stored parts of snapshots', () => {
     expect(deaths).toBeGreaterThan(50);
   });
 
-  it('are not written after their store was closed', async () => {
+  it('are not written after the log store was closed', async () => {
     const store = storeOn(new SimulatedDisk());
     await store.open();
     const { parts } = store;

@@ -53,7 +53,7 @@ export class PartFiles implements PartStore {
     this.saved.add(name);
   }
 
-  /** Runs file operations sequentially, because an operation may rewrite a part that the previous one removes. */
+  /** Runs file operations in sequence, because one may write the same snapshot file that the previous one removes. */
   private next(step: () => Promise<void>): Promise<void> {
     const done = this.last.then(step);
     this.last = done.catch((error: unknown) => {
@@ -66,7 +66,7 @@ export class PartFiles implements PartStore {
 }
 
 /**
- * Reads and verifies the named parts.
+ * Reads and verifies the files that hold the named parts of a snapshot.
  *
  * @throws `StorageDamagedError` if a part is missing or corrupted.
  */

@@ -11,7 +11,7 @@ export interface GroupFlaws extends ServerFlaws {
   readonly newIds?: boolean;
   /** Injected bug: some followers try to take over leadership long before the leader's lease has expired. */
   readonly impatient?: boolean;
-  /** Injected bug: a leader keeps its lease although its session on the log server has ended. */
+  /** Injected bug: a leader keeps its lease although its database session has ended. */
   readonly outlivesPresence?: boolean;
 }
 
@@ -37,7 +37,7 @@ interface Process {
   readonly rate: number;
   applied: readonly AppliedCommand[];
   presence: Presence | undefined;
-  /** No pause is injected before this time, so that the process can notice that its log server session has ended. */
+  /** No pause is injected before this time, so that the process can notice that its database session has ended. */
   runsUntil: number;
   pausedUntil: number;
   dead: boolean;
@@ -345,7 +345,7 @@ export class SimulatedGroup {
     for (const [id, place] of process.proposals) {
       if (place?.index !== entry.index) continue;
       process.proposals.delete(id);
-      // A proposal is acknowledged only if the entry has both the index and the term with which it was accepted.
+      // A different term means that another leader's entry replaced the proposal, so it must not be acknowledged.
       if (place.term !== entry.term) continue;
       this.acknowledged.set(this.texts.get(id) as string, command);
       this.acknowledgedIndex = Math.max(this.acknowledgedIndex, entry.index);

@@ -113,9 +113,7 @@ async function afterWarmUpRound<T>(
   return { current, baseline };
 }
 
-/**
- * Times a store's startup through `tools/lab`. `npm start` would build first, and might modify the baseline checkout.
- */
+/** Times the toy store's startup with `lab up`. `npm start` would build first, which might modify the checkout. */
 async function secondsUntilOpen(checkout: string): Promise<number> {
   const dataDir = await newFolder('toystore-bench-');
   const args = [labMainOf(checkout), 'up', '--port', String(await findFreeBasePort()), '--data-dir', dataDir];

@@ -109,8 +109,8 @@ function* outcomeFaults(rows: readonly Row[], events: readonly CallEvent[], kill
       yield `${run} is ${outcome}, which is not what happened`;
     for (let lost = outcome === 'interrupted' ? attempt : attempt - 1; lost >= 1; lost--) {
       const start = starts.find((each) => each.attempt === lost);
-      // Every lost job attempt must be due to a kill. It may have logged no start, because a process can die after
-      // committing the start and before calling the job.
+      // A job attempt may be interrupted only because the benchmark killed its process. `start` is undefined if the
+      // process died after it committed the attempt to the log, but before it called the job.
       const isExplained = start
         ? wasKilled(start)
         : kills.some(({ at }) => at >= dueAt.getTime() && at <= (endedAt?.getTime() ?? 0));

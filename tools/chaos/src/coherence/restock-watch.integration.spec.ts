@@ -63,7 +63,7 @@ describe('watchRestocks, which polls the product list to track restocks in a cha
   const oneRound: Poll = { sequence: 12, stock: { tux: 3, fox: 0 } };
   const twoRounds: Poll = { sequence: 14, stock: { tux: 3, fox: 3 } };
 
-  it('counts a restock as acknowledged once a later batch of restocks is observed', async () => {
+  it('treats a restock as complete once a later poll shows that the catalog has made further restocks', async () => {
     const bound = soldOut();
 
     const { restocks, isFresh } = await watch([before, oneRound, twoRounds], bound);
@@ -74,7 +74,7 @@ describe('watchRestocks, which polls the product list to track restocks in a cha
     expect([isFresh('tux'), isFresh('fox')]).toEqual([true, false]);
   });
 
-  it('does not count a restock that may belong to the latest, possibly unacknowledged batch', async () => {
+  it('does not count the most recent restocks, which the catalog may not have acknowledged yet', async () => {
     const bound = soldOut();
 
     const { restocks } = await watch([before, twoRounds], bound);

@@ -4,7 +4,7 @@ import type { RunReport } from '@toystore/report';
 /** The results of a performance evaluation, from which its HTML report is rendered. Times are ms since 1970. */
 export interface Evaluation {
   readonly format: 1;
-  /** True if every order was read back as recorded, and every invariant held in the cached and the uncached store. */
+  /** True if every order was read back as recorded, and every invariant held both with and without the cache. */
   readonly ok: boolean;
   readonly verdict: string;
   readonly exitCode: number;
@@ -24,7 +24,7 @@ export interface Evaluation {
     readonly kills: readonly Kill[];
     readonly sightings: readonly Sighting[];
   };
-  /** The location of the data of the cached and the uncached store, which is kept if a check failed. */
+  /** Where the toy store's data from both runs (with and without the cache) is kept if a check failed. */
   readonly evidence?: string;
   readonly stores: readonly { readonly name: string; readonly verify: VerifyReport }[];
 }
@@ -42,7 +42,7 @@ export interface Machine {
   readonly cpuShareBefore: number;
 }
 
-/** The measurements for one order probability, with and without the cache. */
+/** The measurements with and without the cache, for one probability that a shopper orders a viewed product. */
 export interface CalmPair {
   readonly prob: number;
   readonly withCache: RunReport;

@@ -6,7 +6,8 @@ export interface CacheWaitVerdict {
   readonly waits: number;
   readonly longestMs: number;
   /**
-   * The longest wait for a cache, excluding time in which the catalog was paused. This is the value that is checked.
+   * The longest time that a write waited for caches to acknowledge an invalidation, excluding time in which the catalog
+   * process was paused. This value must not exceed `boundMs`.
    */
   readonly longestRunningMs: number;
   readonly boundMs: number;
@@ -14,8 +15,8 @@ export interface CacheWaitVerdict {
 }
 
 /**
- * Checks that no sale or restock waited for cache invalidations longer than `leaseMs` plus `renewGuardMs`. Only the
- * last metrics sample of each catalog process is used, because the reported values never decrease.
+ * Checks that no sale or restock waited for cache invalidations longer than an unresponsive cache can keep its lease.
+ * Only the last metrics sample of each catalog process is used, because the reported values never decrease.
  */
 export function judgeCacheWaits(
   readings: readonly CacheWaits[],

@@ -59,7 +59,7 @@ export class StockBound {
   sold(name: string, quantity: number, version?: CatalogVersion): void {
     const book = this.book(name);
     book.sold += quantity;
-    // Count the sold units plus the restocks between them. Selling the last unit does not prove the next restock.
+    // Count the sold units plus the restocks between them. If the last unit was just sold, its restock may be pending.
     const position = book.sold === 0 ? 0 : book.sold + Math.floor((book.sold - 1) / book.level);
     advance(book, { position, version });
   }
@@ -141,14 +141,14 @@ function quantityAt(book: ProductState, position: number): number {
   return book.level - (position % restockCycleLength(book));
 }
 
-/** The first position (sold units plus restocks) at or after `from` at which the stock equals `quantity`. */
+/** Returns the lowest count of sold units plus restocks, at least `from`, that leaves `quantity` in stock. */
 function firstShowing(book: ProductState, quantity: number, from: number): number {
   const around = restockCycleLength(book);
   const offset = book.level - quantity;
   return from + ((((offset - from) % around) + around) % around);
 }
 
-/** The highest count of sold units plus restocks that the attempted orders allow, including a final restock. */
+/** The count of sold units plus restocks if every attempted order succeeded and every sell-out was restocked. */
 function latestPosition({ attempted, level }: ProductState): number {
   return attempted + Math.floor(attempted / level);
 }

@@ -47,7 +47,7 @@ describe('the CLI commands lab toys set and lab toys remove', () => {
     await expect(run(line)).rejects.toThrow(message);
   });
 
-  it('print the change, and warn that the toy will be restocked and that downgrading the store now needs a backup', async () => {
+  it('print the change, and warn that a stock of 0 will be refilled and that a rollback to 0.1.2 now needs a backup', async () => {
     const output = await run('set tux --quantity 0', {
       ...removed,
       after: { ...before, quantity: 0 },
@@ -68,7 +68,7 @@ describe('the CLI commands lab toys set and lab toys remove', () => {
   ])(
     'warn about downgrades only if an earlier release may have run the store (hasEarlierRelease: %s, warns: %s)',
     async (hasEarlierRelease, isMentioned) => {
-      // The fake lab returns this one object for both the correction and `status`, so it has the fields of both.
+      // The fake `lab` process returns this object for both the removal and `status`, so it has the fields of both.
       const output = await run('remove tux', { ...removed, endedRollback: true, hasEarlierRelease });
 
       expect(output.includes('rollback')).toBe(isMentioned);

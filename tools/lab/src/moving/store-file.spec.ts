@@ -25,7 +25,7 @@ async function* states(...failing: readonly Error[]): AsyncGenerator<readonly [M
   yield ['catalog', new Uint8Array()];
 }
 
-describe('the export file of a store', () => {
+describe("the file to which lab export writes a toy store's data", () => {
   it.each([
     [{ currency: 'EUR' }, 'EUR'],
     [{ currency: 'not a code' }, undefined],

@@ -1,7 +1,7 @@
 import type { RecordedEvent } from '@toystore/contracts/recording';
 import type { Recorder } from '@toystore/simulate/recording/recorder';
 
-/** Details that recordings omit unless a lesson requests them. */
+/** Kinds of Raft events that are left out of a recorded simulation unless the lesson asks to show them. */
 export type Detail = 'no-op entries' | 'replication';
 
 /**
@@ -9,30 +9,32 @@ export type Detail = 'no-op entries' | 'replication';
  * list of moves, each of which can be described to a student in one sentence.
  */
 export interface SmallWorld<Move extends { readonly kind: string } = { readonly kind: string }> {
-  /** The possible moves as plain JSON, simplest first. */
+  /** The actions that the simulation can take at each step, as plain JSON, simplest first. */
   readonly moves: readonly Move[];
-  /** The longest schedule that the search tries. */
+  /** The maximum length of the move sequences that the search for a violation tries. */
   readonly movesMax: number;
   play(moves: readonly Move[], recorder?: Recorder, detail?: Detail): Played | Promise<Played>;
-  /** Removes the events that do not concern the lesson. It changes and adds none. */
+  /** Removes the recorded events that do not concern the lesson. It never changes or adds an event. */
   abridge?(events: readonly RecordedEvent[], detail?: Detail): readonly RecordedEvent[];
 }
 
 export type Played =
-  /** A guarantee was violated. Merely deviating from a rule does not count. */
+  /** The run violated a guarantee of the algorithm. Skipping a protocol rule without harm does not count. */
   | { readonly kind: 'broken' }
-  /** No guarantee was violated. Of the schedules that end in the same `state`, the search extends only the first. */
+  /**
+   * No guarantee was violated. If several move sequences reach the same `state`, only the first is explored further.
+   */
   | { readonly kind: 'kept'; readonly state?: string }
-  /** The last move could not be made. */
+  /** The last action of the sequence is not possible in the state that the earlier actions produced. */
   | { readonly kind: 'impossible' };
 
 export interface Shortest<Move> {
   readonly moves: readonly Move[];
-  /** Schedules that were played, this one included. */
+  /** The number of move sequences that the search tried, including the one that it returns in `moves`. */
   readonly tried: number;
 }
 
-/** Searches breadth first, so no shorter schedule with these kinds of move violates a guarantee. */
+/** Searches breadth first for the shortest sequence of simulated actions of these kinds that violates a guarantee. */
 export async function findShortest<Move extends { readonly kind: string }>(
   world: SmallWorld<Move>,
   kinds: readonly string[],

@@ -9,19 +9,19 @@ export interface StageVerdict {
   readonly schedules: number;
   readonly committed: number;
   readonly failures: readonly FailedSeed[];
-  /** The reason why fewer schedules were run than requested. */
+  /** The reason why the test stage ran fewer seeds than requested. */
   readonly cutShort: string | undefined;
 }
 
 const failuresMax = 10;
-/** The failure limit while no failure points to a specific Raft rule. It is higher, because a later seed may do so. */
+/** A stage stops after this many failing seeds if none reveals which Raft rule is broken. A later seed may do so. */
 const consequencesMax = 20;
-/** Restarting the sandbox process after a hang or crash takes seconds, so the stage ends after this many. */
+/** A test stage ends after its sandbox process has hung or crashed this often, because each restart takes seconds. */
 const sandboxesLostMax = 2;
 
 /**
- * Runs the schedules of one stage. @param endAt the deadline on the `performance.now()` clock. The first schedule
- * always runs.
+ * Runs one test stage with consecutive seeds. The first seed always runs.
+ * @param endAt the deadline on the `performance.now()` clock
  */
 export async function runStage(
   sandbox: Sandbox,
@@ -51,9 +51,7 @@ export async function runStage(
   }
 }
 
-/**
- * Runs a job again and records it. A failing schedule is shrunk to the fewest faults that still violate the same rule.
- */
+/** Reruns a simulation to record it. A failing run is shrunk to the fewest faults that violate the same rule. */
 export async function explain(sandbox: Sandbox, given: Job): Promise<JobResult | undefined> {
   const job: Job = { ...given, record: true };
   const whole = await sandbox.run(job);

@@ -9,7 +9,7 @@ const filled = (capacity: number, keys: string) => {
 };
 const keysOf = (slots: LruSlots<string, number>) => [...slots.entries()].map(([key]) => key).join('');
 
-describe('LruSlots', () => {
+describe("LruSlots, the cache's LRU map of entries,", () => {
   it('evicts the least recently used entry and returns it', () => {
     const slots = filled(7, 'abcdefg');
     slots.touch('a');

@@ -22,7 +22,6 @@ import { responseLabel, requestLabel, type Witness } from './witness.js';
 
 const plush = cacheGroup('plush');
 
-/** The results of simulating one seed. */
 export interface SimulationReport {
   readonly seed: number;
   readonly violations: readonly Violation[];
@@ -35,8 +34,8 @@ export interface SimulationReport {
 }
 
 /**
- * Simulates the owner, frontends, shoppers and faults of one seed in virtual time. The real cache core and ledger make
- * all decisions.
+ * Simulates the service that owns the data, the caching frontends, shoppers and faults for one seed in virtual time.
+ * The production code makes all decisions about caching, leases and invalidation.
  */
 export class SimWorld {
   readonly queue = new EventQueue();
@@ -110,7 +109,7 @@ export class SimWorld {
     });
   }
 
-  /** Delivers an invalidation to a frontend. Returns its cache's session id, or undefined if the frontend is down. */
+  /** Delivers an invalidation to a frontend. Returns the id of its cache's subscription, or undefined if it is down. */
   invalidateAt(name: NodeName, key: CacheKey, version: Version, revision: number | undefined): string | undefined {
     const frontend = this.frontends.get(name);
     if (frontend === undefined) return undefined;
@@ -124,7 +123,7 @@ export class SimWorld {
     return session;
   }
 
-  /** Records which commit a cached "not found" entry reflects. Other entries have that number as their value. */
+  /** Records the write number (`revision`) of a cached "not found" entry, which has no value to carry that number. */
   rememberAbsence(frontend: NodeName, key: CacheKey, entry: Entry<number>, revision: number): void {
     if (entry.kind === 'absence') this.absences.set(absenceName(frontend, key, entry), revision);
   }
@@ -285,9 +284,9 @@ export class SimWorld {
 }
 
 /**
- * Returns the bound on the total time that orders wait during one partition. Messages that were in flight when the
- * partition began may still renew a lease, and lead to one more renewal. With pauses or late duplicates, there is no
- * bound.
+ * Returns the longest total time that orders may wait for the lease of a partitioned cache to expire. Messages in
+ * flight when the partition began may still renew that lease, and lead to one more renewal. If the scenario pauses
+ * processes or delivers duplicate messages late, there is no bound.
  */
 function partitionWaitMaxMs(scenario: Scenario, { delayMaxMs }: SimNetwork): number {
   const { leaseMs, renewGuardMs, heartbeatMs, pauses, lateCopies } = scenario;

@@ -12,7 +12,7 @@ import { shop, until, untilSessionIsOpen } from '../testing/shopper.js';
  */
 type Point = LogPoint | CatalogPoint;
 
-/** With `isIntent`, the order starts as an intent: an earlier release has logged it, and it has no outcome yet. */
+/** The steps at which a fault is injected. `isIntent`: an earlier release logged the order and left it unfinished. */
 const points: readonly { readonly point: Point; readonly isIntent: boolean }[] = [
   { point: 'debit.arrived', isIntent: true },
   { point: 'debit.recorded', isIntent: true },
@@ -34,7 +34,7 @@ async function groupOfThree({ isIntent } = { isIntent: false }) {
   group = new ScriptedGroup(catalog);
   const [one, two, three] = [group.addReplica('order-1'), group.addReplica('order-2'), group.addReplica('order-3')];
   await group.elect(one);
-  // Wait until the leader has opened its session with the catalog, so that the injected faults hit only the order.
+  // Wait for the new leader's initial call to the catalog, so that the injected faults hit only the test's order.
   await untilSessionIsOpen(one);
   return { catalog, one, two, three, isIntent };
 }
@@ -179,7 +179,7 @@ describe('a deposed order leader that has not noticed its successor', () => {
     const result = one.place(orderOf);
     await until(() => one.machine.ledger.openCount === 1, 'the intent is open');
 
-    // This leader was replaced without noticing. It keeps serving, and its call is still in flight.
+    // Make `two` the leader without notifying `one`, which keeps serving and still has a catalog call in flight.
     group.term += 1;
     group.leader = two;
     two.catchUp();
@@ -194,7 +194,7 @@ describe('a deposed order leader that has not noticed its successor', () => {
   });
 });
 
-describe('an order leader', () => {
+describe('the leader of the order service', () => {
   it('steps down and sells nothing when the catalog has already seen a later term', async () => {
     const setup = await groupOfThree();
     const { catalog, one } = setup;

@@ -30,7 +30,7 @@ function commandOf(each: Step): OrderCommand {
 
 const log = fc.array(step, { maxLength: 40 }).map((steps) => steps.map(commandOf));
 
-/** The empty `sales` entry that precedes all sales. After it, the ledger writes snapshots in the current format. */
+/** An empty entry that is logged before the first sale. It switches the ledger to the current snapshot format. */
 const openSession: OrderCommand = { kind: 'sales', first: 1, sales: [] };
 
 function replay(commands: readonly OrderCommand[], ledger = new OrderLedger(), from = 1): OrderLedger {
@@ -79,7 +79,7 @@ describe('OrderLedger with any sequence of commands', () => {
     );
   });
 
-  it('keeps its settledThrough watermark below every pending order request, and never decreases it', () => {
+  it('never decreases settledThrough (the id up to which all order requests are finished) or moves it past a pending request', () => {
     fc.assert(
       fc.property(log, (commands) => {
         const ledger = new OrderLedger();
@@ -97,7 +97,7 @@ describe('OrderLedger with any sequence of commands', () => {
 });
 
 describe('OrderLedger with duplicated log entries', () => {
-  it('places the same orders when order requests and their outcomes are repeated at any later point', () => {
+  it('places the same orders when the entries for order requests and their outcomes appear again later in the log', () => {
     fc.assert(
       fc.property(
         fc.array(fc.constantFrom(...results), { minLength: 1, maxLength: 8 }),

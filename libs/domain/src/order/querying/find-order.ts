@@ -10,7 +10,6 @@ export interface OrderRun {
   readonly more: boolean;
 }
 
-/** Reads orders from the applied state. */
 export class FindOrder {
   constructor(
     private readonly machine: OrderStateMachine,

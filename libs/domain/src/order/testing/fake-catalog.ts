@@ -25,8 +25,8 @@ type Batch = DebitBatch | SalesBatch | { readonly term: number };
 const noSuchRoute: MemoryAnswer = { kind: 'answer', status: 404, json: { type: 'urn:toystore:problem:not-found' } };
 
 /**
- * A fake catalog that implements the guarantees of the protocol: one sale per order intent, fencing by term, and the
- * `settledThrough` watermark. Tests can inject a fault at each `CatalogPoint` of a call.
+ * A fake of the catalog service. Like the real one, it sells each order at most once, rejects calls from earlier terms,
+ * and tracks which orders are finished. Tests can inject a fault before or after a call takes effect.
  */
 export class FakeCatalog {
   readonly transport = new MemoryTransport(async (call) => {
@@ -52,13 +52,13 @@ export class FakeCatalog {
   /** The highest log version that this catalog supports. Lower it to simulate an earlier release. */
   knownVersion = logVersionMax;
   logVersion = logVersionMin;
-  /** Called before and after each debit, session or sales call takes effect. It returns the fault to inject. */
+  /** Called before and after each stock-related call to this fake takes effect. It returns the fault to inject. */
   at: (point: CatalogPoint, batch: Batch) => CatalogFault | Promise<CatalogFault> = () => 'go on';
 
   readonly stock = new Map<string, number>();
-  /** Unit prices in cents. A product without one is sold without a cost, as a catalog of an earlier release sells it. */
+  /** Unit prices in cents. The sale of a product that is not listed reports no cost, as in earlier releases. */
   readonly prices = new Map<string, number>();
-  /** How often each order was sold, by intent id. A count above 1 is the bug that these tests look for. */
+  /** How often each order was sold, by request id. A count above 1 is the bug that these tests look for. */
   readonly executions = new Map<number, number>();
   soldDigest = emptySoldDigest;
   private readonly recorded = new Map<number, DebitResult>();

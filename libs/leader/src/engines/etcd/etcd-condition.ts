@@ -4,7 +4,7 @@ import { classifyRelease } from './etcd-releases.js';
 
 /** The problems found in the status of a cluster's members, as one sentence per problem. */
 export interface EtcdCondition {
-  /** The reasons why the cluster must not store a group's log. */
+  /** The problems that make this etcd cluster unsuitable for storing the replicated log. */
   readonly refusals: readonly string[];
   /** Recommended changes that do not prevent the cluster from being used. */
   readonly advice: readonly string[];

@@ -19,9 +19,10 @@ export interface Wait {
 export type Conditions = Readonly<Record<JobCondition, boolean>> & { readonly wait: Wait | undefined };
 
 /**
- * Classifies a job or a schedule. The counts, the filters, the page and the metrics all derive from this function.
+ * Computes the status flags of a job or schedule, such as `running`. Job counts, filters, metrics and the status page
+ * all use this function.
  *
- * @param handler - The state of the handler, if the record is one of its schedules.
+ * @param handler - For a schedule, the state of the job handler that it runs.
  */
 export function conditionsOf({ state, history }: RecordedJob, handler: JobState | undefined, now: number): Conditions {
   const running = runningRowOf(state) !== undefined;
@@ -41,15 +42,18 @@ export function conditionsOf({ state, history }: RecordedJob, handler: JobState 
   };
 }
 
-/** Whether the job's pause keeps waiting runs (`hold`). A schedule's own pause overrides its handler's. */
+/**
+ * Whether the job is paused with the `hold` option, which keeps due runs waiting instead of discarding them. For a
+ * schedule that is not paused itself, the pause of its `handler` (the method that it runs) applies.
+ */
 export function isHeld(state: JobState, handler: JobState | undefined): boolean {
   const pausing = state.paused ? state : handler;
   return pausing?.paused === true && pausing.isHeld === true;
 }
 
 function waitOf(state: JobState, handler: JobState | undefined, now: number): Wait | undefined {
-  // An overdue run is not recorded until a leader that has the job sees it, so the job may have been waiting since
-  // `nextDueAt`. That time counts only if the job has no unfinished run.
+  // An overdue run is recorded only once a leader whose code declares the job notices it. So if no unfinished run is
+  // recorded, the job counts as waiting since `nextDueAt`.
   let since = state.open.length > 0 || (handler ?? state).isStopped ? Infinity : (state.nextDueAt ?? Infinity);
   if (since > now && state.open.length === 0) return undefined;
   let retrySince = Infinity;

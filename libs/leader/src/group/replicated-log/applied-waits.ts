@@ -9,7 +9,7 @@ interface Wait {
 
 /** Callers that wait until the entry at an index has been applied. */
 export class AppliedWaits {
-  // The waits are sorted by index. Most are for the newest index, so `until` searches from the end.
+  // Sorted by log index. Most callers wait for the newest index, so `until` looks for the insertion point from the end.
   private waits: Wait[] = [];
   private earliestDeadline = Infinity;
 

@@ -27,10 +27,7 @@ export interface CommandEnvelope {
 
 const headerBytes = { 1: 10, 2: 26, 3: 30 } as const;
 
-/**
- * Encodes a command entry. `commandJson` is already JSON, because a command is serialized only once, when it is
- * proposed.
- */
+/** Encodes a command entry. The command arrives as JSON, because it is serialized only once, when it is proposed. */
 export function encodeCommand(envelope: {
   readonly stamp: TimeStamp;
   readonly key: string | undefined;

@@ -1,7 +1,7 @@
 import type { Entry, Input, PersistBatch, RaftStatus, Snapshot, TraceEvent } from '@quorumkit/raft';
 import type { AcceptedProposal, HandOver, PeerProgress, ReadAnswer, RejectedProposal } from '@quorumkit/raft/internal';
 
-/** The inputs that a replica submits to its driver. They are the same for every engine. */
+/** The Raft inputs that every `GroupDriver` accepts, whether its log is on local disks or on a database server. */
 export type GroupInput = Exclude<Input, { readonly kind: 'message' | 'persisted' | 'postponeTakeover' }>;
 
 /**
@@ -17,25 +17,25 @@ export interface GroupDriver {
   /**
    * On a leader, returns the reason and the possible successors if it should transfer leadership.
    *
-   * Engines with a shared log do not implement this method. Their members do not know each other, and a slow server is
-   * equally slow for all of them.
+   * Drivers whose log is on a database server do not implement this method. Their members do not know each other, and a
+   * slow database is equally slow for all of them.
    */
   handOverDue?(application: { readonly isFit: boolean }): HandOver | undefined;
-  /** Restarts the period of stable contact that a higher-priority member needs before it takes over leadership. */
+  /** Restarts the period for which a higher-priority member must stay reachable before leadership moves to it. */
   postponeTakeover?(): void;
   /** True if no other member can become the leader. */
   readonly isSole: boolean;
   /** Returns the time in ms since the last contact with the leader. On the leader, it is 0 while its lease is valid. */
   leaderContactAgeMs(): number;
-  /** The duration of the leader's lease in ms. Present only if a server stores the log. */
+  /** The duration of the leader's lease in ms. Present only if a database server stores the log. */
   readonly leaderLeaseMs?: number;
   /** The size in bytes of the entries that are not durable yet. */
   readonly unwrittenBytes: number;
-  /** Present only if a server stores the snapshots for all members. */
+  /** Present only if a database server stores the snapshots for all members. */
   readonly snapshots?: SharedSnapshots;
   start(): void;
   submit(input: GroupInput): void;
-  /** Notifies the driver that the listener's `nextDeadline` may have become earlier. */
+  /** Makes the driver recompute its timer, because its listener's next timeout (`nextDeadline`) may now be earlier. */
   deadlineChanged(): void;
   /** Stops this member from seeking leadership. It continues to respond to messages. */
   quiesce(): void;
@@ -44,16 +44,16 @@ export interface GroupDriver {
    * not know each other implement this method. With the other engines, the leader looks for a fit successor.
    */
   setUnfit?(isUnfit: boolean): void;
-  /** Sets whether this member lets the others try to become leader first. Only for engines with a shared log. */
+  /** Sets whether this member lets the others try to become leader first. Only for a log on a database server. */
   setReluctant?(isReluctant: boolean): void;
   /** Stops accepting entries while `held` is true, because this member's disk is full. */
   holdAppends(held: boolean): void;
   stop(): void;
 }
 
-/** The snapshots on a server that all members share. A snapshot that one member takes is used by all of them. */
+/** The snapshots in the database that all members share. A snapshot that one member takes is used by all of them. */
 export interface SharedSnapshots {
-  /** Whether this member is currently sending a snapshot to the server. */
+  /** Whether this member is currently uploading a snapshot to the database server. */
   readonly isSaving: boolean;
   /**
    * Checks whether another member has saved a snapshot that is newer than the last one known here. If so, it discards
@@ -64,8 +64,8 @@ export interface SharedSnapshots {
 }
 
 /**
- * Receives a driver's output. The methods are called in the order of the core's effects, and never during a step of the
- * core.
+ * Receives the output of a `GroupDriver`. The methods are called in the order in which the consensus algorithm produced
+ * the output, and never while it is processing an input.
  */
 export interface DriverListener {
   accepted(proposals: readonly AcceptedProposal[]): void;
@@ -88,6 +88,6 @@ export interface DriverListener {
   crowded?(): void;
   /** Reports the failure of an operation that no caller is waiting for. The member keeps running. */
   problem?(what: string, error: unknown): void;
-  /** Returns the latest time at which `settled` must be called again, even if nothing happens. */
+  /** Returns the time by which the driver must call this listener's `settled` again, even if it has no input. */
   nextDeadline(): number;
 }

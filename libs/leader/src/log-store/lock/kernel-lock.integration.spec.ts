@@ -23,6 +23,6 @@ it('a kernel file lock is exclusive until it is released, unless the system has 
   }
 });
 
-it('a kernel file lock is unavailable for a file that is not on the disk', async () => {
+it('takeKernelLock returns no lock for a path that does not exist', async () => {
   expect(await takeKernelLock('/nowhere/at/all')).toBeUndefined();
 });

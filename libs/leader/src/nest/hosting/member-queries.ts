@@ -64,8 +64,8 @@ export class MemberQueries {
   }
 
   /**
-   * Queries a member's fitness. A member whose release has no fitness checks counts as fit. Rejects if there is no
-   * usable response.
+   * Queries whether a member reports that it is fit to be the leader. A member of an earlier release without this check
+   * counts as fit. Rejects if there is no usable response.
    */
   async isFit(member: GroupMember, timeoutMs: number, needs: { readonly jobs: boolean }): Promise<boolean> {
     return this.calls.isFit(member, timeoutMs, needs);

@@ -10,7 +10,6 @@ interface Timing {
   tick?(at: Date): void;
 }
 
-/** Adapts a decorated method to the interface that the group's scheduler uses. */
 export class RecordedMethod implements RunnableJob {
   constructor(
     private readonly job: JobRunner,

@@ -37,7 +37,7 @@ export class ScheduledJobs {
   private readonly intervals: LeaderIntervals;
   private readonly crons: readonly UnrecordedCronJob[];
 
-  /** @throws `InvalidOptionsError` if the group already has a recorded job with one of these names. */
+  /** @throws `InvalidOptionsError` if a job's name is already used by a job whose runs are recorded in the log. */
   constructor(
     methods: JobsOfGroup,
     private readonly host: JobHost,
@@ -56,7 +56,7 @@ export class ScheduledJobs {
     if (this.recorded.size > 0) host.jobs.observe({ recorded: (name, row) => this.logMissed(name, row) });
   }
 
-  /** Called when this replica starts serving. The jobs run until the signal is aborted. */
+  /** Called when this replica starts serving as the leader. The jobs run until the signal is aborted. */
   begin(fence: Fence, signal: AbortSignal): void {
     if (signal.aborted) return;
     for (const job of this.jobs) job.enter(fence, signal);

@@ -41,8 +41,8 @@ export function sharedSecret(
     },
     deriveKey: (purpose) => keyOf(secret, purpose),
     ...(second !== undefined && { deriveSecondKey: (purpose) => keyOf(second, purpose) }),
-    // Fingerprints are short because they are stored in the log. They detect a misconfiguration, but are of little use
-    // for guessing the secret.
+    // These hashes of the secrets reveal members with different secrets. They are stored in the log, so they are only 3
+    // bytes long, which is of little use for guessing a secret.
     fingerprints: accepted.map((each) => keyOf(each, 'fingerprint').toString('hex', 0, 3)),
   };
 }

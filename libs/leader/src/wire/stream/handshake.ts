@@ -13,7 +13,7 @@ export const streamProtocol = 'quorumkit-stream/1';
 export const callerHeader = 'x-stream-caller';
 export const nonceHeader = 'x-stream-nonce';
 export const proofHeader = 'x-stream-proof';
-/** Lets a host that accepts two secrets select the one that the caller uses. It does not authenticate the caller. */
+/** During a secret rotation, tells the server which secret the caller uses. It does not authenticate the caller. */
 export const keyHintHeader = 'x-stream-key';
 
 /**

@@ -68,8 +68,8 @@ export interface StreamRejection {
 const retryPauseMs = 500;
 const rejectedPauseMs = 10_000;
 /**
- * A stream that ends sooner than this counts as declined. An intermediary that closes it so early, such as a proxy or
- * another `upgrade` listener, is likely to do so again.
+ * A stream that ends sooner than this after opening is treated like a rejected HTTP upgrade. Whatever closed it so
+ * early, such as a proxy or another `upgrade` listener, is likely to do so again.
  */
 const steadyAfterMs = 1_000;
 const openTimeoutMsDefault = 2_000;

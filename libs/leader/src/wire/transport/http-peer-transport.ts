@@ -33,7 +33,7 @@ export interface HttpPeerTransportOptions {
   readonly onSecondProcess?: (found: SecondProcess) => void;
   /** Detects peers that belong to another group. If omitted, every peer is assumed to belong to this group. */
   readonly peerIdentities?: PeerIdentities;
-  /** Tracks and reports responses that a working member would not send, for example because its URL is wrong. */
+  /** Tracks and reports unexpected HTTP responses from peers, such as those caused by a wrong member URL. */
   readonly refusals?: MemberRejections;
   /** The timeout in ms of a control message, such as a heartbeat or a vote request. The default is 1000. */
   readonly controlTimeoutMs?: number;
@@ -243,7 +243,7 @@ export class HttpPeerTransport implements PeerTransport {
       if (peer.data.isFull) this.drop(envelope, 'the limit of in-flight appends is reached');
       else this.post(peer, peer.data, envelope);
     } else if (message.kind === 'heartbeatRequest' && peer.control.inFlight >= heartbeatsInFlightMax) {
-      // A newer heartbeat supersedes an older one, so only the latest needs to wait.
+      // Too many heartbeats are in flight, so queue this one. It replaces any older heartbeat in the queue.
       this.replaceParked(peer, envelope);
     } else if (peer.control.isFull) {
       this.drop(envelope, 'the limit of in-flight control messages is reached');

@@ -1,9 +1,9 @@
-/** The writes to one product, oldest first. A revision numbers the commits across restarts of the origin service. */
+/** The writes to one product, oldest first. `revision` is a write counter that a service restart does not reset. */
 type RevisionHistory = { readonly revision: number; readonly present: boolean }[];
 
 /**
- * A reference model of the stock, and of the oldest revision that each reader may see. It does not use the cache's
- * versions.
+ * Numbers the writes to the stock (revisions), and tracks the oldest revision that each reader may see. Reads are
+ * checked against this model, which is independent of the cache's own version numbers.
  */
 export class Revisions {
   commits = 0;
@@ -36,7 +36,7 @@ export class Revisions {
     return Math.max(this.acknowledged.get(name) ?? 0, this.invalidated.get(`${frontend} ${name}`) ?? 0);
   }
 
-  /** Whether the product was absent at some point since revision `owed`, which makes a 404 correct. */
+  /** Whether the product did not exist at some point since write number `owed`, which makes a 404 correct. */
   wasAbsentSince(name: string, owed: number): boolean {
     const history = this.historyOf(name);
     const atLeast = history.filter(({ revision }) => revision <= owed).at(-1)?.revision ?? 0;

@@ -8,18 +8,16 @@ import type { OrderPlan } from '../schedule/order-plan.js';
 import type { Frontend } from './frontend.js';
 import type { Store } from './store.js';
 
-/** The order that a shopper wants to place under one idempotency key. */
 export type PlannedOrder = OrderRequest;
 
 export type FinalResponse =
   { readonly kind: 'placed'; readonly number: number } | { readonly kind: 'refused'; readonly why: string };
 
-/** A shopper's own record of one order. */
 export interface OrderRecord {
   readonly wish: PlannedOrder;
   /** Undefined until there is a definite response, or if the shopper gave up without one. */
   told: FinalResponse | undefined;
-  /** Whether every response so far guaranteed that nothing was placed. */
+  /** Whether every response so far guaranteed that this order was not placed. */
   nothingPlaced: boolean;
   walkedAway: boolean;
 }
@@ -31,7 +29,7 @@ const callDeadlineMs = 4_000;
 /** A request can still take effect this long after the shopper sent it. */
 const lateMsMax = 8_000;
 
-/** The share of shoppers that give up after a response that nothing was placed. */
+/** The share of shoppers that do not retry after an error response that says that their order was not placed. */
 const gaveUpShare = 0.3;
 
 /** The shoppers that call the frontends. No fault is injected into their own process. */
@@ -175,7 +173,7 @@ export class Shoppers {
     }
   }
 
-  /** Checks that a response which guarantees that nothing was placed is true when it arrives. */
+  /** Checks that the order really does not exist when a response guarantees that it was not placed. */
   private expectNothing({ wish, nothingPlaced }: OrderRecord, response: string): void {
     const intent = this.store.truth.intentOfKey.get(wish.key);
     if (nothingPlaced && intent !== undefined)

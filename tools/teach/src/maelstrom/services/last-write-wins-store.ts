@@ -6,7 +6,7 @@ import { identityOf } from './exact-json.js';
 const replicaCount = 5;
 const clockSkewMsMax = 20;
 const gossipEveryMs = 20;
-/** After this many exchanges all replicas agree, with near certainty. */
+/** After this many gossip exchanges, all replicas almost certainly have the same value. */
 const exchangesMax = 200;
 
 interface Version {
@@ -40,7 +40,8 @@ export class LastWriteWinsStore {
     const current = copies.versions[replica];
     const { next, answer: response } = applyRequest(current?.value, request);
     if (response['type'] === 'write_ok' || response['type'] === 'cas_ok') {
-      // The random fraction prevents ties, which would keep replicas from converging.
+      // A random fraction is added to the timestamp below, because equal timestamps would keep replicas from
+      // converging.
       const earliest = Math.max(nowMs + (this.skewsMs[replica] ?? 0), current?.timestamp ?? 0);
       copies.versions[replica] = { value: next, timestamp: earliest + this.prng.between(0.001, 0.002) };
     }

@@ -10,7 +10,7 @@ import type { StudentFiles } from './student-files.js';
 
 const linesKept = 12;
 
-/** A student's code during one run. It counts the calls, keeps the last output, and turns exceptions into verdicts. */
+/** Wraps a student's Raft code. It counts calls, keeps the last printed lines, and reports exceptions as failures. */
 export class GuardedProgram implements StudentProgram {
   readonly printed: string[] = [];
   private calls = 0;
@@ -38,7 +38,7 @@ export class GuardedProgram implements StudentProgram {
     try {
       const result = run();
       if (!types.isPromise(result)) return result;
-      // Prevent an unhandled rejection. Returning a promise is itself the violation, however it settles.
+      // The tested code must be synchronous, which is reported below. Keep its promise from rejecting unhandled.
       result.catch(() => undefined);
       return broken('Interface', `${what()} returns a promise, and must be synchronous`);
     } catch (error) {

@@ -5,7 +5,7 @@ import { type JobState, type Ownership, type StoredRow, isUnstartedDueTime, runn
 import { isInstant, isUsableRow, recordProblem } from './record-problem.js';
 import { type Span, spanFrom, withRun } from './run-spans.js';
 
-/** If more due times than this are missed together, they share one row, so that an outage does not fill the history. */
+/** If more runs than this are missed at a time, they share one history row, so an outage cannot fill the history. */
 const missedRowsMax = 10;
 /**
  * The maximum number of missed due times that are counted for one history row. It bounds the work of a leader that
@@ -24,8 +24,8 @@ export interface AttemptEnd {
 }
 
 /**
- * A mutable copy of a job's state, in which the leader prepares its next change. No method advances `settledAt` past a
- * due time without recording a history row for that time.
+ * A mutable copy of a job's state, in which the leader prepares its next change. No method skips a scheduled run
+ * without recording it in the job's history.
  */
 export class JobDraft {
   state: JobState;
@@ -35,7 +35,7 @@ export class JobDraft {
   /** How many waiting runs, retries and one-off runs were discarded because the job was paused. */
   dropped = 0;
 
-  /** @param handler - The state of the handler, if this job is one of its schedules. */
+  /** @param handler - For a schedule created at run time, the state of the `@LeaderJob` method that it runs. */
   constructor(
     private readonly recorded: RecordedJob,
     readonly now: number,
@@ -52,12 +52,12 @@ export class JobDraft {
     return this.state.paused || this.handler?.paused === true;
   }
 
-  /** Whether the job's pause keeps waiting runs (`hold`). A schedule's own pause overrides its handler's. */
+  /** Whether the job is paused with the `hold` option, which keeps due runs waiting instead of discarding them. */
   get isHeld(): boolean {
     return this.isPaused && (this.state.paused ? this.state : this.handler)?.isHeld === true;
   }
 
-  /** Whether this is a schedule of a `@LeaderJob` handler that runs only once. */
+  /** Whether this is a single run that was scheduled for a `@LeaderJob` method, rather than a recurring schedule. */
   get isOneOff(): boolean {
     return this.handler !== undefined && this.isOnce;
   }
@@ -66,7 +66,7 @@ export class JobDraft {
     return (this.state.schedule as Schedule | null)?.kind === 'once';
   }
 
-  /** Returns the instant from which a run's lateness counts. */
+  /** Returns the time from which a run counts as late: its due time, or the end of a pause that kept it waiting. */
   lateFrom(dueAt: number): number {
     return Math.max(dueAt, this.state.heldUntil ?? 0, this.handler?.heldUntil ?? 0);
   }
@@ -90,12 +90,12 @@ export class JobDraft {
     this.state = { ...this.state, ...fields };
   }
 
-  /** Updates the job's `problem`, such as an unknown time zone. While there is one, the due times stay pending. */
+  /** Updates `problem`, the reason why the job cannot run, such as an unknown time zone. Due runs wait meanwhile. */
   evaluate(): void {
     const problem = recordProblem(this.state);
     if (problem === this.state.problem) return;
     this.set({ problem });
-    // Recompute the next due time, because the leader that stored the schedule may have been unable to.
+    // Recompute the next due time: an earlier leader may have failed to, for example on a time zone unknown to it.
     if (problem === undefined && this.state.schedule.kind === 'cron') this.settle(this.state.settledAt);
   }
 
@@ -111,7 +111,7 @@ export class JobDraft {
     this.set({ schedule: neverDue, settledAt: this.now, nextDueAt: null, ran: undefined });
   }
 
-  /** Switches to the given schedule. Only its due times after the present count. */
+  /** Switches the job to the given schedule. Times in that schedule that have already passed cause no runs. */
   follow(schedule: Schedule): void {
     this.set({ schedule });
     this.settle(Math.max(this.now, this.state.settledAt), calendarOf(schedule, this.now));
@@ -124,8 +124,8 @@ export class JobDraft {
   }
 
   /**
-   * Moves `settledAt`, the time up to which due times have been processed, back to the present. It assumes that this
-   * clock is right and that an earlier clock was ahead.
+   * Moves `settledAt`, the time up to which scheduled runs have been processed, from the future back to the present. It
+   * assumes that the current clock is right, and that the clock that set `settledAt` was ahead.
    */
   rewind(): void {
     const { now } = this;
@@ -135,8 +135,8 @@ export class JobDraft {
   }
 
   /**
-   * Records as missed every due time up to and including `through` that has no row yet. During a pause with `hold`, a
-   * one-off run stays pending instead.
+   * Records in the job's history that the runs due up to and including `through` were missed, unless they are already
+   * recorded. If the job is paused with the `hold` option, a one-off run stays pending instead.
    */
   miss(through: number, reason: MissedReason): void {
     if (this.state.problem !== undefined || (reason === 'paused' && this.isHeld && this.isOnce)) return;
@@ -189,7 +189,7 @@ export class JobDraft {
     this.replace(running, next);
     if (outcome === 'done') this.set({ lastSuccessAt: endedAt });
     const isLast = outcome === 'done' || (outcome !== 'notCalled' && attempt > retries);
-    // A change of the schedule can enqueue a due time while an earlier one is running.
+    // If the schedule was changed during this run, a later run may already be queued. This run is then not retried.
     const isSuperseded = isRecurring(running) && this.state.open.some((row) => isRecurring(row) && row.dueAt > dueAt);
     const isUnscheduled = this.state.isUnscheduled ?? origin?.isUnscheduled;
     if (isLast || ownership?.isCancelled || isUnscheduled) this.finish(next, 'cancelled');
@@ -209,7 +209,7 @@ export class JobDraft {
     this.set({ open: this.state.open.map((each) => (each === row ? by : each)) });
   }
 
-  /** A new due time of a recurring schedule ends the waiting run or retry of the previous one. */
+  /** When a recurring job is due again, this ends its previous run if that is still waiting to start or retry. */
   private endSuperseded(): void {
     if (!this.isOneOff) this.endWaiting(isRecurring, 'too late');
   }
@@ -233,7 +233,7 @@ export class JobDraft {
     this.set({ settledAt, nextDueAt: next === Infinity ? null : next });
   }
 
-  /** Adds rows for the missed due times up to `through`, and returns the last of those times. */
+  /** Adds history rows for the runs missed up to the time `through`, and returns the due time of the last one. */
   private addMissed(through: number, reason: MissedReason): number {
     const { calendar, nextDueAt: first } = this;
     if (reason === 'paused' && this.isOnce) this.dropped++;
@@ -247,8 +247,8 @@ export class JobDraft {
   }
 
   /**
-   * Returns the first span of due times from `instant` on that have already run. Such runs lie after `settledAt` only
-   * following a `rewind`. The rows are searched too, because release 0.1.2 recorded runs without spans.
+   * Returns the first range of scheduled times, from `instant` on, for which the job has already run. Future times can
+   * have run only if the clock was set back. The history is searched too, because release 0.1.2 stored no ranges.
    */
   private firstRunsFrom(instant: number): Span {
     let first = spanFrom(instant, this.state.ran) ?? ([Infinity, Infinity] as const);

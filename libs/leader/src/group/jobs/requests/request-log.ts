@@ -16,7 +16,7 @@ import type { RequestSource } from './request-feed.js';
 import { parseJsonFields } from '../../../primitives/parse-json.js';
 import { sleep } from '../../../primitives/clock.js';
 
-/** The limit of requests that no leader has applied yet. */
+/** The maximum number of stored job requests that no leader has applied yet. */
 export const backlogRequestsMax = 20_000;
 const slotsPerRead = 64;
 const trimEverySlots = 100;
@@ -30,12 +30,12 @@ interface StoredRecord {
 }
 
 /**
- * The log `<group>.requests` on the group's server. Every instance appends its job requests to it, and the leader reads
- * them. It is separate from the log of attempt reports, because release 0.2.0 trims that log whether or not it has been
- * read.
+ * A log named `<group>.requests` on the database server. Every instance appends its job requests to it, and the leader
+ * reads them. It is separate from the log in which instances report job results, because release 0.2.0 trims that log
+ * whether or not it has been read.
  *
- * Each slot's id begins with the log's id. A position that the ledger has recorded therefore does not apply to the
- * request log of another server, to which the group may have been moved.
+ * Each record's id begins with the log's id. If the group is moved to another database, the saved read position is
+ * therefore not mistaken for a position in the new request log.
  */
 export class RequestLog implements RequestSource {
   private readonly log: SideLog;
@@ -52,10 +52,10 @@ export class RequestLog implements RequestSource {
   }
 
   /**
-   * Appends the requests as one slot, and resolves when they are durable.
+   * Appends the requests as one log record, and resolves when they are durable.
    *
-   * @throws JobRefusedError if the backlog is full, or NoLeaderError if the server did not accept them in time. Nothing
-   * was stored in either case.
+   * @throws JobRefusedError if the backlog is full, or NoLeaderError if the database did not accept them in time.
+   * Nothing was stored in either case.
    * @throws IndeterminateError if it is unknown whether they were stored.
    */
   async append(requests: readonly JobRequest[], deadline: number): Promise<StoredBatch> {
@@ -77,7 +77,7 @@ export class RequestLog implements RequestSource {
     }
   }
 
-  /** Returns the stored requests that the ledger does not include yet. */
+  /** Returns the stored job requests that have not been applied to the replicated job state yet. */
   backlog(): Promise<readonly JobRequest[]> {
     return this.log.use(async (log) => {
       const tail = await this.tailOf(log);
@@ -108,7 +108,7 @@ export class RequestLog implements RequestSource {
 
   applied(from: number, through: number): void {
     if (Math.floor((from - 1) / trimEverySlots) === Math.floor(through / trimEverySlots)) return;
-    // If this trim fails, the next one removes the same slots.
+    // A failure is ignored, because the next trim removes the same log records.
     void Promise.allSettled([this.log.use((log) => log.trim(through))]);
   }
 
@@ -116,7 +116,7 @@ export class RequestLog implements RequestSource {
     return this.log.close();
   }
 
-  /** Appends the requests after the last slot. Returns undefined if another instance appended there first. */
+  /** Appends the requests at the end of the log. Returns undefined if another instance took that position first. */
   private async appendAtEnd(
     log: SharedLog,
     requests: readonly JobRequest[],
@@ -131,7 +131,7 @@ export class RequestLog implements RequestSource {
     const storedAt = this.place.clock.epochMs();
     const batch = { log: logId, slot: tail.slot + 1, id, requests, storedAt };
     const record = Buffer.from(JSON.stringify({ before, storedAt, requests } satisfies StoredRecord));
-    // After an unknown outcome, only the same write may be repeated. A new slot could store the requests twice.
+    // If the outcome of the append is unknown, retry at the same position. Another could store the requests twice.
     for (;;) {
       try {
         return (await log.append(batch.slot, tail.id, batch.id, record)) === 'appended' ? batch : undefined;
@@ -144,7 +144,7 @@ export class RequestLog implements RequestSource {
     }
   }
 
-  /** Returns the number of unapplied requests, or 0 without a query if the backlog is certainly far from its limit. */
+  /** Counts the stored requests that are not applied yet. Returns 0, to save a query, if the limit is out of reach. */
   private async backlogLength(log: SharedLog, tail: Slot): Promise<number> {
     const applied = this.ledger.lastAppliedSlot(logIdOf(tail));
     if ((tail.slot - applied + 1) * batchRequestsMax <= backlogRequestsMax) return 0;
@@ -153,7 +153,7 @@ export class RequestLog implements RequestSource {
   }
 
   private async tailOf(log: SharedLog): Promise<Slot> {
-    // Search again from the start if nothing is found, because the server may have lost its last writes.
+    // If nothing is found from the last known position, search from the start: the database may have lost writes.
     const tail = (await lastSlotOf(log, this.tailSlot)) ?? (await lastSlotOf(log, genesis.slot));
     if (tail === undefined) throw new Error('the request log has been removed from the server');
     this.tailSlot = tail.slot;
@@ -182,7 +182,7 @@ function logIdOf({ id }: Slot): string {
   return id.split('-', 1)[0] as string;
 }
 
-/** Parses a slot. Unreadable data becomes a request that the leader rejects, so that it cannot stop the leader. */
+/** Parses a log record. Unreadable data becomes an invalid request, which the leader rejects instead of crashing. */
 function recordIn({ slot, record }: Slot): StoredRecord {
   if (slot === genesis.slot) return { before: 0, storedAt: 0, requests: [] };
   const { before, storedAt, requests } = parseJsonFields(Buffer.from(record).toString()) as Partial<StoredRecord>;

@@ -30,7 +30,7 @@ import { InitialPause } from './initial-pause.js';
 const changesMax = 100;
 const decisionsMax = 1000;
 const entryBytesMax = 128 * 1024;
-/** The maximum number of waiting requests for one job. They are all decided together. */
+/** The maximum number of queued requests, such as pause or resume, for one job. They are processed as one batch. */
 const requestsMax = 256;
 /**
  * How often jobs are re-examined without an event. Timers are monotonic but the wall clock may jump, and the
@@ -46,15 +46,15 @@ export interface SchedulerPorts {
   readonly clock: Clock;
   /** The job records. All entries from before the scheduler's term have been applied to them. */
   readonly ledger: JobLedger;
-  /** The recorded jobs that this process declares. More may be added later. */
+  /** The jobs that this process declares and whose runs are recorded in the log. More may be added later. */
   readonly jobs: ReadonlyMap<string, RunnableJob>;
   /** The names of the jobs that this process runs with `record: false`, which keeps no history. */
   readonly unrecorded: ReadonlySet<string>;
   readonly schedulesMax: number;
   readonly initialPause?: InitialPause | undefined;
   /**
-   * Appends an entry, and calls `over` when it was applied, rejected or timed out. The ledger shows whether it was
-   * applied.
+   * Appends an entry, and calls `over` when it was applied, rejected or timed out. `ledger.hasApplied` tells whether it
+   * was applied.
    */
   append(entry: JobsEntry, over: () => void): void;
   holdsLease(): boolean;
@@ -66,10 +66,7 @@ export interface SchedulerPorts {
 /** Job requests from the `RequestLog` whose effects go into a single log entry. */
 interface StoredRequests {
   readonly requests: readonly JobRequest[];
-  /**
-   * Returns the data that the log entry records about the requests: their position in the request log and the
-   * responses.
-   */
+  /** Returns what to record in the log entry: these job requests' position in the request log, and the responses. */
   receipt(responses: readonly JobResponse[]): AppliedRequests;
   applied(responses: readonly JobResponse[]): void;
 }
@@ -85,8 +82,8 @@ type Decided = JobDecision & { readonly name: string; readonly pendingRequests: 
 interface Round {
   readonly leader: DecidingLeader;
   /**
-   * Handlers that had a pending request when the scheduler began to build this log entry. The entry starts none of
-   * their schedules, because the request may be a pause.
+   * The job handlers that had a queued request when the scheduler began to build this log entry. No run of these
+   * handlers starts in this entry, because the request may be to pause the handler.
    */
   readonly held: ReadonlySet<string>;
   readonly decided: Decided[];
@@ -102,8 +99,8 @@ interface Round {
  */
 export class JobScheduler {
   /**
-   * True until the requests that were stored before this term are applied. No run becomes due or starts meanwhile,
-   * because such a request may move or remove it.
+   * True until the job requests that were stored before this leader's term are applied. No run becomes due or starts
+   * meanwhile, because such a request may reschedule or cancel it.
    */
   hasBacklog = false;
   private stored: StoredRequests | undefined;
@@ -115,7 +112,7 @@ export class JobScheduler {
     { readonly entry: JobsEntry; readonly decided: readonly Decided[]; readonly applied: () => void } | undefined;
   private coverage: JobCoverage | undefined;
   private readonly initialPause: InitialPause;
-  /** The jobs that `InitialPause` (the `pauseJobs` option) must update before the scheduler does anything else. */
+  /** The jobs to which the `pauseJobs` startup option has yet to be applied, before any other scheduling. */
   private unmarked: readonly string[] = [];
   private sequence = 0;
   private reviewAt = 0;
@@ -226,8 +223,7 @@ export class JobScheduler {
       respond: () => undefined,
     }));
     const decided = this.decideRound({ ledger, entry: id, instance, owner, now }, pendingRequests);
-    // Even a request that changes nothing goes through the log, so that a deposed leader cannot respond from stale
-    // state.
+    // Even a job request that changes nothing is logged, so that a deposed leader cannot respond from stale state.
     if (decided.length > 0 || coverage !== undefined || stored !== undefined) {
       const responses = responsesTo(pendingRequests, decided);
       const changes = decided.flatMap(({ change }) => change ?? []);
@@ -281,8 +277,8 @@ export class JobScheduler {
       if (name === undefined) break;
       this.decide(round, name);
     }
-    // Schedules that wait for a concurrency slot may fill the entry to twice its usual limits, so that a backlog of due
-    // times does not leave slots empty.
+    // Start the runs that wait for a free concurrency slot. They may fill this log entry to twice its usual size
+    // limits, so that slots do not stay idle when other due jobs have already filled the entry.
     for (const { job, handler } of handlers) {
       const slots = agenda.slotsOf(job);
       for (let name = slots.next; name !== undefined && isBelow(2) && !held.has(job); name = slots.next) {
@@ -293,14 +289,12 @@ export class JobScheduler {
     return round.decided;
   }
 
-  /**
-   * Whether `pauseJobs` must be applied now. It waits for the stored requests, because a stored `resume` would undo it.
-   */
+  /** Whether to apply the `pauseJobs` option now. Queued requests go first, because a `resume` would undo the pause. */
   private get isPausing(): boolean {
     return this.unmarked.length > 0 && !this.hasBacklog;
   }
 
-  /** Applies `pauseJobs` in its own log entry, so that handlers are paused before their schedules are processed. */
+  /** Applies the `pauseJobs` startup option in its own log entry, so that the pause precedes any decision to run. */
   private decideInitialPause(round: Round): readonly Decided[] {
     const { initialPause } = this;
     const { ledger } = this.ports;
@@ -346,7 +340,7 @@ export class JobScheduler {
     return (change ?? this.ports.ledger.jobs.get(job))?.state ?? undefined;
   }
 
-  /** Creates a handler's record. The handler stays queued in `JobAgenda`, as it may have requests of its own. */
+  /** Logs a job handler's initial state. The handler stays in the work queue, as requests for it may be waiting. */
   private addHandler(round: Round, name: string): void {
     const change = { name, state: firstHandlerState(round.leader), rows: [] };
     round.decided.push({ name, change, started: undefined, answers: [], pendingRequests: [], needsSlot: false });
@@ -384,7 +378,7 @@ export class JobScheduler {
   private act(): void {
     if (this.isOver || this.pending === undefined) return;
     const { entry, decided, applied } = this.pending;
-    // Resend the same entry, because the first copy may still be committed. The ledger applies only one of the copies.
+    // Resend the entry unchanged. The first copy may still be committed, and `JobLedger` then ignores the duplicate.
     if (!this.ports.ledger.hasApplied(entry)) return this.after(tryAgainMs, () => this.append(entry));
     // Wait for a valid lease. Without one, every run would be skipped and restarted as fast as the log can commit.
     if (!this.ports.holdsLease()) return this.after(tryAgainMs, () => this.act());
@@ -406,8 +400,8 @@ export class JobScheduler {
   }
 
   /**
-   * Returns the record names that start with `prefix`, sorted by due time, so that waiting runs keep their order under
-   * a new leader and after a pause.
+   * Returns the names of the jobs and schedules that start with `prefix`, sorted by due time, so that waiting runs keep
+   * their order under a new leader and after a pause.
    */
   private inDueOrder(prefix: string): string[] {
     const records = [...this.ports.ledger.jobs].filter(([name]) => name.startsWith(prefix));
@@ -419,8 +413,8 @@ export class JobScheduler {
 
   private call(name: string, row: StoredRow, data: string | undefined): void {
     const job = this.ports.jobs.get(targetOf(name).job) as RunnableJob;
-    // Check the lease again. If this process was paused, or blocked by the previous method, a new leader may have
-    // recorded the attempt as interrupted.
+    // Check the leader lease again. If this process was frozen, or the previous job blocked the event loop, a new
+    // leader may already have recorded this attempt as interrupted.
     if (job.servedMs === undefined || !this.ports.holdsLease()) this.own.skip(name, row);
     else this.own.start(job, { name, row, data });
   }
