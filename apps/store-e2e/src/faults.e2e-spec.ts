@@ -118,7 +118,7 @@ describe('a store under load with injected faults', () => {
     return async () => (await readFile(path)).subarray(before).toString('utf8');
   }
 
-  /** Injects the fault into the leader and waits until it occurs. If the leader changes first, the fault moves too. */
+  /** Arms the fault on the leader and waits until it fires. If the leader changes first, arms the new one instead. */
   async function faultLeader(
     fault: FaultWish | readonly FaultWish[],
     hasOccurred: (armed: FaultedProcess) => Promise<boolean>,
@@ -175,7 +175,7 @@ describe('a store under load with injected faults', () => {
 
           expect(sut.store.services.find((service) => service.name === name)).toMatchObject({ state: 'paused', pid });
           const resumeAt = performance.now() + ms;
-          // A shorter pause does not necessarily cause an election.
+          // Expect a new leader only if the old one is paused for over 2 s. A shorter pause may not cause an election.
           const successorTerm = ms > 2_000 ? await termOfSuccessor(name) : undefined;
           if (successorTerm !== undefined) await served(shoppers);
           await sleep(Math.max(0, resumeAt - performance.now()));

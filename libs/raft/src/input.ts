@@ -39,8 +39,8 @@ export type Input =
    */
   | { readonly kind: 'forgetLeader'; readonly observedTerm: Term }
   /**
-   * Acts like `forgetLeader`, and then immediately starts an ordinary pre-vote and election. Nominations are
-   * rate-limited, and never override a vote.
+   * A hint that the leader of `observedTerm` is dead, like `forgetLeader`, that also makes this replica start an
+   * ordinary pre-vote and election immediately. Nominations are rate-limited, and never override a vote.
    */
   | { readonly kind: 'nominate'; readonly observedTerm: Term }
   /**
@@ -56,8 +56,8 @@ export type Input =
       readonly reason?: HandOverReason | undefined;
     }
   /**
-   * On a leader, restarts the `priorityTakeoverStableMs` for which each follower must be in contact before it can take
-   * over. A driver passes this input to decline a leadership transfer that `handOverDue` reported.
+   * On a leader, restarts the wait (`priorityTakeoverStableMs`) before a higher-priority follower may take over. A
+   * driver passes this input to decline a leadership transfer that `handOverDue` reported.
    */
   | { readonly kind: 'postponeTakeover' }
   /**

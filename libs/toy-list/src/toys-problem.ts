@@ -1,4 +1,4 @@
-/** Options that resolve a problem, written so that they can be pasted into a shell. */
+/** Command-line options that would fix a problem in an imported toy list, quoted for pasting into a shell. */
 export interface Choice {
   readonly options: string;
   readonly effect: string;
@@ -22,7 +22,7 @@ export class ToyListError extends Error {
   }
 }
 
-/** Limits a cell or a line to the length that a message shows. */
+/** Truncates a CSV cell or line for quoting in an error message. */
 export function clipped(raw: string): string {
   return raw.length > 80 ? `${raw.slice(0, 80)}…` : raw;
 }

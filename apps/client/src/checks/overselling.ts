@@ -7,7 +7,7 @@ const subsetSumBitsMax = 1_000;
 
 /** Sales that exceed the stock of an earlier read, without a restock that clearly explains them. */
 interface Shortfall {
-  /** Whether the restock rule excludes a restock, provided that there are no other shoppers. */
+  /** True if the shop's restocking policy cannot explain the extra sales, assuming there are no other shoppers. */
   readonly isProven: boolean;
   readonly text: string;
 }
@@ -64,7 +64,7 @@ function evidentViolations({ oversized }: History, timelines: readonly ToyTimeli
   });
 }
 
-/** Whether the sales of the clients brought the toy to the point at which the store had to stop selling it. */
+/** Whether the clients' purchases sold the toy out, or left so little stock that an order was rejected. */
 function ranOut(timeline: ToyTimeline): boolean {
   const followsSale = ({ sentMs }: ReadEvent | OrderEvent): boolean => timeline.lastSaleBefore(sentMs) !== undefined;
   // A store also rejects orders for other reasons, so a rejection counts only if the stock may have been too low.
@@ -82,8 +82,8 @@ function findShortfalls(timeline: ToyTimeline, restock: RestockRule): readonly S
   const seenLevel = highestRestockSeen(timeline);
   return timeline.sales.flatMap((last) => {
     const { opening } = timeline;
-    // A comparison with a recent read omits the orders that were concurrent with that read, so the total of all sales
-    // is also compared with the first read of the run.
+    // Checking sales against a recent stock read leaves out the orders concurrent with that read. The total of all
+    // sales is therefore also checked against the stock in the run's first read.
     const total = opening !== undefined && last === timeline.sales.at(-1) ? [opening] : [];
     const found = [...timeline.baselinesBefore(last.sentMs), ...total].flatMap((baseline): Shortfall[] => {
       const sales = timeline.salesSince(baseline, last);
@@ -111,9 +111,9 @@ function judgeRestock(
   const next = timeline.firstReadAfter(last.endedMs);
   if (!canSellOut(timeline, baseline, last)) {
     const reason = ' No combination of orders leaves exactly 0, so the toy had not sold out before.';
-    // Without a known restock level, the store may also refill a toy that is not sold out. That is ruled out only if no
-    // read ever showed a restock, and the stock reached 0 although the orders could not have used up the toy's highest
-    // stock.
+    // If the shop's restock quantity is unknown, an early restock might explain the extra sales. Rule that out only if
+    // no read ever showed a restock, and the next read shows 0 although fewer items were ordered than the toy's highest
+    // stock, so a refill would have left some.
     const staysEmpty =
       next !== undefined && next.quantity <= 0 && timeline.soldAtMost(baseline, next.endedMs) < timeline.peak;
     if (restock.level !== undefined || (staysEmpty && seenLevel === undefined)) return { isProven: true, reason };
@@ -127,7 +127,7 @@ function judgeRestock(
   return { isProven: restock.level !== undefined, reason };
 }
 
-/** Whether some of the orders since `baseline` add up to exactly its stock (the subset sum problem, with a bit set). */
+/** Whether a subset of the orders since the stock read `baseline` adds up to exactly that stock (uses a bit set). */
 function canSellOut(timeline: ToyTimeline, baseline: ReadEvent, last: OrderEvent): boolean {
   const bits = baseline.quantity + timeline.refundable(baseline) + 1;
   // For a larger stock, the subset sum search would be slow and would practically always succeed.
@@ -138,7 +138,7 @@ function canSellOut(timeline: ToyTimeline, baseline: ReadEvent, last: OrderEvent
   return sums >> BigInt(baseline.quantity) !== 0n;
 }
 
-/** Returns the highest stock seen in a read that shows an increase. It is a lower bound of the restock level. */
+/** Returns the highest stock in any read that reveals a restock. The shop refills to at least this quantity. */
 function highestRestockSeen(timeline: ToyTimeline): number | undefined {
   let highest: number | undefined;
   for (const read of timeline.reads) {

@@ -13,8 +13,8 @@ export const compressedBytesMin = 1024;
 export async function compressLists(application: NestFastifyApplication): Promise<void> {
   const fastify = application.getHttpAdapter().getInstance() as unknown as FastifyInstance;
   const isList = ({ url }: RouteOptions): boolean => url === publicRoutes.products;
-  // The order of the two `onRoute` hooks matters. The first enables compression for the route before the plugin's own
-  // hook sees it. The second adds `weakenTag` after the plugin's handler.
+  // The order of the two `onRoute` hooks matters. The first must mark the route before the compression plugin sees it.
+  // The second adds `weakenTag` (which makes the ETag weak) so that it runs after compression.
   fastify.addHook('onRoute', (route) => {
     if (isList(route)) route.compress = {};
   });

@@ -129,7 +129,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
   });
 
   describe('alongside the previous release, which uses the schema public', () => {
-    it('finds its existing log in public, and stores its additional logs (SideLog) and other groups in the same tables', async () => {
+    it('finds its existing log in public, and stores its auxiliary logs and the logs of other groups in the same tables', async () => {
       await startAsPreviousRelease();
 
       const log = await opened();
@@ -168,7 +168,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
       await expect(opened()).rejects.toThrow(SharedLogRefusedError);
     });
 
-    it('keeps its additional logs (SideLog) in its own schema when another group uses public', async () => {
+    it('stores its auxiliary logs, such as jobs.reports, in its own schema even if another group uses the schema public', async () => {
       await opened();
       await opened('other', engineOf({ schema: 'public' }));
 
@@ -203,7 +203,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
       expect(await (await opened()).read(1, 1)).toEqual([]);
     });
 
-    it("reports data loss instead of starting empty in the new schema if the previous release's tables are gone", async () => {
+    it('reports data loss instead of creating an empty log if the tables that the previous release created are gone', async () => {
       await startAsPreviousRelease();
       await opened();
       await dropTables('public');
@@ -211,7 +211,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
       await expect(opened()).rejects.toThrow(/DATA LOSS.*"public"/);
     });
 
-    it('reports data loss instead of recreating the tables for an additional log (SideLog), even if all schemas were dropped', async () => {
+    it('reports data loss instead of recreating the tables when it opens an auxiliary log, even if all schemas were dropped', async () => {
       const engine = engineOf();
       await opened('jobs', engine);
       await admin.query('DROP SCHEMA quorumkit, public CASCADE');

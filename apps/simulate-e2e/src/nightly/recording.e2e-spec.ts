@@ -41,7 +41,7 @@ describe('a simulation that runs with an event recorder', () => {
 
 describe('the --record and --watch options of the simulate command', () => {
   it(
-    'record the failing schedule to a file that simulate play can print, even if the file is truncated',
+    'record the failing simulation run to a file that "simulate play" can print, even if the file is truncated',
     async () => {
       await recorded('raft', '--without', 'vote-sent-before-durable', '--schedules', '3', '--failures', folder);
 

@@ -16,7 +16,7 @@ export interface ServiceStart {
   readonly cwd: string;
 }
 
-/** The values of `machine.env`, and the data directory. */
+/** The settings that differ between machines: those in the `machine.env` file, and the data directory. */
 export interface MachineSettings {
   readonly machine: number;
   readonly address: string;
@@ -25,10 +25,10 @@ export interface MachineSettings {
 
 /** The configuration files in docs/three-machines, as an operator has installed them. */
 export class Manual {
-  /** @param edit changes the text of each file */
+  /** @param edit - Transforms the text of each configuration file when it is read. */
   constructor(private readonly edit = (text: string): string => text) {}
 
-  /** Returns the file that is installed at `path`, with a secret in place of the placeholder. */
+  /** Returns the example config file that an operator would install at `path`, with `replace-me` set to a secret. */
   file(path: string): string {
     return this.edit(readFileSync(sourceOf(path), 'utf8').replace('replace-me', secret));
   }

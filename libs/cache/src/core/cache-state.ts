@@ -21,7 +21,7 @@ interface EntryFacts {
   readonly revalidatedUntil: number;
   /** The time until which the expired entry may be served if reloading it fails. It is never before `freshUntil`. */
   readonly onErrorUntil: number;
-  /** The groups that the entry belongs to. Invalidating one of them removes the entry. */
+  /** The invalidation tags (`cacheGroup`) of the entry. Invalidating one of them removes the entry. */
   readonly groups: readonly CacheKey[];
   readonly scope: EntryScope;
   /** The size that counts towards `maxBytes`. */
@@ -70,7 +70,7 @@ export interface CoherentCacheState<V> {
   readonly privates: Slots<CacheKey, Entry<V>>;
   /** Maps each base key to its cached variants (such as one per user) in `values`, `absences` and `privates`. */
   readonly heldVariants: HeldVariants;
-  /** The cached keys of each group and each collection. */
+  /** Maps each invalidation tag (`cacheGroup`) and each key prefix, such as `products`, to its cached keys. */
   readonly members: Map<CacheKey, Set<CacheKey>>;
   readonly bytes: Record<EntryScope, number>;
   readonly changes: RecentChanges;
@@ -84,7 +84,7 @@ export interface CoherentCacheState<V> {
   readonly overtakenRunning: Map<CacheKey, Set<FillTicket>>;
   readonly floors: Floors;
   lease: Lease;
-  /** Whether any key variant (see `variantOf`) was ever loaded or stored. If not, invalidations search for none. */
+  /** Whether any variant of a key (such as one per user) was ever used. If not, invalidations skip that lookup. */
   hasVariants: boolean;
   /** The number of loads in flight, including those that have timed out but are still running. */
   fillsInFlight: number;

@@ -69,16 +69,19 @@ describe.each<[string, () => void]>([
   ["the metadata of Nest's guards", () => hideMetadata(GUARDS_METADATA)],
   ["a controller's scope", () => hideOfControllers('isDependencyTreeStatic')],
   ["a controller's module", () => hideOfControllers('host')],
-])('when the fast path cannot use the private API that exposes %s', (_, hide) => {
-  it('the interceptor serves the cache hits instead', async () => {
-    hide();
+])(
+  "when the fast path (cache hits served before Nest's pipeline) cannot read %s from Nest's or Fastify's internals",
+  (_, hide) => {
+    it('the interceptor serves the cache hits instead', async () => {
+      hide();
 
-    expect(await interceptedRequests()).toBe(2);
-  });
+      expect(await interceptedRequests()).toBe(2);
+    });
 
-  it('a route that requires the fast path makes startup fail', async () => {
-    hide();
+    it('a route that requires the fast path makes startup fail', async () => {
+      hide();
 
-    await expect(start({ fastPath: true })).rejects.toThrow('unknown: ');
-  });
-});
+      await expect(start({ fastPath: true })).rejects.toThrow('unknown: ');
+    });
+  },
+);

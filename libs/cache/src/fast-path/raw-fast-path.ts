@@ -13,8 +13,8 @@ import { RouteSurvey, type CachedRoute, type SkippedStep } from './route-survey.
 /** A route that `createRawFastPath` serves. */
 export interface RawFastRoute {
   /**
-   * The part of the URL before the name, such as `/products/`, or `/api/v1/products/` with a global prefix and URI
-   * versioning. The name is the rest of the path. It must be one segment, and is percent-decoded.
+   * The part of the URL before the resource's name, such as `/products/`, or `/api/v1/products/` with a global prefix
+   * and URI versioning. The name is the rest of the path. It must be one segment, and is percent-decoded.
    */
   readonly prefix: string;
   /** Returns the same key that the route's `@Cached` computes for this name. */

@@ -10,12 +10,12 @@ import { bounded, type OpenChange } from './messages.js';
 import type { Overlap, Overlaps } from './overlaps.js';
 import type { StandingNotes } from './standing-notes.js';
 
-/** The maximum number of keys in all unconfirmed writes of an instance, because every heartbeat carries them. */
+/** The maximum number of keys in an instance's unfinished writes. Every heartbeat to the leader lists them all. */
 const openKeysMax = 10_000;
 
 interface Change {
   readonly id: string;
-  /** The keys of this write, including those of nested writes that have returned. */
+  /** The cache keys that this `mutate` call invalidates, including those of nested calls that have returned. */
   keys: readonly CacheKey[];
   readonly innerIds: string[];
   readonly outer: Change | undefined;
@@ -24,8 +24,8 @@ interface Change {
 }
 
 /**
- * The writer role of an instance. It registers a write's keys with the leader (a `note` call), runs the write, and then
- * sends the invalidation to whichever instance is the leader by then.
+ * Runs this instance's writes (`mutate` calls). It first tells the leader which cache keys a write affects, runs the
+ * write, and then sends the invalidation to whichever instance is the leader by then.
  */
 export class Changes {
   readonly counts: ChangeCounts = { acknowledged: 0, refused: 0, unacknowledged: 0 };
@@ -61,8 +61,8 @@ export class Changes {
   }
 
   /**
-   * Notifies the other instances of a key that was invalidated locally. Inside a write, the commit may not have
-   * happened yet, so the key is invalidated again when that write ends.
+   * Notifies the other instances of a key that was invalidated locally. If this happens inside a `mutate` callback, the
+   * data may not be committed yet, so the key is invalidated again when that callback ends.
    */
   dropped(key: CacheKey): void {
     const outer = running(this.context.getStore());
@@ -98,9 +98,9 @@ export class Changes {
   }
 
   /**
-   * Returns the keys of the outermost write and of all writes nested in it. If this instance crashes, the leader
-   * invalidates its registered writes one at a time, so the latest registration of a write must name all of the write's
-   * keys.
+   * Returns the keys of the outermost `mutate` call and of all calls nested in it. Each nested call reports this whole
+   * list to the leader, because if this instance crashes, the leader invalidates the keys of each report separately,
+   * and one write's keys must be invalidated together.
    */
   private keysOfWrite(change: Change): readonly CacheKey[] {
     if (change.outer === undefined) return change.keys;
@@ -160,8 +160,8 @@ export class Changes {
 }
 
 /**
- * Returns the innermost write that is still running. A timer that a write started keeps that write as its async context
- * even after the write has returned.
+ * Returns the innermost `mutate` call that is still running. The one in the async context may have returned already,
+ * for example when the current code runs in a timer that it started.
  */
 function running(change: Change | undefined): Change | undefined {
   return change === undefined || change.isRunning ? change : running(change.outer);

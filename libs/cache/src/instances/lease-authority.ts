@@ -45,8 +45,8 @@ export class LeaseAuthority {
   private readonly holdOffs: HoldOffs;
   private readonly grantsFrom: number;
   /**
-   * The time at which this leader empties all caches once. By then, every write that was registered only with an
-   * earlier leader has committed.
+   * The time at which this leader empties all caches once. It does not know the keys of writes that were in flight
+   * under an earlier leader, but by this time those writes have committed.
    */
   private flushAllAt: number;
   private readonly polls = new Map<string, Reply>();
@@ -62,7 +62,7 @@ export class LeaseAuthority {
   ) {
     const isFirst = term === 1;
     const electedAt = isFirst ? -Infinity : scheduler.now();
-    // The new ledger does not contain the leases of earlier leaders, so it confirms no write until they have expired.
+    // A new leader does not know the leases that earlier leaders granted, so it confirms no write until they expire.
     this.ledger = openLedger(limits, { epoch: term, graceEndsAt: electedAt + leaseMs });
     this.grantsFrom = electedAt + quietMs;
     this.flushAllAt = isFirst ? Infinity : this.grantsFrom + changeMs;
@@ -112,7 +112,7 @@ export class LeaseAuthority {
   }
 
   private async renew({ holder, open, ended = [] }: CallOf<'heartbeat'>): Promise<CallResponse> {
-    // Use one timestamp, because several records may cover one write, and they must time out together.
+    // Use one timestamp, because a heartbeat may list one write in several pieces, which must time out together.
     const receivedAt = this.scheduler.now();
     for (const change of open) this.noted.record(change, receivedAt);
     for (const id of ended) this.noted.ended(id);
@@ -125,8 +125,8 @@ export class LeaseAuthority {
     const decision = heartbeat(this.ledger, beat, now);
     this.settle();
     if (decision.kind === 'void') return decision;
-    // Count the lease from the start of the leadership check. A successor may have been elected right after that
-    // moment, and it waits only one lease duration from its election.
+    // Subtract the time since this leader began its last leadership check. A new leader may have been elected right
+    // after that moment, and it waits only one lease duration for old leases to expire.
     const grantedMs = Math.max(0, decision.leaseMs - proofAgeMs);
     return {
       kind: 'known',
@@ -147,9 +147,9 @@ export class LeaseAuthority {
   }
 
   /**
-   * Invalidates the keys of writes whose instance has stopped reporting them, and all keys once `flushAllAt` has passed.
-   * This runs before each lease renewal instead of on a timer, so that no lease is granted without the invalidations
-   * that are due.
+   * Invalidates the keys of unfinished writes whose instance has gone silent, because they may have committed. At
+   * `flushAllAt` it invalidates all keys once. This runs before each lease renewal instead of on a timer, so that no
+   * lease is granted without the invalidations that are due.
    */
   private announceDue(now: number): void {
     const due = bounded(this.noted.takeDue(now));
@@ -198,8 +198,8 @@ export class LeaseAuthority {
       this.confirmations.get(sequence)?.(done);
       this.confirmations.delete(sequence);
     }
-    // `takeDeliveries` only marks the invalidations as sent. Each long poll from an instance receives all of its
-    // unacknowledged invalidations, which compensates for lost responses.
+    // Mark the new invalidations as sent, and ignore the returned list. Each long poll receives all invalidations that
+    // its instance has not acknowledged, in case an earlier response was lost.
     takeDeliveries(ledger);
     for (const [name, reply] of this.polls) {
       const session = ledger.sessions.get(name);
@@ -228,9 +228,9 @@ export class LeaseAuthority {
 }
 
 /**
- * Returns all pending invalidations of a session. They must never be split across responses. Suppose that a write names
- * a total and a price, and the price is left for the next response. The holder would remove the total, recompute it
- * from the cached price, and keep the stale total when the price is removed.
+ * Returns all pending invalidations for one instance's cache. They must never be split across responses. Suppose that a
+ * write invalidates a price and a total computed from it, and the total is sent first. The instance would recompute the
+ * total from the old cached price, and keep that stale total after the price is invalidated.
  */
 function allPendingOf(session: SubscribedSession | undefined): readonly PendingInvalidation[] {
   return [...(session?.pending.values() ?? [])].map(({ key, sent, queued }) => ({

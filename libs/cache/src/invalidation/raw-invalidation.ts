@@ -40,8 +40,8 @@ export function createRawInvalidation(
   { verify, answered }: RawInvalidationOptions,
 ): (request: IncomingMessage, response: ServerResponse) => boolean {
   return (request, response) => {
-    // With several instances, the response must wait for the other instances and may be an error, so the controller
-    // handles the request.
+    // If the cache spans several application instances, an invalidation must wait for all of them and may fail, so
+    // leave it to the Nest controller.
     if (cache.runtime.instances !== undefined) return false;
     const invalidation = readInvalidation(request);
     if (invalidation === undefined) return false;
@@ -89,7 +89,7 @@ function isAuthorized(verify: NonNullable<CallAuthenticator['verify']>, request:
     verify({ method, path: url, headers, body: noBody });
     return true;
   } catch {
-    // Leave the call to the framework, which rejects it again, logs the failure and runs its exception filters.
+    // Authentication failed. Pass the request on to Nest, which also rejects it, logs it and runs exception filters.
     return false;
   }
 }

@@ -10,7 +10,7 @@ export class SecondCacheError extends Error {
   readonly code = 'cache_stands_twice';
   readonly definite = true;
 
-  /** @param of - A description of the data that both caches are for. */
+  /** @param of - Describes the data for which two caches were registered. It appears in the message. */
   constructor(readonly of: string) {
     super(
       `CoherentCacheModule is registered twice in this application for ${of}, each time with its own options. That creates two caches, and a write would invalidate only one of them. ` +

@@ -45,9 +45,9 @@ export class Catalog {
   private readonly families = new Map<string, Family>();
   private readonly opaqueCalls: ReadonlySet<string>;
   private readonly opaqueAttributes: ReadonlySet<string>;
-  /** Tables that should be watched, and lack a working trigger. */
+  /** Tables whose writes the cache must detect, but which lack a working change-logging trigger. */
   readonly withoutTrigger: readonly RelationFacts[];
-  /** The qualified names of the tables that should be watched. */
+  /** The schema-qualified names of the tables whose writes should invalidate the cache. */
   readonly wanted: readonly string[];
 
   constructor(readonly facts: CatalogFacts) {
@@ -63,7 +63,7 @@ export class Catalog {
     this.wanted = [...new Set(wanted.map(({ id }) => this.tableOf(id) ?? ''))];
   }
 
-  /** The name under which a change of the relation is reported. Undefined if the relation is not watched. */
+  /** The table name under which writes to a relation are tracked (partitions share one), or undefined if untracked. */
   tableOf(id: string): string | undefined {
     return this.byId.get(id)?.isWanted === true ? this.families.get(id)?.name : undefined;
   }
@@ -76,7 +76,7 @@ export class Catalog {
     return statement.kind === 'write' || statement.kind === 'unknown' || this.opaqueCallOf(statement) !== undefined;
   }
 
-  /** Resolves table names that were given in options. */
+  /** Resolves table names that the application declared in the cache's options, as opposed to names found in SQL. */
   resolveNames(names: readonly string[], ignored: readonly string[]): Resolution {
     const found: Resolution = { tables: new Set(), blockers: [] };
     for (const name of names) {

@@ -34,8 +34,8 @@ const irrelevant: ReadonlySet<string> = new Set(
 const irrelevantFamily = /^(:|sec-fetch-|sec-ch-|x-b3-|x-datadog-)/;
 
 /**
- * For headers that can carry a host or a tenant, these patterns match the parts that differ for each client or request.
- * Those parts are left out of the cache key.
+ * These headers stay in the cache key, because they can name a host or a tenant. The patterns remove the fields that
+ * differ for each client or request, such as IP addresses and Sentry trace ids.
  */
 const irrelevantMembers: ReadonlyMap<string, RegExp> = new Map([
   ['forwarded', /(?:^|[;,])\s*(?:for|by)=[^;,]*/gi],

@@ -14,19 +14,19 @@ describeLeaseRecord(
   { describe, it },
 );
 
-describe('planLeases, which computes how long a starting data owner waits for earlier leases to expire (the grace period)', () => {
+describe('planLeases, which computes how long a restarted service waits for the cache leases that it granted earlier to expire', () => {
   it.each([
     ['the first run', undefined, 0, { graceMs: 0, longestMs: 2_000, shrinks: false }],
     ['the first run with a record', undefined, 2_000, { graceMs: 2_000, longestMs: 2_000, shrinks: false }],
     ['a run with the same lease', 2_000, 0, { graceMs: 2_000, longestMs: 2_000, shrinks: false }],
     ['a run with a shorter lease', 10_000, 0, { graceMs: 10_000, longestMs: 10_000, shrinks: true }],
     ['a run with a longer lease', 500, 0, { graceMs: 500, longestMs: 2_000, shrinks: false }],
-  ])('returns the grace period and the duration to record for %s', (_run, recordedMs, unrecordedMs, plan) => {
+  ])('returns that wait and the lease duration to persist for %s', (_run, recordedMs, unrecordedMs, plan) => {
     expect(planLeases(2_000, { recordedMs, unrecordedMs })).toEqual(plan);
   });
 });
 
-describe('a data owner that persists the longest lease duration it has granted (its lease record)', () => {
+describe('a service that grants leases to caches and persists the longest lease duration', () => {
   const noSubscribers = () => {
     throw new Error('there are no subscribers');
   };
@@ -49,7 +49,7 @@ describe('a data owner that persists the longest lease duration it has granted (
     return { publisher, endpoint, opened, time, waitOfSale };
   };
 
-  it('completes no write while a longer lease from before a restart may be valid, and then records its shorter lease', async () => {
+  it('after a restart with shorter leases, completes no write until the old leases expire, and then persists the shorter duration', async () => {
     const record = new InMemoryLeaseRecord();
     const first = await start(record, 10_000, 1);
     await first.opened;
@@ -64,7 +64,7 @@ describe('a data owner that persists the longest lease duration it has granted (
     expect(await third.waitOfSale()).toBe(2_000);
   });
 
-  it('does not record a shorter duration after losing leadership, because another process may have taken over', async () => {
+  it('does not lower the persisted duration after losing leadership, because another process may have taken over', async () => {
     const record = new InMemoryLeaseRecord(10_000);
     const leadership = new AbortController();
     const { publisher, time } = await start(new InMemoryLeaseRecord(), 2_000, 1);
@@ -76,7 +76,7 @@ describe('a data owner that persists the longest lease duration it has granted (
     expect(record.read()).toBe(10_000);
   });
 
-  it('does not record a shorter duration when its publisher is opened again, until earlier leases have expired', async () => {
+  it('keeps the longer persisted duration when its publisher is reopened with shorter leases, until the old leases expire', async () => {
     const record = new InMemoryLeaseRecord(10_000);
     const slow: LeaseRecord = {
       read: async () => {
@@ -128,7 +128,7 @@ describe('a data owner that persists the longest lease duration it has granted (
     expect(register()).toBe(201);
   });
 
-  it('fails to open when the lease duration cannot be recorded', async () => {
+  it('fails to open its cache publisher when the lease duration cannot be persisted', async () => {
     const record: LeaseRecord = { read: () => undefined, write: () => Promise.reject(new Error('disk full')) };
 
     const { publisher, opened } = await start(record, 2_000, 2);
@@ -137,7 +137,7 @@ describe('a data owner that persists the longest lease duration it has granted (
     expect(publisher.epoch).toBeUndefined();
   });
 
-  it('keeps its original wait for earlier leases to expire when its publisher is opened again during that wait', async () => {
+  it('keeps the same deadline for earlier leases to expire when its cache publisher is reopened while waiting for them', async () => {
     const { publisher, opened, time, waitOfSale } = await start(new InMemoryLeaseRecord(10_000), 2_000, 2);
     await opened;
     await time.advance(1_000);

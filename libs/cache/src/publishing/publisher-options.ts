@@ -40,7 +40,7 @@ export interface CachePublisherOptions {
    * for up to one lease.
    */
   readonly mode?: AcknowledgementMode;
-  /** The maximum number of subscribed sessions. The range is 1 to 10,000, and the default is 64. */
+  /** The maximum number of caches subscribed at one time. The range is 1 to 10,000, and the default is 64. */
   readonly subscribersMax?: number;
   /**
    * The maximum number of keys with an unacknowledged invalidation, for each subscriber. A subscriber that exceeds it
@@ -59,8 +59,8 @@ export interface CachePublisherOptions {
    */
   readonly connectionsPerSubscriber?: number;
   /**
-   * The timeout of one DELETE request. The publisher retries the request until the subscriber's lease expires. The
-   * range is 10 to 60,000, and the default is 400.
+   * The timeout of one invalidation (a DELETE request to a subscriber). The publisher retries the request until the
+   * subscriber's lease expires. The range is 10 to 60,000, and the default is 400.
    */
   readonly deliveryTimeoutMs?: number;
   /**

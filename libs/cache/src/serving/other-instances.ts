@@ -5,7 +5,7 @@ import type { CacheRuntime } from './cache-runtime.js';
 
 /**
  * The key that means "all entries" in messages between instances. It cannot collide with an application's key, because
- * a group's name is never empty.
+ * keys of the form `groups/<name>` (invalidation tags) never have an empty name.
  */
 export const everything: CacheKey = 'groups/';
 
@@ -31,14 +31,14 @@ export interface OtherInstances {
   readonly counts: Readonly<ChangeCounts>;
   readonly peerCount: number;
   /**
-   * Reports whether another instance is currently writing a key. During that time, a load of the key is not stored, and
-   * requests do not join it once it runs.
+   * Reports whether another instance is currently writing a key. During that time, a loaded value of the key is not
+   * cached, and a new request does not share a load that is already running.
    */
   readonly holdOffs: { covers(key: CacheKey): boolean; prune(): void };
   mutate<T>(keys: readonly CacheKey[], change: () => T | Promise<T>): Promise<T>;
   /** Starts to notify the other instances of a key that this cache has just invalidated. */
   dropped(key: CacheKey): void;
-  /** Resolves when the other instances have applied every key that was passed to `dropped` earlier. */
+  /** Resolves when the other instances have invalidated every key that was passed to `dropped()` before this call. */
   acknowledged(): Promise<void>;
   status(): InstanceStatus;
 }

@@ -39,7 +39,7 @@ const limits = {
 };
 
 interface Reader {
-  /** The number of the oldest write whose data the client may receive. */
+  /** Writes are numbered in order. The read is stale if it returns data from a write with a lower number than this. */
   readonly required: number;
   /** The minimum version that the client requires, because it has seen that write acknowledged. */
   readonly minimum: Version | undefined;
@@ -139,7 +139,7 @@ export class CacheModelCheck {
     }
   }
 
-  /** Requests a key. With `own`, the client made the latest write to the key itself, and sends a minimum version. */
+  /** Reads a key through the cache. With `own`, the client made the key's latest write and must see that version. */
   private request(key: CacheKey, own: boolean): void {
     const seen = own ? this.stateOf(key).change : 0;
     const minimum = own ? this.naive.version() : undefined;
@@ -177,8 +177,8 @@ export class CacheModelCheck {
   }
 
   /**
-   * Adds clients to a load. Even if the load has already read its value, each client must receive data as new as was
-   * required when it made its request.
+   * Makes clients wait for a cache load in flight. The load may have read its value before they joined, but each client
+   * must still see the writes that were acknowledged before its request.
    */
   private wait(ticket: FillTicket, ...readers: readonly Reader[]): void {
     const known = this.loading.find((load) => load.ticket === ticket);
@@ -292,8 +292,8 @@ export class CacheModelCheck {
     takeGrant(this.cache, session, { epoch: this.naive.epoch, number: this.sessions });
     this.renewLease(session);
     this.naive.recency = [];
-    // The data owner no longer waits for the cache's previous session to acknowledge invalidations, so later reads must
-    // reflect all writes up to now.
+    // Once the cache has subscribed again, writes no longer wait for its old subscription to acknowledge their
+    // invalidations. They all count as complete, so later reads must reflect them.
     for (const [key, { change }] of this.naive.states) this.acknowledge(key, change);
   }
 

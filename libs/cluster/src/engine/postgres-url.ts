@@ -2,8 +2,8 @@ import { readTextFile } from '@toystore/service';
 import type { EngineAccess } from './engine-access.js';
 
 /**
- * Appends the access settings to the URL as query parameters, which override the user and password in front of the
- * hosts.
+ * Appends the configured credentials and TLS files to the URL as query parameters. They override the URL's
+ * `user:password@` part.
  */
 export function postgresUrlOf(url: string, access: EngineAccess): string {
   const { engineUser: user, engineCaFile, engineCertFile, engineKeyFile } = access;

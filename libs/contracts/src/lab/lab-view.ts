@@ -1,6 +1,6 @@
 import type { TrafficView } from './traffic-view.js';
 
-/** A process as recorded by the lab that supervises it. The process itself is not queried. */
+/** A service process as known to the local supervisor (the lab), which does not query the process for this. */
 export interface LabProcess {
   readonly name: string;
   readonly kind: 'catalog' | 'order' | 'frontend';

@@ -36,8 +36,8 @@ export interface UndiciTransportOptions extends TransportOptions {
  * An `HttpTransport` for hot paths. It uses an undici pool of keep-alive connections, with one request at a time on
  * each.
  *
- * A failure is definite only if it occurs before undici has assigned a connection to the call. After that, bytes may
- * have been sent, even if the socket was already dead.
+ * A failed request is known not to have reached the server only if undici had not yet assigned it a connection. After
+ * that, bytes may have been sent, even if the socket was already dead.
  */
 export class UndiciTransport implements HttpTransport {
   private readonly pool: Pool;
@@ -98,7 +98,9 @@ class Exchange implements Dispatcher.DispatchHandler {
     private readonly bytesMax: number,
     private readonly resolve: (response: TransportAnswer) => void,
     private readonly reject: (error: TransportError) => void,
-    /** Signs the call as the 401 response requests, and resends it. Returns false if a retry would not succeed. */
+    /**
+     * After a 401, re-signs the call for its `WWW-Authenticate` challenge and resends it. False if that cannot help.
+     */
     private readonly resend: (rejection: TransportAnswer['headers']) => boolean,
   ) {
     this.timer = setTimeout(this.onDeadline, Math.min(call.deadlineMs, longestTimerMs));

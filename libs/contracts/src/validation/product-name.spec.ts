@@ -72,7 +72,7 @@ describe('parseProductName', () => {
     'a'.repeat(65),
     '🐧'.repeat(65),
     'a'.repeat(10_000),
-  ])('rejects %j', (name) => {
+  ])('rejects the invalid name %j', (name) => {
     expect(parseProductName(name)).toBeUndefined();
   });
 

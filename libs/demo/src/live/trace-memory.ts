@@ -1,6 +1,6 @@
 import type { MessageTrace, TracedMessage } from '@toystore/contracts';
 
-/** One message, merged from the records of its sender and its receiver. */
+/** One message between replicas, merged from the traces of its sender and its receiver. */
 export interface Delivery extends Pick<TracedMessage, 'from' | 'to' | 'kind' | 'isAnswer' | 'text'> {
   sentMs: number | undefined;
   heardMs: number | undefined;

@@ -37,7 +37,7 @@ describe("the replay player's table of Raft logs", () => {
     ['a deposed leader', [leads('b', 2), broken], undefined],
     ['a follower that lags', [broken], undefined],
     ['a follower whose disk lags its commit index', [commits('b', 1)], undefined],
-  ])('decides whether to flag %s as missing a committed entry', (_who, events, term) => {
+  ])("flags a missing committed entry only where that violates Raft's safety: %s", (_who, events, term) => {
     expect(cellOf(after(...committedByA, has('b', 2), ...events), 'b', 1).lacks?.term).toBe(term);
   });
 

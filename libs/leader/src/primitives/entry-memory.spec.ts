@@ -46,8 +46,8 @@ describe('the buffer allocator for log entry data', () => {
     const held = [...new Set(kept.map(({ buffer }) => buffer))].reduce((sum, { byteLength }) => sum + byteLength, 0);
     const needed = kept.reduce((sum, { length }) => sum + length, 0);
     expect(needed).toBeGreaterThan(300_000);
-    // The limit is above 2 because this test also creates the original of each received or read entry, so the shared
-    // buffers contain two copies of its data.
+    // The expected ratio is about 2, not 1: to make a received or read entry, the test first creates the sender's
+    // entry, and both copies are allocated from the same buffers.
     expect(held / needed).toBeLessThan(2.5);
   });
 

@@ -49,8 +49,8 @@ export function rejectAtGate(
   if (target.length > limits.targetBytesMax) {
     return { code: 'uri-too-long', detail: `The URL is longer than ${limits.targetBytesMax} characters.` };
   }
-  // Internal targets are not normalized, because signatures cover the target as it was sent. Only this project's
-  // clients call internal listeners, so a target in another form is a bug or comes from an unknown client.
+  // On service-to-service listeners the URL is not normalized, because signatures cover it as sent. Only this project's
+  // clients call them, so a URL that does not start with `/` is a bug or comes from an unknown client.
   if (kind === 'internal') return target.charCodeAt(0) === slash ? undefined : notOriginForm;
   const plain = plainTarget(target);
   if (plain === undefined) return notOriginForm;

@@ -42,7 +42,7 @@ export const serviceAppOptions: NestApplicationOptions = Object.freeze({
 
 /** The handle that `runService` passes to a service's `main` function. */
 export interface ServiceRun {
-  /** The readiness to pass to `HealthModule.forRoot`. It reports not ready after the first signal. */
+  /** The readiness to pass to `HealthModule.forRoot`. It reports not ready once a shutdown signal has arrived. */
   readonly readiness: Readiness;
   /** Adopts the logger, readiness, shutdown delay and shutdown steps of an application that imports `ServiceModule`. */
   attach(app: INestApplication): void;
@@ -74,7 +74,7 @@ export interface ServiceRun {
 }
 
 const graceMsDefault = 10_000;
-/** The minimum time for each step after the drain, in ms, even if the drain used the whole grace period. */
+/** The minimum timeout in ms of each shutdown step after requests have drained, even if the grace period is over. */
 const closingMsMin = 1000;
 
 const exitCodes = { stopped: 0, notStarted: 1, crashed: 70, interrupted: 130 } as const;

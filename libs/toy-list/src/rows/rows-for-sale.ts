@@ -14,7 +14,7 @@ export interface RowSelection {
   readonly skipped: readonly RowRemark[];
   /** The rows that only describe a product whose variants have rows of their own. */
   readonly parents: Parents;
-  /** The parents that would be for sale if their variants did not replace them. */
+  /** The product rows that are left out only because their variants are sold as separate toys instead. */
   readonly replaced: readonly ProductRow[];
 }
 
@@ -65,9 +65,9 @@ function whyNoToy(each: ProductRow, columns: ToyColumns): string | undefined {
 }
 
 /**
- * Returns the cells of a column that determine whether a row is sold: the row's own or inherited cell, and those of
- * parent product rows that are not sold themselves. A parent that no type column declares passes on only its status, so
- * that a filter on its name or id does not remove its variants.
+ * Returns the values in one column that decide whether a row is imported for sale: the row's own or inherited value,
+ * and those of its parent product rows that are not sold themselves. If no type column marks a parent as such, only its
+ * status counts, so that filtering out the parent's name or id does not also remove its variants.
  */
 export function decidingCells(
   each: ProductRow,

@@ -4,7 +4,7 @@ import { fromSpreadsheetText, productNameLengthMax } from '@toystore/contracts';
 import { inheritedCell, type ProductRow } from '../table/product-rows.js';
 import { cellsOf, type ToyColumns } from '../table/toy-columns.js';
 
-/** A toy's name in two parts, so that shortening keeps what tells variants apart. */
+/** A toy's product name and variant options, kept separate so that shortening a long name preserves the options. */
 export interface ToyName {
   readonly product: string;
   /** The variant's options as they are appended to the name, such as ` (red, large)`, or an empty string. */
@@ -15,7 +15,7 @@ export interface ToyName {
 const noOption = /^(?:default title|regular)?$/i;
 const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
 
-/** Builds the name of a row's toy. A variant's name ends with the options that its product's name does not mention. */
+/** Builds a toy's name from a CSV row. A variant's options (such as size) are appended unless the name has them. */
 export function toyNameOf(each: ProductRow, columns: ToyColumns): ToyName {
   const { row, kind } = each;
   // HTML entities are not decoded in this store's own CSV format, because a toy may be called "&amp;".
@@ -53,7 +53,7 @@ export function isTooLong(name: string): boolean {
 }
 
 /**
- * Shortens the names that are too long. Names that would become equal get a tag that is derived from the full name, so
+ * Shortens the names that are too long. Names that would become equal each get a hash of their full name appended, so
  * that the order of the rows does not decide which toy gets which name.
  */
 export function shortenedNames(names: readonly ToyName[]): readonly string[] {

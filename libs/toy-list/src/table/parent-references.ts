@@ -28,7 +28,10 @@ export function keyIndexes(header: ListHeader, rows: readonly Row[], name: numbe
   });
 }
 
-/** Maps each row to the other row that its cell in `column` refers to, using the key that resolves the most cells. */
+/**
+ * Maps each row to the parent row whose identifier is in its `column`. Each identifier column in `keys` (such as ID or
+ * SKU) is tried, and the one that finds a parent for the most rows is used.
+ */
 export function referencesIn(rows: readonly Row[], column: number, keys: readonly KeyIndex[]): ReadonlyMap<Row, Row> {
   const referring = groupBy(
     rows.filter(({ cells }) => (cells[column] ?? '') !== ''),

@@ -10,8 +10,8 @@ export interface Row {
 }
 
 /**
- * A `parent` is sold through its variants, and a `set` through other products. An `inferred-parent` is a parent that no
- * type column declares.
+ * The type of a CSV row. A `parent` is a product sold only as its variants, and a `set` is a bundle of other products.
+ * An `inferred-parent` has variants, although no type column marks it as a parent.
  */
 export type RowKind = 'product' | 'parent' | 'inferred-parent' | 'variant' | 'set' | 'attachment';
 
@@ -19,7 +19,7 @@ export type RowKind = 'product' | 'parent' | 'inferred-parent' | 'variant' | 'se
 export interface ProductRow {
   readonly row: Row;
   readonly kind: RowKind;
-  /** The rows that describe the whole product, nearest first. One of them may itself be the first variant. */
+  /** The rows from which this row inherits product data, nearest first. One may be the product's first variant. */
   readonly ancestors: readonly Row[];
 }
 
@@ -38,12 +38,12 @@ const kinds: readonly (readonly [RowKind, RegExp])[] = [
   ['attachment', /^(?:image|video|media|rule)$/i],
 ];
 
-/** Reads the cell in which a shop system states the type of a row. */
+/** Parses the type cell of a row in an e-commerce CSV export. An unknown type counts as an ordinary product. */
 export function kindOf(cell: string): RowKind {
   return kinds.find(([, pattern]) => pattern.test(cell))?.[0] ?? 'product';
 }
 
-/** Finds the column in which variations name their product. Its header is translated, so it is found by its values. */
+/** Finds the column that links variants to their parent product, by its values, as its header may be localized. */
 export function parentColumnIn(header: ListHeader, rows: readonly Row[], kind: number): readonly number[] {
   const parents = parentsByKey(header, rows, kind);
   const keys = header.matching(keyHeader);

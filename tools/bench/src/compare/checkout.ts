@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import type { LocalStore, startStore } from '@toystore/lab';
 import { withStore } from '../bench-store.js';
 
-/** The roots of two built checkouts, or one value for each of them. */
+/** One value for each of the two checkouts that the benchmark compares. */
 export type Pair<T> = readonly [current: T, baseline: T];
 
 export function labMainOf(checkout: string): string {

@@ -9,7 +9,7 @@ const log = new SyncedLog(setting('LOG_FILE'));
 let frontend: Peer | undefined;
 let leader: Peer | undefined;
 
-// The leader has only one batch in flight, so responses need no identifier.
+// The order leader sends one batch of orders at a time, so responses need no correlation id.
 serveChannels((peer: Peer) =>
   peer.onMessage((message) => {
     switch (message.kind) {

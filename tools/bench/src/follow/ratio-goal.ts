@@ -2,7 +2,7 @@ import { type Budget, isWithin } from '../compare/comparison.js';
 import { median, medianAndRange } from '../figures.js';
 import type { Goal } from '../measurement.js';
 
-/** Returns a goal that is met if the median of the per-round ratios is within the budget. */
+/** Checks a benchmark target: the median of `ratios` (one per repetition) must be within the limit in `budget`. */
 export function ratioGoal(subject: string, ratios: readonly number[], budget: Budget): Goal {
   return {
     goal: `${subject}, ${budget.kind} ${budget.ratio}`,

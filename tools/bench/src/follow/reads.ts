@@ -38,7 +38,7 @@ interface Setup {
   readonly rounds: number;
 }
 
-/** Measures the CPU time of a TypeORM list endpoint with `followPostgres`, and with the alternatives to it. */
+/** Measures the CPU time of a TypeORM list endpoint when cached with `followPostgres`, with Redis, or not at all. */
 export async function benchFollowReads({ rounds = 15 } = {}): Promise<readonly Measurement[]> {
   if (!hasPostgres) return [withoutPostgres('A list endpoint')];
   const typeormFolder = await installTypeorm();
@@ -86,8 +86,8 @@ async function startRoutes(database: PrivateDatabase, { platform, typeormFolder,
   const [plain, following, hitting, floor, stock] = await Promise.all([
     start({ CACHE: 'none' }),
     start({ CACHE: 'following' }),
-    // Cache hits are measured in their own process, like the `FloorInterceptor` baseline, so that they do not pay for
-    // collecting the garbage of the other routes.
+    // Cache hits get their own server process, as the baseline (`floor`) does, so that garbage from the routes that
+    // query the database does not slow them down.
     start({ CACHE: 'following' }),
     start({ CACHE: 'floor' }),
     redis && start({ CACHE: 'redis', REDIS_URL: redis.url }),
@@ -95,7 +95,7 @@ async function startRoutes(database: PrivateDatabase, { platform, typeormFolder,
   const write = await startWriter(database);
   const hits = { path: '/list', serves: 'hits' } as const;
   const written = { path: '/written', serves: 'queries', beforeRequest: write } as const;
-  // Routes that are compared with each other are adjacent where possible, so that they run at the same machine speed.
+  // List compared routes next to each other where possible, so that drift in machine speed affects them alike.
   return [
     { name: 'written', server: following, ...written },
     { name: 'plainWritten', server: plain, ...written },

@@ -1,7 +1,7 @@
 import type { TestServer } from '@quorumkit/leader/internal/testing';
 
 export const engineNames = ['raft', 'postgres', 'etcd'] as const;
-/** Where the store's log lives: in its own processes, or on a server that the run starts, crashes and stops. */
+/** Where the replicated log is stored: by the replicas themselves, or in a database that the chaos run controls. */
 export type EngineName = (typeof engineNames)[number];
 
 /** Starts PostgreSQL or etcd on a free local port. Returns undefined for embedded Raft, which needs no server. */

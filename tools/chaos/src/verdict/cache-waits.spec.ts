@@ -9,7 +9,7 @@ function reading(pid: number, longestRunningMs: number, longestMs = longestRunni
 }
 
 describe('judgeCacheWaits, which checks how long writes waited for caches to acknowledge invalidations', () => {
-  it('allows a wait of one cache lease plus the renewal margin (renewGuardMs) plus a tolerance for late timers', () => {
+  it('accepts a wait up to the sum of the cache lease, the safety margin renewGuardMs and a tolerance for late timers', () => {
     expect(judgeCacheWaits([reading(1, 2_300)], lease)).toEqual({
       waits: 10,
       longestMs: 2_300,

@@ -4,5 +4,4 @@ export const site = join(import.meta.dirname, '..');
 export const checkout = join(site, '../../..');
 /** The Markdown pages and the files that they link to, prepared for VitePress. */
 export const staged = join(site, 'dist/pages');
-/** The output folder of the built site. */
 export const built = join(site, 'dist/html');

@@ -17,11 +17,11 @@ export interface ImportReport {
   readonly dataDir: string;
   readonly orders: number;
   readonly products: number;
-  /** The currency of the exported store. It is a setting, so the new store must be started with it. */
+  /** The exported store's currency. The import does not apply it, so the new store must be configured with it. */
   readonly currency?: string;
 }
 
-/** Creates a store from an export file, verifies it and stops it. With `dryRun`, the store is also removed. */
+/** Imports an export file into a new toy store, verifies the data and stops the store. `dryRun` also deletes it. */
 export type ImportStore = (options: {
   readonly dryRun?: boolean;
   readonly file: string;

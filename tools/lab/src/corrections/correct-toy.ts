@@ -29,8 +29,8 @@ export function unknownOutcome({ key }: ToyCorrection, why: string): LabError {
 }
 
 /**
- * Classifies the catalog's response. `isVerdict` marks a rejection that is stored in the catalog's log, and that is
- * therefore also the outcome of any earlier attempt with this key.
+ * Classifies the catalog's response. `isVerdict` marks a final rejection: the catalog has stored it in its log, so it
+ * is also the outcome of any earlier attempt with the same idempotency key.
  */
 function attemptOf(result: Awaited<ReturnType<CatalogClient['correctToy']>>): Attempt<ToyCorrectionReport> {
   switch (result.kind) {

@@ -13,7 +13,7 @@ const compiledBundler = join(import.meta.dirname, '../../dist/bundling');
 
 const entryId = '\0entry';
 
-/** Writes one script with the compiled project and everything that it imports, and the files that `launch` reads. */
+/** Bundles a compiled project and its imports into one script, and writes its V8 code cache and source line map. */
 export async function writeBundle(root: string, folder: string): Promise<void> {
   const project = join(root, folder);
   const file = join(project, bundleFiles.code);
@@ -52,7 +52,7 @@ export async function writeBundle(root: string, folder: string): Promise<void> {
     dynamicImportInCjs: false,
     // Function and class names appear in logs, stack traces and the OpenAPI document.
     keepNames: true,
-    // V8 keeps a script's text in memory, with two bytes per character unless all fit in one. Line breaks are kept,
+    // `asciiOnly` lets V8 store the script's text with one byte per character instead of two. Line breaks are kept,
     // because Node.js prints the whole line in which an uncaught error was thrown.
     minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
     comments: false,
@@ -66,7 +66,7 @@ export async function writeBundle(root: string, folder: string): Promise<void> {
   const sourceLines = sourceLinesOf(code, map?.mappings ?? '');
   const sources = (map?.sources ?? []).map((source) => relative(root, resolve(dirname(file), source ?? '')));
 
-  // The launcher is not removed: a supervisor may restart a service during the build.
+  // Delete the old output except `bundle/main.js`, because a supervisor may restart a service during the build.
   for (const name of [bundleFiles.inputs, ...Object.values(bundleFiles)]) rmSync(join(project, name), { force: true });
   mkdirSync(dirname(file), { recursive: true });
   if (isNestApplication(project)) writeFileSync(join(project, launcherFile), launcher('../dist/main.js'));
@@ -103,7 +103,7 @@ function modulesInPlace(root: string, onOwnModule: (path: string) => void): Plug
     },
     transform: {
       filter: { code: 'import.meta.', id: { exclude: /node_modules/ } },
-      // The replacement has the same length and is declared after the last line, so the source map stays valid.
+      // `__ownMeta()` is as long as `import.meta` and is declared after the last line, so the source map stays valid.
       handler: (code, id) => ({
         code: `${code.replaceAll('import.meta.', '__ownMeta().')}
 function __ownMeta() { return importMetaOf(${JSON.stringify(relative(root, id))}); }`,

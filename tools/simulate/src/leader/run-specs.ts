@@ -44,7 +44,7 @@ export function defineLeader(command: Command): Command {
   });
 }
 
-/** Parses a mutant's `where`: `folder/name, folder/name`, or `folder/name › part of titles`. */
+/** Returns the tests that should detect a mutant. `where` has the form `spec, spec` or `spec › title filter`. */
 export function specsOf({ where = '' }: Mutant): { readonly files: readonly string[]; readonly titles: string } {
   const [paths = '', titles = ''] = where.split(' › ');
   return { files: paths.split(', ').map((path) => inWorkspace(`libs/leader/src/${path}.spec.ts`)), titles };

@@ -4,7 +4,7 @@ export type Edit = readonly [file: string, find: string, replace: string];
 /** A planted bug: one rule that is removed or weakened. */
 export interface Mutant {
   readonly name: string;
-  /** A former name that the flags still accept. */
+  /** A former name of the mutant that the command line still accepts. */
   readonly alias?: string;
   /** What the code does with the bug in it. */
   readonly description: string;
@@ -12,18 +12,18 @@ export interface Mutant {
   readonly rule: string;
   /** Where the rule is explained: a section of a paper or a page of the docs. */
   readonly source: string;
-  /** The guarantee of its campaign that the bug violates. */
+  /** The name of the guarantee that the bug violates, such as `Durability`. */
   readonly breaks: string;
   readonly edits: readonly Edit[];
-  /** What exposes the bug: a variant of the campaign's schedules, or the specs that must fail. */
+  /** What detects the bug: the name of a simulation variant, or the spec files that must fail. */
   readonly where?: string;
-  /** The seed of a schedule that has caught the mutant. `--quick` tries it first. */
+  /** The seed of a simulation run that has detected the mutant before. `--quick` tries it first. */
   readonly likelySeed?: number;
 }
 
 type Shared = Pick<Mutant, 'source' | 'breaks'>;
 
-/** Defines mutants whose paths are relative to one folder, with defaults for `source` and `breaks`. */
+/** Defines mutants whose file paths are relative to `folder`. `shared` has defaults for fields that they omit. */
 export function mutantsIn(
   folder: string,
   shared: Shared,

@@ -12,7 +12,7 @@ interface CallResponse {
   readonly seen?: { readonly quantity: number };
 }
 
-/** @param what `METHOD /path` */
+/** @param what - The HTTP method and path of the call, such as `POST /orders`. */
 export function describeCall(what: string, summary: string | undefined): MessageDescription {
   return { topic: topicOf(what), isAnswer: false, text: summary ?? what.replace(/\?.*/, '') };
 }

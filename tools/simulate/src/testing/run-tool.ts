@@ -11,7 +11,7 @@ export interface Finished {
   readonly text: string;
 }
 
-/** Runs the built tool in a child process, because schedules take twice as long inside Jest. */
+/** Runs the built simulator in a child process, because simulations take twice as long inside Jest. */
 export function runTool(args: readonly string[], planted: Record<string, string> = {}): Promise<Finished> {
   const env = { ...process.env, ...planted };
   return new Promise((resolve) => {

@@ -11,8 +11,8 @@ const timeoutMs = 1000;
 const thinkMsMax = 100;
 const backOffMsMax = 800;
 /**
- * Each concurrent call doubles the cost of the linearizability check of a key, so the clients move on to a new key at
- * these limits.
+ * The clients switch to a new key after `answers` responses or at `open` unresolved calls, because each concurrent call
+ * doubles the cost of a key's linearizability check. The check includes only `lastReads` of a key's final reads.
  */
 const limitsPerKey = { answers: 100, open: 9, lastReads: 3 };
 
@@ -29,20 +29,20 @@ interface Client {
   readonly calls: Call[];
 }
 
-/** The workload `lin-kv`. No value is written twice to a key, so a read identifies its write. */
+/** Clients for Maelstrom's key-value workload. Written values are unique per key, so a read identifies its write. */
 export class Clients {
   readonly calls: Call[] = [];
   readonly all: readonly Client[];
-  /** `mixed`: random operations on a shared key. `last`: reads every key once more. */
+  /** `Probe`: checks availability. `mixed`: random operations on a shared key. `last`: a final read of every key. */
   phase: Probe | 'mixed' | 'last' = 'mixed';
-  /** Keys that have had no read in the last phase. */
+  /** The keys that still need their final read at the end of the run. */
   readonly unread = new Set<number>();
   private readonly waiting = new Map<Call, () => void>();
   private readonly lastReads = new Map<Call, number>();
   private readonly probes = new Map<Call, Probe>();
   private key: number;
   private callsOfKey: Call[] = [];
-  /** The two values that were observed most recently. */
+  /** The last two values that the clients observed. Compare-and-set requests use them as the expected value. */
   private seen = { latest: 0, previous: 0 };
 
   constructor(
@@ -69,8 +69,8 @@ export class Clients {
   }
 
   /**
-   * The calls for the linearizability check. All clients may read one key concurrently in the last phase, so only a few
-   * of those reads are included. Omitting reads never makes a valid history invalid.
+   * The calls for the linearizability check. At the end of a run, all clients may read one key concurrently, so only a
+   * few of those reads are included to keep the check fast. Omitting reads never makes a valid history invalid.
    */
   get history(): readonly Call[] {
     const counts = new Map<number, number>();
@@ -87,12 +87,12 @@ export class Clients {
     for (const client of this.all) this.request(client);
   }
 
-  /** Enters a phase in which the clients try every kind of operation. Earlier successes do not count. */
+  /** Starts an availability check in which the clients try every kind of operation. Earlier successes do not count. */
   probe(): Probe {
     return (this.phase = new Probe(() => this.nextKey++));
   }
 
-  /** A response counts even if its client has stopped waiting. */
+  /** Records a node's response in the history, even if the client has already timed out. */
   receive({ from, to, body, line }: Packet): void {
     const { clock, fail, warn } = this.around;
     const { in_reply_to: id, type } = body;
@@ -166,7 +166,7 @@ export class Clients {
     const { key, seen } = this;
     const value = this.calls.length + 1;
     if (onlyReads) return { type: 'read', key };
-    // A cas must also be tried where it has to fail: on a missing key, and with an outdated value.
+    // Compare-and-set must also be tested where it has to fail: on a missing key, and with an outdated value.
     const isMissing = this.callsOfKey.every((call) => call.request['type'] === 'read' || outcomeOf(call) === 'refused');
     if (prng.chance(isMissing ? 0.2 : 0.4)) return { type: 'write', key, value };
     if (!isMissing && prng.chance(0.5)) return { type: 'read', key };

@@ -33,7 +33,7 @@ export class NodeGroup {
   readonly recorder = new Recorder();
   readonly network: SimulatedNetwork<Packet & { readonly onReceived: () => void }>;
   readonly replicas: readonly NodeProcess[];
-  /** The recipients of messages that are not addressed to a node. */
+  /** Handlers for messages to clients and to Maelstrom's built-in services, by recipient name. */
   readonly listeners = new Map<string, (packet: Packet) => void>();
   private readonly folder = mkdtempSync(join(tmpdir(), 'maelstrom-'));
   private readonly guess = new LeaderGuess();

@@ -6,10 +6,14 @@ import type { Body } from './packet.js';
 export const keyMissing = 20;
 export const preconditionFailed = 22;
 export const notSupported = 10;
-/** The other error codes that guarantee that the request had no effect. */
+/** The Maelstrom error codes, apart from 20 and 22, that guarantee that the request had no effect. */
 export const rejectionCodes: readonly unknown[] = [1, 10, 11, 12, 14, 21, 30];
 
-/** What a request of the workload `lin-kv` does to one key. @param value undefined while the key does not exist. */
+/**
+ * Applies a Maelstrom key-value request (read, write or compare-and-set) to one key.
+ *
+ * @param value - The key's current value, or undefined if the key does not exist.
+ */
 export function applyRequest(value: unknown, request: Body): { readonly next: unknown; readonly answer: Body } {
   const error = (code: number, text: string) => ({ next: value, answer: { type: 'error', code, text } });
   const { type } = request;
@@ -23,7 +27,7 @@ export function applyRequest(value: unknown, request: Body): { readonly next: un
   return { next: request['to'] ?? null, answer: { type: 'cas_ok' } };
 }
 
-/** The model of one key. If it is missing, a read may return an error or null, and a `cas` error code 20 or 22. */
+/** The linearizability model of one key. For a missing key, a read may fail or return null, and `cas` must fail. */
 export const register: Model<unknown, Body, Body> = {
   init: undefined,
   step(value, { input, output }) {

@@ -25,10 +25,10 @@ function changeIn(diff: string): Change {
 /** The guarantee that the starter code violates at each step of the exercise, as the manual lists them. */
 export const verdicts = [...manual.matchAll(/^\d\. \*\*(.+?)\.\*\*/gm)].map(([, verdict = '']) => verdict);
 
-/** The solution of each step. The manual names its code block after the guarantee that the step fixes. */
+/** The code change that solves each exercise step, read from the manual's code block named after its guarantee. */
 export const solutions = verdicts.map((verdict) => changeIn(example(verdict.toLowerCase().replaceAll(' ', '-'))));
 
-/** The source of the starter after these changes. */
+/** Returns the exercise's incomplete Raft implementation (`starter/raft.ts`) with these text replacements applied. */
 export function starterWith(changes: readonly Change[]): string {
   return changes.reduce((source, [find, replace]) => {
     const parts = source.split(find);

@@ -29,15 +29,15 @@ export interface PendingRead {
 }
 
 /**
- * Checks the guarantees by observing the system from outside. It compares revisions, which number the commits across
- * all runs of the owner. It therefore does not rely on the versions that the algorithm itself compares.
+ * Checks the cache's consistency guarantees from outside. It compares revisions, which are commit numbers that continue
+ * across restarts of the data's owner, so it does not rely on the versions that the cache itself uses.
  */
 export class CoherenceChecker {
   readonly violations: Violation[] = [];
   reads = 0;
   hits = 0;
   staleHits = 0;
-  /** The number of loads that returned a version older than an invalidation, which was thus sent before its commit. */
+  /** Counts loads that returned data older than an earlier invalidation, a sign that it was sent before the commit. */
   regressions = 0;
   orders = 0;
   longestWaitMs = 0;
@@ -93,9 +93,8 @@ export class CoherenceChecker {
   }
 
   /**
-   * Checks a transition of the entry under a key from revision `before` to `after`, caused by a value or an
-   * invalidation with revision `because`. Only a newer value may replace an entry, and only a newer write may remove
-   * it.
+   * Checks that a cache entry is replaced only by a newer value, and removed only by a newer write. `before` and
+   * `after` are the entry's revisions. `because` is the revision of the value or invalidation that changed it.
    */
   heldBecame(key: CacheKey, before: number | undefined, after: number | undefined, because: number | undefined): void {
     if (before === undefined || because === undefined || before < because || (after ?? -1) >= before) return;

@@ -11,8 +11,8 @@ export interface Mutant {
   readonly owner: OwnerRules;
   readonly flaws: OwnerFlaws;
   /**
-   * The model that exposes the mutant. `store` simulates the owner, frontends and shoppers. `ledger` runs only the
-   * owner's ledger against modelled caches.
+   * The simulation that detects the mutant. `store` simulates the service that owns the data, frontends and shoppers.
+   * `ledger` runs only that service's bookkeeping of leases and invalidations, against simplified caches.
    */
   readonly model: 'store' | 'ledger';
   /** Matches the names of the guarantees that the mutant violates. */

@@ -14,15 +14,15 @@ export class SimilarNames {
     if (alike?.size === 0) this.names.delete(plain);
   }
 
-  /** Returns the first of the matching names, in the order in which they were added. */
+  /** Returns the earliest added name that equals `name` when letter case, accents and separators are ignored. */
   find(name: string): string | undefined {
     const [first] = this.names.get(plainForm(name)) ?? [];
     return first;
   }
 
   /**
-   * Returns the names that `find` matches, then those that are one typing error away, then those that contain `name`.
-   * This scans all names, so it is not meant for the shoppers' request path.
+   * Returns the names that differ from `name` only in case, accents or separators, then those one typo away, then those
+   * that contain it. This scans all names, so it is not meant for the shoppers' request path.
    */
   search(name: string, countMax: number): readonly string[] {
     const wanted = plainForm(name);

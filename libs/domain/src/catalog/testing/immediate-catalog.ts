@@ -10,7 +10,7 @@ export class ImmediateCatalog {
   readonly machine = new StockStateMachine();
   readonly proposals: StockCommand[] = [];
   readonly invalidated: { readonly keys: Keys; readonly sequence: number }[] = [];
-  /** Hooks that fail or delay a write by rejecting or by not resolving. */
+  /** Tests set these hooks to make a stock write fail (by rejecting) or stall (by not resolving). */
   beforeCommit?: () => Promise<void>;
   beforeInvalidation?: () => Promise<void>;
 
@@ -32,7 +32,7 @@ export class ImmediateCatalog {
     },
   } as unknown as CachePublisher;
 
-  /** @param stock - The initial quantity of each product, which costs 100 cents. Without it, nothing is loaded. */
+  /** @param stock - The initial quantity by product name; all prices are 100 cents. Omit it for an empty catalog. */
   constructor(stock?: Readonly<Record<string, number>>) {
     const products = Object.entries(stock ?? {}).map(([name, quantity]) => ({ name, quantity, priceCents: 100 }));
     if (stock !== undefined) this.apply({ kind: 'load', products });

@@ -14,7 +14,7 @@ export interface FinishedKey {
 /** The complete state of a `KeyMemory`, for snapshots. */
 export interface KeyContents<Block> {
   readonly count: number;
-  /** The offset of the oldest key in the first block. */
+  /** The offset in `blocks[0]` of the oldest unexpired idempotency key. */
   readonly oldest: number;
   readonly blocks: readonly Block[];
 }
@@ -24,7 +24,7 @@ export interface KeyContents<Block> {
  * replica removes the same keys at the same entry, regardless of its own clock.
  */
 export class KeyMemory {
-  /** Log timestamps never decrease, so the oldest key is always in the first block. */
+  /** Idempotency keys in the order of their log timestamps, so the next key to expire is in the first block. */
   private blocks: KeyBlock[] = [];
   /** The offset of the oldest unexpired key in the first block. */
   private oldest = KeyBlock.start;
@@ -56,7 +56,7 @@ export class KeyMemory {
     return undefined;
   }
 
-  /** @param record - Its key must not be stored already. */
+  /** @param record - An order's outcome. Its idempotency key must not be stored already. */
   remember(record: FinishedKey): void {
     let last = this.blocks.at(-1);
     if (last?.hasRoomFor(record) !== true) {
@@ -71,8 +71,8 @@ export class KeyMemory {
   }
 
   /**
-   * Removes and returns up to `countMax` keys that finished at least the retention period before `now`. The ledger lets
-   * an entry remove more keys than it adds, so the memory shrinks again after a quiet day.
+   * Removes and returns up to `countMax` idempotency keys whose retention period is over at `now`. The caller allows
+   * more removals per log entry than the entry adds keys, so a backlog of expired keys shrinks.
    */
   expire(now: number, countMax: number): readonly FinishedKey[] {
     const expired: FinishedKey[] = [];

@@ -4,7 +4,7 @@
  */
 type PriceRun = readonly [first: number, priceCents: number | null];
 
-/** The runs of each product that has any, as a snapshot stores them. */
+/** The run-length encoded unit prices of each product's orders, as a snapshot stores them. */
 export type StoredPrices = readonly (readonly [name: string, runs: readonly PriceRun[]])[];
 
 /**
@@ -22,7 +22,7 @@ export class UnitPrices {
     return this.runsByProduct.size === 0;
   }
 
-  /** Must be called for every order in ascending order. An order without a price ends the product's current run. */
+  /** Records an order's unit price, or null if unknown. Must be called for every order, by ascending order number. */
   append(name: string, number: number, priceCents: number | null): void {
     const runs = this.runsByProduct.get(name);
     if (priceCents === (runs?.at(-1)?.[1] ?? null)) return;

@@ -44,8 +44,8 @@ export class SettlementWaiters {
   }
 
   /**
-   * Like `wait`, but skips the lookup, which searches all stored keys. The caller must have checked, in the same turn
-   * of the event loop, that the key has no outcome.
+   * Like `wait`, but skips the costly search for an existing outcome of the order. The caller must have checked, in the
+   * same turn of the event loop, that the idempotency key has none.
    */
   waitForNew({ key, fingerprint, deadline }: SettlementWait): Promise<Settlement | undefined> {
     return new Promise((resolve) => {
@@ -65,7 +65,7 @@ export class SettlementWaiters {
     });
   }
 
-  /** Immediately resolves the requests for these keys to undefined, because their orders will have no outcome. */
+  /** Stops waiting for the orders with these idempotency keys, which will get no outcome. Callers get undefined. */
   giveUp(keys: readonly string[]): void {
     for (const key of keys) for (const waiter of [...(this.byKey.get(key) ?? [])]) waiter.finish(undefined);
   }

@@ -99,8 +99,8 @@ export class PostgresConnection {
       if (started === this.primary.started) return await work(client);
     } catch (error) {
       this.drop(mine);
-      // An old primary that has lost its standby responds to everything except commits. Another host may have taken
-      // over, so try that one first.
+      // After a timeout or network error, try another host first, because it may have been promoted. An old primary
+      // that has lost its standby still accepts connections, but its commits hang.
       if (!isDatabaseError(error)) await mine.then(({ place }) => this.avoid(place)).catch(() => undefined);
       throw error;
     }

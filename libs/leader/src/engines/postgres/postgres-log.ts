@@ -30,7 +30,7 @@ export interface PostgresLogOptions extends OpeningOptions {
   readonly maxSnapshotBytes: number;
 }
 
-/** The `NOTIFY` channel that announces durable slots. A payload identifies a group and its last durable slot. */
+/** The `NOTIFY` channel that announces appends. A payload names a group and its last durable log position. */
 const durableChannel = 'quorumkit_kept';
 /** Appends within this many ms are announced in a single `NOTIFY`. */
 const notifyEveryMs = 5;
@@ -70,8 +70,8 @@ export class PostgresLog implements SharedLog {
       ...options,
       primary,
       settings: 'SET synchronous_commit = on',
-      // The connection for a group's own log stays open, so that the member can claim leadership without delay. An
-      // auxiliary log, whose name has a dot, is often only read, so its connection closes when it is idle.
+      // The connection for a group's main log stays open, so that the member can claim leadership without delay.
+      // Auxiliary logs (names with a dot, such as `jobs.reports`) are often only read, so theirs closes when idle.
       staysOpen: () => !group.includes('.') || performance.now() < this.appendedAt + writerIdleMs,
     });
     this.reader = new PostgresConnection({
@@ -93,7 +93,7 @@ export class PostgresLog implements SharedLog {
       this.tables.schema = await openLog(client, options, schemasInUse.of(options.group));
       if (!this.closed) schemasInUse.add(this, options.group, this.tables.schema);
     });
-    // This first use opens the reader's connection, which then listens for notifications.
+    // This query also opens the read connection, which from then on listens for `NOTIFY` messages about appends.
     this.advice = await this.reader.use((client) => adviceOn(client, options, this.tables.schema));
   }
 
@@ -118,9 +118,9 @@ export class PostgresLog implements SharedLog {
         values: [this.options.group, slot, id, record, after],
       });
       const isThere = rowCount === 1 || (await this.isThere(client, slot, id));
-      // Two cases need another commit to confirm durability. A row that was already in the slot may not be durable,
-      // whether it is this write or another one. And if a commit is cancelled while it waits for the standby, the
-      // server reports success with only a warning.
+      // Run an extra commit to confirm that the row is durable in two cases. If nothing was inserted, a row that
+      // already exists at this log position may not be durable yet. If there was a warning, the commit may have been
+      // cancelled while it waited for the standby, which PostgreSQL reports as success.
       if (rowCount !== 1 || this.writer.warning !== undefined) await this.barriers.pass(this.writer, client);
       if (!isThere) return 'refused';
       this.durable.note(slot);

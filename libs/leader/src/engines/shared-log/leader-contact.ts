@@ -11,7 +11,7 @@ export interface LeaderContactOptions {
   readonly probe?: (url: string) => Promise<ProbeResult>;
   /** Called when the leader's process has ended. It may be called more than once for the same leader. */
   readonly gone: (leader: string) => void;
-  /** Called when a leader's process has responded at its URL, and with `isGone` when that process has ended. */
+  /** Called when the leader responds at its URL (`isGone` is false), and when its process has exited (true). */
   readonly sighted?: ((bootId: string, found: { readonly isGone: boolean }) => void) | undefined;
 }
 
@@ -32,7 +32,7 @@ const responseTimeoutMs = 1000;
  */
 export class LeaderContact {
   private readonly calls: HttpMemberCalls;
-  /** The leader that was last passed to `follow`. */
+  /** The leader that is being monitored for a crash. */
   leader: Claimant | undefined;
   private hasResponded = false;
   private timer: Timer | undefined;
@@ -58,8 +58,8 @@ export class LeaderContact {
   private async probe(leader: Claimant): Promise<void> {
     const reply = await this.calls.status(leader, responseTimeoutMs);
     if (leader !== this.leader) return;
-    // Behind a shared address, another process may respond. The end of that process would not mean that the leader is
-    // gone.
+    // Compare the boot id, because another process may respond at the leader's URL (such as a worker on the same port).
+    // If that process exits, the leader may still be running.
     if (reply.kind === 'status' && reply.status.bootId === leader.bootId) {
       this.hasResponded = true;
       this.options.sighted?.(leader.bootId, { isGone: false });

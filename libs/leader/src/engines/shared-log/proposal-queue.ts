@@ -24,7 +24,7 @@ export class ProposalQueue {
     return true;
   }
 
-  /** Removes and returns as many proposals as fit into one slot. The first one is included even if it is larger. */
+  /** Dequeues as many proposals as fit into one write to the log. The first is included even if it is too large. */
   next(): readonly Proposal[] {
     let count = 0;
     let bytes = 0;

@@ -8,8 +8,8 @@ function play(seed: number, flaws?: GroupFlaws): RunReport {
   return new SimulatedGroup({ seed, ...(flaws && { flaws }) }).play();
 }
 
-describe('a simulated group on a shared log', () => {
-  it(`keeps every guarantee through pauses, crashes, outages and lost responses (${seeds} seeds)`, () => {
+describe('a simulated leader-election group whose members share one log in a database', () => {
+  it(`violates no invariant under pauses, crashes, outages and lost responses (${seeds} seeds)`, () => {
     const totals = { acknowledged: 0, refused: 0, terms: 0, restores: 0 };
     for (let seed = first; seed < first + seeds; seed++) {
       const report = play(seed);

@@ -156,7 +156,7 @@ describe('Leadership', () => {
     expect(leadership.isServing).toBe(false);
   });
 
-  it('runs @OnElected again in the same term when readmit() follows release()', async () => {
+  it('runs @OnElected again in the same term when serving is stopped by release() and allowed again by readmit()', async () => {
     const { clock, events, leadership } = setUp();
     leadership.setDesiredTerm(1);
     await clock.settle();

@@ -4,8 +4,8 @@ import { nodeFileOps } from '../../log-store/node-file-ops.js';
 import type { GroupCalls } from './group-calls.js';
 
 /**
- * How long a script waits for the member that uses its data directory. The timeout allows for a busy member, because a
- * script that gets no response would try to start as that member.
+ * The timeout for asking whether a running member already uses this process's data directory. It is generous, because
+ * without a response, a one-off script would try to start as that member.
  */
 const requestTimeoutMs = 5000;
 

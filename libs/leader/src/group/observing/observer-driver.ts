@@ -5,9 +5,9 @@ import type { Clock, Timer } from '../../primitives/clock.js';
 import type { DriverListener, GroupDriver, GroupInput } from '../runtime/group-driver.js';
 import type { LogResponse } from './log-response.js';
 
-/** The poll interval in ms, with and without a waiting caller. */
+/** How often to poll a member for log entries, in ms: while a caller waits for an entry, and otherwise. */
 const pollMs = { awaited: 10, idle: 250 };
-/** The number of entries that stay in memory for `committed$`. */
+/** How many recent log entries stay in memory for subscribers of the `committed$` observable. */
 const retainedEntriesMax = 4096;
 
 export interface ObserverDriverPorts {
@@ -18,7 +18,7 @@ export interface ObserverDriverPorts {
   readonly answers: (problem: unknown) => void;
 }
 
-/** The driver of an observer. It polls a member for applied entries, and takes no part in elections or replication. */
+/** Runs an observer: a process outside the group that polls a member for applied log entries and never votes. */
 export class ObserverDriver implements GroupDriver {
   private entries: readonly Entry[] = [];
   private lastIndex = 0;
@@ -93,8 +93,8 @@ export class ObserverDriver implements GroupDriver {
 
   submit(input: GroupInput): void {
     const { term, leader } = this.status();
-    // Reject the inputs that need a leader. This is only a fallback, because callers of the group's log or election
-    // normally learn earlier that an observer does not lead.
+    // An observer never leads, so reject the inputs that need a leader. This is only a fallback, because such calls
+    // normally do not get as far as this driver.
     if (input.kind === 'propose')
       this.listener.rejected(input.proposals.map(({ id }) => ({ id, reason: 'notLeader', leader, term })));
     if (input.kind === 'readIndex') this.listener.reads([{ id: input.id, index: undefined, term }]);
@@ -102,7 +102,7 @@ export class ObserverDriver implements GroupDriver {
       this.listener.trace({ kind: 'nominationRefused', term, why: 'this process only observes the group' });
   }
 
-  /** Reschedules the next poll, because a caller may now be waiting for an entry. */
+  /** Reschedules the next poll of the log, because polls are more frequent while a caller waits for an entry. */
   deadlineChanged(): void {
     if (!this.isReading) this.readLater();
   }
@@ -175,7 +175,7 @@ export class ObserverDriver implements GroupDriver {
   }
 }
 
-/** Returns the members in a status, or undefined while the responding member does not know them for certain. */
+/** Returns the member list from a status response, or undefined if the responder does not know it for certain. */
 function membersIn({ configuration }: MemberStatus): readonly Member[] | undefined {
   return configuration?.members.map(({ id, kind, priority, url }) => ({
     id: id as ReplicaId,

@@ -5,8 +5,8 @@ import type { MemberReport, ReportChannel } from './report-channel.js';
 const timeoutMs = 2000;
 
 /**
- * Sends each `MemberReport` to the leader with `POST /leader/reports`. It is used with embedded Raft, whose members
- * have working addresses for each other.
+ * Sends a member's reports about its jobs to the leader with `POST /leader/reports`. It is used with embedded Raft,
+ * whose members have working addresses for each other.
  */
 export class DirectReports implements ReportChannel {
   readonly isDurable = false;
@@ -23,7 +23,7 @@ export class DirectReports implements ReportChannel {
   }
 
   setReceiving(): void {
-    // Nothing to switch: `POST /leader/reports` is always served, and rejects reports unless this process leads.
+    // Receiving needs no enabling: `POST /leader/reports` is always served, and rejects reports on a non-leader.
   }
 
   sync(): Promise<void> {

@@ -10,9 +10,9 @@ const slotsPerRead = 64;
 const conflictsMax = 10;
 
 /**
- * Stores reports in a second log on the group's server, to which every instance may append. Direct calls would not
- * work: instances on PostgreSQL or etcd may have no HTTP listener or a wrong address, and the last one to stop has no
- * leader to call.
+ * Passes the members' reports about their jobs to the leader through a second log in PostgreSQL or etcd, to which every
+ * instance may append. Direct calls would not work: instances may have no HTTP listener or a wrong address, and the
+ * last one to stop has no leader to call.
  */
 export class StoredReports implements ReportChannel {
   readonly isDurable = true;
@@ -77,7 +77,7 @@ export class StoredReports implements ReportChannel {
   }
 
   private poll(): void {
-    // If this read fails, the next poll retries it. The group's main log already reports problems with the server.
+    // The next poll retries a failed read. An outage of the database is already reported by the group's main log.
     void Promise.allSettled([this.sync()]);
   }
 }

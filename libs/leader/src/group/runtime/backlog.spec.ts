@@ -88,7 +88,7 @@ async function load(
 const unwritten = ({ replica }: Member): number => replica?.running.unwrittenBytes ?? 0;
 
 describe('a leader whose disk hangs while its followers commit', () => {
-  it('rejects proposals with an error that names the limit, instead of accumulating unwritten entries', async () => {
+  it('rejects proposals with an error that names backlogBytesMax, instead of accumulating unwritten entries', async () => {
     const { clock, hung, release, leader } = await setUp({ tuning: { storageStallMs: 0 } });
     hung.add(leader.id);
     let most = 0;

@@ -23,20 +23,20 @@ export interface EngineHost {
    * Called when the engine has opened its log. From then on, `isStopped` indicates whether the engine should continue.
    */
   opened(): void;
-  /** The immutable byte arrays that snapshots refer to but do not contain. See `SnapshotParts`. */
+  /** Stores immutable chunks of state that snapshots refer to, so that each snapshot need not rewrite them. */
   readonly parts: SnapshotPartsOfReplica;
   /** Restores the snapshot with which the log begins. Called before any committed entry is delivered. */
   recover(snapshot: Snapshot): void;
-  /** Records the boot ids of the other members that started a new group together with this one. */
+  /** Records the boot ids (unique per process start) of the members that bootstrapped the group with this one. */
   beganWith(boots: readonly string[]): void;
   /** Called once, when the replica may participate in the group. The engine starts the driver itself. */
   takePart(driver: GroupDriver, found: { readonly lostStore: boolean }): void;
   failed(error: unknown): void;
 }
 
-/** Opens the log of one replica and creates its driver. */
+/** The storage backend of one replica. It opens the log and creates the `GroupDriver`, which runs the protocol. */
 export interface GroupEngine {
-  /** Resolves when the replica participates in the group, or has begun to determine whether it may. */
+  /** Resolves when the replica has joined the group, or has started to check whether it can join safely. */
   open(host: EngineHost): Promise<void>;
   /** The reason why the server that stores the log is currently unavailable, if it is. */
   readonly serverProblem?: string | undefined;

@@ -32,7 +32,7 @@ async function writeUntilKilled(notes: number): Promise<{ readonly found: string
   return { found: JSON.parse(opened.slice('open '.length)), acknowledged: Number(lines.at(-1)) };
 }
 
-describe('a replica that is killed with SIGKILL while it writes the part files of its snapshots', () => {
+describe('a replica that is repeatedly killed with SIGKILL while it writes snapshots that consist of several files', () => {
   it(
     'restarts intact each time, with every write that it acknowledged',
     async () => {

@@ -6,8 +6,8 @@ import { NotLeaderError } from '../../primitives/errors/leader-errors.js';
 export class MisdirectedMessageError extends NotLeaderError {}
 
 /**
- * `@LeaderOnly` binds this filter itself, because global filters do not apply to messages in an application that also
- * serves HTTP.
+ * `@LeaderOnly` binds this filter itself, because in a hybrid Nest application, global filters do not apply to
+ * microservice messages.
  */
 @Catch(MisdirectedMessageError)
 export class MisdirectedMessageFilter implements ExceptionFilter<MisdirectedMessageError> {

@@ -12,7 +12,7 @@ export interface Declaration {
   readonly methods: ReadonlyMap<string, object>;
 }
 
-/** Returns undefined for a provider that has no class, or that cannot be inspected. */
+/** Returns a provider's class and methods, or undefined if it has no class or throws when it is inspected. */
 export function declarationOf(provider: object, scanner: MetadataScanner): Declaration | undefined {
   return unlessItThrows(() => {
     const prototype = Object.getPrototypeOf(provider) as object | null;

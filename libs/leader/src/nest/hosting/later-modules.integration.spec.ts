@@ -132,7 +132,7 @@ describe('a module that is lazy-loaded while this process serves as leader', () 
     expect(errors).toEqual([expect.stringContaining('failed: no connection')]);
   });
 
-  it('causes an error in the log if its providers cannot run', async () => {
+  it('logs an error if it names an unknown group or declares a state machine, which must exist at startup', async () => {
     @ReplicatedStateMachine()
     class TooLate {
       apply(): void {}
@@ -165,7 +165,7 @@ it('a module that is lazy-loaded during application startup has its jobs run onc
     constructor(private readonly modules: LazyModuleLoader) {}
 
     onModuleInit(): void {
-      // The load is not awaited, so the module may be only partly instantiated when the groups discover their jobs.
+      // Not awaited, so that the module may still be loading when the leader module scans providers for jobs.
       void this.modules.load(() => ReportsModule);
     }
   }

@@ -13,8 +13,8 @@ const headEnd = '\r\n\r\n';
 const proofLine = new RegExp(`\r\n${socketProofHeader}: ([0-9a-f]{64})(?=\r\n)`, 'i');
 
 /**
- * The response to a request that does not prove knowledge of the secret. The status is 503 instead of 401, because a
- * follower that runs release 0.1.2 relays it to a client whose own credentials are not at fault.
+ * The response to a request that is not authenticated with the group's shared secret. The status is 503 instead of 401,
+ * because a follower that runs release 0.1.2 relays it to a client whose own credentials are not at fault.
  */
 const rejection = JSON.stringify({
   type: 'about:blank',
@@ -28,11 +28,11 @@ const rejection = JSON.stringify({
 });
 
 /**
- * Additionally serves the application on the local socket `processSocketOf(bootId)`, without TLS. Every local process
- * can connect to that socket, so the first request of a connection must prove knowledge of the group's secret.
+ * Additionally serves the application, without TLS, on a socket for other processes on the same host. Any of them can
+ * connect, so the first request of a connection must be authenticated with the group's shared secret.
  *
- * Followers that run 0.1.2 and groups without a key cannot provide that proof. Their requests are served only if the
- * application listens on a TCP port without TLS, to which any local process could send the same request anyway.
+ * Followers that run release 0.1.2 cannot do that, nor can members whose `auth` derives no key. Their requests are
+ * served only if the application listens on a TCP port without TLS, which any local process could call anyway.
  *
  * @returns The server, or undefined if it would be unable to accept any request.
  */
@@ -62,7 +62,7 @@ export function serveProcessSocket(
   return server.listen({ path: processSocketOf(bootId), exclusive: true });
 }
 
-/** Creates a server that accepts only upgrade requests, whose own handshake proves knowledge of the group's secret. */
+/** Creates a server that accepts only HTTP upgrade requests, because they are authenticated by their own handshake. */
 function streamsOnlyServer(application: HttpServer): HttpServer {
   return createHttpServer((_request, response) => {
     response.writeHead(503, { 'content-type': 'application/json', connection: 'close' }).end(rejection);

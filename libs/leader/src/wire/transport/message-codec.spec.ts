@@ -104,7 +104,7 @@ describe('message codec', () => {
 
   // The package's first release decodes only version 1 of the wire format. Preferring that version lets a group that
   // has never changed its members be upgraded one replica at a time.
-  it('encodes a message as version 2 only if it has a store id or a configuration, and otherwise as version 1', () => {
+  it('uses wire format version 2 only for a message with a log store id or a membership configuration, and otherwise version 1', () => {
     fc.assert(
       fc.property(envelope, (sent) => {
         const { storeId, configuration: members } = sent.message as {

@@ -7,33 +7,33 @@ export const bootHeader = 'x-leader-boot';
 /** Two processes are alternately sending messages as the same member. */
 export interface SecondProcess {
   readonly peer: string;
-  /** The boot ids of the two processes. The first is that of the most recent sender. */
+  /** The boot ids of two processes that use the same member id, with the most recent sender first. */
   readonly boots: readonly [string, string];
 }
 
 interface Sender {
   boot: string;
-  /** The boot ids of the earlier senders, most recent first. */
+  /** The boot ids of earlier processes that sent messages under this member's id, most recent first. */
   before: readonly string[];
   turnsBack: number;
   reportedAt: number;
 }
 
 /**
- * How often an earlier boot id must reappear in a row before it is reported. After a restart, the old process's last
- * messages may arrive after the new one's first messages, which accounts for one or two reappearances.
+ * How often in a row a member's boot id must switch back to an earlier one before two processes are reported as sharing
+ * the member's id. Delayed messages from before a restart explain only one or two such switches.
  */
 const reappearancesMin = 4;
-/** The interval at which a persisting conflict is reported again, in ms. */
+/** How often the warning that two processes use the same member id is repeated, in ms. */
 const reportAgainMs = 60_000;
 const trackedBootsMax = 4;
 const peersMax = 64;
 const bootLengthMax = 64;
 
 /**
- * Detects two processes that use the same member id. After a restart, the boot id changes and the old one is never seen
- * again, whereas the boot ids of two running processes alternate. This class only detects the conflict. The Raft core
- * decides which messages to accept, and it identifies stores, not processes.
+ * Detects two processes that use the same member id, by the boot id that is unique to each process start. After a
+ * restart the old boot id is never seen again, whereas those of two running processes alternate. This class rejects no
+ * messages. The Raft core does that, and it tells senders apart by their log storage, not by their process.
  */
 export class PeerProcesses {
   private readonly senders = new Map<string, Sender>();

@@ -76,7 +76,7 @@ export class OutsideFaults<P extends Process, E extends Addressed> {
     }
   }
 
-  /** Returns the process to which `victim` currently refers. */
+  /** Returns a fault's target. `victim` is a replica id, or `leader` (the first replica if there is no leader). */
   find(victim: Victim): P {
     const { cluster } = this;
     if (victim !== 'leader') return cluster.replica(victim);

@@ -42,7 +42,7 @@ export async function runShoppers({ url, stop, ...workload }: Shopping): Promise
     const [output, errorOutput] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
     const report = output === '' ? undefined : (JSON.parse(output) as FleetReport | { readonly error: object });
     if (report !== undefined && 'runs' in report) return report.runs;
-    // A client that is stopped during startup has no results.
+    // The load generator prints no results if it is stopped while it is still starting.
     if (stop.aborted) return [];
     throw new ShoppingFailedError(`The shoppers failed, so there is no report. ${errorOutput.trim()}`);
   } finally {

@@ -32,7 +32,7 @@ interface Message extends Traffic {
   readonly arrive: () => void;
 }
 
-/** A network whose messages wait in a pool until the schedule delivers, drops or duplicates them. */
+/** A simulated network that holds each message until a test step delivers, drops or duplicates it. */
 export class PooledNetwork {
   private messages: Message[] = [];
   private readonly cuts = new Set<string>();
@@ -52,7 +52,7 @@ export class PooledNetwork {
     if (this.messages.length > messagesMax) this.messages.shift();
   }
 
-  /** @param endpointOf returns undefined while the receiver is down */
+  /** @param endpointOf - Returns the receiver's request handler, or undefined while the receiver is down. */
   callerTo(from: string, to: string, endpointOf: () => Endpoint | undefined): HttpCaller {
     return {
       call: (call: HttpCall) =>
@@ -78,7 +78,7 @@ export class PooledNetwork {
     };
   }
 
-  /** @param how.of restricts the choice to messages of this kind and direction, including held ones */
+  /** @param options.of - Selects only among the messages of this kind and direction, including any held back. */
   deliver(which: number, { stays = false, of }: { readonly stays?: boolean; readonly of?: Traffic } = {}): void {
     const candidates = this.candidates(of);
     const message = candidates[which % candidates.length];

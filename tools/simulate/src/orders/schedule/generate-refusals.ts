@@ -2,7 +2,7 @@ import { frontendNames, replicaNames } from '../store/process-names.js';
 import type { Prng } from '../../world/prng.js';
 import type { TimedOrderFault } from './order-fault.js';
 
-/** Schedules from this seed on also refuse connections. Lower seeds do not, so that their schedules stay unchanged. */
+/** Runs with this seed or higher also inject refused connections. Lower seeds do not, so they replay as before. */
 export const firstSeedWithRefusals = 1_000_000;
 
 /**

@@ -3,7 +3,7 @@ import type { OrderGroupPlan } from '../store/group-tuning.js';
 import type { PlannedOrder } from '../store/shoppers.js';
 import type { TimedOrderFault } from './order-fault.js';
 
-/** A complete schedule as plain data. Running it again gives the same result. Times are virtual milliseconds. */
+/** All inputs of one simulation run as plain data. The same plan gives the same result. Times are virtual ms. */
 export interface OrderPlan {
   /** The seed for the random choices during the run: delays, timeouts and the frontend that a shopper uses. */
   readonly seed: number;
@@ -14,7 +14,7 @@ export interface OrderPlan {
   readonly keys: KeyPlan;
   /** If undefined, all processes run the current release. */
   readonly releases?: ReleasePlan | undefined;
-  /** If undefined, there is only one catalog. */
+  /** The stand-by replicas of the catalog service. If undefined, the catalog runs as a single process. */
   readonly standBys?: StandByPlan | undefined;
   /** The interval at which the leading catalog changes all prices, in ms. Undefined: prices never change. */
   readonly repriceEveryMs?: number | undefined;
@@ -39,21 +39,23 @@ export interface ReleasePlan {
   readonly upgradedByRestart: boolean;
 }
 
-/** Three catalogs, one of which leads. */
+/** The settings for a run with three replicas of the catalog service: one leader and two stand-bys. */
 export interface StandByPlan {
   /** The lease setting of each catalog by name, in ms. The values differ during a rolling configuration change. */
   readonly leaseMs: Readonly<Record<string, number>>;
 }
 
-/** How long idempotency keys live. */
 export interface KeyPlan {
-  /** How long a key is remembered after its order ended, in ms of the log's clock. The real store uses 25 hours. */
+  /** How long an idempotency key is kept after its order ended, in ms by log timestamps. Production uses 25 hours. */
   readonly retentionMs: number;
-  /** How long a client may reuse a key, in real ms. The log's clock, which expires keys, runs at most 1/24 faster. */
+  /**
+   * How long a client may retry with an idempotency key, in real ms. Keys expire by log timestamps, which run at most
+   * 1/24 faster than real time.
+   */
   readonly clientLifeMs: number;
-  /** Shoppers that arrive one by one after the store is idle. Keys expire only when new entries are appended. */
+  /** Late shoppers, arriving one by one at the idle shop. Their orders trigger the expiry of old idempotency keys. */
   readonly visits: readonly { readonly afterMs: number; readonly wishes: readonly Omit<PlannedOrder, 'key'>[] }[];
 }
 
-/** The same key lifetimes as in the real store. */
+/** The same idempotency key lifetimes as in production. */
 export const keysOfADay: KeyPlan = { retentionMs: 25 * 3_600_000, clientLifeMs: 24 * 3_600_000, visits: [] };

@@ -1,7 +1,7 @@
 import type { Recorder } from '../../recording/recorder.js';
 import type { Store } from './store.js';
 
-/** Records roles, commits, orders, stock and caches. `World`, `Network` and `Disk` record their own events. */
+/** Records the simulated shop's Raft roles, commits, orders, stock and caches, for later replay. */
 export function recordStore({ frontends, replicas, catalogs, truth }: Store, recorder: Recorder): void {
   const namesOf = (services: readonly { readonly name: string }[]) => services.map(({ name }) => name);
   recorder.declare('client', ['shoppers']);

@@ -2,8 +2,8 @@ import type { VirtualProcess } from '../../world/virtual-process.js';
 
 export interface Service {
   readonly process: VirtualProcess;
-  /** Starts a new incarnation. Runs inside the process. */
+  /** Starts or restarts the service. Called from inside its simulated process. */
   begin(): void;
-  /** Ends the incarnation as `kill -9` does, losing everything that was not durable. Runs outside the process. */
+  /** Simulates `kill -9`, which loses all data that is not durable. Called from outside the simulated process. */
   lose(): void;
 }

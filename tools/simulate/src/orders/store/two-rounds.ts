@@ -11,8 +11,8 @@ import {
 } from '@toystore/domain/order';
 
 /**
- * Models one term of a leader on an earlier release, in a log without `sales` entries. It commits each order as an
- * intent, and its outcome in a second consensus round. This tests the current release against such logs.
+ * Simulates one term of an order leader from an earlier release, which commits two log entries per order: first the
+ * request, then its outcome. This tests that the current release can work with logs in that format.
  */
 export class TwoRounds {
   private readonly over = new AbortController();
@@ -39,7 +39,7 @@ export class TwoRounds {
     this.settle();
   }
 
-  /** Sends the pending orders to the catalog and commits their outcomes. Call it after an `intent` entry is applied. */
+  /** Sends the pending orders to the catalog and commits their outcomes. Call it after a new order is applied. */
   settle(): void {
     this.settling = this.settling.then(() => settleIntents(this.term));
   }

@@ -23,7 +23,7 @@ export const startNote = 'The scenario starts';
 const lateMs = 100;
 const inFlightMax = 20_000;
 
-/** The nodes of a scenario, and a network that delivers nothing by itself. */
+/** The Raft nodes of a test scenario. A message between them is delivered only when the scenario delivers it. */
 export class Group {
   ids: readonly string[] = [];
   /** The scenario's time, which the recording uses for its timestamps. Each node has a separate clock. */
@@ -64,7 +64,7 @@ export class Group {
     this.start(...Array.from({ length: size }, () => []));
   }
 
-  /** The node loses everything but what it has saved. */
+  /** Simulates a crash and restart, in which the node keeps only its persisted state. */
   restart(id: string): void {
     this.recorder?.process(id, 'dead');
     this.boot(id, this.machine(id).disk);
@@ -91,7 +91,7 @@ export class Group {
     return broken(this.promise, detail);
   }
 
-  /** Fails the scenario before its rule was tested. */
+  /** Fails the scenario with a setup error: the nodes did not reach the state needed to test its Raft rule. */
   blocked(reason: string): never {
     return broken('Scenario Setup', reason);
   }
@@ -105,7 +105,7 @@ export class Group {
     return condition();
   }
 
-  /** Takes the latest message of the type. A node may send at its next ticks, so this waits for up to `waitMs`. */
+  /** Removes the matching in-flight messages and returns the latest. Ticks the sender for up to `waitMs` to get one. */
   take<T extends Message['type']>(
     from: string,
     to: string,
@@ -119,7 +119,7 @@ export class Group {
     return found as Sent<OfType<T>> | undefined;
   }
 
-  /** Takes every message in flight, or those that one node has sent. */
+  /** Removes and returns all undelivered messages, or only those sent by `from`. */
   takeAll(from?: string): readonly Sent[] {
     const taken = this.inFlight.filter((sent) => from === undefined || sent.from === from);
     this.inFlight = from === undefined ? [] : this.inFlight.filter((sent) => sent.from !== from);
@@ -134,7 +134,7 @@ export class Group {
     this.machine(to).receive(from, structuredClone(message));
   }
 
-  /** Delivers a request, and takes the reply without delivering it. */
+  /** Delivers a request to its receiver, and returns the reply instead of delivering it to the sender. */
   request<M extends OfType<'RequestVote' | 'AppendEntries'>>(
     sent: Sent<M>,
   ): Sent<OfType<`${M['type']}Reply`>> | undefined {
@@ -142,7 +142,7 @@ export class Group {
     this.take(sent.to, sent.from, type, 0);
     this.deliver(sent);
     const receiver = this.machine(sent.to);
-    // A node may ignore candidates for one election timeout after it has heard from a leader (dissertation, §4.2.3).
+    // Wait and resend: a node that recently heard from a leader may ignore vote requests (dissertation §4.2.3).
     if (type === 'RequestVoteReply' && receiver.node.currentTerm < sent.message.term) {
       this.tickUntil(sent.to, receiver.heardLeaderAt + electionTimeoutMs + tickMs - receiver.now);
       this.deliver(sent);

@@ -32,8 +32,8 @@ function expectCaughtUp(group: Group, follower: string, circumstance = ''): void
 }
 
 /**
- * r2 confirms r1's entries, which r3 then overwrites on r1. r1 leads again, and only r4 gets its new entry at the
- * confirmed index. Returns that index.
+ * Makes r1 leader twice. In its first term, r2 acknowledges entries that leader r3 later overwrites on r1. In its
+ * second, r1 reuses that index and replicates to r4 only, so the entry must not commit. Returns the entry's index.
  */
 function leadTwice(group: Group, confirmed: 'in time' | 'late'): number {
   group.startEmpty(5);
@@ -61,7 +61,7 @@ export const leaders: readonly Scenario[] = [
       for (const reached of [[], ['r3']]) {
         group.startEmpty(3);
         elect(group, 'r1', 'r2');
-        // First check that entries arrive when no message is lost. Otherwise the mistake is not in resending them.
+        // First replicate without message loss, so that broken replication is not reported as a failure to resend.
         group.propose('r1');
         replicate(group, 'r1', 'r2');
         const index = group.propose('r1');

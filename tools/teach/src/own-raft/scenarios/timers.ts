@@ -5,7 +5,7 @@ import type { Scenario } from './scenario.js';
 
 const intervalMs = electionTimeoutMs / 3;
 
-/** Disturbs a node every third of a timeout, and returns whether it still starts an election. */
+/** Calls `disturb` three times per election timeout, and returns whether the node still starts an election. */
 function timesOutDespite(group: Group, id: string, disturb: () => void): boolean {
   const node = group.node(id);
   for (let spentMs = 0; spentMs < electionStartMsMax; spentMs += intervalMs) {

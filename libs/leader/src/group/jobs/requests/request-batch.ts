@@ -7,19 +7,19 @@ const batchCharactersMax = 24_000;
 /** The estimated size of a request's field names, schedule and trace headers, in characters. */
 const charactersPerRequest = 200;
 
-/** A batch of job requests, as stored at one position (slot) of the `RequestLog`. */
+/** A batch of requests to run or schedule jobs, as stored in one entry of the `RequestLog`. */
 export interface StoredBatch extends RequestPosition {
-  /** The slot's id, by which the caller finds its results. */
+  /** The unique id of this batch's log entry. The caller uses it to find the results of its requests. */
   readonly id: string;
   readonly requests: readonly JobRequest[];
-  /** When the batch was stored, by the caller's wall clock. It only determines whether a rejection is logged. */
+  /** The caller's wall-clock time of storing. The leader logs rejections of old batches, as no caller awaits them. */
   readonly storedAt: number;
 }
 
 /**
- * Returns how many requests from the start of the list a leader can decide in one entry, with the same effect as
- * deciding them one after the other. The decision about a schedule reads its handler's record, so a batch never has
- * requests for both a handler and its schedules.
+ * Returns how many requests from the start of the list fit into one log entry, with the same effect as processing them
+ * one by one. A request about one of a job's schedules depends on the job's own state, so it never shares a batch with
+ * a request about the job itself.
  */
 export function batchLength(requests: Iterable<JobRequest>): number {
   const isForSchedules = new Map<string, boolean>();

@@ -20,13 +20,13 @@ interface Tally {
 }
 
 /**
- * Logs why runs wait, are dropped or cannot be evaluated. The number of log lines does not grow with the number of
- * schedules.
+ * Logs why scheduled job runs are delayed or dropped, or why their times cannot be computed. The number of log lines
+ * does not grow with the number of schedules.
  */
 export class SchedulerWarnings {
   private readonly tallies = new Map<string, Tally>();
   private readonly loggedAt = new Map<string, number>();
-  /** The names of the records that cannot be evaluated and have already been counted in a warning. */
+  /** The jobs and schedules whose next run time cannot be computed, and that a warning has already counted. */
   private readonly broken = new Set<string>();
 
   constructor(private readonly ports: { readonly clock: Clock; warn(text: string): void }) {}
@@ -57,7 +57,7 @@ export class SchedulerWarnings {
     );
   }
 
-  /** Logs each group of similar warnings that is due (see `quietMs`) as one line. Call it regularly. */
+  /** Logs one summary line per kind of warning that has stopped recurring or waited too long. Call it regularly. */
   review(): void {
     const now = this.ports.clock.now();
     for (const [topic, { count, firstAt, lastAt, message }] of this.tallies) {

@@ -4,14 +4,14 @@ import type { GroupConfig } from '../../../group/options/parse-group-options.js'
 export const serviceCallPath = '/leader/service-calls';
 
 /**
- * A header on the responses of the member routes. A caller that runs release 0.2.0 assumes that a leader without this
- * header does not serve `serviceCallPath`.
+ * A response header that advertises support for `/leader/service-calls`. A caller that runs release 0.2.0 assumes that
+ * a leader without this header lacks that route.
  */
 export const serviceCallsHeader = 'x-leader-service-calls';
 
 /** One call of a `StreamService`, sent as a POST request because no stream (upgraded HTTP connection) is open. */
 export interface ServiceCall {
-  /** The path at which the service accepts streams. */
+  /** Identifies the called `StreamService` by the URL path at which it accepts HTTP upgrades. */
   readonly service: string;
   /** A random value. The MAC of the response covers it, so a recorded response cannot be replayed for another call. */
   readonly nonce: string;
@@ -21,7 +21,7 @@ export interface ServiceCall {
 
 export type ServiceResponse =
   | { readonly kind: 'answered'; readonly head: string; readonly body: string }
-  /** The service has no response yet, so the caller must repeat the call. Proxies would abort a long request. */
+  /** The call is still running, and the caller must poll by repeating it, because proxies abort long requests. */
   | { readonly kind: 'pending' }
   /** The called process does not provide the requested service. `leadsIn` is its term if it is the leader. */
   | { readonly kind: 'absent'; readonly leadsIn: number | undefined };
