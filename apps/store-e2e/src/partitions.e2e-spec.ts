@@ -137,7 +137,7 @@ describe('a store during a network partition', () => {
       await sut.store.cut(highestPriority, 'catalog', how);
       await Promise.all(['tux', 'fox', 'lego'].map((name) => buy(name, 2)));
       await leaderOtherThan(highestPriority);
-      // Several times the period that a higher-priority replica waits before it takes over.
+      // Keep buying for five times as long as a higher-priority replica waits before it takes over leadership.
       const end = performance.now() + 5 * takeoverStableMs;
       while (performance.now() < end) await buy('whale', 1);
       await leaderOtherThan(highestPriority);
@@ -199,8 +199,8 @@ describe('a store during a network partition', () => {
   }
 
   /**
-   * Buys one toy, and returns how long the catalog waited for caches, excluding its own stalls. If the test machine
-   * stalls, the sale may be sent more than once, so the result is the mean of the waits.
+   * Buys one toy, and returns how long the catalog waited for cache invalidation, excluding any time for which its
+   * process was stalled. A stall may cause the sale to be sent again, so the result is the mean of the waits.
    */
   async function buyAndMeasure(name: string): Promise<number> {
     const before = await cacheWaits();

@@ -17,7 +17,6 @@ export function loopbackMembers(count: number, path = ''): Promise<MemberOptions
   );
 }
 
-/** Starts the server on a port from `freePort`, and returns its URL. */
 export async function listenOnLoopback(server: Server): Promise<string> {
   const port = await freePort();
   await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));

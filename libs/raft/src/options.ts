@@ -123,8 +123,9 @@ export interface RaftOptions {
    */
   readonly slowFsyncMs?: number | undefined;
   /**
-   * If true, the core does not start leadership transfers for a higher priority or a slow disk by itself. The driver
-   * calls {@link handOverDue} and starts them, so that it can stop its leader-only work first. The default is false.
+   * If true, the core does not start leadership transfers for a higher priority or a slow disk. The driver (the code
+   * that hosts the core) calls {@link handOverDue} and starts them, so that it can stop its leader-only work first. The
+   * default is false.
    */
   readonly driverHandsOver?: boolean | undefined;
   /**

@@ -9,7 +9,7 @@ export { watch } from './player/watch.js';
 
 export const commands = (): readonly Command[] => [rulesCommand(), playCommand()];
 
-/** The campaigns that test a student's program, which `npm run simulate` offers after its own. */
+/** The simulations that test a student's program. `npm run simulate` lists them after its built-in ones. */
 export const campaigns: readonly Campaign[] = [
   {
     name: 'own-raft',

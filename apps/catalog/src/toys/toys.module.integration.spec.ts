@@ -79,7 +79,7 @@ describe('the currency of the prices in a toy list (CSV)', () => {
     expect(await savedReport()).toMatchObject({ text: expect.stringMatching(/Warning: .* as USD.* CURRENCY=EUR/) });
   });
 
-  it('makes an import report the store’s currency only if the two currencies differ', async () => {
+  it('is compared with the shop’s currency, which the import report mentions only if the two differ', async () => {
     const app = await start({ ...bothStocks, CURRENCY: 'CAD' });
     const storeCurrencyFor = async (price: string) => {
       const { body } = await app.sendToys(`name,quantity,price\nDrum,1,${price}\n`, 'apply=false');

@@ -37,7 +37,7 @@ export interface SessionPorts {
   readonly observer: SessionObserver;
   /** Generates an idempotency key that is unique across all sessions. */
   readonly newKey: () => string;
-  /** Receives the observations that the requirement checks need. All sessions that share it must share `clock`. */
+  /** Records reads and orders for the final checks. All shoppers that share it must share `clock`. */
   readonly history?: HistoryRecorder;
 }
 
@@ -48,27 +48,27 @@ export interface SessionOptions {
   /** The deadline of one attempt, in ms. The default of 15000 exceeds the store's own deadline for an order. */
   readonly tryDeadlineMs?: number;
   readonly interruption?: Interruption;
-  /** The time on the session's clock, in ms, from which the shopper queries no further product. */
+  /** The time on `SessionClock`, in ms, at which the shopper stops querying products. */
   readonly closesAtMs?: number;
   /** Whether the store deduplicates orders by key. If false, an order with an unknown outcome is never resent. Default true. */
   readonly idempotencyKeys?: boolean;
   /** The pause after each visit (a product query and its optional order), in ms. Default 0. */
   readonly pauseMs?: number;
-  /** The session stops reading its orders back after this many consecutive ones were unavailable. Default: no limit. */
+  /** The shopper stops verifying its orders after this many in a row were unavailable. Default: no limit. */
   readonly readBackFailuresMax?: number;
 }
 
-/** Ends a session early, in two steps. */
+/** The signals that end a shopper's run early: first gracefully, and then by aborting its requests. */
 export interface Interruption {
-  /** After this signal, no visit or order starts. The orders already sent are still resolved and verified. */
+  /** After this signal, no product query or order starts. Orders already sent are still completed and verified. */
   readonly stop: AbortSignal;
-  /** After this later signal, requests in flight are aborted, and the remaining orders stay unverified. */
+  /** Fires after `stop`. Requests in flight are then aborted, and the remaining orders stay unverified. */
   readonly giveUp: AbortSignal;
 }
 
 type OrderCounts = RunReport['orders'];
 
-/** What a session did. Orders are counted once, under their outcome. */
+/** The results of one simulated shopper's run. Each order is counted once, under its outcome. */
 export interface SessionReport extends OrderCounts {
   readonly client: string;
   readonly queries: number;
@@ -84,8 +84,8 @@ export interface SessionReport extends OrderCounts {
 const tryDeadlineMsDefault = 15_000;
 
 /**
- * Runs one shopper's session. It resolves the orders that an earlier run left pending, and makes its visits in
- * sequence. Finally, it reads each of its orders back and compares the response with its own record.
+ * Runs one simulated shopper. The shopper resends the orders that an earlier run left pending, and then queries and
+ * orders products one at a time. Finally, it reads each of its orders back and compares it with its own record.
  *
  * Failures of the store are counted in the report. The promise rejects only if the session's records cannot be written.
  */
@@ -156,7 +156,7 @@ class Session {
   }
 
   private async resume(order: IntendedOrder): Promise<void> {
-    // The earlier run may have placed the order, so its sale can predate everything that this run observes.
+    // A previous run of the client may already have placed this order, so treat it as sent before everything else.
     const outcome = await this.place(order, { sentMs: -Infinity, mayBePlaced: true });
     if (outcome.kind !== 'unresolved') this.counts.resumed += 1;
     await this.recordOutcome(order, outcome);
@@ -179,7 +179,7 @@ class Session {
     const outcome = await this.place(intended, { sentMs: startMs, mayBePlaced: false });
     this.ports.observer.ordered(this.ports.clock.now() - startMs, outcome.kind);
     await this.recordOutcome(intended, outcome);
-    // Pause as before a retry, so that the shopper does not use up its planned requests during a failover.
+    // The order is not retried. Wait anyway, or the shopper would use up its planned requests during a failover.
     if (outcome.kind === 'unresolved' && !this.idempotencyKeys)
       await this.ports.clock.sleep(this.retry.retryDelayMs, this.interruption?.stop);
   }

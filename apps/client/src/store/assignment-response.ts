@@ -7,7 +7,7 @@ export interface AssignmentResponse {
   /** The HTTP status, or `error.code` if a response with status 2xx contains an error. */
   readonly status: number;
   readonly isSuccess: boolean;
-  /** The content of `data`, or the whole body if it has no such member. Undefined if the body is not JSON. */
+  /** The JSON body's `data` field, or the whole body if there is none. Undefined if the body is not JSON. */
   readonly payload: unknown;
   /** The store's error message, or the beginning of the body. */
   readonly message: string;
@@ -38,7 +38,7 @@ export function readAssignmentResponse({ status, body }: TransportAnswer): Assig
   };
 }
 
-/** Returns the first of the named members that is a number or a numeric string. */
+/** Returns the first of the named properties that is a number or a numeric string. */
 export function numberMember(value: unknown, names: readonly string[]): number | undefined {
   return names
     .map((name) => membersOf(value)[name])

@@ -2,7 +2,7 @@ import type { FailedRequest } from '@toystore/report';
 
 export type Failure = Omit<FailedRequest, 'count'>;
 
-/** The maximum number of distinct messages listed for one route and status. Further ones count towards the last. */
+/** The limit on distinct messages per route and status. Further messages are counted under the last one listed. */
 const variantsMax = 3;
 
 /** Groups failed requests by route, status and message, in bounded memory. */
@@ -30,7 +30,7 @@ export class FailureLog {
     if (this.groups.push(created) === 1) this.onFirst?.({ ...created });
   }
 
-  /** Returns the groups in the order of their first failure. */
+  /** Returns one summary per distinct failure, in the order of first occurrence. */
   list(): readonly FailedRequest[] {
     return this.groups;
   }

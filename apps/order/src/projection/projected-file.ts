@@ -1,4 +1,4 @@
-/** The action that is needed for the file to contain a given text at its next position. */
+/** What must be done so that a file that is derived from the log contains the next expected bytes. */
 export type ProjectionStep =
   /** The file already contains these bytes. */
   | { readonly kind: 'present' }
@@ -33,12 +33,13 @@ export class ProjectedFile {
     return this.position;
   }
 
-  /** Whether `follow` needs the file's existing content after `verifiedBytes`. */
+  /** Whether the file still has content after `verifiedBytes` that must be compared with the expected bytes. */
   get isComparing(): boolean {
     return this.comparing;
   }
 
   /**
+   * Decides whether `bytes`, which belong next in the file, are already there or must be written.
    * @param found the file's content at the current position; as long as `bytes`, or shorter if the file ends earlier
    */
   follow(bytes: Buffer, found: Buffer): ProjectionStep {

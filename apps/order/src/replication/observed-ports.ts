@@ -4,7 +4,7 @@ import { withMethods } from './with-methods.js';
 
 type Listener = Pick<Observer, 'notice'>;
 
-/** Wraps the given decorators so that an observer is notified of the replica's log writes and Raft messages. */
+/** Wraps a replica's log store and transport so that `observer` is notified of its writes and Raft messages. */
 export function observedPorts(replica: string, observer: Listener, given: PortDecorators = {}): PortDecorators {
   return {
     ...given,

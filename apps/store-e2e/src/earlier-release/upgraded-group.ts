@@ -13,7 +13,7 @@ const ledgerProgram = new URL('../../dist/earlier-release/member-process.js', im
 const thinkMs = 10;
 /** A client's pause between commands while a member starts, because startup is several times slower under full load. */
 const startupThinkMs = 200;
-/** After this many entries, the other members have a new snapshot and have trimmed their logs (see member-process.ts). */
+/** After this many entries, running members have a new snapshot and a trimmed log (see member-process.ts). */
 const entriesUntilTrimmed = 300;
 const clientNames = ['ada', 'ben', 'cem'];
 
@@ -78,7 +78,7 @@ export class Member {
     try {
       return await this.transport.request({ ...request, path: '/steps', deadlineMs: 5_000 });
     } catch {
-      // The process has exited or is not listening yet. The caller retries.
+      // The member's process has exited or is not listening yet. The caller retries.
       return undefined;
     }
   }

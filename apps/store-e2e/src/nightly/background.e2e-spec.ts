@@ -4,7 +4,7 @@ import { StoreClient, UndiciTransport } from '@toystore/contracts';
 import type { AcknowledgedOrder } from '@toystore/lab';
 import { startStoreUnderTest, until, type StoreUnderTest } from '../store-under-test.js';
 
-/** The lease is long, so that a stall of the test machine does not expire it before the test has used it. */
+/** The cache lease is long, so that it does not expire early in the test if the machine stalls. */
 const leaseMs = 10_000;
 const renewGuardMs = 250;
 const stock = 1_000;
@@ -31,7 +31,7 @@ describe('a store with INVALIDATION_MODE=background (sales do not wait for cache
     await sut?.stop();
   }, 60_000);
 
-  /** Buys one toy. Returns the minimum version for the buyer's later reads, and the time of the acknowledgement. */
+  /** Buys one toy. Returns the catalog version that includes the sale, and the time of the acknowledgement. */
   async function buy(name: string): Promise<{ version: string; acknowledgedAtMs: number }> {
     const key = randomUUID();
     const result = await sut.shop.placeOrder({ name, quantity: 1, key, deadlineMs: 15_000 });
@@ -76,8 +76,8 @@ describe('a store with INVALIDATION_MODE=background (sales do not wait for cache
     expect(waitsBefore).toBeDefined();
     expect(await waitsCounted()).toEqual(waitsBefore);
     expect(shownToOthers).toBe(stock);
-    // The partitioned frontend cannot reach the catalog, so it is unavailable to the buyer. The other two reload the
-    // product.
+    // The partitioned frontend cannot reach the catalog, so it reports that it is unavailable. The other two frontends
+    // reload the product.
     expect(shownToBuyer).toEqual([stock - 1, undefined, stock - 1]);
 
     await until('the partitioned frontend no longer shows the old stock', async () => {

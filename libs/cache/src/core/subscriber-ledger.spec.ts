@@ -74,7 +74,7 @@ describe("the data owner's ledger of subscribed caches, their leases and unackno
     expect(released()).toEqual([]);
   });
 
-  it('does not revive a dropped session when a late duplicate of its registration arrives', () => {
+  it("does not revive a cache's dropped session when a late duplicate of its subscribe request arrives", () => {
     const first = subscribe(ledger, facts('a', 'a'), now);
     const grant = first.kind === 'granted' ? first.grant : 0;
     const confirm = () => heartbeat(ledger, { subscriberId: 'a', session: a1, epoch: 5, grant, acknowledged: [] }, now);
@@ -88,7 +88,7 @@ describe("the data owner's ledger of subscribed caches, their leases and unackno
     expect(confirm()).toEqual({ kind: 'void' });
   });
 
-  it('gives a duplicate registration the same response as the original, and does not extend the lease', () => {
+  it('gives a duplicate subscribe request the same response as the original, and does not extend the lease', () => {
     join(facts('a', 'a'));
     now += 1_500;
 
@@ -203,7 +203,7 @@ describe("the data owner's ledger of subscribed caches, their leases and unackno
     expect(released()).toEqual([1]);
   });
 
-  it('measures renewGuardMs from the oldest outstanding invalidation, not from an acknowledged one', () => {
+  it('measures the acknowledgement timeout (renewGuardMs) from the oldest invalidation that is still unacknowledged', () => {
     join(facts('a', 'a'));
     mutate(1);
     const [first] = takeDeliveries(ledger);
@@ -281,7 +281,7 @@ describe("the data owner's ledger of subscribed caches, their leases and unackno
     { answered: formatSession({ instance: instanceOf('c'), ordinal: 9 }), ends: false, who: 'another process' },
     { answered: 'none', ends: false, who: 'a cache without a session' },
   ])(
-    'drops a session only if its successor responds to its invalidation (response from $who, dropped: $ends)',
+    "drops a cache's session only if a newer session of that process responds to its invalidation (from $who, dropped: $ends)",
     ({ answered, ends }) => {
       join(facts('a', 'a'));
       mutate(1);

@@ -334,7 +334,7 @@ describe("the fast path, which serves cache hits from a Fastify hook without run
     expect((await get('/bare/tux')).headers['cache-status']).toContain('; hit;');
   });
 
-  it('makes createRawFastPath throw if the given application guards the route or has no such cached route', async () => {
+  it('makes createRawFastPath throw if the route has a guard, or if the application has no such cached route', async () => {
     const { app, cache } = await start([GuardedController, FastController], { fastPath: false });
     const build = (prefix: string) => () =>
       createRawFastPath(cache, { prefix, key: (name) => `products/${name}`, before: app });

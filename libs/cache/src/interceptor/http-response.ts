@@ -48,7 +48,7 @@ export function absenceHeaders(
   return isStored(as) ? [...headers, ['age', ageOf(runtime, entry.readAt)]] : headers;
 }
 
-/** Builds the response for a served entry. Returns undefined if the entry is a "not found" result. */
+/** Builds the HTTP response for a cache entry. Returns undefined if the entry is a "not found" result. */
 export function responseOf(
   runtime: CacheRuntime,
   served: Served,

@@ -21,7 +21,7 @@ function needsChangeLog({ facts }: Catalog): boolean {
   return !facts.hasChangeLog || (!facts.isChangeLogCurrent && facts.ownsChangeLog);
 }
 
-/** Installs and trims the change log. A failure is logged once, and the caller tries again later. */
+/** Installs and trims the table that records writes. A failure is logged once, and the caller retries later. */
 export class Maintenance {
   private readonly logger = new Logger('CoherentCache');
   private readonly failing = new Set<string>();
@@ -30,7 +30,7 @@ export class Maintenance {
 
   constructor(private readonly connection: Connection) {}
 
-  /** Resolves with whether a dump is being restored, or with true if that cannot be determined. */
+  /** Resolves with whether a database dump is being restored, or with true if that cannot be determined. */
   async isRestoring(schema: { readonly isSchemaChanging: boolean }): Promise<boolean> {
     const outcome = await this.attempt<boolean>('check for a running restore', isRestoring(schema));
     if (outcome === undefined) return true;
@@ -39,7 +39,7 @@ export class Maintenance {
     return (this.wasRestoring = outcome.result);
   }
 
-  /** Resolves with whether anything was installed. */
+  /** Installs the change log table and the triggers that fill it. Resolves with whether anything was installed. */
   async install(catalog: Catalog): Promise<boolean> {
     const { facts, withoutTrigger } = catalog;
     const lock = `set local lock_timeout = '${installLockTimeout}'; ${lockForInstall}

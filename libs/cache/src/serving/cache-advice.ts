@@ -4,14 +4,14 @@ import { collectionOf, isGroup, type CacheKey } from '../core/cache-key.js';
 import type { UncopyableError } from './response/copy.js';
 
 /**
- * The maximum number of key collections to remember, and of warnings to log. With this many collections, their names
- * are probably generated from data, so the warning about writes to unknown collections is turned off.
+ * The maximum number of collections (key prefixes before the first `/`) to remember, and of warnings to log. So many
+ * prefixes are probably generated from data, so the warning about writes to unknown collections is then turned off.
  */
 const namesMax = 1000;
 
 /** Logs a warning for uses of the cache that are probably mistakes. Each warning is logged only once. */
 export class CacheAdvice {
-  /** Routes whose `key` function has not run yet, so that the key collections that they cache are still unknown. */
+  /** Routes whose `key` function has not run yet, so that the prefixes of their cache keys are still unknown. */
   readonly unknownRoutes = new Set<object>();
   /** The names of the per-user routes that have not received a request yet, keyed by their `@Cached` options. */
   readonly routesAwaitingUser = new Map<object, string>();

@@ -2,12 +2,12 @@ import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { leaseToItself } from '../serving/own-data.js';
 
 /**
- * Gives a subscriber's cache a lease without contacting an owner, for tests of code that uses the cache. This starts a
- * new session, which empties the cache.
+ * Gives a cache a lease without contacting the service that owns the data, for tests of code that uses the cache. This
+ * empties the cache.
  *
  * @param cache - The cache that receives the lease.
- * @param lease - `epoch` is the owner's epoch, and defaults to 1. `leaseMs` is the duration of the lease in ms. By
- * default, the lease never expires.
+ * @param lease - `epoch` identifies the run of the owning service, and defaults to 1. `leaseMs` is the duration of the
+ * lease in ms. By default, the lease never expires.
  */
 export function holdLease(
   cache: CoherentCache,

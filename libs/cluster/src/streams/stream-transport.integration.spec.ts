@@ -54,7 +54,7 @@ async function ready(transport: StreamTransport, wanted = true): Promise<void> {
 }
 
 describeHttpTransport(
-  'StreamTransport',
+  'StreamTransport, which multiplexes calls on one persistent connection (a stream),',
   async (script, options) => {
     const [peer, byHttp] = [new StreamingPeer(script), new LoopbackPeer(script)];
     const baseUrl = await peer.start();

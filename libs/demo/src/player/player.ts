@@ -83,7 +83,7 @@ export class Player {
     );
   }
 
-  /** Recomputes the steps and returns to the current event, or to its time if that event is now hidden. */
+  /** Recomputes the playback steps and returns to the current event, or to its time if that event is now hidden. */
   private layOutAgain(): void {
     const { atMs, events } = this.steps[this.at] as Step;
     this.layOut();
@@ -102,7 +102,7 @@ export class Player {
     if (button === null) return;
     event.preventDefault();
     button.click();
-    // Scrolls the runs into view, as far as they fit below the controls.
+    // Scroll the recorded runs into view, as far as they fit below the playback controls.
     const hiddenPx = byId('runs').getBoundingClientRect().bottom - innerHeight;
     scrollBy(0, Math.max(0, Math.min(hiddenPx, byId('moves').getBoundingClientRect().bottom)));
   }

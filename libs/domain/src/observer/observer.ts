@@ -3,7 +3,7 @@ import type { LeaderDirectory, PeerTransport } from '@quorumkit/leader';
 
 /** An event that a service reports to its `Observer`. */
 export type ServiceEvent =
-  /** A frontend is about to listen. The event provides read-only access to its leader directories and its cache. */
+  /** A frontend is about to listen. Gives read-only access to its cache and to its view of each group's leader. */
   | {
       readonly kind: 'started';
       readonly frontend: string;

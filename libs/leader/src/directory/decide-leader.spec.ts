@@ -45,7 +45,7 @@ function decide(replies: Replies, newestTerm = 0, among = voters): LeaderDecisio
   return decideLeader({ voters: among, replies: new Map(built), newestTerm, leaderAliveMs: 200 });
 }
 
-describe('decideLeader', () => {
+describe("decideLeader, which finds a group's leader from its members' status replies,", () => {
   const adopted: [string, Replies, string, number, string[]][] = [
     [
       'all members follow it',
@@ -215,7 +215,7 @@ describe('decideLeader', () => {
       ['does not accept a leader until', 'two of two', ['r1', 'r2'], ['r1', 'r3', 'r4'], 'wait'],
       ['accepts a leader when', 'one of one', ['r1'], ['r1'], 'adopt'],
     ];
-    it.each(majorities)('and %s %s voters follow it', (_, _majority, voting, responding, kind) => {
+    it.each(majorities)('and %s %s voters follow that leader', (_, _majority, voting, responding, kind) => {
       const replies = Object.fromEntries(
         responding.map((id) => [id, id === 'r1' ? 'leader 4 9' : 'follower 4 9 follows=r1']),
       );
@@ -274,7 +274,7 @@ describe('parseMemberStatus', () => {
     inOffice: false,
   };
 
-  it('parses the fields that the directory needs', () => {
+  it('parses the fields of a status response that are needed to find the leader', () => {
     expect(parseMemberStatus('r1', status)).toEqual({
       id: 'r1',
       term: 3,
@@ -298,7 +298,7 @@ describe('parseMemberStatus', () => {
     });
   });
 
-  it('parses the other fields and reports the problem if the member list is invalid', () => {
+  it('reports an invalid member list, and still parses the rest of the status response', () => {
     const members = [{ id: 'r4', url: 'file:///etc/passwd', priority: 4, kind: 'voter' }];
 
     expect(parseMemberStatus('r1', { ...status, configuration: { asOfIndex: 12, members } })).toMatchObject({

@@ -39,7 +39,7 @@ export interface InMemoryClusterOptions<M extends StateMachine> {
   /** Creates the storage for a member's log. The default is in-memory storage with a latency of `syncMs`. */
   readonly storage?: (id: string) => MemberStorage;
   readonly limits?: Partial<GroupLimits>;
-  /** The `firstStart` option of `GroupOptions`. In this cluster, the default is `assumeNew`. */
+  /** Whether a member with an empty disk asks its peers if the group is new. The default is `assumeNew`. */
   readonly firstStart?: 'ask' | 'assumeNew';
   readonly tuning?: RaftTuning;
   readonly hooks?: (id: string) => {
@@ -59,7 +59,7 @@ export interface InMemoryClusterOptions<M extends StateMachine> {
 
 /** The disk of one member, which persists across restarts. */
 export interface MemberStorage {
-  /** Creates the store for the member's next run. The store may call `onCondition` to report that the disk is full. */
+  /** Creates the log store each time the member starts. It may call `onCondition` to report a full disk. */
   newStore(onCondition: (condition: StoreCondition) => void): LogStore;
   /** Simulates that the process is killed. Writes that were not synced may be lost. */
   crash(): void;
@@ -71,7 +71,7 @@ export interface ClusterMember<M extends StateMachine> {
   readonly election: Election;
   readonly log: ReplicatedLog<unknown, unknown>;
   readonly membership: Membership;
-  /** The state machine of the current run, or of the last run if the member is stopped. */
+  /** The member's current state machine, or the last one that it had if it is stopped. */
   readonly stateMachine: M;
   readonly isRunning: boolean;
   readonly replica: GroupReplica | undefined;

@@ -59,7 +59,7 @@ export function isQuickToElect(raft: RaftState, follower: Follower): boolean {
   return follower.lastWriteTookMs < raft.options.electionTimeoutMinMs / 2;
 }
 
-/** Returns whether the follower's disk is fast enough that it would not immediately transfer leadership back. */
+/** Returns whether the follower's disk is fast enough that, as leader, it would not step down for a slow disk. */
 export function isQuickToLead({ options }: RaftState, follower: Follower): boolean {
   const slowMs = Math.min(options.slowFsyncMs || Infinity, options.storageStallMs || Infinity);
   return slowMs === Infinity || follower.lastWriteTookMs < slowMs / 2;
@@ -78,8 +78,8 @@ export function keepsUp(follower: Follower): boolean {
  */
 export function diskTrustedSince(raft: RaftState, follower: Follower): number {
   if (!hasFsyncLimit(raft)) return isQuickToElect(raft, follower) ? -Infinity : Infinity;
-  // A slow write restarts the follower's wait for leadership (`priorityTakeoverStableMs`), but need not be followed by
-  // a fast one. While nothing more is written, a slow disk does no harm, and it may have been fixed.
+  // A follower must be stable for `priorityTakeoverStableMs` before it takes over, and a slow write restarts that wait.
+  // No fast write has to follow: while nothing is written, a slow disk does no harm, and it may have been fixed.
   return keepsUp(follower) ? lastSlowWriteAt(raft, follower) : Infinity;
 }
 

@@ -140,8 +140,8 @@ describe('a learner', () => {
   });
 
   /**
-   * 1. a, b and c promote d. The entry is on a, b and c, but not yet on d.
-   * 2. a dies. An election needs three of the four voters: b, c, and d, which does not know yet that it is a voter.
+   * Replicas a, b and c promote the learner d to voter, but d has not received that entry yet. Then a dies. An election
+   * now needs three of the four voters: b, c, and d, which still considers itself a learner.
    */
   it('votes for a candidate whose configuration lists it as a voter', () => {
     const d = new DrivenReplica({ voters: ['d', 'a', 'b', 'c'], joining: true, log: [group('d')] });

@@ -181,7 +181,7 @@ describe('a follower that receives a snapshot', () => {
     expect(nextOffset(a.receive('b', chunkOf(10, 99)))).toBe(state.length);
   });
 
-  it('resumes when another leader sends the same snapshot', () => {
+  it('resumes a partial transfer when another leader sends the same snapshot', () => {
     const a = new DrivenReplica({ term: 2 });
     a.receive('b', chunkOf(0, 10));
 
@@ -311,7 +311,7 @@ describe('a simulated Raft group', () => {
     expect(cluster.replica('r3').applied.digest).toBe(cluster.committed.digest);
   });
 
-  it('recovers two of five replicas from a snapshot after both lose their stores, and both vote again', () => {
+  it('recovers two of five replicas from a snapshot after both lose their disks, and both vote again', () => {
     const cluster = new SimulatedCluster({ seed: 4, priorities: [5, 4, 3, 2, 1], raft: { trailingEntries: 0 } });
     for (const replica of cluster.replicas) replica.snapshotEvery = 10;
     const { id } = cluster.elect();

@@ -54,8 +54,8 @@ export class SimulatedDisk {
   }
 
   /**
-   * Returns the stored state for a starting process. A corrupt log is set aside entirely, and replaced by a new, empty
-   * store.
+   * Returns the stored state for a starting process. If the log is corrupt, all of it is discarded, and the process
+   * starts with an empty log.
    */
   open(): StoredState {
     if (this.durable.isDamaged) this.replaceStore();
@@ -95,8 +95,8 @@ export class SimulatedDisk {
   }
 
   /**
-   * Returns whether the entry is durable in the given store. For a lost store, it returns whether the entry was durable
-   * when the store was lost.
+   * Returns whether the entry is durable in the log with the id `storeId`. If that log has since been wiped or
+   * discarded as corrupt, returns whether the entry was durable at that moment.
    */
   hasDurable(entry: { readonly index: number; readonly term: Term }, storeId = this.storeId): boolean {
     return (this.lost.get(storeId) ?? this.durable).has(entry);
@@ -222,8 +222,8 @@ class DurableLog {
 }
 
 /**
- * Returns the id of a disk's n-th log store. The ids alternately fall and rise, to expose code that depends on their
- * order. The offset of 1000 keeps them from being negative.
+ * Returns the `storeId` of a disk's n-th log; each data loss starts a new log. The ids alternately fall and rise, to
+ * expose code that depends on their order. The offset of 1000 keeps them from being negative.
  */
 function idOfStore(count: number): number {
   return count % 2 === 1 ? 1000 - count : 1000 + count;

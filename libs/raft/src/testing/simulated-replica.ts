@@ -13,7 +13,7 @@ import { startLibraryCore, type SimulatedCore, type StartCore } from './simulate
 import { SimulatedDisk } from './simulated-disk.js';
 import type { VirtualClock } from './virtual-clock.js';
 
-/** One step of one process, as checkers and listeners see it. */
+/** One input that a simulated replica has processed, and its results, as checkers and listeners receive it. */
 export interface Observation {
   readonly replica: SimulatedReplica;
   readonly input: Input;

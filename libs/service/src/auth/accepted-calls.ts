@@ -37,7 +37,7 @@ export class AcceptedCalls {
     return serials.accept(call.serial) ? 'accepted' : 'replayed';
   }
 
-  /** Changes the challenge. This invalidates all previously accepted calls, so they no longer need to be tracked. */
+  /** Replaces the random value that callers must sign. Earlier calls then cannot be replayed, and are forgotten. */
   private rotateChallenge(): void {
     this.current = newRandomId();
     this.sessions.clear();

@@ -4,13 +4,13 @@ export interface CallCredentials {
   readonly sender: string;
   readonly receiver: string;
   /**
-   * Proves that the call was not signed before the receiver started. In version 2 it is the receiver's challenge. In
-   * version 1 it is the signing time, in ms since the Unix epoch.
+   * Proves that the call was not signed before the receiver started. In signature version 2 it is a random challenge
+   * from the receiver. In version 1 it is the signing time, in ms since the Unix epoch.
    */
   readonly freshness: string;
   /** The signer's session id, which is generated each time its process starts. */
   readonly session: string;
-  /** The call's serial number within its session, starting at 1. */
+  /** The call's serial number, which starts at 1 each time the calling process starts. */
   readonly serial: number;
 }
 

@@ -22,8 +22,8 @@ export function senderOf(request: object): string | undefined {
 
 /**
  * The global guard that authenticates the callers of an internal application. It runs after routing, so it protects
- * every handler regardless of how the request spells the path. A call on a stream needs no signature of its own,
- * because its caller was authenticated when the stream was opened.
+ * every handler regardless of how the request spells the path. A call on a persistent `StreamTransport` connection
+ * needs no signature of its own, because its caller was authenticated when the connection was opened.
  */
 export class InternalCallGuard implements CanActivate {
   private readonly openRoutes = new Map<object, Map<object, boolean>>();

@@ -40,9 +40,7 @@ export function suspectedParents(columns: ToyColumns, selection: RowSelection): 
   return references.length > 0 ? references : totalsOfSimilarRows(columns, selection.sold);
 }
 
-/**
- * Finds unused columns that may name parent products: each value identifies a row without own stock or not for sale.
- */
+/** Finds unused columns that may refer to parent products, i.e. to rows without own stock or not for sale. */
 function unusedReferences(columns: ToyColumns, { all, sold }: RowSelection): readonly ToyProblem[] {
   const { header, roles, dismissed, empty } = columns;
   if (roles.has('parent')) return [];
@@ -62,7 +60,7 @@ function unusedReferences(columns: ToyColumns, { all, sold }: RowSelection): rea
       return isParent && !references.has(parent) && variants.some((row) => isSold.has(row));
     });
     const [first] = suspects;
-    // Small numbers, such as an age, often equal an id by chance.
+    // A numeric column needs stronger evidence, because a number such as an age often equals a row's id by chance.
     const isNumeric = [...references.keys()].every((row) => /^\d+$/.test(keyIn(row, offset)));
     if (first === undefined || (isNumeric && suspects.length < families.length)) return [];
     return {
@@ -72,7 +70,7 @@ function unusedReferences(columns: ToyColumns, { all, sold }: RowSelection): rea
   });
 }
 
-/** Finds the rows whose name or identifier is a prefix of that of other rows, and that look like a summary of them. */
+/** Finds likely parent products: rows whose name or id is a prefix of other rows', and that seem to total them. */
 function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): readonly ToyProblem[] {
   const { header, roles } = columns;
   const knownOptions = [optionHeader, variantNameHeader].flatMap((known) => header.matching(known));
@@ -82,7 +80,7 @@ function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): 
       cellOf(row, columns, 'name') !== '' &&
       // A row with a value in a variant option column, such as colour, is not a parent product, whatever its stock is.
       knownOptions.every((offset) => !row.cells[offset]) &&
-      // This store's own CSV export has three columns and no parent products, so its rows must never be suspected.
+      // Exempt this shop's own CSV export, which has three columns and never contains parent products.
       (header.cells.length > 3 || stockOf(row, columns) === undefined),
   );
   const toyName = (each: ProductRow): string => Object.values(toyNameOf(each, columns)).join('');
@@ -130,7 +128,7 @@ function summaryFinder(
     const emptyOnce = optionLike.filter((offset) => rows.filter(({ cells }) => !cells[offset]).length === 1);
     return candidates.find(({ row }) => {
       const stock = stockOf(row, columns);
-      // The only row without a colour or a size is a summary if it has no stock, or as much as all others together.
+      // The only row without a colour or size is the parent product if its stock is zero, missing or the others' total.
       if (emptyOnce.some((offset) => !row.cells[offset])) return !stock || stock * 2 === total;
       if (!hasOneName && options.some((offset) => row.cells[offset])) return false;
       return stock === undefined ? stockedCount >= 2 : stockedCount >= 3 && stock * 2 === total;

@@ -81,8 +81,8 @@ function readToys(text: string, options: ListOptions): ParsedList {
 }
 
 /**
- * Replaces the problems beyond `problemsMax` with one summary. The summary keeps their suggested options, because the
- * listed problems may not offer them.
+ * Replaces the problems beyond `problemsMax` with one summary. The summary keeps the import options that those problems
+ * suggest as fixes, because the problems that are still listed may suggest different ones.
  */
 function shortened(problems: readonly ToyProblem[]): readonly ToyProblem[] {
   if (problems.length <= problemsMax) return problems;

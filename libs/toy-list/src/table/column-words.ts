@@ -124,7 +124,7 @@ export const suggests = {
   ),
 } as const;
 
-/** A legend such as `(0 = No, 1 = Yes)` or `yes/no`, whose words say nothing about the column. */
+/** Matches a legend in a header, such as `(0 = No, 1 = Yes)` or `yes/no`, which says nothing about the column. */
 export const legend = /\(\d ?=.*|yes ?\/ ?no|si ?\/ ?no/;
 export const withoutTax = anyOf('excl netto 税抜 税別 sin.iva', 'ht net');
 export const withTax = anyOf('incl brutto 税込 con.iva', 'ttc gross');

@@ -6,7 +6,7 @@ const unsafe = /[\p{C}"'`$!\\‘’‚“”„]|%(?=.*%)/gu;
 /** Only this many characters of a header are compared. */
 const lengthMax = 200;
 
-/** The CSV header row. It resolves the column names in import options, and formats such options for a shell. */
+/** The CSV header row. It finds the columns that import options refer to, and formats such options for a shell. */
 export class ListHeader {
   /** The headers, normalized for matching against the patterns in `column-words.ts`. */
   readonly words: readonly string[];

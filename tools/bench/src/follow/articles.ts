@@ -48,13 +48,12 @@ export class Articles {
         relations: { author: manyToOne('author'), category: manyToOne('category') },
       },
     ].map((options) => new EntitySchema(options));
-    // TypeORM is in a scratch folder, from which it cannot resolve the `pg` of this repository.
+    // Pass the driver explicitly: TypeORM is installed in a separate folder, from which it cannot resolve `pg`.
     const source = new DataSource({ type: 'postgres', driver: pg, url, entities });
     await source.initialize();
     return new Articles(source.getRepository('article'));
   }
 
-  /** Reads the newest articles with their authors and categories, in one statement. */
   list(): Promise<object[]> {
     return this.repository
       .createQueryBuilder('article')

@@ -5,7 +5,7 @@ import { ratioGoal } from './ratio-goal.js';
 
 /** The size of the change log table at one moment. One sample is taken each second. */
 export interface LogSample {
-  /** The number of writes since the start. Each of them adds one row. */
+  /** The number of database writes since the benchmark started. Each adds one row to the change log. */
   readonly writes: number;
   readonly rows: number;
   /** The size of the change log table and its indexes, including dead rows. */
@@ -42,7 +42,7 @@ export function logSizeReport(
   };
 }
 
-/** Reports the duration of the barrier (the change log poll before a hit). The first scenario is the baseline. */
+/** Reports the cost of the change log poll that precedes a cache hit. The first scenario is the baseline. */
 export function barrierReport(
   scenarios: readonly { readonly name: string; readonly rounds: readonly BarrierRound[] }[],
   conditions: string,

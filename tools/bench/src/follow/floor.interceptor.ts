@@ -29,7 +29,7 @@ export class FloorInterceptor implements NestInterceptor {
 
   private async pollAfter(previous: Promise<void> | undefined): Promise<void> {
     await previous;
-    // The requests that arrived in the same turn of the event loop share the poll.
+    // Wait one turn of the event loop, so that all requests that arrive in it share one database poll.
     await nextTurn();
     this.runningPoll = this.nextPoll;
     this.nextPoll = undefined;

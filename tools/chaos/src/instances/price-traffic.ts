@@ -63,8 +63,8 @@ export class PriceTraffic {
       if (response !== undefined) {
         this.changeMs.push(performance.now() - beganAt);
         this.acknowledged[toy] = Math.max(this.acknowledged[toy] ?? 0, response.price);
-        // Send these reads immediately and do not await them, so that a paused instance handles them first when it
-        // resumes.
+        // Read the changed toy at every instance without awaiting the responses, so that a paused instance handles
+        // these reads first when it resumes.
         lastReads = reading.map((connection) => this.read(connection, toy));
       }
       await sleep(writerPauseMs);

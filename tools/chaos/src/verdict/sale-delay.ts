@@ -37,8 +37,8 @@ export const saleSlackMsDefault = 1_000;
  * Checks that an unreachable cache did not delay a sale for longer than its lease. Only sales that had nothing else to
  * wait for count: no other kind of fault was active, and their own frontend was healthy.
  *
- * The bound is the lease plus the renewal guard plus the latency of the slowest sale without faults, or `slackMs` if
- * that is greater.
+ * The bound is `leaseMs + renewGuardMs + max(slackMs, slowest sale without faults)`. `renewGuardMs` is how long the
+ * catalog still renews the lease of a cache that has not acknowledged an invalidation.
  */
 export function judgeSaleDelay(
   sales: readonly SaleSample[],
@@ -89,7 +89,7 @@ function concernsCachesOnly({ fault, names }: Outage, { via }: SaleSample): bool
     case 'suffer':
       return false;
     case 'cut':
-      // Frontends place orders without calling the catalog, so sales through the partitioned frontends also count.
+      // Ordering needs no link from frontend to catalog, so a partition between them affects only the cache.
       if (fault.victim === 'frontend') return fault.from === 'catalog' || !isOnPath;
       return fault.victim === 'catalog' && fault.from === 'frontends';
   }

@@ -8,7 +8,7 @@ process.env.VITE_EXTRA_EXTENSIONS = 'env,service';
 
 const dist = join(import.meta.dirname, '../dist');
 
-/** Vue would evaluate `{{ … }}` as an expression. */
+/** Escapes `{{` in text and inline code, because Vue would evaluate `{{ … }}` as an expression. */
 function keepBraces({ renderer: { rules } }) {
   for (const name of ['text', 'code_inline']) {
     const render = rules[name];

@@ -13,12 +13,10 @@ export const repository = JSON.parse(readFileSync(join(checkout, 'package.json')
 /** The path of a page in the site: a folder's README.md is its index page. */
 export const sitePath = (page) => page.replace(/(^|\/)README\.md$/, '$1index.md');
 
-/**
- * The pages of docs/ that exist only to forward the links in released alert rules. The table of contents omits them.
- */
+/** Pages of docs/ that exist only because released alert rules link to them. The table of contents omits them. */
 export const stubs = ['alerts.md'];
 
-/** Copies README.md, the `stubs` pages and all pages reachable from them for VitePress. Returns their source paths. */
+/** Copies README.md, the pages listed in `stubs` and all linked pages for VitePress. Returns their source paths. */
 export function stagePages() {
   const pages = new Set(['README.md', ...stubs.map((page) => `docs/${page}`)]);
   for (const page of pages) {

@@ -1,5 +1,5 @@
-// This script runs as a separate process. It creates the cache after loading the bundle, so that the cache includes the
-// functions that run during loading.
+// This script runs as a separate process. It creates the V8 code cache after loading the bundle, so that the cache
+// includes the functions that run during loading.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundleFiles, loadBundle } from '@toystore/service/launch';

@@ -20,7 +20,7 @@ const documents = new Set(['package.json', 'README.md', 'LICENSE']);
 export function trimBuild(project: string): void {
   const files = [...reachableFiles(project)];
   ignoreOthers(project, 'dist', files);
-  // The source maps are not packed, and bundlers warn about a reference to a missing one.
+  // Remove the source map comments: the maps are not packed, and bundlers warn about a missing one.
   for (const file of files.map((name) => join(project, name))) {
     const offset = readFileSync(file).lastIndexOf(`\n${mapComment}`);
     if (offset >= 0) keepingTimes(file, () => truncateSync(file, offset + 1));
@@ -53,7 +53,7 @@ export function checkPackedFiles(project: string): void {
     throw new Error(`${project} was not packed. Correct "files" in its package.json.\n${problems.join('\n')}`);
 }
 
-/** `files` in `package.json` overrides an `.npmignore` at the top of a package, but not one in a subfolder. */
+/** Writes an `.npmignore` into each subfolder, because `files` in `package.json` overrides a top-level one. */
 function ignoreOthers(project: string, folder: string, files: readonly string[]): void {
   const ignored: string[] = [];
   for (const name of readdirSync(join(project, folder))) {

@@ -27,7 +27,7 @@ export class Prices {
     this.duties.push(duty);
   }
 
-  /** Call this when a request arrives. It returns a function that checks the response. */
+  /** Call this when a read arrives. The returned function checks that the price in the response is not stale. */
   readStarted(toy: Toy, instance: string): (price: number) => void {
     const due = this.duties.filter((duty) => duty.toy === toy && duty.fromMs <= this.world.now);
     return (price) => {

@@ -6,7 +6,7 @@ import type { Recorder } from './recorder.js';
 
 export type RecordedCluster = Pick<SimulatedCluster, 'clock' | 'network' | 'replicas' | 'listeners'>;
 
-/** How many of a log's last entries are compared with the recorded ones. */
+/** When a replica's log changes, only this many entries at its end are compared with the recording. */
 const entriesSeen = 256;
 
 /** Records a simulated group whose replicas have been started. */

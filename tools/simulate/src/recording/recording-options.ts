@@ -31,8 +31,8 @@ export function recorderFor(options: RecordingOptions): Recorder | undefined {
 }
 
 /**
- * Saves and plays the recording, as the options request. It writes nothing to standard output, which belongs to the
- * campaign.
+ * Saves and plays the recording, as the options request. It writes nothing to standard output, which is reserved for
+ * the simulation's own output.
  */
 export async function deliverRecording(recording: Recording, options: RecordingOptions): Promise<void> {
   const text = writeRecording(recording);

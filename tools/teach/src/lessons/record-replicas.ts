@@ -33,7 +33,7 @@ export function recordReplicas(group: ThreeReplicas, recorder: Recorder, isShown
 
 function recordMessages(group: ThreeReplicas, recorder: Recorder, isShown: IsShown): void {
   const inFlight = new WeakMap<Envelope, () => void>();
-  /** The topics of the requests that are shown, by sender and request id. A response is shown if its request is. */
+  /** The display category of each shown request, by sender and request id. A response is shown if its request is. */
   const topics = new Map<string, MessageDescription['topic']>();
   group.network.onSend = (envelope) => {
     const { from, to, message } = envelope;
@@ -44,8 +44,8 @@ function recordMessages(group: ThreeReplicas, recorder: Recorder, isShown: IsSho
       message.kind === 'heartbeatRequest' &&
       !recorder.hasChanged(from, `commit sent to ${to}`, message.commitIndex, 0) &&
       group.readingAt === from;
-    // The player hides messages with the topic `heartbeat`, so these get another topic. No heartbeat is periodic here:
-    // each confirms a read or announces a commit.
+    // Heartbeats get a topic other than `heartbeat`, which the lesson player would hide. A lesson has no periodic
+    // heartbeats: each one confirms a read or announces a commit.
     if (isReadRound) topics.set(key, 'other');
     else if (!description.isAnswer) {
       if (concerns(group, envelope, isShown))

@@ -20,7 +20,6 @@ interface ApiResponse {
   readonly body: string;
 }
 
-/** A request, with its parameters grouped by location. */
 interface Request {
   readonly body?: unknown;
   readonly path?: Readonly<Record<string, unknown>>;
@@ -131,7 +130,6 @@ export class DescribedApi {
   }
 }
 
-/** Returns a copy of the schemas in which objects do not allow additional properties. */
 function forbidAdditionalProperties<T>(schemas: T): T {
   if (Array.isArray(schemas)) return schemas.map(forbidAdditionalProperties) as T;
   if (typeof schemas !== 'object' || schemas === null) return schemas;

@@ -21,11 +21,10 @@ import type {
 } from './stock-command.js';
 import { type OpenCosts, SalesSessions, type SessionContents } from './sales-sessions.js';
 
-/** The ledger's contents as JSON. */
 export interface StockSnapshot {
   /**
-   * The snapshot format. Version 2 adds the state of `SalesSessions`. Version 3 adds operators' manual corrections, and
-   * is written only after the first correction.
+   * The snapshot format. Version 2 adds the sales that may not be in the order log yet (`SalesSessions`). Version 3
+   * adds operators' manual corrections, and is written only after the first correction.
    */
   readonly version: 1 | 2 | 3;
   readonly sequence: number;
@@ -36,25 +35,25 @@ export interface StockSnapshot {
   readonly soldDigest: string;
   readonly products: readonly ProductFigures[];
   readonly debits: readonly DebitRecord[];
-  /** The longest cache lease duration. Absent until a duration has been recorded in the log. */
+  /** The longest lease duration that a cache may have been granted. Absent until one is recorded in the log. */
   readonly longestLeaseMs?: number;
   readonly till?: SessionContents;
-  /** The costs of the sales that the order log may lack (`till.open`), in a field that earlier releases ignore. */
+  /** The costs of the sales that may not be in the order log yet. Earlier releases ignore this field. */
   readonly openCosts?: OpenCosts;
-  /** The stock accounts of removed products. Present if and only if `version` is 3. */
+  /** The stock counters of removed products. Present if and only if `version` is 3. */
   readonly removed?: readonly ProductFigures[];
 }
 
 /**
  * The catalog's state: the stock of every product, and which debits were executed. The state depends only on the log.
  *
- * A debit is executed once per intent id, even if it is repeated, delayed or sent by two leaders. Every repetition
- * receives the recorded outcome.
+ * A debit deducts an order's quantity from the stock. It is executed once per id (`intent`), even if it is repeated,
+ * delayed or sent by two leaders. Every repetition receives the recorded outcome.
  */
 export class StockLedger {
   /** A `Map` preserves the order of the stock file, which is the order in which the catalog lists products. */
   private readonly products = new Map<string, ProductFigures>();
-  /** The stock accounts of removed products, kept because their orders still exist. No name is also in `products`. */
+  /** The stock counters of removed products, kept because their orders still exist. Disjoint from `products`. */
   private readonly removed = new Map<string, ProductFigures>();
   private readonly similarNames = new SimilarNames();
   private readonly debits = new DebitMemory();
@@ -152,7 +151,6 @@ export class StockLedger {
     return this.similarNames.find(name);
   }
 
-  /** All products in catalog order. */
   list(): readonly ProductFigures[] {
     return [...this.products.values()];
   }
@@ -162,7 +160,7 @@ export class StockLedger {
     return this.similarNames.search(name, countMax);
   }
 
-  /** The stock accounts of the products that were removed and not imported again. Their stock is 0. */
+  /** The stock counters of the products that were removed and not imported again. Their stock is 0. */
   listRemoved(): readonly ProductFigures[] {
     return [...this.removed.values()];
   }
@@ -280,8 +278,8 @@ export class StockLedger {
       const number = first + offset;
       const known = this.sessions.resultOf(number);
       if (known !== undefined) return known;
-      // A sale in a session has no intent (an order entry logged before its sale), so the negated sale number serves as
-      // its id. Intent ids are positive, so the two cannot collide.
+      // `execute` expects the id of an order log entry (`intent`), but this order is logged only after its sale. The
+      // negated sale number serves as the id, and cannot collide with real ids, which are positive.
       const { outcome, costCents } = this.execute({ intent: -number, name: order.name, quantity: order.quantity });
       const result = outcome === 'sold' ? { outcome, costCents } : { outcome };
       this.sessions.record({ ...order, ...result });

@@ -23,14 +23,13 @@ export class ScriptedOrderGroup implements OrderGroup {
   readonly lookups: number[] = [];
   private placementScript: Reaction<PlaceOrderResult>[] = [];
   private lookupScript: Reaction<OrderResult>[] = [];
-  /** The errors of the failed attempts, as the leader directory would receive them. */
+  /** The errors that the attempts in `call` have thrown. */
   readonly failures: unknown[] = [];
 
   constructor(script: Script = {}) {
     this.play(script);
   }
 
-  /** Replaces the script, and clears the recorded calls and failures. */
   play({ placements = [], lookups = [] }: Script): void {
     this.placementScript = [...placements];
     this.lookupScript = [...lookups];

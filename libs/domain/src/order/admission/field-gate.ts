@@ -5,12 +5,12 @@ import type { LogVersion } from '../../upgrade/log-version.js';
 /**
  * Admits orders that have a field that earlier releases do not support.
  *
- * An order is written to the catalog's log before the order log, so both logs must be raised to the field's log version
- * before the first such order is sold. The catalog's log is raised first. Once the order log has the version, both logs
- * are therefore known to have it.
+ * An order is written to the catalog's log and then to the order log, so both logs must first be upgraded to a format
+ * version that has the field. The catalog's log is upgraded first, so it is sufficient to check the order log's
+ * version.
  */
 export class FieldGate {
-  /** The running attempts to raise the log format version, by version. Orders that arrive during one share it. */
+  /** The log format upgrades in progress, by target version. Orders that need the same version share one upgrade. */
   private readonly attempts = new Map<number, Promise<string | undefined>>();
 
   constructor(

@@ -40,7 +40,7 @@ export const overloaded = (why: string): RejectionOf<'overloaded'> => ({
   detail: `The order was not placed: ${why}.`,
 });
 
-/** The rejection for an order whose key cannot be stored for the guaranteed retention period. Nothing was written. */
+/** The rejection for an order that arrives while the memory for idempotency keys is full. Nothing was written. */
 export const keyMemoryFull: RejectionOf<'overloaded'> = {
   kind: 'overloaded',
   detail:

@@ -1,7 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { OrderLedger } from './order-ledger.js';
 
-/** A snapshot of version 1, as an earlier release wrote it. */
 const stored = {
   version: 1,
   lastIndex: 9,

@@ -1,12 +1,12 @@
 import type { KeyedOrder } from '@toystore/contracts';
 import { invariant } from './invariant.js';
 
-/** An order that an earlier release logged before its sale (an intent), and that has no outcome yet. */
+/** An order that has no outcome yet. Earlier releases logged such an entry (an intent) before debiting stock. */
 export interface OpenIntent extends KeyedOrder {
   readonly intent: number;
 }
 
-/** The logged orders without an outcome, by id and by key. Ids are log indexes, so insertion order is id order. */
+/** Logged orders without an outcome, by id and idempotency key. Ids are log indexes, so they arrive in order. */
 export class OpenIntents {
   private readonly byId = new Map<number, OpenIntent>();
   private readonly byKey = new Map<string, OpenIntent>();
@@ -24,7 +24,6 @@ export class OpenIntents {
     this.byKey.set(intent.key, intent);
   }
 
-  /** Removes and returns the pending order with this id, or returns undefined if there is none. */
   close(id: number): OpenIntent | undefined {
     const intent = this.byId.get(id);
     if (intent === undefined) return undefined;

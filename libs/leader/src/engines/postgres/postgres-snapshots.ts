@@ -18,11 +18,11 @@ interface FoundSnapshot {
   readonly beginning: Buffer;
 }
 
-/** The size of a snapshot piece. In Base64, a piece can cross a 1.5 Mbit/s link within the default `callMs`. */
+/** The size of one snapshot chunk. In Base64, it crosses a 1.5 Mbit/s link within the default call timeout. */
 const pieceBytes = 256 * 1024;
 /**
- * Up to this size, the pieces of a state are joined into a single value, which is the format that earlier releases
- * read. The server must hold several copies of such a value in memory, and those releases cannot load a much larger one
+ * Up to this size, a snapshot's chunks are joined into a single column value, which is the format that earlier releases
+ * read. PostgreSQL must hold several copies of such a value in memory, and those releases cannot load a much larger one
  * before the timeout.
  */
 const releasedWholeBytesMax = 64 * 1024 * 1024;
@@ -85,7 +85,7 @@ export class PostgresSnapshots {
       const isNewest = isWhole
         ? await this.publish(client, mark, joined, prefix)
         : await this.publish(client, mark, '$6', encodeOutline({ prefix, bytes: state.length }));
-      // This also deletes pieces left behind by members that crashed while saving a snapshot.
+      // Delete the rows of snapshot chunks that are no longer needed, including those of members that crashed mid-save.
       const superfluous = isNewest ? `slot <= $3 AND ($4 OR NOT starts_with(name, $2))` : 'starts_with(name, $2)';
       await client.query(`DELETE FROM ${this.tables.snapshots} WHERE starts_with(name, $1) AND ${superfluous}`, [
         `${this.group}/`,

@@ -4,7 +4,7 @@ import type { LogCall, LogInput } from './member-effects.js';
 import { SharedLogMember } from './shared-log-member.js';
 import { SimulatedLog } from '../../../test/shared-log/simulated-log.js';
 
-/** Members on a server that responds and notifies within a microsecond, in virtual time. */
+/** A group in virtual time, whose simulated database responds and notifies within a microsecond. */
 class QuietGroup {
   readonly log = new SimulatedLog();
   readonly members = new Set<SharedLogMember>();
@@ -52,9 +52,9 @@ class QuietGroup {
   }
 }
 
-describe('a shared-log group whose leader has a 20 s lease and a database session that shows it is alive', () => {
+describe('a group with its log in a database, whose leader has a 20 s lease and a database session that ends when it dies', () => {
   it.each([jobsLeaseMs, 1000])(
-    'makes few calls to the server while idle, if the lease of the follower is %d ms',
+    'makes few database calls while idle, if the follower is configured with a lease of %d ms',
     (leaseMs) => {
       const group = new QuietGroup();
       group.startLeader();

@@ -6,7 +6,7 @@ function health(): { readonly server: ServerHealth; readonly told: (string | und
   return { server: new ServerHealth((problem) => void reported.push(problem)), told: reported };
 }
 
-describe('ServerHealth', () => {
+describe('ServerHealth, which tracks failed calls to the PostgreSQL or etcd server that stores the log,', () => {
   it('reports a problem of the log server once, and then reports the recovery', () => {
     const { server, told: reported } = health();
 

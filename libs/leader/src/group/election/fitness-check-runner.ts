@@ -2,9 +2,9 @@ import { inspect } from 'node:util';
 import type { Clock, Timer } from '../../primitives/clock.js';
 import type { FitnessCheck } from './fitness.js';
 
-/** The maximum number of concurrent calls of one method, including calls that have timed out but not settled. */
+/** The maximum number of concurrent calls of a `@FitToLead` method, including timed-out calls that still run. */
 export const callsInFlightMax = 8;
-/** The text of an error that a method throws is truncated to this length. */
+/** The text of an error that a `@FitToLead` method throws is truncated to this length. */
 const reasonCharactersMax = 500;
 
 /**
@@ -23,9 +23,9 @@ export class FitnessCheckRunner {
   ) {}
 
   /**
-   * Resolves to the reason why this member should not lead, or to undefined if the method returned true. Never rejects.
+   * Resolves to the reason why this member should not lead, or to undefined if the check passed. Never rejects.
    *
-   * With `fresh`, the result comes from a new call instead of a running one, unless the limit of calls is reached.
+   * With `fresh`, the `@FitToLead` method is called again even while it is running, up to `callsInFlightMax` calls.
    */
   unfitReason({ fresh }: { readonly fresh: boolean }): Promise<string | undefined> {
     const mayBegin = this.inFlight < callsInFlightMax;

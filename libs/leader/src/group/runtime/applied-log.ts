@@ -14,7 +14,6 @@ import type { ReplicaPorts, ReplicaUser } from './replica-ports.js';
 import { SharedSnapshotTaking } from '../snapshots/shared-snapshot-taking.js';
 import { type SnapshotTaker, SnapshotTaking } from '../snapshots/snapshot-taking.js';
 
-/** The replica that owns an `AppliedLog`, with the callbacks that it provides. */
 export interface AppliedLogOwner {
   readonly config: GroupConfig;
   readonly ports: ReplicaPorts;
@@ -90,7 +89,7 @@ export class AppliedLog {
     this.parts.persistence.tidy().catch((error: unknown) => isOutOfSpace(error) || this.snapshotFailed(error));
   }
 
-  /** Ignores the failure if the replica has stopped, because it no longer needs snapshots. */
+  /** Ignores a snapshot failure if the replica has stopped, because it no longer needs snapshots. */
   private snapshotFailed(error: unknown): void {
     if (this.owner.driver() !== undefined) this.owner.failed(error);
   }

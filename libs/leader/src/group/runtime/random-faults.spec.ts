@@ -37,7 +37,7 @@ class Run {
     });
   }
 
-  /** Members are upgraded one at a time to a release with group ids, and are never downgraded. */
+  /** Simulates a rolling upgrade: at a random start, a member moves for good to a release that checks group ids. */
   private peerIdentities(id: string, url: string): PeerIdentities | undefined {
     if (!this.upgraded.has(id) && this.prng.integer(0, 2) > 0) return undefined;
     this.upgraded.add(id);

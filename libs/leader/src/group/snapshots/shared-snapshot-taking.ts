@@ -19,11 +19,11 @@ export interface SharedSnapshotTakingOwner {
 
 /** The longest time in ms spent encoding a snapshot before yielding to the event loop. */
 const sliceMs = 8;
-/** The delay in ms before the next attempt, after a query for the server's newest snapshot has failed. */
+/** How long to postpone a snapshot after the query for the newest one in PostgreSQL or etcd has failed, in ms. */
 const pollMs = 1000;
 
 /**
- * Takes snapshots when a server stores them for all members. Only one member takes each snapshot, preferably a
+ * Takes snapshots when PostgreSQL or etcd stores them for all members. Only one member takes each, preferably a
  * follower. The state is encoded in time slices, so appends and heartbeats continue and only `apply` has to wait.
  */
 export class SharedSnapshotTaking implements SnapshotTaker {
@@ -72,7 +72,7 @@ export class SharedSnapshotTaking implements SnapshotTaker {
     try {
       found = await shared.useNewest(this.state.appliedIndex);
     } catch {
-      // The server is unavailable, so postpone the snapshot. The log's reads and appends already report the failure.
+      // The database is unavailable, so postpone the snapshot. The log's reads and appends already report the failure.
       this.notBefore = this.clock.now() + pollMs;
       return;
     }
@@ -98,8 +98,8 @@ export class SharedSnapshotTaking implements SnapshotTaker {
   }
 
   /**
-   * Runs the generator in time slices. Resolves to undefined if the state was replaced or the replica stopped in the
-   * meantime.
+   * Encodes a snapshot, and yields to the event loop every `sliceMs`. Resolves to undefined if another snapshot was
+   * restored or the replica stopped in the meantime.
    */
   private async inSlices(writing: Generator<undefined, Buffer>): Promise<Buffer | undefined> {
     this.writing = writing;

@@ -105,7 +105,7 @@ describe('SnapshotSchedule', () => {
     expect(index).toBe(second);
   });
 
-  it('takes the next snapshot early after restoring a snapshot that is not split into parts, however large', () => {
+  it('takes the next snapshot early after restoring one, however large, that has all its data inline and not in SnapshotParts', () => {
     const schedule = new SnapshotSchedule({ snapshotEveryEntries: 100, snapshotEveryBytes: off }, 'a');
     const snapshot = { index: 5 as LogIndex, term: 1 as Term, data: new Uint8Array(kibibyte) };
     const entry = { index: 6 as LogIndex, term: 1 as Term, kind: 'command', data: new Uint8Array(1) } satisfies Entry;

@@ -33,7 +33,7 @@ export async function queryKernelLock(path: string): Promise<'held' | 'free' | u
   const descriptor = await openFile(path);
   if (descriptor === undefined) return undefined;
   try {
-    // The probe uses a shared lock, so that processes that probe concurrently do not mistake each other for the holder.
+    // Test with a shared lock, so that processes that test concurrently do not mistake each other for the holder.
     const result = await flock('shared', descriptor);
     return result === 'taken' ? 'free' : result;
   } finally {
@@ -48,8 +48,8 @@ async function takeOnMac(path: string): Promise<KernelLock | undefined> {
   const descriptor = await openFile(path, macFlags.exclusive).catch(() => undefined);
   if (descriptor === undefined) return undefined;
   const release = (): Promise<void> => closeFile(descriptor);
-  // Verify that the lock took effect. On a file system that ignores the flags, the holder would otherwise appear to be
-  // dead.
+  // Verify that the lock took effect. If the file system ignores the lock flags, other processes would find the file
+  // unlocked and conclude that this process is dead.
   if ((await queryOnMac(path)) === 'held') return { release };
   await release();
   return undefined;
@@ -80,7 +80,7 @@ function flock(mode: keyof typeof flockOptions, descriptor: number): Promise<'ta
   });
 }
 
-/** Opens the file and returns its descriptor, or undefined if the file does not exist on the real disk. */
+/** Opens the file and returns its descriptor, or undefined if the file does not exist. */
 function openFile(path: string, lockFlags = 0): Promise<number | undefined> {
   return new Promise((resolve, reject) => {
     // The file is opened for writing although nothing is written, because NFS requires that for an exclusive lock.

@@ -207,8 +207,8 @@ async function freeDiskBytes({ config }: HostedGroup): Promise<Reading> {
     const { bavail, bsize } = await statfs(config.dataDir);
     return bavail * bsize;
   } catch {
-    // The directory does not exist before startup. Also, a failing disk must not hide the other metrics, which show the
-    // cause.
+    // Omit the metric: the data directory does not exist before startup, and a failing disk must not fail the scrape of
+    // the other metrics.
     return undefined;
   }
 }

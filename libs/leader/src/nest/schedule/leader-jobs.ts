@@ -28,8 +28,8 @@ interface OfSchedule extends InGroup {
 
 interface PauseOptions extends OfSchedule {
   /**
-   * If true, waiting runs, retries and one-off runs are kept, and start after `resume`. Default: false, which ends
-   * them.
+   * If true, the job's waiting runs, retries and one-off runs are kept during the pause, and start after `resume`. By
+   * default, pausing drops them.
    */
   readonly hold?: boolean | undefined;
 }
@@ -65,7 +65,7 @@ const clockSkewMsMax = 60_000;
  */
 @Injectable()
 export class LeaderJobs {
-  /** The `lookUp` calls in flight, by group and job. Concurrent requests share one, so that they stay in order. */
+  /** The pending checks whether a job exists. Concurrent requests for a job share one, so they stay in order. */
   private readonly lookups = new Map<string, Promise<void>>();
 
   constructor(private readonly groups: LeaderGroups) {}
@@ -205,8 +205,8 @@ export class LeaderJobs {
   }
 
   /**
-   * Resumes a paused job, and starts the runs that `hold` has kept. Recurring due times during the pause are not caught
-   * up.
+   * Resumes a paused job, and starts the runs that `pause` with `hold: true` has kept waiting. Recurring runs that were
+   * due during the pause are skipped.
    */
   async resume(name: string, { id, group }: OfSchedule = {}): Promise<void> {
     await this.request({ kind: 'resume', job: name, id }, group);

@@ -60,7 +60,7 @@ export class CommittedLog implements Checker {
     return this.history[index - 1]?.entry;
   }
 
-  /** Returns the result of the entry at `index` on the reference state machine. */
+  /** Returns the expected result of applying the entry at `index`, which every replica must match. */
   resultAt(index: number): unknown {
     return this.history[index - 1]?.result;
   }

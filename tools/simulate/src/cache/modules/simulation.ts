@@ -19,7 +19,7 @@ export interface Plan {
 export const simulation: Simulation<Plan> = {
   generate(seed) {
     const random = Prng.fromState(seed);
-    // Discard the first number, because it is similar for consecutive seeds.
+    // Discard the first random number, because it is similar for consecutive seeds.
     random.next();
     const theme = random.pick(themes);
     const steps = [...theme.opening(random)];

@@ -8,13 +8,14 @@ import { generateRefusals, firstSeedWithRefusals } from './generate-refusals.js'
 import { generateStandBys, generateTransfers, firstSeedWithStandBys } from './generate-stand-bys.js';
 import { type KeyPlan, keysOfADay, type OrderPlan, type ReleasePlan } from './order-plan.js';
 
-/** How soon a follower of higher priority may take over, in the schedules that allow it. */
+/** How long a higher-priority follower waits before it takes over leadership, in the runs that allow this. */
 export const takeoverStableMs = 300;
 
 const products = ['tux', 'fox'] as const;
 
 /**
- * Generates the plan for a seed. Each concern has its own generator, so that changing one does not affect the others.
+ * Generates the plan of one simulated run. Stock, shoppers, faults and so on each use their own random number
+ * generator, so that changing how one is generated does not affect the others.
  */
 export function generateOrderPlan(seed: number, host: HostKind = 'bare'): OrderPlan {
   const source = new Prng(seed * 7 + 3);
@@ -56,7 +57,7 @@ export function generatePlannedOrders(random: Prng, count: number): readonly Omi
   }));
 }
 
-/** A third of the schedules begin during a rolling upgrade. Killed processes restart on the current release. */
+/** A third of the simulated runs begin during a rolling upgrade. Killed processes restart on the current release. */
 function generateReleases(random: Prng): ReleasePlan | undefined {
   if (!random.chance(0.35)) return undefined;
   const share = random.pick([0.4, 0.9]);
@@ -73,7 +74,7 @@ function generateShoppers(random: Prng): OrderPlan['shoppers'] {
   };
 }
 
-/** In half of the schedules, some orders have a field that an earlier release does not know. */
+/** In half of the simulated runs, adds a `note` to some orders. An earlier release does not know that field. */
 function withNotes(shoppers: OrderPlan['shoppers'], random: Prng): OrderPlan['shoppers'] {
   const share = random.pick([0, 0.3]);
   const wishes = shoppers.wishes.map((ofOne) =>
@@ -82,7 +83,7 @@ function withNotes(shoppers: OrderPlan['shoppers'], random: Prng): OrderPlan['sh
   return { ...shoppers, wishes };
 }
 
-/** Each timeout and limit is either small or normal, so that some schedule reaches it. */
+/** Sets each timeout and limit to either a small or a normal value, so that some simulated runs hit it. */
 function generateGroup(random: Prng): OrderGroupPlan {
   const heartbeatMs = random.chance(0.5) ? 100 : random.integer(40, 100);
   const electionMs = heartbeatMs * random.pick([4, 5]);
@@ -100,8 +101,7 @@ function generateGroup(random: Prng): OrderGroupPlan {
       electionTimeoutMs: [electionMs, 2 * electionMs],
       limits: {
         snapshotEveryEntries: random.integer(6, 24),
-        // A short deadline makes a proposal with an unknown outcome be retried while the first attempt is still in
-        // flight.
+        // With a short deadline, a proposal is retried while its first attempt is still in flight.
         deadlineMs: random.pick([150, 150, 400]),
         handoverGraceMs: random.integer(50, 500),
         transferTimeoutMs: random.integer(500, 2_000),
@@ -126,8 +126,8 @@ function generateGroup(random: Prng): OrderGroupPlan {
 }
 
 /**
- * Some schedules shorten the key retention to 20 seconds, so that keys expire. Simulating a whole day would take
- * minutes.
+ * Some runs retain idempotency keys for only 20 seconds, so that they expire. Simulating the normal retention of a day
+ * would take minutes.
  */
 function generateKeys(random: Prng): KeyPlan {
   if (!random.chance(0.06)) return keysOfADay;
@@ -135,6 +135,6 @@ function generateKeys(random: Prng): KeyPlan {
     afterMs,
     wishes: generatePlannedOrders(random, random.integer(1, 4)),
   });
-  // The first late shopper arrives within the key retention period, when no key may expire yet. The second, after it.
+  // Two shoppers arrive late: one while all idempotency keys must still be retained, and one after the retention.
   return { retentionMs: 20_000, clientLifeMs: 18_500, visits: [visit(random.integer(11_000, 14_000)), visit(12_000)] };
 }

@@ -2,7 +2,7 @@ import { type Schedule, calendarOf } from '../calendar/schedule.js';
 import type { JobState, StoredRow } from './job-record.js';
 import { parseJson } from '../../../primitives/parse-json.js';
 
-/** The start of the year 11,000, which leaves room for the next due time after the latest accepted instant. */
+/** The latest valid stored time. The year 11,000 leaves room for a job's next run after any accepted date. */
 const instantMax = Date.UTC(11_000, 0);
 const problemLengthMax = 300;
 

@@ -22,7 +22,10 @@ export class InitialPause {
     readonly announce: (names: readonly string[]) => void = () => undefined,
   ) {}
 
-  /** Returns the jobs and handlers that `pauseJobs` has yet to pause, or whose `initialPause` field is outdated. */
+  /**
+   * Returns the jobs and handlers that the `pauseJobs` option has yet to pause. Without that option, returns those
+   * whose stored state still records such a pause (`initialPause`).
+   */
   pendingOf(names: Iterable<string>, ledger: JobLedger, declared: ReadonlyMap<string, unknown>): readonly string[] {
     const pending = new Set<string>();
     for (const name of names) {

@@ -1,13 +1,11 @@
 type Item = readonly [at: number, name: string];
 
-/**
- * Stores one wake-up time per name in a binary min-heap. A replaced time stays in the heap until it reaches the top.
- */
+/** Stores one wake-up time per job in a binary min-heap. Replaced times are removed lazily, at the top. */
 export class WakeTimes {
   private readonly times = new Map<string, number>();
   private heap: Item[] = [];
 
-  /** The earliest wake-up time. It may be too early, if the top of the heap is a replaced time. */
+  /** The earliest wake-up time. It may be too early, because times that `set` has replaced are removed lazily. */
   get first(): number {
     return this.heap[0]?.[0] ?? Infinity;
   }
@@ -17,12 +15,12 @@ export class WakeTimes {
     if (at === Infinity) return void this.times.delete(name);
     this.times.set(name, at);
     this.push([at, name]);
-    // Rebuild the heap when it holds too many replaced times. A sorted array is a valid heap.
+    // Rebuild the heap when it holds too many outdated wake-up times. A sorted array is a valid heap.
     if (this.heap.length > 2 * this.times.size + 1000)
       this.heap = Array.from(this.times, ([each, time]): Item => [time, each]).sort((one, other) => one[0] - other[0]);
   }
 
-  /** Removes and yields the names that are due at `now`, earliest first. */
+  /** Removes and yields the job names whose wake-up time is at or before `now`, earliest first. */
   *takeDue(now: number): Generator<string> {
     while (this.first <= now) {
       const [at, name] = this.pop();
