@@ -43,13 +43,13 @@ async function beginLongRun(all: readonly JobProcess[], key: string): Promise<Jo
 }
 
 for (const [engine, isInstalled, startServer] of engines) {
-  (isInstalled ? describe : describe.skip)(`scheduled jobs of a group with its log on ${engine}`, () => {
+  (isInstalled ? describe : describe.skip)(`scheduled jobs, with the replicated log on ${engine},`, () => {
     async function start(...setups: ProcessSetup[]): Promise<JobProcess[]> {
       fleet = await JobFleet.on(await startServer?.());
       return Promise.all(setups.map((setup, offset) => fleet.start('abc'.charAt(offset), setup)));
     }
 
-    it('are not rerun elsewhere after an event loop stall, SIGSTOP, SIGTERM or cancellation, but are after SIGKILL', async () => {
+    it('are rerun on another process after a SIGKILL mid-run, but not after an event loop stall, SIGSTOP, SIGTERM or cancellation', async () => {
       const short = { leaseMs: 1000 };
       let all = await start(short, short, short);
       await (await fleet.leaderAmong(all)).call('jobs', 'run', 'heavy', { key: 'k' });
@@ -84,7 +84,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       expect(fleet.events).toContainEqual(expect.stringContaining(`job "long" on ${owner.id} was interrupted`));
     });
 
-    it('move leadership to an instance that has their handlers, and log a warning if no instance has all handlers', async () => {
+    it('move leadership to an instance that defines the job methods, and log a warning if no instance defines them all', async () => {
       const [api, , first] = (await start({ has: [] }, { has: [], lead: false }, { has: ['polling'] })) as [
         JobProcess,
         JobProcess,
@@ -215,7 +215,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       await fleet.leaderAmong(without(ready, leader));
     });
 
-    it('are not taken over by another environment (staging) that uses the same server with a different secret', async () => {
+    it('are not taken over by a staging deployment that shares the database server but has a different secret', async () => {
       const all = await start({});
       const production = await fleet.leaderAmong(all);
       const staging = { LEADER_SECRET: 'the-secret-of-staging' };

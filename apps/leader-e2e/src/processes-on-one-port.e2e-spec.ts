@@ -76,7 +76,7 @@ async function until(isTrue: () => boolean | Promise<boolean>): Promise<boolean>
 }
 
 (hasEtcd ? it : it.skip)(
-  'the leader serves a request, whichever process on the shared port receives it',
+  'the leader serves a request, whichever of the Node.js cluster workers that share a port receives it',
   async () => {
     server = await startEtcd();
     const { url } = await startCluster(server.url);
@@ -95,7 +95,7 @@ async function until(isTrue: () => boolean | Promise<boolean>): Promise<boolean>
 );
 
 it(
-  'a second Node.js cluster worker that would duplicate a member reports how to start members correctly',
+  'a Node.js cluster worker prints setup advice if another worker already runs as the same Raft member',
   async () => {
     const { printed } = await startCluster('');
 

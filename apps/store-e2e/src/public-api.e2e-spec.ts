@@ -160,7 +160,7 @@ describe('the public API', () => {
     await sut.store.kill('catalog');
     const startMs = performance.now();
     await expectProblem(await fetch(`${url}/products/elephant`), 503);
-    // Even the first order, through which the leader discovers the outage, gets 503: it was certainly not placed.
+    // Even the first order after the catalog's crash gets 503 (certainly not placed), and not 504 (outcome unknown).
     await expectProblem(await order('{"name":"elephant","quantity":1}'), 503);
     expect(performance.now() - startMs).toBeLessThan(20_000);
 

@@ -5,7 +5,7 @@ import { describe, expect, it } from '@jest/globals';
 
 const workspace = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** Skips the generated folders, in which other tests create and delete files at the same time. */
+/** Lists paths recursively. Skips generated folders, in which other tests create and delete files concurrently. */
 function pathsIn(folder: string): string[] {
   return readdirSync(join(workspace, folder), { withFileTypes: true })
     .filter(({ name }) => !['node_modules', 'dist', 'test-results'].includes(name))
@@ -39,7 +39,7 @@ describe('the documentation', () => {
     expect(paths.filter((path) => !sources.some((source) => `/${source}`.endsWith(`/${path}`)))).toEqual([]);
   });
 
-  it('has every page and heading that a message, comment or mutant refers to', () => {
+  it('has every page and heading that the source code links to', () => {
     const links = sources
       .filter((path) => /(?<!spec)\.ts$/.test(path))
       .flatMap((path) => readFileSync(join(workspace, path), 'utf8').match(manualLink) ?? []);

@@ -28,7 +28,7 @@ export interface OrderEvent extends Interval {
     | { readonly kind: 'failed' }
     /** The order may take effect at any time after `sentMs`, or never. */
     | { readonly kind: 'unknown' };
-  /** Whether a try failed because the store was unavailable. */
+  /** Whether an attempt to place this order failed because the store was unavailable. */
   readonly metOutage: boolean;
   /** True if the client was interrupted and stopped waiting for the outcome. */
   readonly isAborted?: boolean;
@@ -41,8 +41,8 @@ export interface HistoryRecorder {
 }
 
 /**
- * An order number that no client was given. `content` is absent if the lookup failed, in which case the order may or
- * may not exist.
+ * An order number that the store gave to none of the test clients, so it may belong to another shopper. `content` is
+ * absent if the lookup failed, in which case the order may or may not exist.
  */
 export interface OtherOrder {
   readonly number: number;
@@ -55,21 +55,20 @@ export interface History {
   readonly reads: readonly ReadEvent[];
   /** The number of reads that were not recorded because the history was full. */
   readonly readsOmitted: number;
-  /** Every order of every client. */
   readonly orders: readonly OrderEvent[];
   readonly mismatches: readonly Mismatch[];
   /** The number of acknowledged orders that the clients did not try to read back. */
   readonly unverified: number;
   readonly wrongAnswers: readonly string[];
-  /** The orders that the store has, or may have, under the numbers that `numbersToLookUp` returns. */
+  /** Orders that other shoppers placed or may have placed, found by looking up numbers that no test client got. */
   readonly otherOrders: readonly OtherOrder[];
-  /** The final order for far more than the stock, if the client sent one. */
+  /** An order for far more than the stock, which the client may send last to check that the store rejects it. */
   readonly oversized?: Pick<OrderEvent, 'toy' | 'quantity'> & { readonly isPlaced: boolean };
 }
 
 /** How the store restocks. The stock checks never report an increase that the rule permits. */
 export type RestockRule =
-  /** A toy is refilled some time after it has sold out. If `level` is given, the checks rely on exactly that rule. */
+  /** A toy is refilled some time after it has sold out. `level` is the stock after a refill, if it is known. */
   | { readonly kind: 'sold-out'; readonly level?: number }
   | { readonly kind: 'never' }
   /** The stock may increase at any time. */

@@ -58,7 +58,7 @@ const callMs = 60_000;
 
   it('fails over from an etcd member that has lost its quorum', async () => {
     const [partitioned, other] = (await startEtcdCluster(2)) as [TestServer, TestServer];
-    // This healthy server plays the majority that the partitioned member cannot reach.
+    // This separate, healthy etcd server stands in for the members that still have a quorum.
     const server = await startEtcd();
     disposals.push(() => Promise.all([partitioned, other, server].map((member) => member.dispose())));
     await other.crash();
@@ -74,7 +74,7 @@ const callMs = 60_000;
     disposals.push(() => server.dispose());
     const learner = await startEtcdLearner(server);
     disposals.push(() => learner.dispose());
-    // The label is too long for a host name, so no DNS query is sent.
+    // A DNS label has at most 63 characters, so resolving this name fails without a DNS query.
     const nowhere = `etcd://${'x'.repeat(64)}.example`;
     const log = logOn([learner.url, nowhere, server.url]);
 

@@ -22,7 +22,7 @@ import { OrdersService } from './orders.service.js';
 /** The deadline of an order without a `Deadline-Ms` header, in ms. */
 const deadlineMsDefault = 10_000;
 
-/** The routes that place and find orders. The frontend calls them over HTTP or on a stream. */
+/** The routes that place and find orders. The frontend calls them over HTTP or a persistent multiplexed connection. */
 @Controller(orderRoutes.orders)
 export class OrdersController {
   constructor(private readonly orders: OrdersService) {}

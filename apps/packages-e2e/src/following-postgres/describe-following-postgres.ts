@@ -13,7 +13,7 @@ import { describeBlog, type BlogUnderTest, useBlog } from './describe-blog.js';
 export interface Installed {
   readonly folder: string;
   readonly libraries: readonly string[];
-  /** The folder into which `installOrms` has installed the packages. */
+  /** The folder into which `installOrms` has installed the ORM packages. */
   readonly orms: string;
 }
 

@@ -25,7 +25,7 @@ export class Writes {
     private readonly random: Prng,
   ) {}
 
-  /** Runs each kind of write once, in a random order, and compares all responses after each step. */
+  /** Runs each kind of write once, in a random order, and compares cached with uncached responses after each. */
   async runEachKind(): Promise<void> {
     const kinds = Object.entries(this.kinds);
     while (kinds.length > 0)

@@ -98,7 +98,7 @@ describe("the scripted scenarios that grade a student's Raft implementation", ()
     },
   );
 
-  it('are as many as the manual states', () => {
+  it('match the scenario count that the documentation states', () => {
     expect(manual).toContain(`${scenarios.length} directed scenarios`);
   });
 });

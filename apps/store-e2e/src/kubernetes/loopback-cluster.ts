@@ -39,7 +39,7 @@ export class LoopbackCluster {
     this.pods = new Pods(objects, (number) => `${network}.${number + 1}`);
   }
 
-  /** Resolves when every probe of every pod succeeds. */
+  /** Starts all pods as local processes, and resolves when all their Kubernetes probes succeed. */
   static async start(objects: readonly KubernetesObject[], image: Image = {}): Promise<LoopbackCluster> {
     const cluster = new LoopbackCluster(objects, await mkdtemp(join(tmpdir(), 'kubernetes-pods-')), image);
     try {

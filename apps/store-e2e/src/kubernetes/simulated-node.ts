@@ -56,7 +56,8 @@ export class SimulatedNode {
     this.nowSeconds += seconds;
     let isUpdated = false;
     await until('the controllers have seen every pod', async () => {
-      // A controller writes its status after it has acted, so the pods that are read next show those actions.
+      // Read the statuses before the pods. A Kubernetes controller writes its status after it has changed the pods, so
+      // the pod list is then at least as recent as the statuses.
       const sets = await this.list<StatefulSet>('apis/apps/v1', 'statefulsets');
       const budgets = await this.list<Budget>('apis/policy/v1', 'poddisruptionbudgets');
       const pods = await this.list<Pod>('api/v1', 'pods');

@@ -104,7 +104,7 @@ if (!isPossible)
   it('runs with the configuration files in docs/three-machines', async () => {
     const manual = new Manual();
     const place = (text: string) => text.replaceAll('/etc/toystore', folder);
-    // One machine of three has no quorum, so remove the other two from the member lists.
+    // The test runs only one of the three machines. Remove the others from the member lists, so that it has a quorum.
     const alone = (text: string) => text.replace(/,[\w-]+=http:\/\/10\.0\.0\.[23]:\d+;1/g, '');
     for (const name of ['store.env', 'catalog.env', 'machine.env', 'compose.yaml'])
       await writeFile(join(folder, name), place(alone(manual.file(`/etc/toystore/${name}`))));

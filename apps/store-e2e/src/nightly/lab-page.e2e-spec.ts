@@ -53,7 +53,7 @@ const timeoutMs = 60_000;
 
   it('kills the leader on a click, then shows it as down, shows a new leader, and shows it rejoin after a restart', async () => {
     await page.getByText(/^order-\d leads in term \d+$/).waitFor();
-    // Read the name from the card itself, because on a busy machine the leader may change between reading two elements.
+    // Read the leader's name from its card, not from the status text: the leader may change between two reads.
     const card = page.locator('#replicas [data-member]').filter({ has: page.getByText('leader', { exact: true }) });
     const leader = (await card.getAttribute('data-member')) ?? '';
 
@@ -173,9 +173,7 @@ const timeoutMs = 60_000;
   it('runs the guided tour by keyboard alone, and shows the result of each step that the store performs', async () => {
     const focused = () => page.evaluate('document.activeElement.textContent') as Promise<string>;
     const tourStep = page.locator('#tour-steps > li');
-    /**
-     * Runs the tour step that has the keyboard focus, asserts that its guarantee held, and resolves to its result text.
-     */
+    /** Runs the focused step of the guided tour, asserts that the step passed, and resolves to its result text. */
     const take = async (title: string): Promise<string> => {
       expect(await focused()).toBe(title);
       await page.keyboard.press('Enter');

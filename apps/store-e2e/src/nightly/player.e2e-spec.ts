@@ -77,7 +77,7 @@ const foreign = writeRecording({
     [360, 'dark'],
     [1280, 'light'],
   ] as const)(
-    'compares runs with and without a Raft safety rule by keyboard alone, at %d px in %s mode',
+    'lets a keyboard user compare runs with and without a Raft safety rule, at a width of %d px in %s mode',
     async (width, colorScheme) => {
       await page.setViewportSize({ width, height: 800 });
       await page.emulateMedia({ colorScheme });
@@ -111,7 +111,7 @@ const foreign = writeRecording({
       Promise.all([0, 1].map((side) => page.locator('.run').nth(side).locator(selector).allTextContents()));
   };
 
-  it('shows in aligned logs that a committed write is lost only without the commit rule of Raft’s Figure 8', async () => {
+  it('shows in the replicas’ logs that a committed write is lost only if the commit rule of Raft’s Figure 8 is disabled', async () => {
     const halves = await openLesson('old-term-commit');
 
     await press('b');
@@ -184,7 +184,7 @@ const foreign = writeRecording({
     expect(await page.locator('#player').isVisible()).toBe(isPlayed);
   });
 
-  it('simulates a run without a safety rule from a store’s /lab dashboard only for visitors with the access token', async () => {
+  it('requires the /lab dashboard’s access token to start a simulation with a Raft safety rule disabled', async () => {
     const sut = await startStoreUnderTest();
     try {
       await page.goto(`${sut.store.url}/lab/rules`);

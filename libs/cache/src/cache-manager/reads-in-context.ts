@@ -11,8 +11,8 @@ export interface ReadInContext {
   readonly of: AwaitedSets;
   readonly read: Read;
   /**
-   * `refresh` is a hit of `wrap`, which reloads the value in the background if it is about to expire. `removal` means
-   * that this context has removed the key, which hides the context's earlier reads of that key.
+   * `refresh` is a cache hit in cache-manager's `wrap`, which reloads a value in the background if it is about to
+   * expire. `removal` means that this async context has deleted the key, so its earlier reads of the key are ignored.
    */
   readonly kind: 'miss' | 'refresh' | 'removal';
   /**

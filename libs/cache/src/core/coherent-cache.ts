@@ -120,8 +120,8 @@ export function serve<V>(
 }
 
 /**
- * Returns the key's load in flight. If one of the request's groups was invalidated after that load started, this
- * function prevents the load from being joined or stored, and returns undefined.
+ * Returns the key's load in flight, for a request to share. If one of the request's invalidation groups (tags) was
+ * invalidated after that load started, it prevents the load from being shared or stored, and returns undefined.
  */
 function joinableFlight<V>(cache: CoherentCacheState<V>, key: CacheKey, arrival?: Arrival): FillTicket | undefined {
   const flight = cache.flights.get(key);
@@ -137,7 +137,7 @@ function isOutdated<V>({ changes }: CoherentCacheState<V>, key: CacheKey, arriva
   return keyChangedSince(changes, arrival.since, key) || groupChangedSince(changes, arrival.since, arrival.groups());
 }
 
-/** Decides on a load for a single caller. Its result is not stored, and no other request can join it. */
+/** Lets one request load its own value, unless too many loads are in flight. The result is not stored or shared. */
 export function loadAlone<V>(
   cache: CoherentCacheState<V>,
   key: CacheKey,
@@ -186,8 +186,8 @@ export function joinSuffices<V>(cache: CoherentCacheState<V>, loaded: Version, m
 }
 
 /**
- * Decides on a load whose result is not stored. The request joins another load only if that load has not started yet,
- * because only then does it read after every write that was acknowledged before the request arrived.
+ * Decides how to serve a request that bypasses the cache. It shares another request's load only if that load has not
+ * started yet, because only then does the load see every write that was acknowledged before the request arrived.
  */
 export function passThrough<V>(
   cache: CoherentCacheState<V>,
@@ -350,7 +350,7 @@ export function fill<V>(
   };
 }
 
-/** Whether one of the load's groups was invalidated without a version (`forget`) after its request arrived. */
+/** Whether `forget` invalidated one of the loaded value's invalidation groups (tags) after the request arrived. */
 export function isInChangedGroup<V>(
   cache: CoherentCacheState<V>,
   { since }: FillTicket,
@@ -378,8 +378,8 @@ function fillFacts<V>(
 }
 
 /**
- * Tries to store a value that did not come from one of this cache's loads. It is treated like a load that was
- * invalidated in flight: only its version can prove that it is new enough.
+ * Tries to store a value that the cache did not load itself. The value may predate an invalidation, so it is stored
+ * only if its version proves that it is new enough.
  */
 export function offer<V>(
   cache: CoherentCacheState<V>,
@@ -412,8 +412,8 @@ export function failFill<V>(cache: CoherentCacheState<V>, ticket: FillTicket): v
 }
 
 /**
- * Advances a key's queue of loads that run without a lease (`PrivateLane`). Call this after `fill` or `failFill` of
- * such a load. It returns the ticket of the queued load, if there is one, which the caller must start now.
+ * Advances a key's queue of loads that bypass the cache, which run one at a time. Call this after `fill` or `failFill`
+ * of such a load. It returns the queued load, if there is one, which the caller must start now.
  */
 export function settleLane<V>(cache: CoherentCacheState<V>, ticket: FillTicket): FillTicket | undefined {
   const lane = cache.lanes.get(ticket.key);

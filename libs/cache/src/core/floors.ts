@@ -6,8 +6,8 @@ import { beforeAnyVersion, compareVersions, newerOf, type CompareVersions, type 
  * invalidation raises it.
  *
  * The number of floors is bounded: the least recently raised floor is merged into the global floor, which applies to
- * every key. This is safe because a sequence counts all of the owner's writes. At worst, it causes a load to be
- * repeated.
+ * every key. This is safe because the versions of all keys come from one counter of writes. At worst, it causes a load
+ * to be repeated.
  */
 export interface Floors {
   readonly max: number;
@@ -16,7 +16,7 @@ export interface Floors {
   global: Version;
 }
 
-/** Computes the new minimum version of all keys when the minimum version of one key is evicted. */
+/** Computes the cache-wide oldest storable version when the limit for one key (`forgotten`) is evicted. */
 export type MergeFloor = (global: Version, forgotten: Version) => Version;
 
 export function emptyFloors(max: number, compare: CompareVersions = compareVersions): Floors {
@@ -27,7 +27,7 @@ const noGroups: readonly CacheKey[] = Object.freeze([]);
 
 /**
  * Returns the oldest version that may be stored under a key (its floor). This is the newest of the floors of the key,
- * its base key, its collection and its groups, and the cache-wide floor.
+ * the key without its variant suffix, its collection, its invalidation groups and the whole cache.
  */
 export function floorOf(floors: Floors, key: CacheKey, groups: readonly CacheKey[] = noGroups): Version {
   let floor = floors.global;

@@ -32,14 +32,14 @@ export interface CacheStats {
   /** The number of requests that shared another request's load. */
   readonly collapsed: number;
   /**
-   * The number of requests that could not use the cache, because it had no valid lease or could not poll the followed
-   * database.
+   * The number of requests that bypassed the cache, because it had no valid lease or could not poll the database for
+   * changes.
    */
   readonly passes: number;
   readonly evictions: number;
   /**
-   * The number of versioned invalidations from the owner, whether they came in a DELETE request or in a heartbeat
-   * response.
+   * The number of versioned invalidations from the service that owns the data, whether they came in a DELETE request or
+   * in a heartbeat response.
    */
   readonly invalidations: number;
   /** The number of loads whose result was not stored because it may predate an invalidation. */
@@ -53,16 +53,16 @@ export interface CacheStats {
    * indicates that the owner invalidates before it commits.
    */
   readonly regressions: number;
-  /** How often this cache had to register again because the data owner or the leader no longer knew its session. */
+  /** How often this cache had to subscribe to invalidations again, because the data owner or leader forgot it. */
   readonly sessionVoids: number;
   readonly heartbeatsFailed: number;
   /** The number of cache-manager `set` calls that were rejected because the value had no version. */
   readonly unversionedSetsRefused: number;
   /** The estimated memory of all shared and private entries, in bytes. See `maxBytes`. */
   readonly bytes: number;
-  /** The number of hits that the `verify` option has loaded again. */
+  /** The number of cache hits that were loaded again for comparison, because of the `verify` option. */
   readonly verified: number;
-  /** The number of verified hits that differed from the fresh load although they were not invalidated. */
+  /** The number of hits that the `verify` option found to differ from a fresh load, although not invalidated. */
   readonly mismatches: number;
   readonly session: string | undefined;
   readonly epoch: number | undefined;
@@ -94,7 +94,7 @@ export interface CacheExplanation {
   readonly leaseInForce: boolean;
   /** The time until the lease expires, in milliseconds. It is 0 if there is no valid lease. */
   readonly leaseRemainingMs: number;
-  /** Groups that the entry belongs to. */
+  /** The invalidation groups (tags) of the entry. Invalidating one of them removes the entry. */
   readonly groups: readonly CacheKey[];
   /**
    * What the cache would do for a request:

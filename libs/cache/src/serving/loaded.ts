@@ -9,7 +9,10 @@ import type { Version } from '../core/version.js';
 export type Loaded<T> = LoadedFacts & ({ readonly value: T; readonly absent?: false } | { readonly absent: true });
 
 interface LoadedFacts {
-  /** The data owner's incarnation number. `epoch` and `sequence` are ignored if the application owns the data. */
+  /**
+   * Increases each time the service that owns the data starts (see `Version`). `epoch` and `sequence` are ignored if
+   * this application owns the data itself.
+   */
   readonly epoch?: number;
   readonly sequence?: number;
   /**

@@ -23,11 +23,11 @@ export interface StreamTransportOptions {
   readonly self: string;
   /** Derives a key for the given purpose from the cluster secret. */
   readonly deriveKey: (purpose: string) => Uint8Array;
-  /** Selects the calls that are sent on the stream. */
+  /** Returns true for calls to send over the persistent connection. The others are sent as HTTP requests. */
   readonly takes: (call: Pick<TransportCall, 'method' | 'path'>) => boolean;
   /** If true, each call is sent immediately, instead of together with the other calls of the same event loop turn. */
   readonly sendsAtOnce?: boolean;
-  /** The transport for calls that `takes` declines, and for all while no stream is open. `close` closes it too. */
+  /** The fallback, used if `takes` returns false or the persistent connection is not open. `close` closes it too. */
   readonly http: HttpTransport;
 }
 
@@ -69,7 +69,7 @@ export class StreamTransport implements HttpTransport {
     return isStreamed ? this.send(call) : http.request(call);
   }
 
-  /** Whether a stream is open. If none is, reading this property starts to open one. */
+  /** Whether the persistent connection is open. If it is not, reading this property starts to open it. */
   get isReady(): boolean {
     return this.stream.isReady;
   }

@@ -45,14 +45,14 @@ export async function fetchBreakages(access: LabAccess): Promise<readonly Breaka
   return response.kind === 'done' ? response.body.breakages : [];
 }
 
-/** Fetches the process supervisor's view of the store. `settings` first starts or stops the simulated shoppers. */
+/** Fetches the process supervisor's status. If `settings` is given, first starts or stops the simulated shoppers. */
 export function fetchLabView(access: LabAccess, settings?: TrafficWish | 'stop'): Promise<LabResponse<LabView>> {
   return sendCommand(access, settings === undefined ? { kind: 'watch' } : { kind: 'traffic', wish: settings });
 }
 
 export type LabResponse<T> =
   | { readonly kind: 'done'; readonly body: T }
-  /** The lab rejected the command and changed nothing. */
+  /** The lab (the local process supervisor) rejected the command and changed nothing. */
   | { readonly kind: 'refused'; readonly why: string }
   /** The lab (the local process supervisor) does not respond, or has been restarted with another token. */
   | { readonly kind: 'unanswered' };
@@ -75,7 +75,7 @@ function timeoutOf(order: object): number {
   return 'kind' in order && startingCommands.includes(order.kind) ? startTimeoutMs : timeoutMs;
 }
 
-/** Resolves to undefined if the lab does not respond. */
+/** Posts to the lab (the local process supervisor). Resolves to undefined if it does not respond. */
 async function post({ url, token }: LabAccess, body: object, limitMs = timeoutMs): Promise<Response | undefined> {
   return fetch(url, {
     method: 'POST',

@@ -16,7 +16,7 @@ jest.setTimeout(120_000);
 const needsSpace: ReadonlySet<FileOperation> = new Set(['write', 'create']);
 const full: FaultPlan = ({ operation }) => (needsSpace.has(operation) ? { kind: 'fail', code: 'ENOSPC' } : undefined);
 
-/** Creates a store on a disk that the test can fill. The store's pause between retries lasts until the test ends it. */
+/** Creates a log store on a disk that the test can fill. A failed write is retried when the test calls `tryAgain`. */
 async function setUp(options: Partial<FileLogStoreOptions> = {}) {
   const disk = new SimulatedDisk();
   const files = new FaultyFileOps(disk);

@@ -24,7 +24,7 @@ function start(): Promise<unknown> {
 }
 
 describe('when a private API of a dependency is missing', () => {
-  it('request interception leaves the Express application unchanged', () => {
+  it('interceptRequests does not patch an Express application that has no handle method', () => {
     const express = {};
 
     interceptRequests(adapterOf('express', express), () => undefined);
@@ -88,15 +88,12 @@ describe('when a private API of a dependency is missing', () => {
     },
   );
 
-  it.each(['processID', 'connection'])(
-    'the check of the pg client throws if the client has no "%s" property',
-    (name) => {
-      const client = new Client();
-      requirePgInternals(client);
+  it.each(['processID', 'connection'])('requirePgInternals throws if the pg client has no "%s" property', (name) => {
+    const client = new Client();
+    requirePgInternals(client);
 
-      Reflect.deleteProperty(client, name);
+    Reflect.deleteProperty(client, name);
 
-      expect(() => requirePgInternals(client)).toThrow(`has no ${name}`);
-    },
-  );
+    expect(() => requirePgInternals(client)).toThrow(`has no ${name}`);
+  });
 });

@@ -2,11 +2,11 @@ import type { LogIndex } from '../ids.js';
 
 interface ReadRound {
   readonly ids: readonly number[];
-  /** The commit index when the heartbeat round began. The driver must apply entries up to it before it reads. */
+  /** The commit index when the leadership check for these reads began. It must be applied before they are served. */
   readonly index: LogIndex;
   /**
-   * Requests with this id or a higher one were sent after the reads arrived. A response to an older request does not
-   * confirm leadership for them (etcd#20418).
+   * The id of the leader's first request to a follower after these reads arrived. A response to an older request does
+   * not confirm leadership for the reads (etcd#20418).
    */
   readonly firstRequestId: number;
 }

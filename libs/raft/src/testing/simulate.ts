@@ -191,7 +191,7 @@ function add(sums: { -readonly [Sum in keyof SimulationReport]: number }, report
 
 const replicasMax = 7;
 
-/** Rejects only those invalid options that would otherwise look like a successful run or like a bug in the group. */
+/** Rejects only the invalid options that would make a simulation pass falsely or report a bug that does not exist. */
 function validateOptions({
   replicas,
   faults = [],

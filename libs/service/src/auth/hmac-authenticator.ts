@@ -60,13 +60,13 @@ export interface HmacAuthenticatorOptions {
 /** The maximum number of tracked senders of timestamp-based signatures. A cluster normally has only a few. */
 const sendersMax = 256;
 const secretBytesMin = 32;
-/** The first line of the key derivation input. It differs from that of signed calls, so no key is a signature. */
+/** The first line of the HMAC input for derived keys. Signatures use another, so a key is never a valid signature. */
 const keyScheme = 'toystore-key-1';
 
 /**
- * A timestamp-based (version 1) signature with at least this serial number signals that the sender also supports
- * challenges. A receiver that supports only version 1 accepts it as usual. A newer receiver always rejects it, and
- * responds with its challenge.
+ * A sender uses a serial number of at least this value in a timestamp-based (version 1) signature to request the
+ * receiver's challenge, a nonce that replaces the timestamp. A receiver that supports only version 1 accepts the call
+ * as usual. A newer receiver always rejects it, and responds with its challenge.
  */
 const probeSerialMin = 900_000_000_000_000;
 
@@ -95,8 +95,8 @@ export class HmacAuthenticator implements CallVerifier {
   private readonly startedMs: number;
   private readonly session = newRandomId();
   private serial = 0;
-  // The session id for calls that request a challenge. Their serial numbers start at `probeSerialMin`, so in a shared
-  // session they would push all other calls out of the receiver's replay window.
+  // Calls that request the receiver's nonce (challenge) are numbered under their own id. Their serial numbers are very
+  // high, so under a shared id they would push all other calls out of the receiver's replay window.
   private readonly probeSession = newRandomId();
   private probeSerial = probeSerialMin;
   private readonly challenges: ChallengeCache;
@@ -119,7 +119,7 @@ export class HmacAuthenticator implements CallVerifier {
 
   /**
    * Returns the headers that authenticate a call from this process to `receiver`. Every call, including a retry, needs
-   * its own signature. It returns no headers if a rejected call would be rejected again.
+   * its own signature. For a retry after a 401 that a new signature cannot fix, it returns no headers.
    */
   sign(call: OutgoingCall): Record<string, string> {
     const { receiver, isRepeatable = false, refusedWith } = call;
@@ -189,8 +189,8 @@ export class HmacAuthenticator implements CallVerifier {
 
   private windowOf(sender: string): ReplayWindow | undefined {
     let window = this.windows.get(sender);
-    // At `sendersMax`, reject calls from new senders, because their replays could not be detected. Only holders of the
-    // secret reach this point.
+    // Once `sendersMax` senders are tracked, reject calls from new senders, because their replays could not be
+    // detected. Only holders of the cluster secret reach this point.
     if (window === undefined && this.windows.size < sendersMax)
       this.windows.set(sender, (window = new ReplayWindow(this.windowMs)));
     return window;

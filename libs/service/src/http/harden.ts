@@ -72,7 +72,7 @@ function rejectBody(request: IncomingMessage, { kind, isAuthenticated }: Hardeni
   if ((length === undefined || length === '0') && headers['transfer-encoding'] === undefined) return undefined;
   if (request.method === 'GET' || request.method === 'HEAD') return undefined;
   if (isAuthenticated() && headers.authorization === undefined && streamCallerOf(request) === undefined) {
-    // The guard authenticates every call. This earlier check avoids reading the body of an unsigned request at all.
+    // `InternalCallGuard` verifies signatures later. Rejecting an unsigned request here avoids reading its body.
     return new ProblemError('unauthenticated', new UnauthenticatedCallError('unsigned').message, closing);
   }
   if (headers['content-encoding'] !== undefined && headers['content-encoding'] !== 'identity') {

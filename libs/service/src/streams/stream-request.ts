@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 
 import { streamCallerKey } from '../auth/stream-caller.js';
 
-/** A call on a stream between two of the store's processes. `HostedCall` of @quorumkit/leader has this shape. */
+/** A call received over a persistent connection between two services. It matches `HostedCall` of @quorumkit/leader. */
 export interface ArrivedCall {
   /** The id of the calling process, which was authenticated when the stream was opened. */
   readonly caller: string;

@@ -38,7 +38,7 @@ interface Running {
   readonly observer: pg.Client;
 }
 
-/** Under steady writes, samples the size of the change log, and then times the poll that precedes each cache hit. */
+/** Measures, under steady writes, the size of the cache's change log table and the time to poll it before a hit. */
 export async function benchFollowLog({ rounds = 6, seconds = 120 } = {}): Promise<readonly Measurement[]> {
   if (!hasPostgres) return [withoutPostgres('The change log')];
   return withScenarios(scenarios, [], async (running) => {

@@ -25,7 +25,7 @@ export type LabCommand =
   /** Arms, shows or clears a fault. `order` is the fault request, which is validated when the command runs. */
   | { readonly kind: 'fault'; readonly name: string; readonly order: Fields }
   | { readonly kind: 'explain'; readonly product: string }
-  /** The two processes to reconnect; without them everything is healed. */
+  /** Heals the network partition between the two processes in `pair`, or all partitions if `pair` is omitted. */
   | { readonly kind: 'heal'; readonly pair?: ProcessPair }
   | {
       readonly kind: 'verify';

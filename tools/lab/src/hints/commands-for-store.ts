@@ -2,7 +2,7 @@ import { asTypedHere } from '../installation/store-commands.js';
 import { shellWord } from './shell-word.js';
 import { defaultDataDir } from '../store/defaults.js';
 
-/** The settings that distinguish the stores on one machine. */
+/** The settings that distinguish several toy store deployments on one machine. */
 export interface StoreLocation {
   readonly dataDir?: string;
   /** The port of the first frontend. */

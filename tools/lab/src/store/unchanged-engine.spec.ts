@@ -14,13 +14,13 @@ function storeWith({ log, name }: { log: boolean; name: boolean }): void {
   if (name) writeFileSync(join(folder, 'store-name'), 'store-1');
 }
 
-describe("the storage engine of a store's replicated log", () => {
+describe("the storage engine of the toy store's replicated log", () => {
   it('can be chosen freely for a new store', () => {
     expect(() => requireUnchangedEngine(folder, {})).not.toThrow();
     expect(() => requireUnchangedEngine(folder, { ENGINE: server })).not.toThrow();
   });
 
-  it('must remain an external server if the store was created on an external server', () => {
+  it('cannot change to the local disk if the store was created on a database server', () => {
     storeWith({ log: false, name: true });
 
     expect(() => requireUnchangedEngine(folder, { ENGINE: server })).not.toThrow();
@@ -29,7 +29,7 @@ describe("the storage engine of a store's replicated log", () => {
     );
   });
 
-  it('must remain the local disk if the store was created there, unless STORE_NAME names another store on a server', () => {
+  it('cannot change from the local disk to a database server, unless STORE_NAME selects a different store there', () => {
     storeWith({ log: true, name: false });
 
     expect(() => requireUnchangedEngine(folder, {})).not.toThrow();

@@ -5,7 +5,7 @@ import { firstImportFile } from '@toystore/contracts';
 import { temporaryFolder } from '../../test/temporary-folder.js';
 import { watchFirstImport } from './first-import.js';
 
-it("watchFirstImport returns the report of the initial toy import, from any catalog's folder, only at a store's first start", () => {
+it("watchFirstImport finds the toy import report in any catalog replica's folder, but returns none after a restart", () => {
   const dataDir = temporaryFolder();
   const report = { usable: true, text: 'Read 1 toy.' };
 

@@ -61,7 +61,7 @@ function catalog(sold: number): ServicePeer {
 
 const placed: readonly OrderView[] = [0, 1, 2].map((number) => ({ number, name: 'tux', quantity: 1 }));
 
-describe('takeSnapshot, which reads the state of all services for verification', () => {
+describe('takeSnapshot, which reads the state of all toy store services once they are idle,', () => {
   it('reads all pages of orders from every replica of an idle store', async () => {
     const snapshot = await takeSnapshot({
       catalog: catalog(3),

@@ -17,7 +17,7 @@ export interface ReplayOptions extends RecordingOptions {
   /** How many lines to print from the end of the run's event trace. */
   readonly lines: number;
   readonly shrink?: boolean;
-  /** Defaults to the campaign in the file, or to `raft` for a seed. */
+  /** The name of the simulation to run. Defaults to the one named in the failure file, or to `raft` for a seed. */
   readonly campaign?: string;
   readonly variant?: string | undefined;
 }
@@ -39,7 +39,7 @@ export function replayCommand(): Command {
     });
 }
 
-/** Runs the schedule of a seed or a file and prints its events. Resolves to whether every guarantee held. */
+/** Reruns the simulation of a seed or a failure file and prints its events. Resolves to whether all checks passed. */
 export async function replay(source: string, options: ReplayOptions): Promise<boolean> {
   const file = /^\d+$/.test(source) ? undefined : await readReplayFile(source, options.campaign);
   const simulation = await simulationCalled(file?.of ?? options.campaign ?? 'raft');

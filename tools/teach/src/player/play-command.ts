@@ -11,9 +11,7 @@ interface PlayOptions {
   readonly heartbeats?: boolean;
 }
 
-/**
- * A UTF-16 code unit takes at most three bytes, so reading this much reveals whether a file exceeds the length limit.
- */
+/** Reading this much shows whether a recording is too long: a UTF-16 code unit takes at most three bytes in UTF-8. */
 const bytesMax = 3 * recordingLimits.lengthMax;
 
 const details = `

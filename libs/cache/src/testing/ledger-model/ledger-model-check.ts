@@ -45,9 +45,9 @@ export class LedgerViolation extends Error {
 }
 
 /**
- * Runs the real ledger against modelled caches, in random steps. Messages may be reordered, delayed, duplicated or
- * lost, and several processes may use the same subscriber ID. After every step, each guarantee is checked against the
- * model.
+ * Runs `SubscriberLedger`, the data owner's record of cache leases and pending invalidations, against modelled caches
+ * in random steps. Messages may be reordered, delayed, duplicated or lost, and several processes may use the same
+ * subscriber ID. After every step, each guarantee is checked against the model.
  */
 export class LedgerModelCheck {
   private ledger: SubscriberLedger;
@@ -265,7 +265,7 @@ export class LedgerModelCheck {
     }
   }
 
-  /** Checks that `SubscriberLedger` holds no earlier session of a cache process once it has seen a newer one. */
+  /** Checks that `SubscriberLedger` drops a cache process's older subscriptions once it has seen a newer one. */
   private checkEarlierGone({ instance, ordinal }: Session): void {
     for (const { name, facts } of this.ledger.sessions.values()) {
       if (facts.session.instance === instance && facts.session.ordinal < ordinal)

@@ -13,11 +13,9 @@ export type CorrectionOutcome =
   | (CorrectionVerdict & { readonly replayed: boolean })
   /** The idempotency key was already used for a different correction. Nothing was changed. */
   | { readonly kind: 'key_reused' }
-  /** `blocker` names the catalog replicas whose release may be too old for corrections. Nothing was changed. */
+  /** The catalog replicas named in `blocker` may run a release that cannot edit or remove toys. Nothing changed. */
   | { readonly kind: 'unsupported'; readonly blocker: string }
-  /**
-   * The correction may be in the log, and the caches may not be invalidated yet. The caller retries with the same key.
-   */
+  /** The toy's update may be committed without the caches being invalidated. Retry with the same idempotency key. */
   | { readonly kind: 'outcome_unknown'; readonly error: unknown };
 
 /** Sets the stock or price of a toy, or removes it, once for each idempotency key. */
@@ -36,9 +34,9 @@ export class CorrectToys {
    * @param deadline - The deadline of the proposal, as for `ReplicatedLog.propose`.
    */
   async correct(correction: Correction, key: string, deadline?: number): Promise<CorrectionOutcome> {
-    // The first correction raises the log format version, which a mistyped name must not do, so an unknown toy is
-    // rejected here. Once the version is raised, a correction is proposed even for a missing toy, because an earlier
-    // attempt with this idempotency key may have removed that toy.
+    // The first update or removal of a toy upgrades the log format. A mistyped name must not cause that upgrade, so an
+    // unknown toy is rejected here. After the upgrade, the command is proposed even for a missing toy, because an
+    // earlier attempt with this idempotency key may have removed that toy.
     if (this.logVersion.current < logVersionWithCorrections && this.machine.ledger.find(correction.name) === undefined)
       return { kind: 'unknown', replayed: false };
     const blocker = await this.logVersion.upgradeBlockerFor(logVersionWithCorrections);
@@ -64,7 +62,7 @@ export class CorrectToys {
     }
   }
 
-  /** Appends the correction to the log. The same entry raises the log format version, so it never rises needlessly. */
+  /** Logs the update or removal of a toy. Any upgrade of the log format is in the same entry, so it is never wasted. */
   private async propose(correction: Correction, key: string, deadline?: number): Promise<CorrectionOutcome> {
     const { result, replayed } = await this.log.propose(
       { kind: 'correct', correction, removedMax: removedProductsMax },

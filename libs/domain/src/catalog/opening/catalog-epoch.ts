@@ -25,7 +25,7 @@ export class CatalogEpoch {
     this.epoch = epoch;
   }
 
-  /** Clears the epoch, so that this process stops serving stock, because another catalog may now become the leader. */
+  /** Makes this process stop serving stock, because another catalog replica may now become the leader. */
   end(): void {
     this.epoch = undefined;
   }

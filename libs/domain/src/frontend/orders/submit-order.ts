@@ -24,8 +24,8 @@ export interface SubmitOrderOptions {
 const tooMany: OrderOutcome = {
   kind: 'overloaded',
   detail: 'Too many orders are waiting at this frontend. Nothing was placed; send the order again.',
-  // Rejecting an order also costs time. A retry delay of 2 s instead of 1 s halves the number of retries that are
-  // rejected again.
+  // Rejecting orders also costs an overloaded frontend time. Clients that wait 2 s instead of 1 s send half as many
+  // retries for it to reject.
   retryAfterMs: 2_000,
 };
 

@@ -40,11 +40,11 @@ export class SalesBatcher {
   private readonly pending = new PendingOrders();
   private readonly spans = new BatchSpans(this.pending);
   private readonly work = new Condition();
-  /** Notified when this leader's session with the catalog opens, or when it is clear that it will not open soon. */
+  /** Wakes the callers of `untilOpen` when this leader can start selling, or when it is clear that it cannot soon. */
   private readonly opening = new Condition();
   private readonly salesHold = new SalesHold(() => this.work.notify());
   private session: number | undefined;
-  /** The catalog's version after the last sale. */
+  /** The version of the catalog's data after the last sale. */
   private version: string | undefined;
   private isRecording = false;
 
@@ -69,16 +69,16 @@ export class SalesBatcher {
   }
 
   /**
-   * Whether this leader has opened its session with the catalog, which reveals the sales that earlier leaders did not
-   * log. Until then, new orders wait in `untilOpen`.
+   * Whether this leader has completed its handshake with the catalog (`openSession`), which returns the sales that
+   * earlier leaders did not log. Until then, new orders wait in `untilOpen`.
    */
   get isOpen(): boolean {
     return this.session !== undefined;
   }
 
   /**
-   * The number of orders that are not in the log yet. Until the catalog has reported the sales that earlier leaders did
-   * not log, one is added to represent them.
+   * The number of accepted orders that are not in the order log yet. It is one higher until the catalog has reported
+   * the sales that earlier leaders did not log, so that it is never 0 while such sales may exist.
    */
   get unrecordedCount(): number {
     return this.pending.count + (this.isOpen ? 0 : 1);
@@ -96,7 +96,7 @@ export class SalesBatcher {
     return this.salesHold.isOn;
   }
 
-  /** Resumes sales. Returns true if they were still suspended, so that nothing was sold since `hold()` resolved. */
+  /** Resumes sales after `hold()`. Returns false if the pause had already ended, for example by timing out. */
   release(): boolean {
     return this.salesHold.end();
   }
@@ -127,8 +127,8 @@ export class SalesBatcher {
   }
 
   /**
-   * Called when a request stops waiting. Returns true if its order was removed. That happens only if the order was
-   * certainly not sold, and either no other request is waiting for it or the batcher has given up.
+   * Called when a request stops waiting for its order. Removes the order and returns true if it was certainly not sold.
+   * An order that another request still awaits is removed only if the term is over or the catalog is unreachable.
    */
   withdraw(order: PendingOrder): boolean {
     order.requests -= 1;
@@ -154,9 +154,9 @@ export class SalesBatcher {
   }
 
   /**
-   * Whether to send a batch now. A batch costs the store ten times as much as one additional order in a batch. A small
-   * batch is therefore delayed while many sales are being recorded. The delay ends at the latest when those sales are
-   * recorded, which is when their shoppers send their next orders.
+   * Whether to send the waiting orders to the catalog now. A batch's overhead is ten times the cost of one order, so a
+   * small batch waits while many earlier sales are being written to the log. It waits at most until they are committed,
+   * which is when their shoppers send more orders.
    */
   private get shouldSendBatch(): boolean {
     const { unsoldCount, soldCount } = this.pending;
@@ -202,7 +202,7 @@ export class SalesBatcher {
     );
   }
 
-  /** Sends one batch to the catalog. Each retry uses the same sale numbers, until the catalog responds. */
+  /** Asks the catalog to sell a batch of orders. Retries reuse the sales' sequence numbers until it responds. */
   private async requestSales(
     { till, first }: { readonly till: number; readonly first: number },
     items: readonly PendingOrder[],
@@ -245,9 +245,9 @@ export class SalesBatcher {
   }
 
   /**
-   * Called when the catalog is unreachable. New orders are already being rejected, and this method also rejects the
-   * unsent ones. From now on the batcher requests a new session. As soon as the catalog is back, its response reveals
-   * the outcomes of the orders that were already sent.
+   * Rejects the unsent orders when the catalog is unreachable (new orders are already being rejected). The batcher then
+   * retries its handshake with the catalog (`openSession`), whose response reveals the outcomes of the orders that were
+   * already sent.
    */
   private giveUp(): void {
     this.session = undefined;

@@ -17,7 +17,7 @@ interface Block {
  */
 export class OptionalContents {
   private readonly blocks: Block[];
-  /** The buffer in which the last block grows. It is allocated by the first `append`. */
+  /** The buffer to which the fields of new orders are appended. It is allocated by the first `append`. */
   private space: Buffer | undefined;
 
   constructor(stored: readonly Buffer[] = []) {

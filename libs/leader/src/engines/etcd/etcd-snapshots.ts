@@ -10,14 +10,14 @@ interface SnapshotHead extends Mark {
 type Entry = readonly [key: string, value: string | Uint8Array];
 
 /**
- * The size of a snapshot part in bytes, which is about the maximum size of one slot of the log. Earlier releases split
- * snapshots in the same way.
+ * The size in bytes of the chunks into which a snapshot is split. It is about the size of the largest etcd value that
+ * the log writes. Earlier releases use the same size.
  */
 const partBytes = 1024 * 1024;
 
 /**
- * Stores the latest snapshot of a group. The key `snapshot/head` identifies its parts, and `snapshot/writer` identifies
- * the member that is writing the next snapshot.
+ * Stores a group's latest snapshot in etcd, split into chunks. The key `snapshot/head` identifies the chunks, and
+ * `snapshot/writer` identifies the member that is writing the next snapshot.
  */
 export class EtcdSnapshots {
   constructor(

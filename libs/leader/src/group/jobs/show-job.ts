@@ -12,12 +12,12 @@ type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
 
 interface Context {
   readonly group: string;
-  /** The state of the handler, if the record is one of its schedules. */
+  /** For a schedule that was created at run time, the state of the `@LeaderJob` handler that runs it. */
   readonly handler: JobState | undefined;
   readonly now: number;
 }
 
-/** Converts a record to its public form. No stored value makes it throw, or yields an invalid `Date`. */
+/** Converts a job's stored state to its public `JobStatus`. No stored value causes an error or an invalid `Date`. */
 export function showJob({ job, id }: JobTarget, recorded: RecordedJob, { group, handler, now }: Context): JobStatus {
   const { state, history } = recorded;
   const current = runningRowOf(state) ?? state.open[0];
@@ -28,7 +28,7 @@ export function showJob({ job, id }: JobTarget, recorded: RecordedJob, { group, 
   const { schedule, timeZone } = state.isHandler
     ? { schedule: 'handler', timeZone: null }
     : showSchedule(state.schedule);
-  // Object spreads would make a list of all schedules several times slower.
+  // Fill in one mutable object, because object spreads would make listing all job schedules several times slower.
   const status: Writable<JobStatus> = {
     group,
     name: job,

@@ -21,8 +21,8 @@ export function encodeAcknowledged({ segment, offset }: Acknowledged): Buffer {
 }
 
 /**
- * Decodes the position, or returns undefined if the bytes are corrupted. The position is then unknown, as it is in a
- * new folder.
+ * Decodes the position up to which the log is known to be durable. Returns undefined if the bytes are corrupted. The
+ * position is then unknown, as it is for a new log.
  */
 export function readAcknowledged(bytes: Buffer): Acknowledged | undefined {
   if (bytes.length !== acknowledgedBytes || bytes.toString('latin1', 0, 4) !== 'QKA1') return undefined;

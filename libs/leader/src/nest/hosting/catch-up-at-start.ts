@@ -18,13 +18,13 @@ export async function catchUpAtStart(
   server: SharedLogReplica | undefined,
 ): Promise<void> {
   const { clock } = replica.ports;
-  // The log's server does not respond, or the disk is full, so waiting for a leader is pointless.
+  // The database that stores the log does not respond, or the disk is full, so waiting for a leader is pointless.
   if (replica.status === undefined || replica.storeCondition === 'full') return;
   const deadline = clock.now() + replica.config.limits.deadlineMs;
   while (replica.status !== undefined && replica.leaderRef() === undefined && clock.now() < deadline)
     await sleep(clock, pollMs);
   const applied = (index: number): Promise<void> => replica.applied(index, clock.now() + catchUpMs);
-  // If a server stores the log, read the last index from it, so that this process does not have to reach the leader.
+  // If a database stores the log, read the last index from it, so that this process need not reach the leader.
   const caughtUp =
     server?.readEnd().then(applied) ?? log.read(() => undefined, { consistency: 'linearizable', deadline });
   await caughtUp.catch(() => applied(log.commitIndex));

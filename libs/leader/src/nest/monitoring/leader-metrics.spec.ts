@@ -100,7 +100,7 @@ describe('LeaderMetrics', () => {
       expect(await valueOf('leader_role', group)).toBe('0');
     });
 
-    it('report Infinity as the time since the last response if the log server has never responded', async () => {
+    it('report Infinity as the time since the last response if the database that stores the log has never responded', async () => {
       const open = () => {
         throw new Error('not called before the start');
       };

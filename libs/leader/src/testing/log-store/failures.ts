@@ -3,7 +3,7 @@ import { StorageFailedError } from '../../log-store/errors.js';
 import { type LogStoreBehaviours, openStore, stateAfterCrash } from './log-store-under-test.js';
 import { assertState, batch, plain, range, run, vote } from './stored-state.js';
 
-/** Tests that a store rejects invalid batches, and how it behaves when the disk fails. */
+/** Tests that a log store rejects invalid batches, and how it behaves when the disk fails. */
 export const failures: LogStoreBehaviours = {
   'rejects all appends after a failed sync, reports the failure once, and preserves earlier acknowledged batches':
     async (storage) => {

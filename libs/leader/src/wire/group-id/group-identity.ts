@@ -42,7 +42,7 @@ export class GroupIdentity {
     }
   }
 
-  /** Called for each committed entry. */
+  /** Called for each committed entry. The first one that contains a group id makes that id final. */
   applied(entry: Entry): void {
     if (this.isSettled) return;
     const groupId = foundingIn(entry);

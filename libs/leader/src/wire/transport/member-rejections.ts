@@ -1,6 +1,6 @@
 import { parseJsonFields } from '../../primitives/parse-json.js';
 
-/** A response from a member's URL that shows that the server there is not working as that member. */
+/** An HTTP error response from a Raft member's URL that suggests a misconfiguration, such as a wrong address. */
 export interface MemberRejection {
   readonly member: string;
   readonly url: string;
@@ -9,15 +9,15 @@ export interface MemberRejection {
   readonly response: string;
 }
 
-/** The interval at which a persisting rejection is reported again, in ms. */
+/** The interval at which a member that keeps responding with an HTTP error is reported again, in ms. */
 const reportAgainMs = 60_000;
 const membersMax = 64;
 /** A process responds with this status while it is shutting down, so it does not indicate a misconfiguration. */
 const unavailable = 503;
 
 /**
- * Tracks the members whose URLs reject calls. Each is reported immediately, and then once a minute while the problem
- * lasts.
+ * Tracks the Raft members that respond to calls with HTTP errors. Each is reported immediately, and then once a minute
+ * while the problem lasts.
  */
 export class MemberRejections {
   private readonly rejecting = new Map<string, { readonly status: number; readonly reportedAt: number }>();
@@ -43,7 +43,6 @@ export class MemberRejections {
     this.report(rejection);
   }
 
-  /** Records that the member has responded normally. */
   responded(member: string): void {
     this.rejecting.delete(member);
   }

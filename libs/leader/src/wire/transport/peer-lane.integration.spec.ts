@@ -100,7 +100,7 @@ describe('PeerLane, a pipelined HTTP connection to one peer,', () => {
     expect(sent()).toEqual(['1 first', '2 first', '3 first', '1 second', '2 second', '3 second']);
   });
 
-  it('returns a second 401 to the caller, or the first 401 if no other signature is available for a retry', async () => {
+  it('returns a 401 to the caller if the re-signed retry also gets one, or if the request cannot be re-signed', async () => {
     onArrival = () => reject(arrived.at(-1) as Arrived);
 
     expect([await post('1', 'second'), await post('2')]).toEqual([401, 401]);

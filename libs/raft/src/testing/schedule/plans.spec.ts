@@ -38,7 +38,7 @@ describe('a generated fault plan for the Raft simulator', () => {
     expect([...sizes].sort()).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('records the events of its run on request', () => {
+  it('yields a trace of messages and elections when it is run with record: true', () => {
     const { sequence } = runPlan(drawPlan(3), undefined, { record: true });
 
     expect(sequence.some((line) => line.includes('becameLeader'))).toBe(true);
@@ -46,7 +46,7 @@ describe('a generated fault plan for the Raft simulator', () => {
   });
 });
 
-describe('shrinking a failing fault plan', () => {
+describe('shrinkPlan, which minimizes the fault plan of a failed simulation,', () => {
   /**
    * Returns a stub for `runPlan` that reports a failure only if the plan contains all `culprits`. The failure occurs
    * just after the last of them.
@@ -73,7 +73,7 @@ describe('shrinking a failing fault plan', () => {
     expect(shrunk.clients.count).toBe(1);
   });
 
-  it('rejects a plan that does not fail', () => {
+  it('throws if it is given a plan whose simulation passes', () => {
     expect(() => shrinkPlan(drawPlan(1, { faultsMs: 100 }), runPlan)).toThrow(/does not fail/);
   });
 });
@@ -92,12 +92,15 @@ describe('a fault plan that ends with a permanent outage of some replicas', () =
     network.dropIf = ({ message }) => message.kind === 'appendRequest' && isAnyLost();
   };
 
-  it.each(outages)('fails the liveness check only if the group makes no progress after the outage %j', (outage) => {
-    const failures = [
-      runPlan({ ...plan, outage }),
-      runPlan({ ...plan, outage }, undefined, { watch: requireAllReplicas }),
-    ];
+  it.each(outages)(
+    'passes the liveness check, but fails it if replication is rigged to need every replica: %j',
+    (outage) => {
+      const failures = [
+        runPlan({ ...plan, outage }),
+        runPlan({ ...plan, outage }, undefined, { watch: requireAllReplicas }),
+      ];
 
-    expect(failures.map(({ failure }) => failure?.property)).toEqual([undefined, 'Liveness']);
-  });
+      expect(failures.map(({ failure }) => failure?.property)).toEqual([undefined, 'Liveness']);
+    },
+  );
 });

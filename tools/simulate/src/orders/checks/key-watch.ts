@@ -13,7 +13,7 @@ interface Moment {
  * clocks that those timestamps come from.
  */
 export class KeyWatch {
-  /** When each key was first executed, in simulated ms. */
+  /** When the order with each idempotency key was first executed, in simulated ms. */
   private readonly opened = new Map<string, number>();
   private readonly finished = new Map<string, Moment>();
 
@@ -42,7 +42,7 @@ export class KeyWatch {
     }
   }
 
-  /** Called for each order that the catalog decides before the order is in the order log (the one-round path). */
+  /** Called for each order that the catalog sells or declines before the order is written to the order log. */
   taken(key: string, intent: number): void {
     this.begun(key, `sale ${-intent} is another one of it`);
   }

@@ -8,7 +8,7 @@ const publisher = 'cache/dist/publishing/cache-publisher.js';
 
 const source = 'docs/internals/decisions.md#an-order-is-sold-first-recorded-once-and-only-rolls-forward';
 
-/** The order protocol's bugs that the simulation must catch, each by itself. */
+/** Bugs that are injected into the order protocol one at a time. The simulation must catch each of them. */
 export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
   {
     name: 'no settled watermark',

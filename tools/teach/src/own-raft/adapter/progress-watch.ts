@@ -20,7 +20,7 @@ export class ProgressWatch {
     if (log.length > 0) this.lastProgress = { atMs, what };
   }
 
-  /** @param nodes those that should have made progress */
+  /** @param nodes the nodes of the stuck Raft group whose logs or commit indexes should have advanced */
   explain(nodes: readonly Named[]): readonly string[] {
     const { lastProgress } = this;
     const byTerm = [...nodes].sort(([, one], [, other]) => other.currentTerm - one.currentTerm);

@@ -25,7 +25,7 @@ import { NodeRules } from './node-rules.js';
 import { checkMessage, checkNode, checkProposed, checkState, shown } from './shapes.js';
 import type { Translation } from './translation.js';
 
-/** A student's code, as one run of a schedule sees it. */
+/** A student's Raft implementation, as one simulation run uses it. */
 export interface StudentProgram {
   createNode(host: Host): RaftNode;
   /** Wraps every call into the student's code. @param what describes the call for a failure message. */
@@ -33,7 +33,7 @@ export interface StudentProgram {
 }
 
 const tickMs = 10;
-/** The limits for one node in one virtual second. */
+/** The maximum number and total size of the messages and disk writes of a student's node per simulated second. */
 const floodLimits = { actions: 20_000, characters: 50_000_000 };
 
 /**
@@ -53,7 +53,7 @@ export class StudentCore implements SimulatedCore {
   private readonly accepted: AcceptedProposal[] = [];
   private readonly rejected: RejectedProposal[] = [];
   private readonly saved: { currentTerm: number; votedFor: string | null; readonly log: LogEntry[] };
-  /** The node's status, as far as its effects have been played back. */
+  /** The node's status as the simulator sees it. It lags behind the student's node while disk writes are pending. */
   private visible: RaftStatus;
   private leader: { readonly id: ReplicaId; readonly term: number } | undefined;
   private sequence = 0;
@@ -116,7 +116,7 @@ export class StudentCore implements SimulatedCore {
     return this.playBack();
   }
 
-  /** Created in the first step, so that an exception during startup fails the schedule like any other. */
+  /** The student's node. It is created lazily, so that a startup exception is reported as a simulation failure. */
   get node(): RaftNode {
     return (this.started ??= this.start());
   }
@@ -149,8 +149,8 @@ export class StudentCore implements SimulatedCore {
       () => 'tick()',
       () => node.tick(),
     );
-    // Figure 2 commits entries of older terms only along with a new entry. The clients may all have finished, so
-    // propose a no-op if the leader is stuck.
+    // A Raft leader commits entries of older terms only along with an entry of its own term. The clients may all have
+    // finished, so propose a no-op if the leader is stuck.
     const isStuck = node.commitIndex < node.log.length && this.termAt(node.log.length) !== node.currentTerm;
     if (isStuck && this.visible.role === 'leader' && this.now - this.electedAt > this.options.electionTimeoutMaxMs) {
       this.propose({ id: 0, data: new Uint8Array() });
@@ -231,8 +231,8 @@ export class StudentCore implements SimulatedCore {
   }
 
   /**
-   * Plays effects back up to the next save. An election or a commit becomes visible only once all saves of its call are
-   * on disk.
+   * Passes the node's queued messages to the simulator, up to its next disk write. The simulator sees an election win
+   * or a commit only once all queued writes are on disk.
    */
   private playBack(): Effects {
     const { node, visible: before } = this;
@@ -243,7 +243,7 @@ export class StudentCore implements SimulatedCore {
     const term = toTerm(node.currentTerm);
     const isElected = node.role === 'leader' && (before.role !== 'leader' || before.term !== term);
     const role = isElected && this.isBlocked ? 'candidate' : node.role;
-    // Taken literally, figure 2 lets a late request lower commitIndex. That is harmless.
+    // Figure 2 of the Raft paper lets a delayed AppendEntries lower commitIndex. That is harmless, so ignore a drop.
     const commitIndex = toLogIndex(Math.max(before.commitIndex, this.isBlocked ? 0 : node.commitIndex));
     const retained = persist?.truncateFrom === undefined ? before.lastLogIndex : persist.truncateFrom - 1;
     const lastLogIndex = toLogIndex(retained + (persist?.entries.length ?? 0));

@@ -16,7 +16,7 @@ export class Translation {
   private readonly originals = new WeakMap<CoreMessage, string>();
   private sent = 0;
 
-  /** A name that stands for the data in a student's log. Empty data is a no-op. */
+  /** Assigns a short name, such as `c1`, that replaces a command's bytes in a student's log. Empty data is a no-op. */
   nameCommand(data: Uint8Array): string {
     const name = `c${this.commands.size + 1}`;
     this.commands.set(name, data);
@@ -96,7 +96,7 @@ export class Translation {
   }
 }
 
-/** Rewrites a finding of the library's checkers with the names used in raft-node.ts. */
+/** Rewrites a violation message of the Raft checkers with the names that students know from raft-node.ts. */
 export function withStudentNames(detail: string): string {
   return detail
     .replace(

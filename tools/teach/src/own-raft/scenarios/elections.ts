@@ -15,7 +15,7 @@ import {
 } from './moves.js';
 import type { Scenario } from './scenario.js';
 
-/** Elects r1, which must announce itself in the call that makes it the leader. */
+/** Elects node r1, and expects it to send heartbeats to its peers as soon as it becomes the leader. */
 function expectFirstHeartbeats(group: Group): void {
   campaign(group, 'r1');
   const request = voteRequest(group, 'r1', 'r2');
@@ -23,7 +23,7 @@ function expectFirstHeartbeats(group: Group): void {
   const requestedAt = voter.now;
   const reply = group.request(request);
   if (!isGrant(reply)) return group.blocked('r2 does not vote for r1');
-  // If the program delayed even its reply until a tick, allow one tick for its heartbeats too.
+  // If the student's code sent its vote only on the next timer tick, allow one tick for its heartbeats too.
   const waitMs = voter.now > requestedAt ? tickMs : 0;
   group.deliver(reply);
   awaitLeadership(group, 'r1');

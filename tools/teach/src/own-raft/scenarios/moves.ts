@@ -1,4 +1,4 @@
-// Steps that many scenarios share. They allow for no-op entries, batching and any way of backtracking.
+// Steps shared by the scenarios that test a student's Raft. They allow no-ops, batching and any nextIndex backtracking.
 import type { AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply } from '../starter/raft-node.js';
 import type { Group, Sent } from './group.js';
 import { electionTimeoutMs } from './machine.js';
@@ -23,7 +23,7 @@ export function voteRequest(group: Group, candidate: string, voter: string): Sen
   return group.take(candidate, voter, 'RequestVote') ?? group.blocked(`${candidate} sends no RequestVote to ${voter}`);
 }
 
-/** Returns the voter's reply without delivering it. */
+/** Delivers the candidate's RequestVote to `voter`, and returns the reply without delivering it. */
 export function requestVote(group: Group, candidate: string, voter: string): Sent<RequestVoteReply> | undefined {
   return group.request(voteRequest(group, candidate, voter));
 }
@@ -32,13 +32,13 @@ export function isGrant(reply: Sent<RequestVoteReply> | undefined): reply is Sen
   return reply?.message.voteGranted === true;
 }
 
-/** Returns the vote without delivering it. */
+/** Delivers a RequestVote, which `voter` must grant. Returns the reply without delivering it to the candidate. */
 export function vote(group: Group, candidate: string, voter: string): Sent<RequestVoteReply> {
   const reply = requestVote(group, candidate, voter);
   return isGrant(reply) ? reply : group.blocked(`${voter} does not vote for ${candidate}`);
 }
 
-/** Makes node `id` the leader. Only `voters` receive its requests, and it may need several terms to exceed theirs. */
+/** Makes node `id` the leader with the votes of `voters` only. It may need several elections to exceed their terms. */
 export function elect(group: Group, id: string, ...voters: readonly string[]): void {
   const node = group.node(id);
   const highest = Math.max(node.currentTerm, ...voters.map((voter) => group.node(voter).currentTerm));
@@ -47,7 +47,7 @@ export function elect(group: Group, id: string, ...voters: readonly string[]): v
   awaitLeadership(group, id);
 }
 
-/** Waits for the node to become the leader, because it may count its votes at a tick rather than at a reply. */
+/** Advances a node's clock until it is the leader, because a student's code may count votes only on a timer tick. */
 export function awaitLeadership(group: Group, id: string): void {
   if (!group.tickUntil(id, 20, () => group.node(id).role === 'leader'))
     group.blocked(`${id} does not become the leader`);
@@ -96,7 +96,7 @@ export function replicate(group: Group, leader: string, ...followers: readonly s
   for (const follower of followers) group.deliver(confirmation(group, leader, follower));
 }
 
-/** Whether the leader commits `index`. It may advance its commitIndex at a later tick rather than at a reply. */
+/** Whether leader `id` commits `index`. Advances its clock, because a student's code may commit only on a tick. */
 export function commits(group: Group, id: string, index: number): boolean {
   return group.tickUntil(id, 30, () => group.node(id).commitIndex >= index);
 }

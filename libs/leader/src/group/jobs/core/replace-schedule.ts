@@ -7,20 +7,18 @@ import { reschedule } from './reschedule.js';
 interface Replacement {
   readonly schedule: Schedule;
   readonly data: string | undefined;
-  /** Whether the request to replace the schedule came from a run of that same schedule. */
+  /** Whether a running job is replacing the schedule that started it. */
   readonly isOwn: boolean;
   readonly catchUpMs: number;
 }
 
-/** Whether storing the schedule changes the record's due times. A one-off run that was missed becomes due again. */
+/** Whether `schedule` would change when the job runs. Repeating a one-off schedule does so if its run was missed. */
 export function changesDueTimes(draft: JobDraft, schedule: Schedule): boolean {
   if (!isSameSchedule(schedule, draft.state.schedule ?? neverDue)) return true;
   return schedule.kind === 'once' && draft.state.nextDueAt === null && draft.wasMissed(schedule.at);
 }
 
-/**
- * Replaces the timing and the payload of a handler's schedule. A run that has already started keeps its old payload.
- */
+/** Replaces the timing and the payload of a job's schedule. A run that has already started keeps its old payload. */
 export function replaceSchedule(draft: JobDraft, { schedule, data, isOwn, catchUpMs }: Replacement): void {
   if (!changesDueTimes(draft, schedule) && data === draft.state.data && draft.state.problem === undefined) return;
   // If a one-off run is moved to another time, the new payload is meant for that time. A manual run that is already
@@ -36,11 +34,12 @@ export function replaceSchedule(draft: JobDraft, { schedule, data, isOwn, catchU
   reschedule(draft, problem === undefined ? schedule : neverDue, catchUpMs);
   if (problem === undefined && schedule.kind === 'once') draft.followOnce(schedule.at);
   endReplacedRuns(draft);
-  // Store the schedule even if this leader cannot evaluate it. The caller could, so a later leader may too.
+  // Store the schedule even if this leader cannot compute its due times, for example because it does not know the time
+  // zone. The process that sent the schedule could compute them, so a later leader may too.
   if (problem !== undefined) draft.set({ schedule, problem });
 }
 
-/** Removes a schedule. Its record is kept for the history, and for an attempt that may still be running. */
+/** Removes a job's schedule, but keeps its stored state for the run history and for a run that may be in progress. */
 export function removeSchedule(draft: JobDraft): void {
   draft.endWaiting(() => true, 'cancelled');
   const { running } = draft;

@@ -8,8 +8,8 @@ import { sleep } from '../../../primitives/clock.js';
 const tryAgainMs = 50;
 
 /**
- * The outcome of delivering one request. If it has a `receipt`, the request's position in the order of requests is
- * fixed, even if that promise resolves later.
+ * The outcome of delivering one job request. A `receipt` means that later requests can no longer overtake this one,
+ * even if the promise has not resolved yet.
  */
 export type Delivery = { readonly receipt: Promise<JobReceipt> } | { readonly error: unknown };
 
@@ -19,7 +19,7 @@ interface Routes {
    * applies to all requests.
    */
   deliver(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]>;
-  /** Returns the error for a request that certainly had no effect before its deadline. */
+  /** Builds the caller's error for a job request that timed out and certainly had no effect. */
   explain(request: JobRequest, error: NoLeaderError): LeaderError;
 }
 
@@ -28,7 +28,7 @@ interface Call {
   readonly calledAt: number;
   readonly resolve: (receipt: Promise<JobReceipt>) => void;
   readonly reject: (error: unknown) => void;
-  /** Set once an attempt may have had an effect. */
+  /** The error to report at the deadline. It is set once a failed delivery attempt may have had an effect. */
   unknownOutcome?: LeaderError;
   lastFailure?: unknown;
 }
