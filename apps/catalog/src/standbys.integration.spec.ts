@@ -97,7 +97,7 @@ describe('a group of three catalog replicas', () => {
     const openedAt = performance.now();
     const again = await second.catalog.debit([sale]);
 
-    // The 150 ms allow for the new leader having begun to wait for the leases shortly before `openedAt`.
+    // The new leader waits out the old cache leases. Allow 150 ms, because it began to wait before `openedAt`.
     expect(performance.now() - openedAt).toBeGreaterThan(leaseMs - 150);
     expect(again.body['results']).toEqual([{ intent: 5, outcome: 'sold', costCents: 7797 }]);
     expect(await second.catalog.quantityOf('tux')).toBe(7);

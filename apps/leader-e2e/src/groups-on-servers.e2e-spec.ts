@@ -80,7 +80,7 @@ interface Instance {
   readonly counter: Counter;
   readonly jobs: Jobs;
   readonly health: LeaderHealthIndicator;
-  /** The instance's log messages about the server. */
+  /** The instance's log messages about the database server that stores the replicated log. */
   readonly logs: string[];
 }
 
@@ -155,7 +155,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
         return log.propose(amount, { key }).then(
           ({ result }) => result,
           (error: unknown) => {
-            // A leader that was deposed before it sent the command rejects it with the reason `deadlinePassed`.
+            // Retry after `deadlinePassed`, which is how a leader rejects a command that it was deposed before sending.
             if (error instanceof ProposalRejectedError && error.reason !== 'deadlinePassed') throw error;
             return undefined;
           },
@@ -223,7 +223,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       await until('the new instance has applied it', () => late.counter.total === 10 || undefined);
     });
 
-    it('continues after a server crash, and applies every acknowledged command once', async () => {
+    it('continues after the database server crashes, and applies every acknowledged command once', async () => {
       const before = await leader();
       for (const { logs } of instances) logs.length = 0;
       const adding = add(1, 'during-the-crash');
@@ -248,7 +248,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       );
       for (const { health, logs } of instances) {
         await until('the instance is ready again', () => health.isReady() || undefined);
-        // Expect one line for the problem and one for the recovery, or a few more if the test machine stalls.
+        // Expect one log line for the database outage and one for the recovery, or a few more if the machine stalls.
         expect([logs[0], logs.at(-1)]).toEqual([
           expect.stringContaining('does not take part'),
           expect.stringContaining('is available to this group again'),

@@ -116,7 +116,7 @@ describe('a data owner and a frontend cache under network faults', () => {
     throw new Error(`not acknowledged within ${atMostMs} ms`);
   };
 
-  /** Measures the total wait of several sales that are made 200 ms apart, in steps of 10 ms. */
+  /** Makes `count` sales 200 ms apart, and returns their total wait for cache invalidation (resolution: 10 ms). */
   const waitsOfSales = async (count: number) => {
     let sum = 0;
     for (let sale = 0; sale < count; sale += 1) {
@@ -187,7 +187,7 @@ describe('a data owner and a frontend cache under network faults', () => {
     expect(await read()).toBe(9);
   });
 
-  it('if heartbeat responses and invalidations are lost, a write waits at most renewGuardMs plus one lease', async () => {
+  it('if heartbeat responses and invalidations are lost, a write waits at most the acknowledgement deadline plus one lease', async () => {
     toOwner.responses = 'lost';
     toFrontend.requests = 'lost';
 
@@ -198,14 +198,14 @@ describe('a data owner and a frontend cache under network faults', () => {
     expect(await read()).toBe(9);
   });
 
-  it('if the frontend stays unreachable, all writes together wait at most one lease plus renewGuardMs', async () => {
+  it('if the frontend stays unreachable, all writes together wait at most one lease plus the acknowledgement deadline', async () => {
     toOwner.responses = 'lost';
     toFrontend.requests = 'lost';
 
     expect(await waitsOfSales(20)).toBeLessThanOrEqual(2_000 + 250 + 10);
   });
 
-  it('if the frontend is unreachable from its start, no write waits, however often the frontend registers', async () => {
+  it('if the frontend is unreachable from its start, no write waits, however often the frontend asks for a lease', async () => {
     await frontend.lease.stop();
     startFrontend();
     toOwner.responses = 'lost';
@@ -219,7 +219,7 @@ describe('a data owner and a frontend cache under network faults', () => {
     expect(frontend.cache.stats()).toMatchObject({ leaseInForce: true });
   });
 
-  it('a duplicate registration does not revive a session that ended in a partition, so the frontend drops its entries', async () => {
+  it('a duplicate of an old subscription request does not revive an expired lease, so the frontend drops its entries', async () => {
     toFrontend.requests = 'lost';
     toOwner.requests = 'lost';
     await waitOf(owner.sell());
@@ -244,7 +244,7 @@ describe('a data owner and a frontend cache under network faults', () => {
     expect(await waitOf(owner.sell())).toBe(0);
   });
 
-  it('after a pause longer than the lease with no write, the frontend misses until a heartbeat renews the lease', async () => {
+  it('a frontend that was frozen for longer than its lease serves no hit until it renews, even if nothing was written', async () => {
     await read();
     await ownerTime.advance(3_000);
     frontendTime.freeze(3_000);
@@ -255,7 +255,7 @@ describe('a data owner and a frontend cache under network faults', () => {
     expect(frontend.cache.stats().sessionVoids).toBe(0);
   });
 
-  it('after a pause longer than the lease with a write, the frontend drops its entries and serves the new value', async () => {
+  it('a frontend that missed a write while frozen for longer than its lease drops its entries and serves the new value', async () => {
     await read();
     toFrontend.requests = 'lost';
     const sale = owner.sell();
@@ -270,7 +270,7 @@ describe('a data owner and a frontend cache under network faults', () => {
     expect(await read()).toBe(9);
   });
 
-  it('a restarted frontend cannot acknowledge for its previous process, so a write waits for the old lease', async () => {
+  it('a write waits for the lease of a frontend’s previous process, because the restarted one cannot acknowledge for it', async () => {
     await frontendTime.advance(0);
     const previous = frontend;
     startFrontend();
@@ -314,7 +314,7 @@ describe('a data owner and a frontend cache under network faults', () => {
     expect(owner.publisher.stats().subscribers).toBe(0);
   });
 
-  it('an owner that has not called open() yet responds with 503, and the frontend keeps retrying', async () => {
+  it('an owner whose CachePublisher is not open yet responds to heartbeats with 503, and the frontend keeps retrying', async () => {
     owner = new OwnerProcess(ownerTime, 2, () => toFrontend);
     await advance(1_000);
     expect(frontend.cache.stats().heartbeatsFailed).toBeGreaterThan(0);

@@ -8,9 +8,9 @@ import { createTestingCache } from '@quorumkit/cache/testing';
 import { HmacAuthenticator } from '@toystore/service';
 
 /**
- * A process with one cache and the routes that its owner calls. The owner signs calls with `CLUSTER_SECRET` for the id
- * `RECEIVER`. With `WAY=raw`, DELETEs bypass Nest's pipeline. The cache starts with `ENTRIES` entries from
- * `products/p1` on, so that each DELETE evicts one. Prints its port and runs until stopped.
+ * A benchmark process with one cache and the routes that receive its invalidations. The sender signs its calls with
+ * `CLUSTER_SECRET` for the id `RECEIVER`. With `WAY=raw`, DELETEs bypass Nest's pipeline. The cache starts with
+ * `ENTRIES` entries from `products/p1` on, so that each DELETE evicts one. Prints its port and runs until stopped.
  */
 const entries = Number(process.env['ENTRIES'] ?? 1);
 const authenticator = new HmacAuthenticator({

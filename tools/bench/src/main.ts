@@ -147,7 +147,7 @@ const program = new Command('bench')
   .option('--charts <dir>', 'write the SVG charts of orders and follow-reads to this folder', callersPath)
   .option('--markdown', 'print Markdown tables')
   .option('--json', 'print one line of JSON for each measurement')
-  // Exit code 1 means that a goal was missed, so an invalid command line exits with 2.
+  // Exit code 1 means that a performance goal was missed, so an invalid command line exits with 2.
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse();
 

@@ -2,7 +2,7 @@ import Table from 'cli-table3';
 
 /** Selects the column of a measurement that `--charts` draws. */
 export interface Chart {
-  /** The file name, without its extension. */
+  /** The name of the chart's file, without the extension. */
   readonly name: string;
   readonly title: string;
   readonly column: string;

@@ -14,7 +14,7 @@ const concurrentOrdersMax = 160;
 interface Tally {
   readonly placedMs: number[];
   readonly rejectedMs: number[];
-  /** Counts the responses that an overloaded store must not send, by kind. */
+  /** Counts unexpected order outcomes by kind: all but `placed`, `overloaded`, `no_leader` and `unavailable`. */
   readonly other: Map<string, number>;
   /** The CPU use of the frontend, the rest of the store and the load generator, in percent of one core. */
   cpuPercent: readonly number[];

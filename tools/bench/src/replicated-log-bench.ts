@@ -45,7 +45,7 @@ export async function benchReplicatedLog({ roundMs = 1000, rounds = 5 } = {}): P
   return toMeasurement(contestants, { syncP50Ms: median(syncs), roundMs });
 }
 
-/** p50 of one positional write of an entry's size and one fdatasync, ms. */
+/** Returns the median time in ms to write as many bytes as one log entry has to a file and fdatasync it. */
 async function syncMs(path: string): Promise<number> {
   const file = await open(path, 'wx');
   const bytes = Buffer.alloc(payloadBytes, 1);

@@ -22,7 +22,10 @@ export const products = [
 const endlessStock = 10_000_000;
 /** The highest restock level that the catalog accepts. */
 const restockLevelMax = 1_000_000;
-/** The cache lease settings that the checks assume. `leaseMs` is passed to the catalog; its `renewGuardMs` is fixed. */
+/**
+ * The cache lease timing that the staleness checks assume. `leaseMs` is passed to the catalog. `renewGuardMs`, the time
+ * that a cache has to acknowledge an invalidation before its lease is no longer renewed, is fixed in the catalog.
+ */
 export const leaseTimes: LeaseTimes = { leaseMs: 2_000, renewGuardMs: 250 };
 
 export interface ChaosStore {

@@ -34,7 +34,7 @@ describe('a data folder that cannot be used', () => {
     });
   });
 
-  it('is not reported for an error that does not come from the file system', () => {
+  it('is not blamed for an error that does not come from the file system', () => {
     const error = new TypeError('a mistake');
 
     expect(asFileError(error)).toBe(error);

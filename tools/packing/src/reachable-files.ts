@@ -15,7 +15,7 @@ const commonJsManifest = 'dist/cjs/package.json';
 export function reachableFiles(project: string): ReadonlySet<string> {
   const entries = Object.values(readManifest(project).exports ?? {}).flatMap(targetsOf);
   const files = new Set(entries.map((file) => posix.normalize(file)).filter((file) => file.startsWith('dist/')));
-  // The iteration also visits the files that it adds.
+  // The loop also visits the files that are added to `files` while it runs.
   for (const file of files) {
     const { importedFiles } = ts.preProcessFile(readFileSync(join(project, file), 'utf8'), true, true);
     for (const { fileName } of importedFiles) {

@@ -26,7 +26,7 @@ export const restockIntervalMsDefault = 10_000;
 
 const common = commonFields({ nodeId: 'catalog', port: 8082, dataDir: 'data/var/catalog' });
 
-/** The doc comments are the descriptions in docs/reference/settings.md. */
+/** The doc comments of these fields become the descriptions in docs/reference/settings.md. */
 export const schema = {
   ...common,
   /**

@@ -2,8 +2,8 @@ import type { History, OrderEvent, ReadEvent, RestockRule } from './history.js';
 import { coveredSinceMs } from './other-shoppers.js';
 
 /**
- * Selects the earlier reads (baselines) that the checks compare with, as offsets back from the latest read. One
- * baseline is enough for soundness. Older ones reveal a stock that is wrong in the latest read as well.
+ * The checks compare a stock read with earlier reads (baselines). These offsets select them, counting back from the
+ * most recent. One baseline would be sound, but older ones also reveal an error that the most recent one shares.
  */
 const baselineOffsets = [0, 1, 2, 4, 8, 16, 32];
 
@@ -17,7 +17,7 @@ export class ToyTimeline {
   readonly sales: readonly OrderEvent[];
   /** The highest stock that any read showed. */
   readonly peak: number;
-  /** The read that ended first, which precedes all orders of this run. */
+  /** The earliest completed read of the toy's stock. It precedes all orders of this client run. */
   readonly opening: ReadEvent | undefined;
   private readonly baselines: readonly ReadEvent[];
   private readonly allOrders: OverlapIndex;
@@ -60,19 +60,19 @@ export class ToyTimeline {
     return this.sales[countWhile(this.sales, ({ endedMs }) => endedMs < ms) - 1];
   }
 
-  /** Returns the sales that certainly took effect after `baseline` and no later than the acknowledgement of `last`. */
+  /** Returns the sales sent after the read `baseline` ended and acknowledged no later than the order `last`. */
   salesSince(baseline: ReadEvent, last: OrderEvent): readonly OrderEvent[] {
     const from = countWhile(this.sales, ({ endedMs }) => endedMs <= baseline.endedMs);
     const to = countWhile(this.sales, ({ endedMs }) => endedMs <= last.endedMs);
     return this.sales.slice(from, to).filter(({ sentMs }) => sentMs > baseline.endedMs);
   }
 
-  /** Returns the orders that may have reduced the stock after `baseline` and by `ms`. */
+  /** Returns the orders that may have reduced the stock between the earlier read `baseline` and the time `ms`. */
   ordersSince(baseline: ReadEvent, ms: number): readonly OrderEvent[] {
     return this.allOrders.overlapping(baseline.sentMs, ms);
   }
 
-  /** Returns the total quantity of {@link ordersSince}. */
+  /** Returns the most items that can have been sold between the earlier read `baseline` and the time `ms`. */
   soldAtMost(baseline: ReadEvent, ms: number): number {
     return this.allOrders.quantity(baseline.sentMs, ms);
   }
@@ -85,7 +85,8 @@ export class ToyTimeline {
 
 export function toyTimelines(history: History, restock: RestockRule): readonly ToyTimeline[] {
   const { reads, readsOmitted, orders } = history;
-  // Before this time, another shopper may sell a toy out unnoticed and so cause a restock.
+  // Do not compare with stock reads from before orders by outside shoppers became detectable. Such an order could have
+  // sold a toy out and caused a restock unnoticed.
   const baselinesAfterMs = restock.kind === 'never' ? -Infinity : coveredSinceMs(history);
   const byToy = new Map<string, { reads: ReadEvent[]; orders: OrderEvent[] }>();
   for (const read of reads) {
@@ -93,7 +94,7 @@ export function toyTimelines(history: History, restock: RestockRule): readonly T
     byToy.set(read.toy, events);
     events.reads.push(read);
   }
-  // An order sent after the last recorded read affects none of the reads, and has no recent read to be compared with.
+  // If later reads were not recorded, ignore orders sent after the last recorded read: no read can check them.
   const untilMs = readsOmitted > 0 ? reads.reduce((last, { endedMs }) => Math.max(last, endedMs), 0) : Infinity;
   for (const order of orders) if (order.sentMs <= untilMs) byToy.get(order.toy)?.orders.push(order);
   return [...byToy].map(([toy, events]) => new ToyTimeline(toy, { ...events, baselinesAfterMs }));
@@ -107,13 +108,13 @@ export function isPlaced({ outcome }: OrderEvent): boolean {
   return outcome.kind === 'placed';
 }
 
-/** Finds the orders that can take effect within a period. */
+/** Finds the orders that may have changed the stock during a given time interval. */
 class OverlapIndex {
   private readonly byEnd: readonly OrderEvent[];
   private readonly sentSums: readonly number[];
   private readonly endedSums: readonly number[];
 
-  /** `bySent` is sorted by `sentMs`. */
+  /** Expects the orders to be sorted by the time at which they were sent. */
   constructor(private readonly bySent: readonly OrderEvent[]) {
     this.byEnd = sorted(bySent, lastEffectMs);
     this.sentSums = prefixSums(bySent);

@@ -1,4 +1,4 @@
-/** A client's files cannot be opened or written. */
+/** Thrown if the files in which a shopping client records its activity cannot be opened or written. */
 export class RecordsError extends Error {
   override readonly name = 'RecordsError';
   readonly code = 'RECORDS_UNUSABLE';

@@ -2,7 +2,7 @@ import { describeFailedRequest } from '@toystore/report';
 import { excerpt } from '../report/printable.js';
 import type { Failure } from './failure-log.js';
 
-/** The product list could not be fetched, so no session was started. */
+/** The product list could not be fetched, so the client did not start shopping. */
 export class StoreUnreachableError extends Error {
   override readonly name = 'StoreUnreachableError';
   readonly code = 'STORE_UNREACHABLE';

@@ -36,8 +36,8 @@ export class OrderMetrics {
       buckets: secondsBounds,
       registers,
     });
-    // Every series starts at zero. Otherwise its first rejected order would not count as an increase, and no alert
-    // would fire.
+    // Initialize the series of every outcome to zero. Otherwise Prometheus would not see the first rejected order as an
+    // increase, and no alert would fire.
     for (const outcome of Object.keys(outcomes)) this.seconds.zero({ outcome });
     this.repetitions = new Counter({
       name: 'toystore_frontend_order_repetitions_total',

@@ -95,7 +95,7 @@ describe('POST /orders', () => {
       status: 504,
     },
   ])(
-    'responds with $status, a problem of type $kind, and the idempotency key for a retry',
+    'responds to a failed order with $status, the problem+json type $kind, and the idempotency key for a retry',
     async ({ kind, placements, status, retryAfter }) => {
       const response = await post(placements);
 

@@ -137,8 +137,8 @@ const run = promisify(execFile);
       'keeps invalidating entries after an earlier release’s dump is restored under a running instance (install: %s)',
       async (install) => {
         const dump = join(server.folder, 'dump');
-        // The CHECK constraint slows the restore down, so that it spans two of the cache's periodic checks of the system
-        // catalog.
+        // The CHECK constraint slows pg_restore down, so that the cache runs its periodic check of PostgreSQL's system
+        // catalogs twice during the restore.
         const slow = `check (current_setting('application_name') = 'psql' or pg_sleep(2.2) is not null)`;
         psql(server, `alter table toys add ${slow}; ${earlier.installSql({ tables: 'all' })}`);
         psql(server, 'select quorumkit_cache.trim_log()');

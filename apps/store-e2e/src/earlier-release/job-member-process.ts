@@ -78,7 +78,7 @@ const options: leader.GroupOptions = {
   dataDir: DATA_DIR,
   auth: leader.sharedSecret('a-secret-for-tests'),
   engine: ENGINE === '' ? leader.raft() : (ENGINE.startsWith('etcd') ? etcd : postgres)(ENGINE),
-  // Frequent snapshots make a replaced member start from a snapshot that the other release wrote.
+  // With frequent snapshots, a member that restarts on a different release must read the previous one's snapshot.
   limits: { snapshotEveryEntries: 4 },
 };
 

@@ -20,7 +20,7 @@ if (!hasCompose) console.warn('NO COMPOSE: its files are not tested here. conda-
       new Manual().file('/etc/toystore/compose.yaml').replaceAll(/^ +env_file: .*\n/gm, ''),
     ],
   ])('builds the image for the compose file in %s only once, and never pulls it from a registry', (_, input) => {
-    // `docker-compose config` needs no container engine, so DOCKER_HOST points to none.
+    // `docker-compose config` needs no container engine, so DOCKER_HOST deliberately points to /dev/null.
     const env = { PATH: process.env['PATH'], DOCKER_HOST: 'unix:///dev/null', MACHINE: '1', ADDRESS: '10.0.0.1' };
 
     const resolved = execFileSync('docker-compose', ['-f', '-', 'config', '--format', 'json'], {

@@ -6,8 +6,8 @@ const hooks = moduleOf(`export function load(url, context, next) {
   if (url.includes('/libs/demo/')) throw new Error('The demonstration is not installed.');
   return next(url, context);
 }`);
-// With `--enable-source-maps`, a service loads its individual modules instead of its bundle, so the load hook sees
-// them.
+// `--enable-source-maps` makes a service load individual modules instead of its bundle, so that the loader hook in
+// `hooks` can block those of the demo library.
 const NODE_OPTIONS = `--enable-source-maps --import ${moduleOf(`(await import('node:module')).register('${hooks}');`)}`;
 
 describe('services that cannot load the demo library', () => {

@@ -1,6 +1,6 @@
 import type { CallResponse, Call, PeerCall } from './messages.js';
 
-/** The leader election and the transport that the protocol for several instances depends on. */
+/** The leader election and the transport that application instances need to keep their caches coherent. */
 export interface InstanceGroup {
   /** Returns the leader that this instance knows of. The information may be long out of date. */
   leader(): { readonly term: number; readonly isSelf: boolean } | undefined;
@@ -29,8 +29,8 @@ export interface PeerConnection {
 }
 
 /**
- * Means that the leader runs without `acrossInstances`. Only a response from the leader itself causes this error, never
- * one that a proxy could have sent.
+ * Means that the leader's cache lacks the option `acrossInstances`, so it does not coordinate invalidations. Only a
+ * response from the leader itself causes this error, never one that a proxy could have sent.
  */
 export class LeaderTakesNoPartError extends Error {
   override readonly name = 'LeaderTakesNoPartError';

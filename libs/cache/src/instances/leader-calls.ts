@@ -49,7 +49,7 @@ export class LeaderCalls {
     });
   }
 
-  /** Waits for `pauseMs`, or until `hangUp` is called. */
+  /** Waits for `pauseMs`, or until `hangUp` closes the connection to the leader. */
   pause(pauseMs: number): Promise<void> {
     return new Promise((resolve) => this.wait(pauseMs, () => resolve()));
   }

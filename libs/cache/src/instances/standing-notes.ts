@@ -3,11 +3,11 @@ import { collectionOf, isGroup, wholeCollection, type CacheKey } from '../core/c
 import { heartbeatMs, type OpenChange } from './messages.js';
 
 /**
- * How long this instance may assume that the leader knows that it writes to a collection: from sending the heartbeat
- * that reported the collection until the response to the next one is expected.
+ * A heartbeat tells the leader which collections this instance writes to. The instance relies on that for this long
+ * after sending it, which is until the response to the next heartbeat is expected.
  */
 const trustedMs = heartbeatMs + 100;
-/** The duration below which a write counts as fast. For a slower write, the wait for the leader is negligible. */
+/** Only writes faster than this gain noticeably from skipping the round trip that announces them to the leader. */
 const quickMsMax = 25;
 const idleMsMax = 60_000;
 const collectionsMax = 64;
@@ -21,14 +21,14 @@ interface StandingNote {
 }
 
 /**
- * Tracks the collections in which this instance has recently made fast writes. Heartbeats report each collection as an
- * open write (a standing note), so the leader invalidates the collection if the instance crashes. The next write to
- * that collection therefore does not have to wait until the leader has registered it.
+ * Saves fast writes a round trip. A write normally waits until the leader has recorded it, so that the leader can
+ * invalidate its keys if this instance crashes. Instead, heartbeats keep reporting each recently written collection as
+ * a write in progress (a standing note), so the next write to that collection can start immediately.
  */
 export class StandingNotes {
   private readonly byCollection = new Map<CacheKey, StandingNote>();
 
-  /** @param clock - A clock that never runs slow. */
+  /** @param clock - Must never run slow, because it decides when the leader's last confirmation has become too old. */
   constructor(
     private readonly clock: Pick<Scheduler, 'now'>,
     private readonly nextId: () => string,
@@ -40,8 +40,8 @@ export class StandingNotes {
   }
 
   /**
-   * Returns the expected duration of a write to the keys. Returns undefined unless a recent heartbeat has reported all
-   * of their collections to the leader. The write must then wait until the leader has recorded it.
+   * Returns the expected duration of a write to the keys, provided that a recent heartbeat has told the leader that
+   * this instance writes to their collections. Undefined means that the write must first be announced to the leader.
    */
   expectedMs(keys: readonly CacheKey[]): number | undefined {
     if (!this.isEnabled || keys.length === 0) return undefined;
@@ -56,8 +56,8 @@ export class StandingNotes {
   }
 
   wrote(keys: readonly CacheKey[], tookMs: number): void {
-    // Ignore writes that name a group. Any load may turn out to belong to a group, so suspending caching for a group
-    // would prevent all loads from being stored.
+    // Ignore writes that invalidate a group (a tag on cache entries). Any load may turn out to belong to the group, so
+    // suspending caching for it would prevent all loads from being stored.
     if (!this.isEnabled || keys.some(isGroup)) return;
     const usedAt = this.clock.now();
     const isQuick = tookMs < quickMsMax;
@@ -74,15 +74,15 @@ export class StandingNotes {
     }
   }
 
-  /** Marks the collections in `open` as known to the leader, which has responded to the heartbeat listing them. */
+  /** Called on a heartbeat response: the leader now knows that this instance may write to the collections in `open`. */
   heartbeatAcknowledged(open: readonly OpenChange[], sentAt: number): void {
     const ids = new Set(open.map(({ id }) => id));
     for (const note of this.byCollection.values()) if (ids.has(note.id)) note.trustedUntil = sentAt + trustedMs;
   }
 
   /**
-   * Stops tracking the collections without a recent fast write, or all collections if `isEnabled` is false. Returns the
-   * IDs of their records, so that the leader can delete them too.
+   * Stops announcing writes in advance for collections without a recent fast write (for all, if `isEnabled` is false).
+   * Returns the ids of those announcements, so that the leader can delete them too.
    */
   takeIdle(): readonly string[] {
     const now = this.clock.now();
@@ -92,8 +92,8 @@ export class StandingNotes {
   }
 
   /**
-   * Stops tracking all collections without notifying the leader. They no longer appear in heartbeats, so the leader
-   * invalidates them as it would after a crash.
+   * Drops this instance's advance announcements of writes without notifying the leader. They vanish from heartbeats, so
+   * the leader invalidates their collections as it would after a crash.
    */
   abandon(): void {
     this.byCollection.clear();

@@ -8,8 +8,8 @@ import { anyTable } from './dependencies.js';
 import type { HitRate, Loss } from './hit-rate.js';
 
 /**
- * The maximum number of routes with a report of their own. An application exceeds it only if its route names are
- * derived from data. Further routes share one report.
+ * The maximum number of routes whose cache statistics are kept separately. Further routes are counted together. An
+ * application exceeds the limit only if its route names are derived from data.
  */
 export const routesMax = 1000;
 const warningsPerRouteMax = 5;
@@ -17,7 +17,7 @@ const keysMax = 10_000;
 
 export interface RouteReport {
   readonly route: string;
-  /** For each table that the route's entries have depended on, the number of entries that it has invalidated. */
+  /** For each table that the route has read, how many of the route's cache entries its writes have invalidated. */
   readonly invalidations: Map<string, number>;
   readonly uncached: Map<CachingBlocker['reason'], number>;
   readonly logged: Set<string>;
@@ -54,7 +54,10 @@ export class RouteReports {
     this.logger.warn(`${route} is not cached, because ${because}`);
   }
 
-  /** Logs the first time that a low hit rate pauses a route's caching. Uncacheable loads were logged already. */
+  /**
+   * Warns the first time that a low hit rate pauses a route's caching. It does nothing if the cause is uncacheable
+   * results, because those have a warning of their own.
+   */
   paused(report: RouteReport, hitRate: HitRate, loss: Loss): void {
     if (loss.isUncacheable) return;
     const because = `only ${Math.round(100 * loss.hitRate)} % of its requests were hits: ${causeOf(loss)}`;

@@ -14,8 +14,8 @@ import type { LookUp } from './look-up-terms.js';
 export type LoadedResponse = Loaded<unknown> & { readonly response?: CachedResponse | undefined };
 
 /**
- * The estimated memory of an entry's own fields (`entryBytes`), and of its record in the index of one group
- * (`groupBytes`).
+ * The estimated memory overhead of a cache entry (`entryBytes`), and the additional overhead for each invalidation
+ * group that the entry belongs to (`groupBytes`).
  */
 const entryBytes = 700;
 const groupBytes = 150;

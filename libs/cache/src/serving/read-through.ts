@@ -69,11 +69,11 @@ interface LoadOutcome {
    */
   readonly since: number;
   /**
-   * The logical time of the load's earliest read. It is before `since` if the load used a query that was already in
-   * flight.
+   * The logical time of the load's earliest read. It precedes the caller's arrival (`since`) if the load reused a query
+   * that was already in flight.
    */
   readonly firstReadAt: number;
-  /** True if one of the load's groups was invalidated after the load had started or had read that group's data. */
+  /** True if an invalidation group of the result was invalidated after the load started or read the group's data. */
   readonly isInChangedGroup: boolean;
   /**
    * True if even the last attempt to load returned a version older than an acknowledged invalidation. This happens when
@@ -109,8 +109,8 @@ interface Forwarding {
 }
 
 /**
- * The outcomes of trying to cache a loaded value that do not indicate a stale value: it was stored, or it would not
- * have been stored regardless of its age.
+ * The verdicts on caching a loaded value that give no reason to think it stale. The value was either stored, or
+ * rejected only because it is private or the cache has no room.
  */
 const nonStaleVerdicts: ReadonlySet<StoreVerdict> = new Set(['stored', 'private', 'no-room']);
 
@@ -150,15 +150,15 @@ export class ReadThrough {
   }
 
   /**
-   * Serves the request after a poll of the database has applied all earlier commits. Misses wait for the poll too,
-   * because otherwise the next poll would report an earlier write and remove the new entry.
+   * Serves the request once a poll of the database has invalidated the entries of all earlier commits. Misses wait for
+   * the poll too, because otherwise the next poll would report an earlier write and remove the new entry.
    */
   private afterBarrier(database: FollowedDatabase, given: ReadRequest): Served | Promise<Served> {
     const isRoute = given.how.request !== undefined;
     // Caching may be paused because of a low hit rate. For a route, the interceptor has already checked that.
     const isPaused = !isRoute && database.isPaused(given.key);
     const barrier = !isPaused && (database.isInWrite || database.barrier(given.since, given.how.maxStalenessMs));
-    // For a route, the database poll starts when the HTTP request arrives, so it has usually completed by now.
+    // For a route, the poll for database writes starts when the request arrives, so it has usually completed by now.
     if (isRoute && barrier === true) return this.respond(given);
     return Promise.resolve(barrier).then(async (isConfirmed) => {
       const tick = arrive(this.runtime);
@@ -247,8 +247,8 @@ export class ReadThrough {
   }
 
   /**
-   * Compares a hit with a fresh load. With `database`, this is the periodic check of entries that depend on tables, and
-   * a difference makes the request load again. Otherwise, it is the check of the `verify` option.
+   * Compares a cache hit with a fresh load. If `database` is given, this is the periodic check of entries read from SQL
+   * tables, and a mismatch makes the request load again. Without `database`, it implements the `verify` option.
    */
   private async verified(
     served: Served,
@@ -341,8 +341,8 @@ export class ReadThrough {
       };
     } catch (error) {
       const { state, scheduler, counters, database } = this.runtime;
-      // The error of a shared load, such as a 404, may predate a write that this caller must see. A failed load reports
-      // no invalidation groups, so any group's invalidation counts.
+      // The error of a shared load, such as a 404, may predate a write that this caller must see. The invalidation
+      // groups (tags) of a failed load are unknown, so assume that an invalidation of any group affects it.
       const mayBeStale =
         forwarding.joinedSince !== undefined && (database !== undefined || anyGroupAt > forwarding.joinedSince);
       if (mayBeStale && !(error instanceof UnshareableResponse || error instanceof FillTimeoutError))
@@ -368,9 +368,9 @@ export class ReadThrough {
   }
 
   /**
-   * Queues a load that bypasses the cache, as when there is no lease. It starts when the running load of the key ends.
-   * It uses the load function of the caller that arrived last, because only that caller's guards and middleware read
-   * their data after all the other callers had arrived.
+   * Queues a load that bypasses the cache (for example, without a lease) until the key's running load ends. The waiting
+   * callers share it. It runs the last caller's load function, because an earlier caller's function may return data
+   * that its guards or middleware read before the later callers arrived.
    */
   private queue(ticket: FillTicket, request: ReadRequest): Promise<LoadOutcome> {
     const turn = new Promise<void>((resolve) => this.starters.set(ticket.id, resolve));

@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { IncomingCalls } from './incoming-calls.js';
 
-/** Serves other store processes' calls to the controllers over persistent connections, and traces incoming calls. */
+/** Lets the shop's other processes call this one's controllers over persistent connections, and traces those calls. */
 @Module({ providers: [IncomingCalls] })
 export class IncomingCallsModule {}

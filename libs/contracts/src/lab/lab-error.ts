@@ -41,7 +41,7 @@ export class LabError extends Error {
     return new LabError(this.code, rewrite(this.message), { definite: this.definite, cause: this });
   }
 
-  /** 2 if the command was invalid or is not available, and 1 if the state of the store prevented it. */
+  /** The CLI's exit code: 2 for an invalid or unavailable command, 1 if the shop's current state prevented it. */
   get exitCode(): 1 | 2 {
     return this.code === 'invalid-command' || this.code === 'not-available' ? 2 : 1;
   }

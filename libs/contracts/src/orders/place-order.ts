@@ -29,7 +29,7 @@ export function publicPlacedView({ orderNumber, cost }: Placed, { include }: Ord
   return placedView(orderNumber, include === 'cost' ? cost : undefined);
 }
 
-/** A placed order as the leader returns it: with its cost only if the caller's release (`Log-Version`) supports it. */
+/** Builds the leader's response for a placed order. Omits the cost if the caller's `Log-Version` is too old for it. */
 export function internalPlacedView(
   { orderNumber, cost }: Placed,
   logVersionHeader: string | undefined,

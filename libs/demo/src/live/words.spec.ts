@@ -57,7 +57,7 @@ describe('the status texts of the demo page', () => {
     );
   });
 
-  it('say whether a request would be a cache hit or miss, and why', () => {
+  it('say whether a product request would be a cache hit or miss, and why', () => {
     const explained = { name: 'tux', because: 'It is so.', version: null, floor: '0.0', ageMs: null, pastRequests: [] };
 
     expect(servingLine({ ...explained, wouldServe: 'load' })).toBe('A request would be a miss. It is so.');

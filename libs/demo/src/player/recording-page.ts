@@ -4,8 +4,8 @@ import { serverGone, showNotice } from './notices.js';
 import type { Player } from './player.js';
 
 /**
- * The number of bytes to read from a file. A character takes at most three bytes, so an oversized file still exceeds
- * the length limit after it is truncated, and `readRecording` reports that.
+ * The most bytes to read from a recording file. A character takes at most three bytes, so a file that is truncated here
+ * still has more than `lengthMax` characters, and `readRecording` rejects it as too long.
  */
 const bytesMax = 3 * (recordingLimits.lengthMax + 1);
 

@@ -1,10 +1,10 @@
 import { element } from '../picture/page-elements.js';
 import { differs, isLandmark, type Step, formatTime, wordsOf } from './timeline.js';
 
-/** The number of steps listed before and after the current one. */
+/** How many playback steps the list shows before and after the current step. */
 const reach = 60;
 
-/** Lists the steps around the current one. An event that both runs share is listed once. */
+/** Lists the playback steps around the current one. If two runs are compared, a shared event is listed once. */
 export function showSteps(list: HTMLElement, steps: readonly Step[], at: number): void {
   const first = Math.max(0, at - reach);
   const rows = steps.slice(first, at + reach).map((step, offset) => {

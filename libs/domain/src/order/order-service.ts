@@ -15,7 +15,6 @@ import { SettlementWaiters } from './replies/settlement-waiters.js';
 export type OrderLog = ReplicatedLog<OrderCommand, OrderCommandResult>;
 
 export interface OrderServicePorts {
-  /** Applies the log of the group `orders`. */
   readonly machine: OrderStateMachine;
   readonly log: OrderLog;
   readonly election: Election;

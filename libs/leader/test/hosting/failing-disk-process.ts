@@ -61,7 +61,7 @@ async function main([dataDir = '', code = 'EIO']: readonly string[]): Promise<vo
     try {
       await log.propose(count);
     } catch (error) {
-      // Exit with 3, so that the test can tell this from the expected fatal exit (code 1) before any rejection.
+      // The failed fsync should end the process with code 1 before a proposal rejects. Code 3 shows that it did not.
       print(`refused ${String(error)}`);
       process.exit(3);
     }

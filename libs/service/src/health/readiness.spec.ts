@@ -21,7 +21,7 @@ describe('Readiness', () => {
     });
   });
 
-  it('stays ready but reports the problem when a check passes with a missing dependency, such as a leader', async () => {
+  it('stays ready but includes the warning when a passing check reports that something is missing, such as a leader', async () => {
     const readiness = new Readiness();
     readiness.register('leader', () => ({ ready: true, lacks: 'there is none' }));
 

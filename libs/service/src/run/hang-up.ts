@@ -18,7 +18,7 @@ export function onHangUp(listener: (hangUp: HangUp) => void): void {
   // A write fails with EIO when the terminal is closed, and with EPIPE when the reader has ended, as `tee` does with its
   // terminal. Neither may interrupt the shutdown, and there is nowhere to report them.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
-  // Node.js 20 crashes at exit when it cannot restore the mode of a terminal, but it skips closed descriptors.
+  // Close the descriptors of a terminal that is gone, or Node.js 20 crashes at exit when it tries to restore its mode.
   process.on('exit', () => {
     for (const fd of terminals) if (!isatty(fd)) closeSync(fd);
   });
@@ -28,6 +28,6 @@ export function onHangUp(listener: (hangUp: HangUp) => void): void {
 export function hangUpOf(terminals: readonly number[], platform: NodeJS.Platform): HangUp {
   // Windows sends SIGHUP only when the console window is closed, and ends the process a few seconds later.
   if (platform === 'win32') return 'terminal-closed';
-  // The `nohup` of macOS and the BSDs leaves standard input on the terminal.
+  // Outside Linux, ignore standard input, because the `nohup` of macOS and the BSDs leaves it on the terminal.
   return terminals.some((fd) => fd !== 0 || platform === 'linux') ? 'terminal-closed' : 'detached';
 }

@@ -5,7 +5,7 @@ import { budgets, type Comparison } from './comparison.js';
 describe('compareReport, which compares benchmark results with a baseline', () => {
   const rates: Comparison = { name: 'orders/s', current: [100, 300, 900], baseline: [200, 100, 900], digits: 0 };
 
-  it('reports both medians, and the median and range of the round-by-round ratio', () => {
+  it('reports the median of each side, and the median and range of their ratio across benchmark repetitions', () => {
     const tables = compareReport([{ ...rates, budget: budgets.orders }], '');
 
     expect(tables.map(({ rows }) => rows)).toEqual([[['orders/s', '300', '200', '1.00 (0.50–3.00)', 'at least 0.8']]]);

@@ -32,9 +32,9 @@ export interface CallEvent extends Call {
 export interface MemberRequests {
   status(): { readonly serving: boolean; readonly isReady: boolean; readonly term: number };
   history(): Promise<readonly JobRow[]>;
-  /** Returns the history rows of every job and schedule. */
+  /** Returns the recorded runs of every job and schedule. */
   histories(): Promise<readonly (JobRow & { readonly job: string })[]>;
-  /** Creates schedules that are each due once a minute. Resolves to the time that took. */
+  /** Creates `count` job schedules that are each due once a minute. Resolves to how long creating them took. */
   addMinutely(count: number): Promise<number>;
   addEverySecond(count: number): Promise<number>;
   addYearly(count: number): Promise<number>;

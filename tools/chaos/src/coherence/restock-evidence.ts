@@ -33,9 +33,9 @@ export class RestockEvidence {
 
   constructor(private readonly bound: Pick<StockBound, 'restockingBefore'>) {}
 
-  /** Returns the restocks that this list newly proves to be acknowledged. */
+  /** Takes a product list, and returns the restocks whose cache invalidation it newly proves to be complete. */
   note({ version, positions }: SeenList): readonly AcknowledgedRestocking[] {
-    // A response that arrives out of order has no new information.
+    // Ignore a product list that is older than one already seen, because it has no new information.
     if (this.last !== undefined && isOlder(version, this.last)) return [];
     if (this.last?.epoch !== version.epoch) this.forget();
     this.last = version;

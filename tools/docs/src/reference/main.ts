@@ -1,4 +1,4 @@
-// Writes the reference into docs/reference, or into the folder that the argument names. The tools must be built.
+// Generates the reference pages into docs/reference, or into the folder given as an argument. Build the tools first.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { commandsPage } from './commands-page.js';

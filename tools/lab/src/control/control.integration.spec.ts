@@ -79,7 +79,7 @@ describe('the HTTP control endpoint of the lab (the local process supervisor)', 
     const { controlUrl } = await runLab(respondWithStatus);
     const idle = connect(Number(new URL(controlUrl).port), '127.0.0.1');
     await once(idle, 'connect');
-    // The response on this later connection proves that the idle one has been accepted.
+    // A response on a second connection proves that the server has accepted the earlier, idle connection.
     await sendCommand(dataDir, { kind: 'status' });
 
     await open.splice(0)[0]?.close();
@@ -142,7 +142,7 @@ describe('the HTTP control endpoint of the lab (the local process supervisor)', 
     expect(calls).toEqual([]);
   });
 
-  it("requires the token from the store's own pages too", async () => {
+  it("requires the access token even when a request comes from the origin of the shop's own web pages", async () => {
     const { controlUrl } = await runLab(respondWithStatus, ['http://127.0.0.1:8080']);
 
     const response = await fetch(`${controlUrl}/commands`, {

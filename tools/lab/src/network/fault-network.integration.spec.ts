@@ -26,7 +26,7 @@ describe('FaultNetwork', () => {
 
     expect(report).toEqual({ cut: [{ a: 'order-1', b: 'order-3', oneWay: false, refuse: false }] });
     expect(network.cuts).toEqual(report.cut);
-    // No target is listening. A partitioned link still accepts connections, and the other links refuse them.
+    // No server listens behind the proxies, so healthy links refuse connections. Only a partitioned link accepts them.
     expect([
       await accepts('order-1', 'order-3'),
       await accepts('order-3', 'order-1'),
@@ -34,7 +34,7 @@ describe('FaultNetwork', () => {
     ]).toEqual([true, true, false]);
   });
 
-  it('heals one pair, named in either order, or all pairs', async () => {
+  it('heals the partition between two processes, named in either order, or all partitions', async () => {
     await cut('order-1', 'order-3');
     await cut('catalog', 'frontend', { oneWay: true });
 

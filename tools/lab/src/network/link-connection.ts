@@ -8,12 +8,12 @@ import type { LinkCondition } from './link-table.js';
 export const earlyBytesMax = 64 * 1024;
 
 /**
- * One direction of a connection. While it is held, it stops reading. At most one stream buffer stays in the lab, and
- * the rest waits in the kernel's socket buffers and then in the sender, like unacknowledged bytes in a real partition.
+ * One direction of a proxied connection. During a partition, it stops reading. At most one stream buffer stays in the
+ * proxy, and the rest waits in the kernel's socket buffers and then in the sender, as in a real partition.
  *
- * On release, everything arrives late and in order, as it would through TCP retransmission. Resetting the connection
- * instead would spare the processes the hardest part of a partition: requests that arrive after their callers have
- * given up.
+ * When the partition heals, everything arrives late and in order, as it would through TCP retransmission. Resetting the
+ * connection instead would spare the processes the hardest part of a partition: requests that arrive after their
+ * callers have given up.
  */
 class Flow {
   private held = false;
@@ -135,8 +135,8 @@ export class LinkConnection {
     else this.forward?.release();
     if (this.condition.backHeld) {
       this.back?.hold();
-      // The store's clients never half-close, so one that has hung up expects no response. Keeping its connection would
-      // leak one with every retry.
+      // The shop's processes never half-close, so a client that has ended its side expects no response. Close its
+      // socket now, or each retry during the partition would leak a connection.
       if (this.hungUp) {
         this.back?.discard();
         this.client.destroy();

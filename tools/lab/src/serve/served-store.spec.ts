@@ -17,7 +17,7 @@ describe("servedStore, which configures the store's processes for nx serve", () 
     expect(servedStore(checkout, env).map((spec) => spec.env['PORT'])).toEqual(ports);
   });
 
-  it.each(['http', '0', '65535'])('rejects PORT=%s', (PORT) => {
+  it.each(['http', '0', '65535'])('rejects the invalid port PORT=%s', (PORT) => {
     expect(() => servedStore(checkout, { PORT })).toThrow(/^PORT must be a whole number/);
   });
 

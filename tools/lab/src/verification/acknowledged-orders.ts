@@ -16,9 +16,9 @@ export interface AcknowledgedOrder extends OrderContent {
   readonly number: number;
   /** The order's idempotency key, if the client recorded it. */
   readonly key?: string | undefined;
-  /** The acknowledged cost, if the client recorded one. */
+  /** The order's total cost as stated in the response, if the client recorded it. */
   readonly cost?: number | undefined;
-  /** The file that contains the record. */
+  /** The client's file from which this order was read. */
   readonly source: string;
 }
 
@@ -74,7 +74,7 @@ function readRows(text: string, source: string): readonly (readonly string[])[] 
   }
 }
 
-/** Checks that each acknowledged order is on the replica as acknowledged, and that no number was acknowledged to two attempts. */
+/** Checks that the replica has every acknowledged order, with the toy, quantity and cost that the client recorded. */
 export function acknowledgedViolations(
   acknowledged: readonly AcknowledgedOrder[],
   replica: { readonly audit: Pick<ReplicaSnapshot['audit'], 'replica'>; readonly orders: ReplicaSnapshot['orders'] },
@@ -96,7 +96,10 @@ export function acknowledgedViolations(
   });
 }
 
-/** A cost that only the client or the replica has is no violation: old orders have none, and a downgrade drops it. */
+/**
+ * Compares an order's cost as the client recorded it and as the replica stores it. A missing cost is not a violation,
+ * because old orders have none, and a downgrade drops it.
+ */
 function costViolations(
   { number, cost, source }: AcknowledgedOrder,
   order: OrderView,
@@ -107,14 +110,14 @@ function costViolations(
   return [{ invariant: 'acknowledged-orders', subject, detail }];
 }
 
-/** Finds numbers that were given to two different attempts, and attempts that were given two numbers. */
+/** Finds order numbers that were given to two different purchases, and idempotency keys that got two numbers. */
 export function duplicateViolations(acknowledged: readonly AcknowledgedOrder[]): readonly Violation[] {
   const byNumber = new Map<number, AcknowledgedOrder>();
   const byKey = new Map<string, AcknowledgedOrder>();
   const violations: Violation[] = [];
   for (const order of acknowledged) {
     const sameNumber = byNumber.get(order.number);
-    // The same key twice is one attempt that was recorded again after a crash.
+    // A repeated number with the same idempotency key is not a duplicate: the order was recorded again after a crash.
     if (sameNumber !== undefined && (order.key === undefined || sameNumber.key !== order.key)) {
       violations.push({
         invariant: 'acknowledged-orders',

@@ -40,7 +40,7 @@ const entries = [...workspacePackages(root).values()]
       }),
   );
 
-/** A program of the packages' own sources. Dependencies are left out, because they cannot name these packages' types. */
+/** Creates a TypeScript program of the packages' sources. Dependencies are left out: they cannot use these types. */
 function programOfEntries(): ts.Program {
   const options = { noLib: true, types: [], module: ts.ModuleKind.NodeNext, customConditions: ['@quorumkit/source'] };
   const host = ts.createCompilerHost(options, true);
@@ -83,7 +83,7 @@ function deprecatedTypesInSignatures(): readonly string[] {
   }
   // A deprecated alias of a supported name does not make the type deprecated.
   for (const symbol of paths.keys()) deprecated.delete(symbol);
-  // The loop also visits the entries that it adds.
+  // The loop also visits the entries that are added to `paths` while it runs.
   for (const [symbol, path] of paths)
     for (const name of symbol.declarations?.flatMap(namesInSignature) ?? []) {
       const found = checker.getSymbolAtLocation(name);
@@ -111,7 +111,7 @@ describe('the public entry points', () => {
     expect(misplaced).toEqual([]);
   });
 
-  it('use no deprecated type in a supported signature', () => {
+  it('use no deprecated type in the signature of an export that is not deprecated itself', () => {
     expect(deprecatedTypesInSignatures()).toEqual([]);
   });
 });

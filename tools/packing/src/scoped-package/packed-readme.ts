@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { readManifest } from '../workspace-package.js';
 import { withRegistryLinks } from './registry-links.js';
 
-/** The original README is saved in the only folder of `dist` that is not packed. */
+/** Where the original README is kept during packing. `spec` is the only folder of `dist` that is not packed. */
 const backupPath = 'dist/spec/README.md';
 
 /** Replaces a project's README with the version for the registry, until {@link restoreReadme} is called. */

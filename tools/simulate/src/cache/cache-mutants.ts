@@ -3,7 +3,7 @@ import { type Edit, mutantsIn } from '../mutants/mutant.js';
 const cache = 'core/coherence-rules.js';
 const owner = 'core/owner-rules.js';
 
-/** Each rule of the cache is one function. This edit replaces the function `rule` with `decision`. */
+/** Returns a source edit that replaces the cache's coherence rule `rule` (a function) with the code `decision`. */
 const decides = (file: string, rule: string, decision: string): Edit => [
   file,
   ` ${rule}: `,
@@ -19,8 +19,8 @@ const flaw = (name: string): Edit => ['testing/simulation/sim-owner.js', `${name
 const source = 'docs/cache/instances.md#invalidation-by-another-service';
 
 /**
- * The cache's planted bugs. Each of the last eight removes two rules, because either rule alone upholds the guarantee,
- * as the library's own specs show.
+ * The cache's planted bugs. Each of the last eight disables two coherence rules at once, because either rule alone
+ * still prevents stale reads, as the library's own specs show.
  */
 export const cacheMutants = mutantsIn('libs/cache/dist', { source, breaks: 'Fresh Reads' }, [
   {

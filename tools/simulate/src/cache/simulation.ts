@@ -18,7 +18,7 @@ const { simulate } = await model('simulation/sim-world.js');
 const { theAlgorithm } = await model('simulation/mutants.js');
 const { walkLedger } = await model('ledger-model/walk-ledger.js');
 
-/** Maps the models' names for violations to the campaign's guarantees. */
+/** Maps the violation names of the cache's test models to the guarantee names that the simulator reports. */
 const guarantees: Readonly<Record<string, keyof typeof cacheGuarantees>> = {
   'S1 acknowledged invalidation': 'Fresh Reads',
   'S2 acknowledged order': 'Fresh Reads',

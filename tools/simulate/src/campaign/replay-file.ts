@@ -3,16 +3,16 @@ import { join } from 'node:path';
 import { UsageError } from '../command-line/usage-error.js';
 import type { Outcome, Simulation } from './campaign.js';
 
-/** A failing schedule that can be replayed without the plan generator. */
+/** A failed simulation run. It contains the whole plan, so a replay need not generate the plan from a seed. */
 export interface ReplayFile {
-  /** The name of the campaign. */
+  /** The name of the simulation that wrote the file, such as `raft`. */
   readonly of: string;
   readonly plan: unknown;
-  /** If a replay has a different digest, the code or the simulator has changed since the file was written. */
+  /** A hash of the run. If a replay gives another, the code or the simulator has changed since the file was written. */
   readonly digest: unknown;
 }
 
-/** Writes the plan, with the failure, the faults and the messages for human readers. @returns the path of the file */
+/** Writes a failed simulation's plan for replay, plus its failure, faults and messages. Returns the file's path. */
 export async function writeReplayFile<Plan>(
   folder: string,
   simulation: Simulation<Plan>,
@@ -30,7 +30,7 @@ export async function writeReplayFile<Plan>(
   return path;
 }
 
-/** @param campaign the campaign that the file must belong to. By default, any is accepted. @throws UsageError */
+/** @param campaign the name of the simulation that must have written the file. Default: any. @throws UsageError */
 export async function readReplayFile(path: string, campaign?: string): Promise<ReplayFile> {
   const rejection = (why: string): UsageError =>
     new UsageError(
@@ -39,7 +39,7 @@ export async function readReplayFile(path: string, campaign?: string): Promise<R
   const file = await readFile(path, 'utf8')
     .then((text) => (JSON.parse(text) ?? {}) as Record<string, unknown>)
     .catch((error: Error) => Promise.reject(rejection(error.message)));
-  // Files from earlier releases of the `raft` campaign have no campaign name.
+  // `of` names the simulation. It is missing in files that earlier releases of the Raft simulation wrote.
   const { version, of = 'raft', plan, digest, hash, traceDigest } = file;
   if (plan === undefined) throw rejection('it has no plan');
   if (version !== 1) throw rejection(`its format is ${String(version)}, and only 1 is known`);

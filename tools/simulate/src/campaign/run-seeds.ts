@@ -3,19 +3,19 @@ import type { Counts, FailedSeed, Simulation, Verdict } from './campaign.js';
 export interface SeedRange {
   readonly first: number;
   readonly count: number;
-  /** Every n-th schedule is run twice. */
+  /** Every n-th seed is run twice, to check that the simulation is deterministic. */
   readonly repeatEvery: number;
   readonly variant?: string | undefined;
-  /** No schedule is started after this many milliseconds. */
+  /** No further simulation run starts after this many milliseconds. */
   readonly endAfterMs?: number;
 }
 
 export type SeedsRun = Pick<Verdict, 'totals' | 'failures'>;
 
-/** A bug often fails every schedule, and more failures than this add no information. */
+/** The limit on failed simulation runs. A bug often fails every seed, and further failures add no information. */
 export const failuresMax = 20;
 
-/** Runs the schedules of consecutive seeds. To check determinism, it repeats some of them, and every one that fails. */
+/** Runs one simulation for each seed in the range. To check determinism, it repeats some runs, and all failed ones. */
 export async function runSeeds<Plan>(simulation: Simulation<Plan>, range: SeedRange): Promise<SeedsRun> {
   const { first, count, repeatEvery, variant, endAfterMs = Infinity } = range;
   const endsAt = performance.now() + endAfterMs;

@@ -20,7 +20,7 @@ export function generatePlan(seed: number, variant?: string): InstancesPlan {
       ['serves', 'serves'],
     ]);
   const earlier = random.chance(0.6) ? earlierChanges([...instances.keys()], random.pick([0, 1.5, 10])) : [];
-  // Some plans are short, because a later fault can empty the caches and hide an earlier bug.
+  // Some simulation plans have few steps, because a later fault can empty the caches and hide an earlier bug.
   const steps = Array.from({ length: random.pick([5, 10, 20, 50]) }).flatMap((): Step[] => [
     generateStep(random, instances.length),
     isInterleaved && random.chance(0.8)

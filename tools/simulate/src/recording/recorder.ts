@@ -19,12 +19,12 @@ export interface ReplicaSnapshot {
 }
 
 const eventsMax = recordingLimits.eventsMax - 10;
-/** The number of log entries that the player shows. */
+/** How many of a node's latest log entries the recording player shows. */
 const entriesKept = 12;
 
 /**
  * Collects the events of one run. The simulation reports messages, and the recorder polls all other state and records
- * only changes. It uses no randomness and no timers, so recording does not change a schedule.
+ * only changes. It uses no randomness and no timers, so recording does not change the course of the run.
  */
 export class Recorder {
   /** Returns the simulated time in ms. */
@@ -59,7 +59,7 @@ export class Recorder {
   add<H extends Happening>(happening: H, atMs = this.now()): H & { atMs: number } {
     const event = { atMs, ...happening };
     if (this.events.length >= eventsMax) {
-      // The recording is full. After a violation, drop new events, because the events that led to it matter more.
+      // The recording is full. If an invariant was already violated, drop new events to keep those that led up to it.
       if (this.isBroken) return event;
       const leftOutMs = this.forgetDetails(eventsMax / 2);
       this.add(
@@ -87,7 +87,7 @@ export class Recorder {
     };
   }
 
-  /** Whether this property of the node has changed since the last call. */
+  /** Whether `value` differs from the last one passed for the node's property `what` (initially, from `atFirst`). */
   hasChanged(node: string, what: string, value: unknown, atFirst?: unknown): boolean {
     const seen = this.seen.get(node) ?? new Map<string, unknown>();
     const before = seen.has(what) ? seen.get(what) : atFirst;
@@ -155,8 +155,8 @@ export class Recorder {
   }
 
   /**
-   * Drops the first `count` events, except for faults, elections and the latest value of each state.
-   * @returns the time of the last of those events
+   * Drops the first `count` events, except for faults, elections and those that still describe a node's state.
+   * @returns the time of the last of the `count` events
    */
   forgetDetails(count = this.events.length): number {
     const past = this.events.slice(0, count);
@@ -175,7 +175,7 @@ export class Recorder {
   }
 }
 
-/** Returns a key for the piece of state that an event sets, or undefined if it sets none. */
+/** Returns a key for the node state that an event overwrites (such as a role or a commit index), if there is any. */
 function stateOf(event: RecordedEvent): string | undefined {
   if (event.kind === 'role' || event.kind === 'commit') return `${event.node} ${event.kind}`;
   if (event.kind === 'entries') return `${event.node} ${event.index % entriesKept}`;

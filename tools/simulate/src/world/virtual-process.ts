@@ -2,7 +2,7 @@ import type { Clock } from '@quorumkit/leader/internal';
 import { Prng } from './prng.js';
 import type { World } from './world.js';
 
-/** Cancels a timer or listener. Calling it too late has no effect. */
+/** Cancels a timer or listener. It has no effect once the callback has run. */
 export type Cancel = () => void;
 
 /** The time of a correct wall clock when the simulation starts, in ms since 1970. */
@@ -27,7 +27,7 @@ export class VirtualProcess {
   /** The process's wall clock at simulated time 0, in ms since 1970. Clock faults change it. */
   wallOffsetMs = firstWallTimeMs;
   random: Prng;
-  /** The start of the process's monotonic clock, so that clocks of two processes cannot be compared. */
+  /** A random offset of this process's monotonic clock, so that readings from two processes are not comparable. */
   private monotonicOffsetMs: number;
   private readonly endings = new Set<() => void>();
 

@@ -59,7 +59,7 @@ describe('a purchase in the storefront (nextPurchase)', () => {
     expect(noticeFor(state)?.text).toContain('may or may not be placed');
   });
 
-  it('stays open and offers "Check again" when it is restored from an earlier page view', () => {
+  it('stays open and offers "Check again" when it is restored unfinished after a page reload', () => {
     const state = after({ kind: 'restored', purchase });
 
     expect(isOpen(state)).toBe(true);
@@ -92,7 +92,7 @@ describe('a purchase that the page has stopped retrying', () => {
     { mayBePlaced: false, key: 'other' },
     { mayBePlaced: true, key: 'first' },
   ])(
-    'is replaced when the shopper presses Buy, unless it may have been placed (mayBePlaced: $mayBePlaced)',
+    'gives way to a new purchase on Buy, unless its order may already have been placed (mayBePlaced: $mayBePlaced)',
     ({ mayBePlaced, key }) => {
       const first = { name: 'tux', quantity: 1, key: 'first' };
 

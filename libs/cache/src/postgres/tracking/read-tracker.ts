@@ -21,7 +21,7 @@ interface Loan {
 export class ReadTracker {
   /** Collects the database reads of code that runs outside all requests and cache loads. */
   readonly background = new ReadScope(0);
-  /** Holds the current scope, or null inside `runDetached`. */
+  /** Holds the collector of the running code's SQL reads, or null where `runDetached` has turned tracking off. */
   private readonly storage = new AsyncLocalStorage<ReadScope | null | undefined>();
   private readonly stopHooks: () => void;
   private isInDriverCallback = false;
@@ -43,8 +43,8 @@ export class ReadTracker {
         if (parent === undefined || scope === background) return;
         const { [owner]: lender, [pendingSince]: since } = parent as Marked;
         if (lender === undefined || lender === scope) return;
-        // Inherit the database reads behind the awaited promise, unless it was created outside all requests and has
-        // already settled, as after an initialization. Such a promise does not depend on current reads.
+        // A promise that awaits another one depends on the same SQL reads. The exception is an awaited promise that was
+        // created outside all requests and has already settled, such as that of a one-time initialization.
         if (lender !== background || since !== undefined) (promise as Marked)[loan] = { lender, since };
       },
       settled: (promise: object) => {
@@ -78,7 +78,7 @@ export class ReadTracker {
     return this.storage.run(null, work);
   }
 
-  /** Runs a callback of the database driver in the scope of the code that has called the driver. */
+  /** Runs a callback of the database driver, and attributes its SQL reads to `scope`, that of the driver's caller. */
   runCallback<T>(scope: ReadScope | undefined, callback: () => T): T {
     const before = this.isInDriverCallback;
     this.isInDriverCallback = true;
@@ -100,8 +100,8 @@ export class ReadTracker {
   }
 
   /**
-   * Whether the running code is the listener of a socket to another service, such as Redis. Such a listener runs in the
-   * `ReadScope` that opened the socket, but delivers that service's data and not the rows that the scope has read.
+   * Whether the running code is the listener of a socket to another service, such as Redis. It runs in the async
+   * context of the request that opened the socket, but its data does not come from that request's SQL reads.
    */
   private isInSocketEvent(): boolean {
     return !this.isInDriverCallback && 'readStart' in executionAsyncResource();

@@ -34,8 +34,8 @@ export interface InitialProduct {
 }
 
 /**
- * A batch of stock decrements from the order leader of `term`. That leader will never again send a debit whose id is at
- * or below `settledThrough`.
+ * A batch of stock decrements (debits) from the order service's leader in `term`. That leader will never again send a
+ * debit whose id is at or below `settledThrough`.
  */
 export interface DebitCommand {
   readonly kind: 'debit';
@@ -65,7 +65,7 @@ export interface SalesCommand {
   readonly term: number;
   readonly till: number;
   readonly first: number;
-  /** The order log contains every sale up to this number. */
+  /** The order service's log contains every sale up to this sequence number. */
   readonly recordedThrough: number;
   readonly orders: readonly KeyedOrder[];
 }
@@ -73,7 +73,7 @@ export interface SalesCommand {
 /** An order that the catalog has processed, with its outcome. The order log may not contain it yet. */
 export interface OpenSale extends KeyedOrder {
   readonly outcome: RecordedOutcome;
-  /** Price × quantity at the time of sale. Absent unless sold, and after a restore from an earlier release's snapshot. */
+  /** Price × quantity at the time of sale. Absent if nothing was sold, or if restored from an older snapshot format. */
   readonly costCents?: number;
 }
 
@@ -95,14 +95,14 @@ export interface ImportCommand {
   readonly productsMax: number;
 }
 
-/** An operator's change to one product. If a `set` omits the quantity or the price, that value is unchanged. */
+/** An operator's manual change to one product. If a `set` omits the quantity or the price, that value is unchanged. */
 export type Correction =
   | { readonly action: 'set'; readonly name: string; readonly quantity?: number; readonly priceCents?: number }
   | { readonly action: 'remove'; readonly name: string };
 
 /**
- * Logs an operator's `Correction`. Setting the stock twice would undo the sales in between, so this command is always
- * proposed with an idempotency key. It needs `logVersionWithCorrections`.
+ * Logs an operator's manual change to a product. Setting the stock twice would undo the sales in between, so this
+ * command is always proposed with an idempotency key. It requires the log format version `logVersionWithCorrections`.
  */
 export interface CorrectCommand {
   readonly kind: 'correct';
@@ -117,10 +117,10 @@ export type CorrectionVerdict =
       readonly before: InitialProduct;
       /** The product after the correction. Absent if the correction removed it. */
       readonly after?: InitialProduct;
-      /** Whether this is the first correction in the log. */
+      /** True if the log contains no earlier manual correction of any product. */
       readonly first: boolean;
     }
-  /** Nothing was changed: the product never existed, it was removed earlier, or `removedMax` is reached. */
+  /** Nothing changed: the product never existed, was removed earlier, or the limit on removed products is reached. */
   | { readonly kind: 'unknown' | 'removed' | 'too_many_removed' };
 
 /**
@@ -137,8 +137,8 @@ export type RecordedOutcome = 'sold' | 'insufficient_stock' | 'unknown_product';
 export interface DebitReply {
   readonly intent: number;
   /**
-   * `settled` means that this request did not execute the debit, and that any earlier outcome for its id is no longer
-   * stored.
+   * `settled` means that this request did not decrement the stock, and that the catalog no longer stores the outcome of
+   * any earlier request with the same debit id.
    */
   readonly outcome: RecordedOutcome | 'settled';
   readonly costCents: number;
@@ -147,13 +147,13 @@ export interface DebitReply {
 export type StockResult =
   | { readonly kind: 'loaded'; readonly first: boolean }
   | { readonly kind: 'debited'; readonly answers: readonly DebitReply[] }
-  /** `open` lists the sales that may be missing from the order log, numbered from `first`. */
+  /** Opened a session (`till`) for selling. `open` has the sales that the order log may lack, numbered from `first`. */
   | { readonly kind: 'till'; readonly till: number; readonly first: number; readonly open: readonly OpenSale[] }
   /** A batch of sales was processed. `results` repeats `outcomes`, and adds the cost of each sale. */
   | { readonly kind: 'sold'; readonly outcomes: readonly RecordedOutcome[]; readonly results: readonly SaleResult[] }
-  /** Nothing was executed: an order leader has opened a later session, or the sale numbers are out of sequence. */
+  /** Nothing was sold: a later `SessionCommand` has superseded the sender, or the sale numbers are out of sequence. */
   | { readonly kind: 'closed' }
-  /** The catalog has already seen an order leader of the later term `term`. Nothing was executed. */
+  /** Nothing was executed, because the catalog has seen a newer leader of the order service, whose term is `term`. */
   | { readonly kind: 'fenced'; readonly term: number }
   | { readonly kind: 'restocked'; readonly names: readonly string[] }
   | { readonly kind: 'imported'; readonly plan: ImportPlan }
@@ -169,7 +169,7 @@ export type StockResult =
 
 export type ImportOutcome = Extract<StockResult, { kind: 'imported' | 'too_many' }>;
 
-/** The part of a committed entry that the ledger depends on. */
+/** The fields of a committed log entry that the stock ledger needs to apply it. */
 export interface StockEntry {
   readonly index: number;
   readonly command: StockCommand;

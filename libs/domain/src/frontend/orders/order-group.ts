@@ -1,7 +1,7 @@
 import { type Attempt, type CallOptions, type Leader, NotLeaderError } from '@quorumkit/leader';
 import type { NotLeader, OrderClient } from '@toystore/contracts';
 
-/** The methods of an order replica's client that shoppers' requests use. */
+/** The `OrderClient` methods that the frontend calls on an order replica to serve shoppers. */
 export type OrderReplica = Pick<OrderClient, 'placeOrder' | 'getOrder'>;
 
 /**

@@ -4,7 +4,7 @@ import type { OpenIntent } from './open-intents.js';
 import type { RejectionReason, Settlement } from './order-command.js';
 import type { PlacedOrder } from './placed-orders.js';
 
-/** The ledger's contents as individual records, instead of packed blocks. */
+/** The order ledger's state as plain objects, instead of the packed form in which the ledger stores it. */
 export interface PlainContents {
   readonly lastIndex: number;
   readonly soldDigest: string;
@@ -12,16 +12,17 @@ export interface PlainContents {
   readonly orders: readonly PlacedOrder[];
   readonly open: readonly OpenIntent[];
   readonly finished: readonly FinishedKey[];
-  /** The number of the last catalog sale in the log. Undefined until the first `sales` entry is applied. */
+  /** The catalog's sequence number of the last sale in the order log. Undefined until a `sales` entry is applied. */
   readonly salesThrough: number | undefined;
 }
 
 /**
- * The snapshot format of releases that predate `SalesCommand`. It stores every order and key in flat rows. The ledger
- * writes this format until it applies the first such command, because until then a member may run such a release.
+ * The snapshot format of releases that predate the `sales` log entry (`SalesCommand`). It stores every order and
+ * idempotency key in flat rows. The ledger writes this format until it applies the first `sales` entry, because until
+ * then another member may still run an older release.
  */
 export interface FirstFormat {
-  /** Version 2 adds `salesThrough`. The current release reads version 2 but does not write it. */
+  /** Version 2 adds the last sale's number (`salesThrough`). This release reads version 2 but does not write it. */
   readonly version: 1 | 2;
   readonly lastIndex: number;
   readonly soldDigest: string;

@@ -33,7 +33,7 @@ describe('hashes of the order ledger', () => {
     expect(hashes).toEqual(log.map(({ hash }) => hash));
   });
 
-  it('the fingerprint of an order equals the one that earlier releases compute', () => {
+  it('the hash of an order’s toy and quantity (fingerprintOf) equals the one that earlier releases compute', () => {
     expect(fingerprintOf({ name: 'tux', quantity: 3 })).toBe('b19769de381accc8');
   });
 });

@@ -18,7 +18,7 @@ export interface PostgresTls {
    * it.
    */
   readonly channelBinding: 'disable' | 'prefer' | 'require';
-  /** The `ssl` object of the connection options. It requires TLS, and overrides the mode and the files. */
+  /** The `ssl` object of the connection options. It forces TLS, and overrides `sslmode` and the certificate files. */
   readonly given?: ConnectionOptions;
 }
 

@@ -5,18 +5,18 @@ export type SchemaChoice =
   /** The group's log already exists in the schema that `place` describes. */
   | { readonly kind: 'existing'; readonly place: SchemaSurvey }
   | { readonly kind: 'new'; readonly place: SchemaSurvey }
-  /** The group may be in tables that the role may not read. */
+  /** The group's log may exist in tables that the database role has no permission to read. */
   | { readonly kind: 'unreadable'; readonly place: SchemaSurvey }
-  /** Tables were dropped. `remains` are the SQL statements that remove every trace of them. */
+  /** The log's tables were dropped. `remains` are the SQL statements that remove every trace of them. */
   | { readonly kind: 'lost'; readonly place: SchemaSurvey; readonly remains: readonly string[] }
   /** The log exists in both default schemas, `quorumkit` and `public`. */
   | { readonly kind: 'split' };
 
 /**
- * Decides in which schema a log belongs. A group counts as new only if nothing suggests that it exists or has existed,
- * because a new log starts at term 1.
+ * Decides which PostgreSQL schema holds a group's log. The group counts as new only if nothing suggests that it exists
+ * or has existed, because a new log would restart its terms at 1.
  *
- * @param surveys - Either the survey of the configured schema, or those of `quorumkit` and `public`, in this order.
+ * @param surveys - What was found in the configured schema, or else in `quorumkit` and `public`, in this order.
  */
 export function chooseSchema(surveys: readonly SchemaSurvey[]): SchemaChoice {
   const holders = surveys.filter(({ holds }) => holds === 'log');
@@ -29,7 +29,7 @@ export function chooseSchema(surveys: readonly SchemaSurvey[]): SchemaChoice {
     if (loss !== undefined) return loss;
     if (place.holds === 'unknown') return { kind: 'unreadable', place };
   }
-  // Tables in `public` come first, because members of earlier releases may use them and look nowhere else.
+  // Prefer existing tables in `public`, because members of earlier releases may use them and look nowhere else.
   const place =
     surveys.filter(({ tables }) => tables.length > 0).at(-1) ??
     surveys.find(({ mayCreate }) => mayCreate) ??
@@ -37,7 +37,7 @@ export function chooseSchema(surveys: readonly SchemaSurvey[]): SchemaChoice {
   return { kind: 'new', place };
 }
 
-/** Detects dropped tables. A missing `quorumkit_barriers` is no loss: it stores no data and can be created again. */
+/** Detects dropped log tables. Ignores the table `quorumkit_barriers`, which stores no data and can be recreated. */
 function lossIn(place: SchemaSurvey, surveys: readonly SchemaSurvey[]): SchemaChoice | undefined {
   const { schema, tables, domains } = place;
   if (tables.includes('quorumkit_log') && tables.includes('quorumkit_snapshots')) return undefined;

@@ -5,7 +5,7 @@ const standby: ReplicationClient = { name: 's1', state: 'streaming', sync: 'asyn
 const archive: ReplicationClient = { ...standby, name: 'pg_receivewal', replays: false };
 const subscriber: ReplicationClient = { ...standby, name: 'debezium', database: 5 };
 const seen = (client: ReplicationClient, sync: string): ReplicationClient => ({ ...client, sync });
-/** A replication client as a role without special privileges sees it. */
+/** Blanks the fields of a replication client that PostgreSQL hides from an unprivileged role. */
 const masked = (client: ReplicationClient): ReplicationClient => ({
   ...client,
   state: null,

@@ -392,7 +392,7 @@ describe('reading from the replicated log', () => {
     await expect(never).rejects.toThrow(DeadlineExceededError);
   });
 
-  it('through committed$ emits commands from the requested index, without gaps or repeated idempotency keys', async () => {
+  it('through committed$ emits every command from the requested index, and a retried command only once', async () => {
     const { clock, leader } = await setUp();
     await write(clock, leader, 'a');
     const seen: string[] = [];
@@ -406,7 +406,7 @@ describe('reading from the replicated log', () => {
   });
 });
 
-describe('snapshots', () => {
+describe('the snapshots of a replica’s state machine', () => {
   it("restore the state, the stored command results and the log's clock after a restart", async () => {
     const { clock, cluster, leader } = await setUp({ limits: { snapshotEveryEntries: 5 } });
     for (let count = 0; count < 12; count++) await write(clock, leader, `n${count}`, `key-${count}`);

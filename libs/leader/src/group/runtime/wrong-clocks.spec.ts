@@ -6,7 +6,7 @@ import { leaderOf, outcome, stopAfterTest } from '../../../test/manual-cluster.j
 
 const hour = 3_600_000;
 
-/** Counts the commands, and records the log time of each. */
+/** Counts the commands, and records the timestamp of each one's log entry. */
 class Counter implements StateMachine<number, number> {
   times: number[] = [];
 
@@ -60,7 +60,7 @@ describe('a wrong wall clock', () => {
     expect(next.stateMachine.times).toHaveLength(3);
   });
 
-  it("that is later corrected does not stop the log's clock, so idempotency keys still expire", async () => {
+  it('that is 48 hours ahead and then corrected does not stop the timestamps of log entries from advancing', async () => {
     const { clock, leader } = await setUp();
     clock.epochOffsetMs += 48 * hour;
     await write(clock, leader, 'k');
@@ -99,7 +99,7 @@ describe('a wrong wall clock', () => {
     expect([after, awake]).toEqual([term, false]);
   });
 
-  it("never makes the log's clock go backwards", async () => {
+  it('never makes the timestamps of log entries go backwards', async () => {
     const { clock, leader } = await setUp();
     await write(clock, leader, 'a');
 
@@ -110,7 +110,7 @@ describe('a wrong wall clock', () => {
     expect(second).toBeGreaterThanOrEqual(first);
   });
 
-  it("leaves the log's clock identical on all replicas, including replicas that start from a snapshot", async () => {
+  it('does not make replicas disagree on the timestamps of commands, even replicas that start from a snapshot', async () => {
     const { clock, leader } = await setUp({ snapshotEveryEntries: 3 });
     for (const key of ['a', 'b', 'c', 'd']) {
       clock.epochOffsetMs += 5 * hour;
@@ -130,7 +130,7 @@ describe('a wrong wall clock', () => {
     expect(times[0]).toHaveLength(6);
   });
 
-  it('does not affect subscribers, which receive the log timestamp with which each command was applied', async () => {
+  it('does not affect committed$, which emits each command with the same timestamp that the state machine received', async () => {
     const { clock, leader } = await setUp();
     for (const key of ['a', 'b', 'a', 'c']) {
       clock.epochOffsetMs -= hour;

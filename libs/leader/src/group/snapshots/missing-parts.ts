@@ -113,26 +113,28 @@ export class MissingParts {
       if (partNameOf(bytes) !== name)
         throw new Error(`${from} sent the wrong content for part ${name} of its snapshot`);
       parts.set(name, bytes);
-      // Each part is stored immediately, so that an interrupted transfer resumes where it stopped.
+      // Store each snapshot part immediately, so that an interrupted transfer resumes where it stopped.
       this.held.offer(parts);
       await this.persistence.save(new Map([[name, bytes]]));
     }
-    // Write again any parts that were deleted in the meantime because another snapshot replaced this one.
+    // Save all snapshot parts again: some may have been deleted meanwhile because another snapshot replaced this one.
     await this.persistence.save(parts);
     return parts;
   }
 }
 
 /**
- * Makes the replica restart the transfer. It may have received more of a snapshot than this class has, if another
- * snapshot was sent in between. A changed checksum looks like a new snapshot, so the replica discards its chunks and
- * requests the first byte.
+ * Alters a chunk's checksum so that the Raft replica sees a new snapshot and requests it from the first byte. This is
+ * needed because, if another snapshot was sent in between, the replica may have chunks that `MissingParts` has dropped.
  */
 function fromTheStart(request: SnapshotRequest): SnapshotRequest {
   return { ...request, checksum: (request.checksum ^ 1) >>> 0 };
 }
 
-/** Returns the names of a snapshot's parts, or none if it is unreadable. Restoring it then reports the error. */
+/**
+ * Returns the names of the parts that a snapshot refers to. For an unreadable snapshot, it returns none and leaves the
+ * error to the restore.
+ */
 function namesIn(data: Uint8Array): readonly string[] {
   try {
     return partsOf(data);

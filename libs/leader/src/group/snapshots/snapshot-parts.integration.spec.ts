@@ -129,8 +129,8 @@ describe('the separately stored parts of a snapshot', () => {
     // A slow member may take its snapshot only when further entries arrive, so keep writing.
     while (third.firstLogIndex <= snapshotEveryEntries) await leader.write(50);
     await until('n3 to follow', () => leader.isReplicated && third.diary.text === leader.diary.text, waitMsMax);
-    // Each full page of the test's state machine is one snapshot part. Count only those in n3's snapshot, because other
-    // parts in its directory may come from an abandoned snapshot transfer.
+    // The snapshot parts that n3 already has, one for each full page of the test state machine. They are not listed
+    // from n3's directory, which may also contain parts from an abandoned snapshot transfer.
     const had = third.diary.pages.slice(0, Math.floor(third.firstLogIndex / notesPerPage) - 1).map(partNameOf);
     await third.stop();
     leader.sent.length = 0;

@@ -3,8 +3,8 @@ import { MemberInUseError } from '../../primitives/errors/leader-errors.js';
 import { StoreInUseError } from '../../log-store/errors.js';
 
 /**
- * Returns an explanation if this cluster worker failed to start because another worker is already the member, and
- * undefined for any other failure. The workers share one port, so other members could not address an individual worker.
+ * Returns an explanation if this `node:cluster` worker failed to start because another worker already runs as the same
+ * Raft member, or else undefined. Workers share one port, so other members could not address them individually.
  */
 export function clusterWorkerProblem(error: unknown): string | undefined {
   const isTaken = error instanceof MemberInUseError || error instanceof StoreInUseError;

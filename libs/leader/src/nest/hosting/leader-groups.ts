@@ -103,8 +103,8 @@ export class LeaderGroups
   }
 
   /**
-   * Returns whether the group accepts job requests from other processes. Without a secret, a request from another
-   * member cannot be distinguished from one by a client that bypasses the guards of the jobs page.
+   * Returns whether other processes may send this group requests to schedule, pause or run jobs. Without a shared
+   * secret, a client could pose as a member and so bypass the guards of the jobs dashboard.
    */
   acceptsJobRequests({ config }: HostedGroup): boolean {
     return !(this.hasGuardedJobsPage && this.openByDefault.includes(config.name));

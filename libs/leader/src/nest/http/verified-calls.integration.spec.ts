@@ -316,7 +316,7 @@ it('each group of a process authenticates its members with its own secret', asyn
 
 describe('a group that cannot authenticate its members', () => {
   it.each(['Express', 'Fastify'] as const)(
-    'elects a leader although the application wraps responses, on %s',
+    'elects a leader although a global interceptor wraps every response body, on %s',
     async (kind) => {
       const groups = await groupOf(2, 'none');
       const bound: Bound = {
@@ -343,7 +343,7 @@ describe('a group that cannot authenticate its members', () => {
       { bind: (app) => app.setGlobalPrefix('api', { exclude: ['leader/{*rest}'] }) },
       /raft\/g\/messages responded with 404: .* excluded from a global prefix must be both/,
     ],
-  ])('logs the cause if the application %s', async (_, bound, expected) => {
+  ])('logs why requests between members fail if the application %s', async (_, bound, expected) => {
     const groups = await groupOf(2, 'none');
     const errors: string[] = [];
     const logger = { log: nothing, warn: nothing, error: (line: string) => errors.push(line) };

@@ -71,7 +71,7 @@ async function startApi(options: SoleGroupOptions = {}) {
 const requestSlots = async () => (await engine.open('main.requests').read(1, Infinity)).length;
 
 describe('job requests (schedule, pause, run) that are queued for the leader on the database server', () => {
-  it('reach a worker that has no HTTP listener, in order and in few writes', async () => {
+  it('reach a leader that has no HTTP listener, in order and batched into few database writes', async () => {
     await startWorker();
     const { jobs } = await startApi();
 
@@ -88,7 +88,8 @@ describe('job requests (schedule, pause, run) that are queued for the leader on 
     const { jobs } = await startApi({ limits: { deadlineMs: 200 } });
     const log = engine.open('main.requests');
     const { read } = log;
-    // Fail only the leader's reads of the queue. It reads several records at a time, whereas senders read only one.
+    // Fail only the leader's reads of the job request queue. The leader reads several entries at a time, whereas an
+    // instance that submits a request reads only one.
     log.read = (from, count) => (count > 1 ? Promise.reject(new Error('timed out')) : read(from, count));
     await jobs.schedule('mail', { id: 'user-1', at: nextWeek });
 
@@ -98,7 +99,7 @@ describe('job requests (schedule, pause, run) that are queued for the leader on 
     expect(await removed).toBe(true);
   });
 
-  it('keep their order while a newly started instance is still reading the log to find their @LeaderJob handler', async () => {
+  it('keep their order when sent by a new instance that must first read the log to learn that the job exists', async () => {
     const worker = await startWorker();
     const log = engine.open('main');
     const { read } = log;
@@ -137,7 +138,7 @@ describe('job requests (schedule, pause, run) that are queued for the leader on 
     expect((await next.jobs.list())[0]).toMatchObject({ name: 'mail', paused: true });
   });
 
-  it('are stored while no worker runs, and applied before the next worker starts a run', async () => {
+  it('are stored while no instance can lead, and applied before the next leader runs any job', async () => {
     const worker = await startWorker();
     const { jobs } = await startApi();
     await worker.stop();
@@ -181,7 +182,7 @@ describe('job requests (schedule, pause, run) that are queued for the leader on 
     expect(await requestSlots()).toBe(1);
   });
 
-  it('are rejected when the backlog is full, and logged if the leader rejects them later', async () => {
+  it('are rejected when the queue is full, and a queued request that the leader later rejects is logged', async () => {
     const worker = await startWorker();
     const { jobs } = await startApi();
     await worker.stop();
@@ -195,14 +196,14 @@ describe('job requests (schedule, pause, run) that are queued for the leader on 
     await until(() => warnings.some((text) => /stored request schedule\("mail", id "u1"\) was rejected/.test(text)));
   });
 
-  it('are rejected from a script that has the secret of another environment', async () => {
+  it('are rejected from a script whose shared secret differs from the leader’s', async () => {
     await startWorker({ auth: sharedSecret('the-secret-of-production') });
     const script = await startApi({ observer: true, auth: sharedSecret('the-secret-of-staging') });
 
     await expect(script.jobs.pause('mail')).rejects.toThrow(/another secret.*Nothing was changed/);
   });
 
-  it('sent on a copy of the database never reach the original deployment, whichever release wrote the copy', async () => {
+  it('never reach production when staging sends them on a copy of its database, whichever release wrote that database', async () => {
     const production = await startWorker({}, await freePort());
     await production.jobs.schedule('mail', { id: 'acme', at: nextWeek });
     const slots = await engine.open('main').read(0, Infinity);

@@ -16,7 +16,7 @@ export interface Obstacle {
    * - `behind`: the member has many entries left to apply.
    */
   readonly kind: 'stopped' | 'diskFull' | 'logServer' | 'recovering' | 'noLeader' | 'behind';
-  /** A human-readable explanation. It may contain server addresses. */
+  /** A human-readable explanation of what blocks the member. It may contain server addresses. */
   readonly why: string;
 }
 
@@ -34,7 +34,7 @@ export interface MemberStatus {
   readonly inOffice: boolean;
   readonly lastLogIndex: number;
   readonly lastLogTerm: number;
-  /** Undefined if the member's release does not report it. The same applies to `appliedIndex` and `storage`. */
+  /** The member's commit index. Older releases do not report it, nor `appliedIndex` and `storage`. */
   readonly commitIndex?: number | undefined;
   readonly appliedIndex?: number | undefined;
   /** `full` means that the disk with the member's log has no space left. */
@@ -45,8 +45,8 @@ export interface MemberStatus {
    */
   readonly obstacle?: Obstacle | null | undefined;
   /**
-   * Whether the member's group is known to have a log. If its release does not report this, it is derived from
-   * `lastLogIndex`.
+   * Whether the member knows that its group has already written log entries. For a member whose release does not report
+   * this, the value is derived from `lastLogIndex`.
    */
   readonly history: 'unknown' | 'none' | 'some';
   /**
@@ -58,7 +58,7 @@ export interface MemberStatus {
   readonly groupId?: string | null | undefined;
   /** The time since the last contact with a leader in ms, or `Infinity` if there has never been any. */
   readonly leaderContactAgeMs: number;
-  /** Whether the group's log is stored on a server. Undefined if the member's release does not report it. */
+  /** Whether the group's log is stored in a database such as PostgreSQL or etcd. Older releases do not report it. */
   readonly sharesLog?: boolean | undefined;
   /** Whether the member's application has no HTTP server of its own. Undefined if its release does not report it. */
   readonly standalone?: boolean | undefined;

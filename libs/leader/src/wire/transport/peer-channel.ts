@@ -24,7 +24,7 @@ export class PeerChannel {
   /** When each call in flight on the stream was sent, oldest first. */
   private readonly sentAt = new Set<{ readonly at: number }>();
 
-  /** @param stream - The options of the stream, or undefined if the members have no secret for streams. */
+  /** @param stream - Options for the upgraded HTTP connection, or undefined if no secret can authenticate one. */
   constructor(
     private readonly options: LaneOptions,
     stream: Omit<StreamCallerOptions, 'now' | 'baseUrl' | 'answerBytesMax'> | undefined,

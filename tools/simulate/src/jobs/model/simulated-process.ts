@@ -31,11 +31,11 @@ export interface SimulatedEnvironment {
   request(request: JobRequest): void;
   stall(process: SimulatedProcess, forMs: number): void;
   readonly trace: ((line: string) => void) | undefined;
-  /** Reports that an entry was sent, and returns the function to call when it is committed. */
+  /** Reports that `member` has proposed a log entry, and returns the function to call when it is committed. */
   sent(member: string, entry: JobsEntry): (() => void) | undefined;
 }
 
-/** One process of a member, with the real `JobRuntime`. */
+/** Simulates one process of a group member, and runs the production job scheduler (`JobRuntime`) in it. */
 export class SimulatedProcess {
   readonly runtime: JobRuntime;
   readonly boot: Boot;
@@ -76,7 +76,7 @@ export class SimulatedProcess {
     this.follow();
   }
 
-  /** Whether a shutdown could end now. */
+  /** Whether shutdown can finish: the process does not lead, runs no job and has no job result left to report. */
   get isDrained(): boolean {
     const { own, reporter } = this.runtime;
     const isStored = this.world.plan.reports === 'stored' && reporter.hasDeliveredAll;
@@ -90,7 +90,7 @@ export class SimulatedProcess {
     if (member.version === 'earlier') return;
     this.runtime.lead(term.term);
     this.readMail();
-    // The delay simulates the `@OnElected` methods, or the rest of the startup.
+    // The delay simulates the time that `@OnElected` hooks or the rest of startup take before a new leader runs jobs.
     member.setTimer(time.now + random.pick([0, 0, 0, 700, 2500]), () => {
       if (this.term !== term || this.isStopping) return;
       this.servingSince = time.now;
@@ -159,7 +159,8 @@ export class SimulatedProcess {
   }
 
   /**
-   * Simulates a method that schedules its own next run. The request may reach the leader after the attempt's outcome.
+   * Simulates a job handler that schedules its own next run. That request may reach the leader later than the result of
+   * the current run.
    */
   private scheduleNextStep({ name, run, data }: Call, runMs: number): void {
     const { time, random } = this.world;
@@ -205,7 +206,7 @@ export class SimulatedProcess {
           call.hasReturned = !random.chance(failureShare);
           settled({ outcome: call.hasReturned ? 'done' : 'failed' });
         });
-        // Simulate the worst case: a method that ignores its abort signal.
+        // Simulate the worst case: a job handler that ignores its abort signal.
         return ({ kind }) => void (call.abortedBy = kind);
       },
     };

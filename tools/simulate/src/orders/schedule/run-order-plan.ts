@@ -78,7 +78,7 @@ export async function comeToRest(store: Store, shoppers: Shoppers): Promise<void
     );
   let isVerified = false;
   world.schedule(world.now, 'verify', () => void shoppers.verify().then(() => (isVerified = true)), shoppers.process);
-  // A replica with a higher priority may still take over while the shoppers verify their orders.
+  // Wait for the store to be idle again, because a higher-priority replica may become leader during the verification.
   await world.runUntil(world.now + recoveryMsMax, () => isVerified && isAtRest(store));
   if (world.violations.length > 0) return;
   if (!isVerified) return world.violate('Liveness', 'the shoppers cannot compare their orders');

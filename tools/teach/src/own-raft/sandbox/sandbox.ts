@@ -12,13 +12,13 @@ export interface SandboxOptions {
 export interface Stopped {
   readonly promise: OwnRaftGuarantee;
   readonly detail: string;
-  /** Which call into the student's code was running, counted from 1 in its schedule; 0 for none. */
+  /** The 1-based number, within its simulation run, of the call into the student's code that was running, or 0. */
   readonly call: number;
 }
 
 /**
- * Runs jobs in a separate process, which is replaced if it hangs, uses too much memory or crashes. It protects against
- * mistakes, not against malicious code.
+ * Runs the student's Raft code in a separate process, which is replaced if it hangs, uses too much memory or crashes.
+ * It protects against mistakes, not against malicious code.
  */
 export class Sandbox {
   private child: ChildProcess | undefined;
