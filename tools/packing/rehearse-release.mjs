@@ -13,7 +13,7 @@ const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf
 const folder = mkdtempSync(join(tmpdir(), 'toystore-release-'));
 const run = (cwd, command, env) => execSync(command, { cwd, stdio: 'inherit', env: { ...process.env, ...env } });
 
-/** A leader is elected and runs a job, and the job reads twice through the cache. */
+/** The source of the smoke test: a leader is elected and runs a job, which reads twice through the cache. */
 const application = `
   require('reflect-metadata');
   const { Module } = require('@nestjs/common');

@@ -24,7 +24,7 @@ for (const { engine, isInstalled } of engines) {
         engine,
         victims: ['leader', 'follower', 'catalog', 'frontend', 'server'],
         pauseShare: 0.3,
-        // With this seed, the first fault is a crash of the server.
+        // With this seed, the first fault is a crash of the database server.
         seed: 4,
       });
 

@@ -1,9 +1,9 @@
 import { afterAll } from '@jest/globals';
 
 const checkEveryMs = 100;
-/** A longer timer gap counts as a machine stall. It roughly equals a frontend's deadline for catalog calls. */
+/** A longer gap between timer ticks means that the machine froze. About a frontend's timeout for catalog calls. */
 const longMs = 1_000;
-/** How long the processes need after a stall to re-establish contact with each other. */
+/** How long the processes need to re-establish contact with each other after the whole machine froze. */
 const settleMs = 2_000;
 
 let checkedAtMs = performance.now();

@@ -181,7 +181,7 @@ describe('the features that the cache manual describes', () => {
     };
   };
 
-  it('the groups example invalidates all cached prices with one mutate() call', async () => {
+  it('the example of key groups invalidates all cached prices with one mutate() call', async () => {
     await get('/products/tux');
     await get('/products/fox');
     // A fake `CachePublisher` that invalidates the cache directly, without the network.
@@ -240,7 +240,7 @@ describe('the features that the cache manual describes', () => {
     expect(cache.stats().privateEntries).toBe(0);
   });
 
-  it('the lease record example makes an owner restarted with a shorter lease wait for the earlier, longer leases', async () => {
+  it('the LeaseRecord example makes a publisher restarted with a shorter lease wait for its earlier, longer leases to expire', async () => {
     const log = new Log();
     const noSubscribers = () => {
       throw new Error('there are no subscribers');

@@ -27,9 +27,9 @@ interface Addressed {
 
 interface ResponseFields extends Addressed {
   /**
-   * The id of the responder's store (`StoredState.storeId`). An absent id means 0. A vote or acknowledgement is only as
-   * durable as the store that recorded it, so the receiver counts a response only if its configuration lists that
-   * store.
+   * The id of the responder's log store (`StoredState.storeId`). An absent id means 0. A replica that loses its log
+   * store also loses its votes and acknowledged entries, so the receiver counts a response only if its configuration
+   * lists this id.
    */
   readonly storeId?: number | undefined;
 }

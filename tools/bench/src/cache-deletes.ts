@@ -4,7 +4,7 @@ import { HmacAuthenticator } from '@toystore/service';
 export interface DeleteTarget {
   readonly name: string;
   readonly url: string;
-  /** The node id of the target, to which the signed DELETE calls are addressed. */
+  /** The node id of the cache process under test, to which the signed DELETE calls are addressed. */
   readonly receiver: string;
   /** Returns the cache key (collection and name) that the n-th DELETE invalidates, counted from 1. */
   readonly key: (number: number) => string;
@@ -23,7 +23,7 @@ export const coldCount = 2_000;
 /** The number of warm-up calls to each target, including the first `coldCount` calls. */
 export const warmUpCount = 10_000;
 const deadlineMs = 5_000;
-/** An invalidation (DELETE) must carry a session id, but the benchmarked caches accept any value. */
+/** An invalidation must carry the id of the cache's subscription, but the benchmarked caches accept any value. */
 const session = '0'.repeat(32);
 
 /**
@@ -54,7 +54,7 @@ export async function measureDeletes(
   return measured.map(({ sender, coldMs, latenciesMs }) => ({ name: sender.target.name, coldMs, latenciesMs }));
 }
 
-/** Warms up the sender, so that the cold latencies reflect only the target's compilation and the new connection. */
+/** Warms up the sending code, so that the first latencies reflect only the target's JIT and the new connection. */
 async function warmUpSender([target]: readonly DeleteTarget[], secret: string): Promise<void> {
   if (target === undefined) return;
   const sender = new DeleteSender(target, secret);

@@ -71,7 +71,8 @@ export async function benchGrowth({ orders = 10_000_000, seconds = 60 } = {}): P
 
 async function measure(dataDir: string, importFrom: string, seconds: number): Promise<Figures> {
   const imported = await startStore({ port: 'free', dataDir, importFrom, readyLimitMs: 600_000 });
-  // An import writes one monolithic snapshot. Run a load, so that the replicas replace it with a multi-part snapshot.
+  // An import writes the whole state as one snapshot. Place orders, so that the replicas replace it with their usual
+  // kind, which is split into separately stored parts.
   await load(imported, seconds);
   await imported.stop();
 

@@ -13,7 +13,6 @@ export interface OrderRound {
   readonly loadCpuMicros: number;
 }
 
-/** The results of all benchmark rounds for one service at one connection count. */
 export interface OrderSeries {
   readonly service: string;
   readonly connections: number;
@@ -33,7 +32,7 @@ export async function measureOrderSeries(
   await interleavedRounds(services, 2, ({ url }) =>
     lightOrderLoad({ url, connections: warmUpConnections, seconds: warmUpSeconds / 2 }),
   );
-  // Each round covers every number of connections, so that each series samples the whole duration of the run.
+  // Each round measures every connection count, so that the samples of each count are spread over the whole run.
   const turns = connectionCounts.flatMap((connections) => services.map((service) => ({ service, connections })));
   const results = await interleavedRounds(turns, rounds, ({ service, connections }) =>
     measureRound(service, { connections, seconds }),

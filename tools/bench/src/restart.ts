@@ -23,7 +23,7 @@ export async function benchRestart({ rounds = 3 } = {}): Promise<Measurement> {
     for (let round = 0; round < rounds; round++) outages.push(await outageSeconds(store));
     for (let placed = 0; placed < manyOrders;) placed += await fill();
     for (let round = 0; round < rounds; round++) {
-      // More orders are placed, so that each kill happens at a different distance from the last snapshot.
+      // Place more orders first, so that the number of entries since the last snapshot differs at each kill.
       if (round > 0) await fill();
       outagesWithManyOrders.push(await outageSeconds(store));
     }

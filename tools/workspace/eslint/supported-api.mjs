@@ -21,7 +21,7 @@ function deprecatedIn(folder) {
   return new Set([...source.matchAll(/\*\/\s*(?:type )?(?:\w+ as )?(\w+)/g)].map(([, name]) => name));
 }
 
-// typescript-eslint's no-deprecated needs type information, which makes linting several times slower.
+// This rule stands in for typescript-eslint's no-deprecated, whose type checking makes linting several times slower.
 function create(context) {
   const check = (source, node) => {
     if (node !== undefined && deprecatedNames.get(source?.value)?.has(node.name))

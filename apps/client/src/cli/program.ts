@@ -10,7 +10,7 @@ export interface ClientArguments {
   /** The URL of the store, or the URLs of several of its frontends. */
   readonly url: readonly [string, ...string[]];
   readonly seed?: number;
-  /** The folder for the order files. It is false with `--no-out`, and undefined if no folder was given. */
+  /** The folder for each client's CSV file of orders. False with `--no-out`, and undefined if none was given. */
   readonly out?: string | false;
   readonly json?: boolean;
   readonly html?: string;

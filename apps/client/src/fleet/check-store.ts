@@ -20,13 +20,13 @@ const oversizeMargin = 1_000_000_000;
 const int32Max = 2 ** 31 - 1;
 const deadlineMs = 10_000;
 
-/** Makes the requests that the checks need after the sessions have ended, and checks the requirements. */
+/** Checks the store's requirements against the recorded load test, and sends the extra requests that this needs. */
 export async function checkStore(recorded: History, options: CheckOptions): Promise<readonly RequirementResult[]> {
   const { connection, restock, interruption } = options;
   try {
     let history = recorded;
     let results = checkHistory(history, restock);
-    // Orders of other shoppers can only explain away a suspected stock violation, so look them up only if one exists.
+    // Look up other clients' orders only if the stock looks wrong, because they serve only to explain such a mismatch.
     if (results.some(({ id, examples }) => (id === 'fresh-stock' || id === 'no-overselling') && examples.length > 0))
       history = { ...history, otherOrders: await findOtherOrders(history, options) };
     // Skip the oversized test order on this project's own store, because that store may be in production.
@@ -55,8 +55,8 @@ async function findOtherOrders(history: History, { connection, interruption }: C
       if (firstOutsideOrder({ ...history, otherOrders: found }) !== undefined) return found;
       continue;
     }
-    // Many stores respond with an error to an order number outside the range that they have issued. That is no reason
-    // to suspect another shopper.
+    // Many third-party stores respond with an error to an order number outside the range that they have issued. Do not
+    // take that error as a sign of an order that another client placed.
     if (outside.includes(number) && !connection.isOwnStore() && !interruption.giveUp.aborted) continue;
     found.push({ number });
     if (number > 0) return found;
@@ -64,7 +64,7 @@ async function findOtherOrders(history: History, { connection, interruption }: C
   return found;
 }
 
-/** Orders far more than the store can have. The order is sent once, and only if the sessions placed an order. */
+/** Tests overselling with one order for far more than the stock. Skipped if the load test placed no order. */
 async function sendOversizedOrder(
   { orders, reads }: History,
   store: ShopperApi,

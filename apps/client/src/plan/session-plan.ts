@@ -3,7 +3,7 @@ import type { Prng } from '../random/prng.js';
 const orderQuantityMin = 1;
 export const orderQuantityMax = 5;
 
-/** One step of a session: a product query, followed by an order if `order` is set and the product is in stock. */
+/** One step of a simulated shopper: a product query, then an order if `order` is set and the product is in stock. */
 export interface Visit {
   readonly product: string;
   readonly order: { readonly quantity: number } | undefined;
@@ -11,22 +11,22 @@ export interface Visit {
 
 export interface PlanOptions {
   readonly requests: number;
-  /** The fraction of visits with an order. Exactly `round(requests × prob)` visits have one. */
+  /** The fraction of product queries that an order follows: exactly `round(requests × prob)` of them. */
   readonly prob: number;
   /** The product names to pick from. The list must not be empty unless `requests` is 0. */
   readonly products: readonly string[];
 }
 
 /**
- * Generates the visits of a session. The same generator state and options give the same visits. They are generated
- * lazily, because generating a million up front would block every other session in the process.
+ * Generates one simulated shopper's product queries and orders. The same `prng` state and options give the same
+ * sequence. It is lazy, because generating a million up front would block the other shoppers in the process.
  */
 export function* planSession(prng: Prng, { requests, prob, products }: PlanOptions): Generator<Visit> {
   const ordering = pickPositions(prng, { from: requests, count: Math.round(requests * prob) });
   for (let position = 0; position < requests; position += 1) {
     const product = products[prng.below(products.length)];
     if (product === undefined) throw new TypeError('A session cannot be planned without products.');
-    // A quantity is generated for every visit, so that the sequence of products does not depend on the probability.
+    // Generate a quantity even if no order follows, so that the random sequence of products does not depend on `prob`.
     const quantity = orderQuantityMin + prng.below(orderQuantityMax - orderQuantityMin + 1);
     yield { product, order: ordering[position] === 1 ? { quantity } : undefined };
   }

@@ -3,7 +3,6 @@ import type { OrderRequest } from '@toystore/contracts';
 /** An order that is about to be sent, identified by its idempotency key. Simulated shoppers use no optional fields. */
 export type IntendedOrder = Pick<OrderRequest, 'key' | 'name' | 'quantity'>;
 
-/** An order that the store acknowledged. */
 export interface AcknowledgedOrder extends IntendedOrder {
   readonly number: number;
   /** Price × quantity as the store acknowledged it. Absent if the store reported no cost. */
@@ -33,7 +32,6 @@ export interface OrderRecords {
   close(): Promise<void>;
 }
 
-/** Keeps the records in memory, so they are lost when the process exits. */
 export class MemoryOrderRecords implements OrderRecords {
   private readonly open = new Map<string, IntendedOrder>();
   private readonly recorded: AcknowledgedOrder[] = [];

@@ -18,7 +18,7 @@ export class FakeStore {
   readonly orders: { number: number; name: string; quantity: number }[] = [];
   readonly keysSeen: string[] = [];
   readonly faults: PeerAnswer[] = [];
-  /** The cost of each order, by number. */
+  /** The cost of each order, by order number. */
   readonly costs = new Map<number, number>();
   stock = 100;
   /** The unit price. If it is undefined, the store records no costs, like an earlier release. */

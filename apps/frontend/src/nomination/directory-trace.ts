@@ -15,8 +15,8 @@ const levels: Readonly<Record<DirectoryEvent['kind'], LogLevel>> = {
 };
 
 /**
- * Returns a function that logs the events of a `LeaderDirectory`, prefixed with `group`. Every request that fails at
- * the leader emits a `doubted` event, so only the first one for each leader is logged at `info`.
+ * Returns a function that logs the events of leader discovery (`LeaderDirectory`), prefixed with `group`. Every request
+ * that fails at the leader emits a `doubted` event, so only the first one for each leader is logged at `info`.
  */
 export function traceTo(logger: JsonLogger, group = 'election'): (event: DirectoryEvent) => void {
   let isDoubted = false;

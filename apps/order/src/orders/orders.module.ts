@@ -10,7 +10,7 @@ import { OrdersController } from './orders.controller.js';
 import { OrdersHealth } from './orders.health.js';
 import { OrdersService } from './orders.service.js';
 
-/** Places and finds orders. The rules are in `@toystore/domain/order`. */
+/** Places and finds orders. The business logic is in `@toystore/domain/order`. */
 @Module({
   imports: [CatalogModule],
   controllers: [OrdersController],

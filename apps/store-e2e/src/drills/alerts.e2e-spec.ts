@@ -16,7 +16,7 @@ const runbook = new Runbook();
 const fast = 30;
 /** A Prometheus speed-up factor that makes the alerts stricter: a disruption of one second counts as five. */
 const strict = 5;
-/** Longer than a failover after the leader is paused, and shorter than a shopper's timeout. */
+/** An order deadline that outlasts the failover from a paused leader, but is shorter than a shopper's timeout. */
 const orderDeadline = { ORDER_DEADLINE_MS: '3000' };
 /** Mounting a small file system requires root. */
 const isRoot = process.getuid?.() === 0;
@@ -204,7 +204,7 @@ if (!hasPrometheus) console.warn('NO PROMETHEUS: the alerts are not tested here.
         async () => (await prometheus.query('up == 1')).length === 5,
       );
 
-      // Order replicas that have only lost the catalog must not report an outage of etcd, which stores their log.
+      // Kill only the catalog first. That affects the order replicas, but must not fire the alert for an etcd outage.
       await sut.store.kill('catalog');
       await until('the order replicas are silent', async () => {
         const silent = await prometheus.query('min(leader_log_server_silent_seconds{group="orders"}) > 12');

@@ -80,7 +80,7 @@ describe('a store that runs the earlier release 0bb942a', () => {
 });
 
 describe('a store that records order costs, rolled back to the release 0bb942a that has no costs', () => {
-  it('keeps every order through a rollback and a second upgrade when its snapshots contain unfinished sales', async () => {
+  it('keeps every order through a rollback and a second upgrade when a catalog snapshot has a sale not yet confirmed as logged', async () => {
     const store = await UpgradedStore.start(release0bb942a, []);
     const { store: lab } = store.under;
     const [first, open, old, last] = ['first', 'still-open', 'old', 'last'].map((key) => ({

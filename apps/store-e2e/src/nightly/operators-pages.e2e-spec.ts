@@ -10,7 +10,7 @@ import { type RunningLab, startLab } from '../lab-up.js';
 import { namedBlock } from '../named-block.js';
 
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
-/** Matches commands for a store on three machines. */
+/** Matches the documented commands that need a deployment on three machines. This test skips them. */
 const needsThreeMachines = /\/etc\/toystore/;
 
 if (!hasPostgres || !hasEtcd)
@@ -74,7 +74,7 @@ if (!hasPostgres || !hasEtcd)
     return (await promisify(exec)(command, { cwd: checkout, timeout: 240_000 })).stdout;
   }
 
-  /** Returns the commands of a block. Commands that check out another release are left to upgrade.e2e-spec.ts. */
+  /** Returns the commands of a manual's named code block. upgrade.e2e-spec.ts tests those that switch releases. */
   function linesOf(page: string, name: string): readonly string[] {
     const lines = namedBlock(page, name)
       .split('\n')

@@ -63,7 +63,7 @@ afterAll(async () => {
   collector.close();
 });
 
-/** Resolves to the id of the shopper's span. */
+/** Sends an order with a new `traceparent` header, and resolves to the parent span id in that header. */
 async function order(): Promise<string> {
   const spanId = randomBytes(8).toString('hex');
   const headers = { 'content-type': 'application/json', traceparent: `00-${spanId}${spanId}-${spanId}-01` };

@@ -3,9 +3,9 @@ import type { CoherentCacheState } from './cache-state.js';
 
 /** The entries and loads that the invalidation of one key affects. */
 export interface Coverage {
-  /** The keys whose entries are affected. Some of them may have no entry. */
+  /** The keys whose cached entries the invalidation affects. Some of them may have no entry. */
   readonly held: readonly CacheKey[];
-  /** The keys whose loads in flight are affected. */
+  /** The keys whose loads in flight the invalidation affects. */
   readonly loading: readonly CacheKey[];
 }
 

@@ -3,7 +3,7 @@ import { METHOD_METADATA, MODULE_PATH, PATH_METADATA, VERSION_METADATA } from '@
 import type { ApplicationConfig } from '@nestjs/core';
 import { RoutePathFactory } from '@nestjs/core/router/route-path-factory.js';
 
-/** A handler, with everything that contributes to its path. */
+/** A route handler, with everything that contributes to its URL path. */
 export interface PlacedHandler {
   readonly controller: object;
   readonly handler: object;

@@ -13,19 +13,19 @@ type PostCaller = ReturnType<LeaderGroups['memberStreams']['callerOf']>;
  */
 export type Lane = 'lease' | 'writes';
 
-/** How long calls wait for a new stream to open, in ms. A proxy may never respond to an upgrade request. */
+/** How long calls wait for the HTTP upgrade before they fall back to POST. A proxy may never respond to it. */
 const streamWaitMs = 250;
 
 export interface LeaderConnectionOptions extends Omit<OutgoingStreamOptions, 'socketPath' | 'onClosed'> {
   readonly term: number;
-  /** Returns the path of the leader's local socket, if the leader shares its port with this process. */
+  /** Returns the path of the leader's Unix socket, if the leader shares this process's port (cluster workers). */
   socket(): Promise<string | undefined>;
   postCaller(socketPath: string | undefined): PostCaller;
-  /** Called when both the stream and POST requests have stopped working. */
+  /** Called when the persistent connection to the leader and the fallback to POST requests have both failed. */
   onBroken(): void;
 }
 
-/** Sends calls to the leader of one term: over a stream while one is open, and as POST requests otherwise. */
+/** Sends calls to the leader of one term: over a persistent connection if one is open, and otherwise by POST. */
 export class LeaderConnection {
   private readonly prepared: Promise<void>;
   private readonly lanes = new Map<Lane, PostCaller>();
@@ -47,8 +47,8 @@ export class LeaderConnection {
   }
 
   /**
-   * Sends a call to the leader. It fails with `LeaderTakesNoPartError` (the leader runs without `acrossInstances`) only
-   * on evidence from the leader itself, never on a status code alone.
+   * Sends a call to the leader. It fails with `LeaderTakesNoPartError` only if the leader itself reports that it runs
+   * without the `acrossInstances` option. An HTTP status code alone is not taken as such a report.
    */
   call(body: Uint8Array, lane: Lane, onResponse: (body: Buffer) => void, failed: (error: Error) => void): void {
     if (this.stream?.isReady === true) this.stream.call(body, onResponse, failed);
@@ -82,7 +82,7 @@ export class LeaderConnection {
     return outcome.body;
   }
 
-  /** Repeats a failed POST request over the stream, if the stream opens. */
+  /** Retries a failed POST request over the persistent connection, if that connection opens. */
   private async recover(stream: OutgoingStream, body: Uint8Array, cause: Error): Promise<Buffer> {
     const rejection = await stream.opened;
     if (stream.isReady) return callOver(stream, body);

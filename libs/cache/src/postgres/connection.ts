@@ -21,7 +21,7 @@ const closeTimeoutMs = 1000;
  */
 const asText = { getTypeParser: () => (text: string) => text };
 
-/** The cache's own connections: one to poll the change log, and a second to install or trim it during a poll. */
+/** The cache's two PostgreSQL connections: one polls the change log, the other installs or trims it meanwhile. */
 export class Connection {
   readonly server: string;
   /** The number of times that an idle connection has broken. That may be the only sign that the server has crashed. */
@@ -32,7 +32,8 @@ export class Connection {
 
   constructor(given: string | object) {
     const config: PoolConfig = typeof given === 'string' ? { connectionString: given } : given;
-    // `pg` makes `ssl.key` non-enumerable, which would hide it from an ORM that copies the same options later.
+    // Copy `ssl`, because `pg` makes `ssl.key` non-enumerable, which would hide it from an ORM that later copies the
+    // same options.
     const ssl = config.ssl instanceof Object && {
       ssl: Object.defineProperties({}, Object.getOwnPropertyDescriptors(config.ssl)),
     };

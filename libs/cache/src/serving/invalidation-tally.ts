@@ -40,7 +40,7 @@ export class InvalidationTally {
   }
 }
 
-/** Classifies an invalidation that did not arrive with a heartbeat by its target: a key, a group or a collection. */
+/** Classifies a directly sent invalidation by what it targets: one key, a group of keys or a whole collection. */
 export function sourceOf(key: CacheKey): InvalidationSource {
   if (isGroup(key)) return 'group';
   return isWholeCollection(key) ? 'collection' : 'delete';

@@ -7,8 +7,8 @@ import { createGate } from '../testing/gate.js';
 import { versioned } from './loaded.js';
 
 /**
- * Creates a subscriber's cache that builds a page from a cached price. The page's load reports the owner's current
- * version, even if the cached price is older.
+ * Creates a cache in which a page is built from a cached price. The page's loader reports the data source's current
+ * version, even if the cached price that it used is older.
  */
 function subscriber(readWith = 'wrap') {
   const cache = createTestingCache();
@@ -29,48 +29,51 @@ function subscriber(readWith = 'wrap') {
   return { cache, owner, price, page, commit };
 }
 
-describe.each(['wrap', 'get', 'CACHE_MANAGER'])('a cached page whose load reads a cached price with %s', (readWith) => {
-  it.each([
-    ['before both invalidations', ['load', 'pages/tux', 'prices/tux']],
-    ['between the two invalidations', ['pages/tux', 'load', 'prices/tux']],
-    ['between the invalidations of its group and of the price', [cacheGroup('pages'), 'load', 'prices/tux']],
-  ])('is not stale after a write to the page and the price if the page’s load runs %s', async (_, steps) => {
-    const { cache, owner, price, page, commit } = subscriber(readWith);
-    await price();
-
-    commit(12);
-    for (const step of steps) await (step === 'load' ? page() : cache.invalidate(step, owner.version));
-
-    expect(await page()).toBe(12);
-  });
-
-  it('is not stale after a write to the page and the price whose invalidations arrive while the page loads', async () => {
-    const { cache, owner, price, page, commit } = subscriber(readWith);
-    const [hasRead, mayEnd] = [createGate(), createGate()];
-    await price();
-    const loading = page(() => (hasRead.open(), mayEnd.passed));
-    await hasRead.passed;
-
-    commit(12);
-    for (const key of ['pages/tux', 'prices/tux']) cache.invalidate(key, owner.version);
-    mayEnd.open();
-    await loading;
-
-    expect(await page()).toBe(12);
-  });
-
-  it.each(['pages/tux', cacheGroup('pages')])(
-    'is cached again after a write that invalidates only %s and not the price',
-    async (key) => {
+describe.each(['wrap', 'get', 'CACHE_MANAGER'])(
+  'a cached page whose loader reads a separately cached price with %s',
+  (readWith) => {
+    it.each([
+      ['before both invalidations', ['load', 'pages/tux', 'prices/tux']],
+      ['between the two invalidations', ['pages/tux', 'load', 'prices/tux']],
+      ['between the invalidations of its group and of the price', [cacheGroup('pages'), 'load', 'prices/tux']],
+    ])('is not stale after a write to the page and the price if the page’s load runs %s', async (_, steps) => {
       const { cache, owner, price, page, commit } = subscriber(readWith);
       await price();
 
-      commit(10);
-      cache.invalidate(key, owner.version);
-      await page();
+      commit(12);
+      for (const step of steps) await (step === 'load' ? page() : cache.invalidate(step, owner.version));
 
-      expect(cache.explain('pages/tux').wouldServe).toBe('hit');
-      expect(cache.stats().regressions).toBe(0);
-    },
-  );
-});
+      expect(await page()).toBe(12);
+    });
+
+    it('is not stale after a write to the page and the price whose invalidations arrive while the page loads', async () => {
+      const { cache, owner, price, page, commit } = subscriber(readWith);
+      const [hasRead, mayEnd] = [createGate(), createGate()];
+      await price();
+      const loading = page(() => (hasRead.open(), mayEnd.passed));
+      await hasRead.passed;
+
+      commit(12);
+      for (const key of ['pages/tux', 'prices/tux']) cache.invalidate(key, owner.version);
+      mayEnd.open();
+      await loading;
+
+      expect(await page()).toBe(12);
+    });
+
+    it.each(['pages/tux', cacheGroup('pages')])(
+      'is cached again after a write that invalidates only %s and not the price',
+      async (key) => {
+        const { cache, owner, price, page, commit } = subscriber(readWith);
+        await price();
+
+        commit(10);
+        cache.invalidate(key, owner.version);
+        await page();
+
+        expect(cache.explain('pages/tux').wouldServe).toBe('hit');
+        expect(cache.stats().regressions).toBe(0);
+      },
+    );
+  },
+);

@@ -66,7 +66,7 @@ export interface PastOutcome {
    * - `error`: `overloaded`, `failed`.
    */
   readonly reason: OutcomeReason;
-  /** The reason, as text for a person to read. */
+  /** A human-readable explanation of why the requests had this cache outcome. */
   readonly because: string;
   /** The number of requests with this outcome and reason since the cache last started to track the key. */
   readonly count: number;
@@ -91,8 +91,8 @@ interface Past {
 }
 
 /**
- * Records the outcomes of the requests for each key, so that `explain` can report them. Requests for a variant are
- * recorded under its base key.
+ * Records the outcomes of the requests for each key, so that `explain` can report them. Requests for a variant of a
+ * key, such as a per-user entry, are recorded under the key itself.
  *
  * Outcomes are counted and not listed, because ten thousand hits per second would push a single bypass out of any list.
  * Memory is bounded by the number of keys multiplied by the number of possible outcomes.

@@ -3,8 +3,8 @@ import { equal } from 'node:assert/strict';
 import type { LeaseRecord } from '../publishing/lease-record.js';
 
 /**
- * A {@link LeaseRecord} in memory, for tests. Pass the same record to successive publishers to simulate restarts of the
- * owner. The value is lost when the process exits.
+ * A {@link LeaseRecord} in memory, for tests. Pass the same instance to successive `CachePublisher`s to simulate
+ * restarts of the service that owns the data. The value is lost when the process exits.
  */
 export class InMemoryLeaseRecord implements LeaseRecord {
   constructor(private longestMs?: number) {}

@@ -4,7 +4,7 @@ import { optionalFields } from './order-content.js';
 
 /**
  * The lowest log format version that a process must support to run alongside this release. From this version on, the
- * catalog sells an order before the order is logged.
+ * catalog debits an order's stock before the order is written to the order log.
  */
 export const logVersionMin = 2;
 
@@ -20,7 +20,7 @@ export const logVersionWithCorrections = 5;
 /** The highest log version that this release supports. */
 export const logVersionMax = Math.max(logVersionWithCorrections, ...optionalFields.map(({ since }) => since));
 
-/** Whether the caller that sent this `Log-Version` header accepts costs. Earlier releases reject unknown response fields. */
+/** Whether a caller with this `Log-Version` header accepts order costs. Earlier releases reject unknown fields. */
 export function acceptsCosts(logVersionHeader: string | undefined): boolean {
   return Number(logVersionHeader) >= logVersionWithCosts;
 }

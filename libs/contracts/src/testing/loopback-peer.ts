@@ -7,7 +7,7 @@ import { unreachable } from '../unreachable.js';
 
 import { renderResponse, type ScriptedPeer } from './scripted-peer.js';
 
-/** Serves a scripted peer over HTTP on the loopback interface. */
+/** A fake HTTP server on the loopback interface. A `ScriptedPeer` function decides how it handles each request. */
 export class LoopbackPeer {
   private server: Server | undefined;
   private port = 0;

@@ -1,6 +1,6 @@
 import type { TransportCall } from '../transport/http-transport.js';
 
-/** What a scripted peer does with a call. */
+/** How a fake HTTP server (`ScriptedPeer`) handles one request. */
 export type PeerAnswer =
   | {
       readonly kind: 'answer';

@@ -92,7 +92,7 @@ describe.each(transports)('the HTTP transport %s', (_name, setup) => {
     });
   });
 
-  it('returns the 401 when the retry also gets 401, and does not retry when there is no new signature', async () => {
+  it('returns the 401 if a re-signed retry also gets 401, and does not retry if the signer offers no new signature', async () => {
     const outcome = '401 {"detail":"no"}';
 
     expect(await post(() => rejection)).toEqual({ outcome, signatures: [first, second] });

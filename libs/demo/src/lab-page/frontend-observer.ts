@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { Observer, ServiceEvent } from '@toystore/domain/observer';
 import { ClusterWatch } from './cluster-watch.js';
 
-/** Creates the lab page's `ClusterWatch` when the frontend reports that it has started. */
+/** Creates the `ClusterWatch`, which queries replica status for the /lab page, once the frontend has started. */
 @Injectable()
 export class FrontendObserver implements Observer {
   private started: ClusterWatch | undefined;

@@ -3,7 +3,7 @@ import { sendCommand, type LabAccess } from '../control/lab-control.js';
 import { byId, part, showText } from '../picture/page-elements.js';
 import { whenPressed } from './process-buttons.js';
 
-/** The time limit of a step, which may have to wait for elections and restarts. */
+/** The time limit of a step of the guided tour, which may have to wait for elections and restarts. */
 const stepLimitMs = 240_000;
 
 const closedKey = 'lab-tour-closed';

@@ -33,7 +33,7 @@ export class NodeState {
   readonly cutFrom = new Set<string>();
 }
 
-/** The state of a run after some events. To step backwards, the player replays fewer events on a new instance. */
+/** The state of a recorded simulation after some events. To step back, the player replays into a new instance. */
 export class RunState {
   /**
    * The first entry that a leader committed at each index. Entries stay in this map after crashes and after logs are
@@ -64,14 +64,14 @@ export class RunState {
       for (const name of ends) if (this.kinds.get(name) === 'client') this.of(name).messages.push(event);
     } else if (event.kind === 'broken') this.isBroken = true;
     else if ('node' in event && event.node !== undefined) {
-      // A catalog has a log of its own, whose indexes are unrelated to those of the replicas.
+      // Ignore the catalog's commits: it has a log of its own, whose indexes are unrelated to those of the replicas.
       if (event.kind === 'commit' && this.kinds.get(event.node) === 'replica')
         this.markCommitted(this.of(event.node), event.index);
       applyTo(this.of(event.node), event);
     }
   }
 
-  /** Only a leader's commit counts: a follower's recorded log may be that of its disk, which lags its commit index. */
+  /** Ignores followers' commits: a recording may show a follower's on-disk log, which lags its commit index. */
   private markCommitted({ role, term: inTerm, entries }: NodeState, commitIndex: number): void {
     if (role !== 'leader' || inTerm === undefined) return;
     const known = entries.findLastIndex(({ index }) => index <= commitIndex && this.onceCommitted.has(index));

@@ -61,7 +61,7 @@ export async function untilAllHaveCaughtUp(store: TouredStore): Promise<number> 
 /** The toy that the tour prefers. It is in the default toy list. */
 const usualToy = 'tux';
 
-/** Picks a toy that is in stock. If all are sold out, it waits for a restock, which may be switched off. */
+/** Picks a toy that is in stock. If all are sold out, it waits for a restock, although restocking may be disabled. */
 export async function toyOf(store: TouredStore): Promise<string> {
   let toy: string | undefined;
   await until(`a toy is in stock. ${soldOutAdvice}`, async () => {
@@ -76,7 +76,7 @@ export async function toyOf(store: TouredStore): Promise<string> {
   return toy ?? usualToy;
 }
 
-/** Resolves to the number of the order. If shoppers have just bought the last one, it waits for a restock. */
+/** Orders the toy, and resolves to the order number. If the toy has just sold out, it waits for a restock. */
 export async function buyToy(store: TouredStore, name: string): Promise<number> {
   for (const deadline = performance.now() + waitLimitMs; ; await sleep(pollMs)) {
     const order = { name, quantity: 1, key: randomUUID(), deadlineMs: 30_000 };

@@ -68,7 +68,7 @@ export class Shopping {
     return Math.max(0, Math.round(this.startedAtMs + this.wish.seconds * 1_000 - performance.now()));
   }
 
-  /** Whether new requests are still being sent. */
+  /** Whether the simulated shoppers are still sending new requests. */
   get isOpen(): boolean {
     return this.remainingMs > 0;
   }

@@ -22,8 +22,8 @@ export function forgetLeader(raft: RaftState, observedTerm: Term): void {
 }
 
 /**
- * Acts like `forgetLeader`, and then starts an ordinary campaign. At most one nomination is accepted per election
- * timeout, so that a flood of nominations cannot cause a flood of campaigns.
+ * Handles an external request to replace a dead leader: checks it as `forgetLeader` does, then starts a campaign. At
+ * most one is accepted per election timeout, so that a flood of requests cannot cause a flood of campaigns.
  */
 export function nominate(raft: RaftState, observedTerm: Term): void {
   const rejection = hintRejection(raft, observedTerm) ?? campaignBlocker(raft);
@@ -49,7 +49,7 @@ export function peerGone(raft: RaftState, peer: ReplicaId): void {
   const isLeaderElect = raft.leader === undefined && raft.votedFor === peer;
   if (raft.leader !== undefined && raft.leader !== peer) return;
   const isNew = raft.election.peerGone(raft.now, { peer, term: raft.term });
-  // If the peer is not the leader but the candidate that this replica voted for, react only to the first hint. A
+  // If the dead peer is not the leader but the candidate that this replica voted for, react only to the first report. A
   // campaign sends requests to that peer too, and each refused connection would otherwise restart the campaign.
   if (raft.leader !== peer && !(isLeaderElect && isNew)) return;
   forget(raft);

@@ -22,7 +22,6 @@ export class Leadership {
   followers: readonly Follower[] = [];
   /** The followers that are no longer members. */
   departing: readonly Follower[] = [];
-  /** The followers that are voters. */
   voters: readonly Follower[] = [];
   readonly reads = new ReadQueue();
   /**
@@ -41,7 +40,7 @@ export class Leadership {
    * contact (`priorityTakeoverStableMs`) is measured from no earlier than this time.
    */
   takeoverPostponedAt = Number.NEGATIVE_INFINITY;
-  /** The durations of the most recent batches on the leader's own disk, oldest first. */
+  /** How long the leader's most recent log writes took to become durable on its own disk, oldest first. */
   readonly recentWritesMs: number[] = [];
   /**
    * False for a leader that is being removed. It remains the leader until the change is committed, but does not count
@@ -97,7 +96,7 @@ export class Leadership {
    */
   quorumOf(own: number, of: (follower: Follower) => number): number {
     const values = this.isVoter ? [own] : [];
-    // A voter that has lost its store has also lost its votes and acknowledgements, so the quorum must form without it.
+    // A voter that has lost its disk has also lost its votes and acknowledgements, so the quorum must form without it.
     for (const follower of this.voters) values.push(follower.hasLostStore ? Number.NEGATIVE_INFINITY : of(follower));
     return quorumValue(values);
   }

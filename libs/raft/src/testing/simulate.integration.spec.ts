@@ -219,7 +219,7 @@ describe('simulate, with a group size and fault kinds chosen by the caller,', ()
    */
   function planOf(options: Partial<Options>): SchedulePlan {
     const fails = { stateMachine: () => new Bank(), operations, check: () => fail('always'), ...options };
-    // The failure differs in each run, so the plan is reported as generated, without shrinking.
+    // `fail` throws a different error each time, so `simulate` cannot minimize the plan, and reports it as generated.
     return errorOf(fails).plan;
   }
 

@@ -13,8 +13,8 @@ export interface CallContent {
 const digestOfNoBody = hash('sha256', '', 'hex');
 
 /**
- * Returns the string to sign. Its lines are the scheme name, method, path, sender, receiver, freshness,
- * `session:serial`, and the body's SHA-256 in hexadecimal.
+ * Returns the string to sign. Its lines are the scheme name, method, path, sender, receiver, freshness (a challenge or
+ * the signing time), `session:serial`, and the body's SHA-256 in hexadecimal.
  *
  * Different calls never produce the same string, because no field can contain a line break: ids have a restricted
  * alphabet, and the HTTP parser rejects line breaks in the method and the target.

@@ -10,8 +10,9 @@ interface Session {
 }
 
 /**
- * Tracks one sender's accepted calls with timestamp-based (version 1) signatures, to reject replays. At
- * `sessionsPerSenderMax`, it drops the sessions whose calls have all expired, and rejects new ones if it is still full.
+ * Rejects replays of one sender's calls with timestamp-based (version 1) signatures. Calls are tracked per session (one
+ * run of the sender's process). At `sessionsPerSenderMax`, it drops the sessions whose calls have all expired, and
+ * rejects new ones if it is still full.
  */
 export class ReplayWindow {
   private readonly sessions = new Map<string, Session>();

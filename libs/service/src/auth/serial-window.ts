@@ -1,9 +1,9 @@
-/** The size of the window: how many of a session's most recent serial numbers are tracked. It is a power of two. */
+/** How many of a sender's most recent call numbers the anti-replay window tracks. It is a power of two. */
 export const serialsTrackedMax = 65_536;
 
 /**
- * Tracks the accepted serial numbers of one session in a sliding bitmap (the anti-replay window of RFC 4303, section
- * 3.4.3). A serial number below the window is always rejected, because it may have been accepted before.
+ * Tracks the serial numbers of the calls accepted from one run of a sender, in a sliding bitmap (the anti-replay window
+ * of RFC 4303, section 3.4.3). A number below the window is always rejected, because it may have been accepted before.
  */
 export class SerialWindow {
   private highest = 0;
@@ -23,7 +23,7 @@ export class SerialWindow {
     return ((this.seen[slot >>> 5] ?? 0) & (1 << (slot & 31))) !== 0;
   }
 
-  // The slots between the old and the new highest serial belonged to serials that have now left the window.
+  // Slides the window up to `serial`, and clears the bits of the serial numbers that thereby leave it.
   private advance(serial: number): void {
     if (serial - this.highest >= serialsTrackedMax) this.seen.fill(0);
     else {

@@ -3,7 +3,7 @@ const slash = 0x2f;
 export interface PlainTarget {
   /** The path and the query string of the URL. */
   readonly path: string;
-  /** The host of an absolute target, which takes precedence over the `Host` header. */
+  /** The host, if the request line has an absolute URL. It takes precedence over the `Host` header. */
   readonly host?: string;
 }
 

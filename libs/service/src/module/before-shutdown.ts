@@ -15,12 +15,12 @@ export interface ShutdownStep {
 export class BeforeShutdown {
   private readonly added: ShutdownStep[] = [];
 
-  /** The steps, in the order in which they run. */
+  /** The shutdown steps, in the order in which they run. */
   get steps(): readonly ShutdownStep[] {
     return this.added;
   }
 
-  /** The step that is added last runs first. `name` appears in the log if the step fails or times out. */
+  /** Adds a shutdown step. The last one added runs first. `name` is logged if the step fails or times out. */
   add(name: string, run: ShutdownHook): void {
     this.added.unshift({ name, run });
   }

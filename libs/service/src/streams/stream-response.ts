@@ -8,8 +8,8 @@ type Headers = OutgoingHttpHeaders | OutgoingHttpHeader[];
 type Callback = () => void;
 
 /**
- * Collects what an application writes to its response, and sends it as one frame on the stream when it ends. Middleware
- * sees the same properties and events as over HTTP.
+ * A `ServerResponse` for a request that arrived over a persistent, multiplexed connection. It buffers what the
+ * application writes, and sends it as one frame. Middleware sees the same properties and events as over HTTP.
  */
 export class StreamResponse extends ServerResponse {
   /** The responses of each connection that have not ended. */
@@ -24,7 +24,7 @@ export class StreamResponse extends ServerResponse {
   private isFlushed = false;
 
   static {
-    // Since Node 24, the inherited getter reads a private flag.
+    // Override the getter, because since Node 24 the inherited one reads a private flag that this class cannot set.
     Object.defineProperty(this.prototype, 'writableFinished', {
       get(this: StreamResponse): boolean {
         return this.isFlushed;
@@ -126,7 +126,7 @@ export class StreamResponse extends ServerResponse {
     // As over HTTP, 'finish' means that the response has left the process. The stream writes its frames before the next
     // turn of the event loop.
     setImmediate(() => {
-      // Node discards an unread body, so that the request also ends and closes.
+      // Discard an unread body, as Node's HTTP server does, so that the request also ends and closes.
       if (!this.req.readableDidRead) this.req.resume();
       this.socket = null;
       this.isFlushed = true;

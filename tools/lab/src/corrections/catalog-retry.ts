@@ -19,7 +19,7 @@ export type Attempt<Result> =
   /** A retry may succeed. `definite`: this attempt changed nothing. */
   | { readonly kind: 'failed'; readonly why: string; readonly definite: boolean };
 
-/** A request that is safe to send more than once. */
+/** A request to the catalog that is safe to send more than once. */
 export interface CatalogRequest<Method extends keyof CatalogClient, Result> {
   /** The name of the request in error messages, such as "correction". */
   readonly name: string;
@@ -27,7 +27,7 @@ export interface CatalogRequest<Method extends keyof CatalogClient, Result> {
     catalog: Pick<CatalogClient, Method>,
     state: { readonly remainingMs: number; readonly mayBeApplied: boolean },
   ) => Promise<Attempt<Result>>;
-  /** Builds the error for a write that may have been applied. A read omits it. */
+  /** Builds the error for a write that may have been applied. Read-only requests omit this function. */
   readonly unknownOutcome?: ((why: string) => LabError) | undefined;
 }
 

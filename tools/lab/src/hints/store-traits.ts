@@ -1,4 +1,3 @@
-/** The properties of a store that determine how it reacts to faults. */
 export interface StoreTraits {
   readonly dataDir: string;
   /** Whether network partitions and process faults can be injected. */

@@ -15,7 +15,7 @@ const explanations: Readonly<Record<Rejection, string>> = {
     'rejected the request (401) without a known reason. Check the secret, the clocks and any proxy in between',
 };
 
-/** One line for each reason, with the processes that gave it. */
+/** Returns one line for each reason why processes rejected the lab's signed request, naming those processes. */
 export function rejectionLines(services: readonly ServiceStatus[]): readonly string[] {
   return Object.entries(explanations).flatMap(([reason, explanation]) =>
     lineFor(
@@ -25,7 +25,6 @@ export function rejectionLines(services: readonly ServiceStatus[]): readonly str
   );
 }
 
-/** Returns a line that names the unreachable processes, if there are any. */
 export function unreachableLines(services: readonly ServiceStatus[]): readonly string[] {
   return lineFor(
     services.filter(({ state }) => state === 'silent'),

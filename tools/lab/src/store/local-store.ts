@@ -23,11 +23,11 @@ import { takeSnapshot } from '../verification/take-snapshot.js';
 import type { VerifyReport } from '../verification/verify-report.js';
 import { verifyStore, type VerifyOptions } from '../verification/verify-store.js';
 
-/** How long a command that names `leader` waits for an election to finish. */
+/** How long a lab command whose target is `leader` waits for a leader to be elected. */
 const leaderWaitMs = 3_000;
 const leaderPollMs = 100;
 
-/** The processes that `mend` resumed and started. Healed partitions are not listed. */
+/** The processes that `LocalStore.mend` resumed or restarted to undo faults. Healed partitions are not listed. */
 export interface HealReport {
   readonly resumed: readonly NamedProcess[];
   readonly started: readonly NamedProcess[];
@@ -54,7 +54,7 @@ export class LocalStore {
   private readonly peers: ServicePeers;
   private readonly network: FaultNetwork | undefined;
   private readonly release: () => Promise<void>;
-  /** Resolves when the store has been stopped, from here or elsewhere. */
+  /** Resolves when the toy store has been stopped, regardless of who stopped it. */
   readonly stopped: Promise<void>;
   private resolveStopped: () => void = () => undefined;
   private stopping: Promise<void> | undefined;
@@ -91,7 +91,7 @@ export class LocalStore {
     return this.urls[0];
   }
 
-  /** Whether {@link cut} and {@link fault} are available. */
+  /** Whether network partitions ({@link cut}) and process faults ({@link fault}) can be injected. */
   get hasFaults(): boolean {
     return this.network !== undefined;
   }
@@ -135,7 +135,6 @@ export class LocalStore {
     return started;
   }
 
-  /** Starts every process that is dead. */
   startDead(): readonly NamedProcess[] {
     return this.services.filter(({ state }) => state === 'dead').map(({ name }) => this.start(name));
   }
@@ -277,7 +276,7 @@ export class LocalStore {
     return exportToys(async () => this.peers.peer(await this.leadingCatalog()));
   }
 
-  /** Sets the stock or price of a toy, or removes it, once for each `key`. Retries through a catalog failover. */
+  /** Sets the stock or price of a toy, or removes it. Idempotent by `key`. Retries through a catalog failover. */
   correctToy(correction: ToyCorrection): Promise<ToyCorrectionReport> {
     return correctToy(async () => this.peers.peer(await this.leadingCatalog()), correction);
   }

@@ -13,7 +13,7 @@ export interface NamedProcess {
   readonly pid: number;
 }
 
-/** A process that was not ready when the store opened. */
+/** A process that was still not ready when the toy store's startup (`waitUntilOpen`) ended. */
 export interface MissingProcess {
   readonly name: string;
   readonly why: string;
@@ -32,14 +32,14 @@ const stopOrder: readonly ServiceKind[] = ['frontend', 'order', 'catalog'];
 /** The interval between readiness probes. Each probe takes a little CPU time from the starting process. */
 const readyPollMs = 75;
 const exitWaitMs = 15_000;
-/** How long the remaining processes are awaited after one of each kind is ready. */
+/** How long startup waits for the other processes once a frontend, an order replica and a catalog are ready. */
 const laterReadyMs = 10_000;
 /**
  * The default time limit of `startAndWait`. It is below the 60 s for which the command line and the lab page wait for a
  * response.
  */
 const startLimitMs = 45_000;
-/** How long a process that listens but is not ready is watched for a failure that follows its start. */
+/** How long to keep watching a new process that listens but is not ready, in case it exits right after starting. */
 const startWatchMs = 1_000;
 const logLinesShown = 20;
 
@@ -171,12 +171,12 @@ export class Supervisor {
     }));
   }
 
-  /** Stops all processes, one kind after the other. Resolves when all have exited. */
+  /** Stops the frontends, then the order replicas, then the catalogs. Resolves when all have exited. */
   async stopAll(graceMs = 10_000): Promise<void> {
     for (const kind of stopOrder) {
       const ofKind = [...this.processes.values()].filter(({ spec }) => spec.kind === kind);
-      // The replicas are listed by ascending priority. The last one to stop has the whole log, so it can win the first
-      // election after the next start.
+      // Stop the order replicas one by one, by ascending priority. The preferred leader stops last and so has the whole
+      // log, which lets it win the first election after the next start.
       if (kind === 'order') for (const managed of ofKind) await managed.stop(graceMs);
       else await Promise.all(ofKind.map((managed) => managed.stop(graceMs)));
     }
@@ -188,8 +188,8 @@ export class Supervisor {
   }
 
   /**
-   * Waits until the order leader has a session with the catalog. A leader that started before the catalog rejects
-   * orders until its next attempt. The wait is limited, because the leader may be partitioned.
+   * Waits until the order leader has connected to the catalog. A leader that started before the catalog rejects orders
+   * until it retries the connection. The wait is limited, because the leader may be partitioned.
    */
   private async waitForSales(): Promise<void> {
     const replicas = this.services().filter(({ spec, state }) => spec.kind === 'order' && state === 'running');
@@ -211,7 +211,7 @@ export class Supervisor {
       const readiness = isPortTaken ? undefined : await this.probe(managed.spec);
       const { state } = managed.status();
       if (state === 'dead') throw endedWhileStarting(managed);
-      // A process that the user has paused in the meantime cannot respond.
+      // Also stop waiting if the user has paused the process, because it then cannot respond to the readiness probe.
       if (state === 'paused' || readiness?.ready === true) return;
       if (readiness?.isListening === true) watchEnd ??= performance.now() + startWatchMs;
     }

@@ -27,7 +27,7 @@ describe('storeLinks, which plans the fault-injecting proxies (links) between pr
     expect(strangers).toEqual([]);
   });
 
-  it('adds five links for each additional frontend, to the same peers as for the first frontend', () => {
+  it('adds five proxies for each additional frontend, to the same peers as for the first frontend', () => {
     const wide = storeLinks(9000, { frontends: 5 });
     const owned = portOwners(portBlock(9000, { frontends: 5 })).map(({ port }) => port);
     const partnersOf = (name: string, first: string) =>
@@ -67,7 +67,7 @@ describe('storeTopology with fault-injecting proxies (links) between processes',
     });
   });
 
-  it('never configures two frontends with the same link', () => {
+  it('never configures two frontends with the same proxy', () => {
     const wide = storeLinks(9000, { frontends: 3 });
     const frontends = storeTopology({
       basePort: 9000,

@@ -30,8 +30,8 @@ export function whyNotIdle(audits: readonly OrderAudit[]): readonly string[] {
 }
 
 /**
- * Returns a reason if the order log may still lack some sales. Between two leaders, the catalog may have a sale that no
- * replica has recorded yet. Without a majority no leader can be elected, so there is nothing to wait for.
+ * Returns a reason to keep waiting while there is no order leader, because the catalog may then have a sale that the
+ * order log lacks. Returns none if no majority is running, because no leader can be elected then.
  */
 export function whyUnrecorded(
   audits: readonly OrderAudit[],

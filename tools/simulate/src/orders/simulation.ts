@@ -18,7 +18,8 @@ export const simulation: Simulation<OrderPlan> = {
   generate(seed, variant) {
     if (variant === 'elected again') return electedAgain(seed);
     const plan = generateOrderPlan(seed, variant === 'module' ? 'module' : 'bare');
-    // Earlier releases log an order's intent and its outcome separately, so a new leader can inherit unfinished orders.
+    // This variant starts all replicas on an earlier release, which logs an order (its intent) and its outcome
+    // separately. A new leader can then inherit unfinished orders.
     if (variant === 'intents')
       return { ...plan, releases: { earlier: replicaNames, upgradedByRestart: seed % 2 === 0 } };
     if (variant === 'prices') return { ...plan, repriceEveryMs: 250 };
@@ -67,7 +68,7 @@ export const simulation: Simulation<OrderPlan> = {
   },
 };
 
-/** Starts every counter at 0, so that the output also shows what was never tested. */
+/** Starts every counter at 0, so that the output also lists the events that never occurred in the simulation. */
 function noTotals(): Counts {
   const zeros = (names: readonly string[]): Counts => Object.fromEntries(names.map((name) => [name, 0]));
   return {

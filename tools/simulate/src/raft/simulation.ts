@@ -13,8 +13,8 @@ import { recordCluster, type RecordedCluster } from '../recording/record-cluster
 const noCounts = { virtualMs: 0, messages: 0, committed: 0, operations: 0, unknown: 0, reads: 0, longestRecoveryMs: 0 };
 
 /**
- * The seed modulo 8 is the index into these four outages, so half of the schedules end with a minority that stays down
- * or partitioned.
+ * The four ways for a run to end with a minority that stays down or partitioned. The index is the seed modulo 8, so
+ * half of the runs have no such outage.
  */
 const outages = (['kill', 'partition'] as const).flatMap((fault) =>
   [true, false].map((includesLeader) => ({ outage: { fault, includesLeader } })),

@@ -8,7 +8,7 @@ import { applyRequest } from './register.js';
 import { Services } from './services/services.js';
 import { Warnings } from './warnings.js';
 
-/** A program in virtual time. `apply` runs a request against a correct store; undefined means no response. */
+/** A fake program under test. Returns its response, if any. `apply` runs a request on a correct key-value store. */
 type Program = (request: Packet, apply: (body: Body) => Body, nowMs: number) => Body | undefined;
 
 interface Setup {
@@ -107,7 +107,7 @@ describe('the simulated Maelstrom clients', () => {
     ['seq-kv', 'Linearizability'],
     ['lww-kv', 'Linearizability'],
   ])(
-    'find, against a program that only forwards requests to the service %s, this violation, if any: %s',
+    'check a program that only forwards requests to Maelstrom’s %s service (expected violation: %s)',
     (service, promise) => {
       const verdicts = seeds.map((seed) => {
         const services = new Services(new Prng(seed));

@@ -10,7 +10,7 @@ export interface Call {
   readonly request: Body;
   readonly msgId: number;
   readonly sentMs: number;
-  /** `from` differs from `node` if the request was forwarded. */
+  /** The response, if any. Its sender `from` differs from the addressed `node` if the request was forwarded. */
   response?: { readonly body: Body; readonly atMs: number; readonly from: string };
 }
 

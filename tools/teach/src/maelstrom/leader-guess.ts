@@ -2,7 +2,7 @@ import { isResponse, type Packet } from './packet.js';
 
 const messagesRemembered = 40;
 
-/** The protocol has no notion of a leader, so this class infers one from the messages that nodes deliver to each other. */
+/** Infers the leader from the messages between the nodes, because Maelstrom's protocol does not identify one. */
 export class LeaderGuess {
   private claim: { readonly node: string; readonly term: number } | undefined;
   private readonly recent: { readonly from: string; readonly to: string; readonly isRequest: boolean }[] = [];

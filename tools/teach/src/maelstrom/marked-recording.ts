@@ -12,12 +12,13 @@ export function markStaleRead(recording: Recording, stale: StaleRead): Recording
     if (call === stale.olderWrite) continue;
     const { request, response } = call;
     const value = request['value'] ?? request['to'] ?? response?.body['value'] ?? 'no value';
-    // A write that was not acknowledged in time is marked at its request.
+    // Highlight the responses of the stale read and of the call that proves it stale (`witness`). If the newer write is
+    // not that call, highlight its request, because its response may be late or missing.
     const message = call === stale.read || call === stale.witness ? responseOf(call) : requestOf(call);
     const marked = { ...message, mark: `${label}: ${value}` };
     const offset = events.findIndex((event) => isSame(event, message));
     if (offset >= 0) events[offset] = marked;
-    // The recorder drops the early messages of a long run.
+    // Insert the message if it is missing, which happens because the recorder drops the early messages of a long run.
     else
       events.splice(
         events.findIndex(({ atMs }) => atMs >= message.atMs),

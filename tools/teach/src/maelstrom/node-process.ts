@@ -29,9 +29,9 @@ const floodLimits = { windowMs: 10_000, lines: 50_000, characters: 100_000_000, 
 const unreadCharactersMax = 16_000_000;
 const stderrKept = 4000;
 const initId = 1;
-/** A process that has written nothing by this time may be waiting for a peer before it responds to `init`. */
+/** After this time, a still silent node gets its peers' messages, as it may need them to respond to `init`. */
 const awakeAfterMs = 1000;
-/** A child that has left the process group can keep stderr open after the node was killed. */
+/** How long to read a killed node's stderr. A child that left the process group could keep it open forever. */
 const drainMsMax = 1000;
 
 /** As in Maelstrom, each node receives `init` from a client of its own: n0 from c0. */
@@ -39,12 +39,11 @@ export function initClientOf(node: string): string {
   return `c${node.slice(1)}`;
 }
 
-/** One node as a process group of its own, so that signals reach what a wrapper script has started. */
+/** Runs one Maelstrom node in its own process group, so that signals also reach the children of a wrapper script. */
 export class NodeProcess {
   isPaused = false;
-  /** Counted across restarts, excluding the responses to `init`. */
+  /** The number of messages that the node has sent, across restarts, excluding its responses to `init`. */
   messagesSent = 0;
-  /** The tail of the node's stderr. */
   stderr = '';
   startError: Error | undefined;
   /** Resolves when the stderr of all killed processes has been read. */
@@ -69,7 +68,7 @@ export class NodeProcess {
     return this.inbox?.isReady ?? false;
   }
 
-  /** Output that no newline has ended yet. */
+  /** The node's output since its last newline. */
   get unfinishedLine(): string {
     return this.partialLine;
   }
@@ -89,7 +88,7 @@ export class NodeProcess {
     const inbox = (this.inbox = new Inbox((line) => child.stdin.write(`${line}\n`)));
     clock.after(awakeAfterMs, () => this.inbox === inbox && inbox.advance('awake'));
     child.on('error', (error) => (this.startError = error));
-    // Surviving children would keep the pipes open, and `close` would never be emitted.
+    // Kill the node's own child processes too. They would keep its pipes open, and `close` would never be emitted.
     child.on('exit', () => this.child === child && this.signal('SIGKILL'));
     child.on('close', (code, signal) => {
       if (this.child === child) this.fail('No Crash', `ended by itself with ${signal ?? `exit code ${code}`}`);

@@ -5,8 +5,8 @@ const decrement = 'follower.nextIndex = reply.success ? follower.matchIndex + 1 
 const unlimited: Change = ['entriesPerMessageMax = 32', 'entriesPerMessageMax = Infinity'];
 
 /**
- * Changes the solution so that its heartbeats carry no entries. `replicate(peer)` sends entries to one follower, and
- * `replicate('all')` to all.
+ * Source edits that make the Raft exercise's reference solution send heartbeats without entries. After them,
+ * `replicate(peer)` sends entries to one follower, and `replicate('all')` to all.
  */
 // prettier-ignore
 export const emptyHeartbeats: readonly Change[] = [
@@ -16,7 +16,7 @@ export const emptyHeartbeats: readonly Change[] = [
   ['this.save();\n    this.replicate();', "this.save(); this.replicate('all');"],
 ];
 
-/** Changes to the solved exercise that keep it correct. The tester must pass each of them. */
+/** Edits that keep the Raft exercise's reference solution correct. The tester must accept each variant. */
 // prettier-ignore
 export const correctVariants: Readonly<Record<string, readonly Change[]>> = {
   'follows figure 2 word for word': [

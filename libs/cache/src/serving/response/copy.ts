@@ -126,7 +126,8 @@ function copiedInstance(value: object, prototype: object, walk: Walk): object {
     if (!('value' in property)) throw new UncopyableError(`${within} has the accessor ${String(name)}`);
     // Do not copy an own `constructor` property: decimal.js, which Prisma uses, stores its class there.
     if (name !== 'constructor') property.value = copied(property.value, walk);
-    // An assignment is several times faster, and equivalent unless the prototype has a setter or a read-only property.
+    // Assignment is several times faster than `defineProperty`, and equivalent unless the prototype has a setter or a
+    // read-only property of that name.
     if (property.enumerable && property.writable && property.configurable && !(name in prototype))
       copy[name] = property.value;
     else Object.defineProperty(copy, name, property);

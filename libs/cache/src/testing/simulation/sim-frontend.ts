@@ -29,7 +29,7 @@ const loadTimeoutMs = 40;
 
 interface Waiter {
   readonly read: PendingRead;
-  /** Whether the read joined a load that was already in flight, whose result may be too old for it. */
+  /** Whether this read shares a load that started before it, and so may get a value that is too old. */
   readonly joined: boolean;
 }
 
@@ -65,7 +65,7 @@ export class SimFrontend {
     this.turn();
   }
 
-  /** Serves a read. `round` is 2 when a read is retried because the load that it joined was too old for it. */
+  /** Serves a read. `round` is 2 for the retry of a read that shared an earlier load and got too old a value. */
   read(read: PendingRead, round: 1 | 2 = 1): void {
     const decision = serve(this.state, read.key, this.clock.now(), read.minimum);
     switch (decision.kind) {
@@ -98,7 +98,7 @@ export class SimFrontend {
     return entry.kind === 'value' ? entry.value : this.world.absenceRevision(this.name, key, entry);
   }
 
-  /** Simulates an application that reads a value from the owner itself, and stores it in the cache after a delay. */
+  /** Simulates an application that reads from the data source directly, and caches the value after a delay. */
   offerLater(key: CacheKey, delayMs: number): void {
     this.world.readAtOwner(this.name, key, (read) => {
       this.later(delayMs, () => {
@@ -114,7 +114,7 @@ export class SimFrontend {
     });
   }
 
-  /** Applies an invalidation from the data owner, and returns the cache's session id for the acknowledgement. */
+  /** Applies an invalidation, and returns the id of the cache's subscription, which the acknowledgement carries. */
   invalidate(key: CacheKey, version: Version): string {
     invalidate(this.state, key, version);
     this.world.checker.bounds(this.state);
@@ -244,8 +244,8 @@ export class SimFrontend {
   }
 
   /**
-   * Makes one call to the owner, and then schedules the next one. Unlike a real client, it still applies a response
-   * that arrives after the timeout.
+   * Makes one call to the service that owns the data, and then schedules the next call. Unlike a real client, it still
+   * applies a response that arrives after the timeout.
    */
   private call<T>(
     handle: (owner: Parameters<Parameters<SimWorld['callOwner']>[1]>[0]) => T,

@@ -28,7 +28,7 @@ export function describeSlots(name: string, policy: EvictionPolicy, { describe, 
     return slots;
   };
 
-  describe(`the eviction policy ${name} as an implementation of Slots`, () => {
+  describe(`the cache eviction policy ${name}`, () => {
     it('returns stored values, and undefined for other keys', () => {
       const slots = filled(3, 3);
       deepEqual([slots.touch('k0'), slots.peek('k2'), slots.touch('x'), slots.peek('x')], [0, 2, undefined, undefined]);

@@ -1,7 +1,7 @@
 import { type SaleResult, withoutCost } from '@toystore/contracts';
 import type { OpenSale, RecordedOutcome } from './stock-command.js';
 
-/** The state of `SalesSessions` in a snapshot. `till` is the session number, as in log entries and messages. */
+/** The snapshot form of `SalesSessions`. `till` numbers the order leader's current session with the catalog. */
 export interface SessionContents {
   readonly till: number;
   readonly recordedThrough: number;
@@ -16,7 +16,8 @@ export interface SessionContents {
 export type OpenCosts = readonly (number | null)[];
 
 /**
- * Tracks the sales sessions, in which the order leader sells stock to orders that are not yet in the order log.
+ * Tracks the stock that the catalog has sold to orders that are not yet in the order log. Each leader of the order
+ * service opens a numbered session to request such sales.
  *
  * Sales are numbered consecutively across all sessions. Each sale is stored in full until the order log contains it. If
  * the leader crashes before it records a sale, the next leader recovers the sale from here.
@@ -25,7 +26,7 @@ export class SalesSessions {
   private session = 0;
   /** The order log contains every sale up to this number. */
   private recordedThrough = 0;
-  /** The sales after `recordedThrough`, in ascending order of their numbers. */
+  /** The sales that the order log may still lack (those after `recordedThrough`), by ascending sale number. */
   private sales: OpenSale[] = [];
 
   get wasOpened(): boolean {
@@ -36,16 +37,16 @@ export class SalesSessions {
     return this.sales.length;
   }
 
-  /** Opens a session, which fences off all earlier ones, and returns the sales that the order log may still lack. */
+  /** Starts an order leader's session, fences off earlier ones, and returns the sales the order log may lack. */
   open(session: number): { readonly till: number; readonly first: number; readonly open: readonly OpenSale[] } {
     this.session = session;
     return { till: session, first: this.recordedThrough + 1, open: [...this.sales] };
   }
 
   /**
-   * Whether a batch is accepted: it must belong to the current session, and its sale numbers must continue or repeat
-   * those stored here. A batch that starts with a sale that the order log already contains is a delayed duplicate, and
-   * no caller is waiting for its response.
+   * Whether a batch of sales is accepted: it must come from the order leader's current session (`till`), and its sale
+   * numbers must continue or repeat those stored here. A batch that starts with a sale that the order log already
+   * contains is a delayed duplicate, and no caller is waiting for its response.
    */
   takes({ till, first }: { readonly till: number; readonly first: number }): boolean {
     const next = this.recordedThrough + this.sales.length + 1;
@@ -57,7 +58,7 @@ export class SalesSessions {
     return this.sales[number - this.recordedThrough - 1]?.outcome;
   }
 
-  /** Returns the result that a resent batch receives for this sale, or undefined if the sale is not stored. */
+  /** Returns a sale's stored result, for an order leader that resends it, or undefined if it is not stored. */
   resultOf(number: number): SaleResult | undefined {
     const outcome = this.outcomeOf(number);
     if (outcome === undefined) return undefined;
@@ -65,7 +66,6 @@ export class SalesSessions {
     return costCents === undefined ? { outcome } : { outcome, costCents };
   }
 
-  /** Stores a sale under the next number. */
   record(sale: OpenSale): void {
     this.sales.push(sale);
   }

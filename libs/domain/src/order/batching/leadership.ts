@@ -23,7 +23,7 @@ export interface LeadershipPorts extends Omit<LeaderTermPorts, 'ledger' | 'logge
   readonly waiters: SettlementWaiters;
 }
 
-/** Runs a `SalesBatcher` for each term in which this replica is the leader. */
+/** Runs a `SalesBatcher`, which processes orders in batches, for each term in which this replica is the leader. */
 export class Leadership {
   private readonly logger = new Logger(Leadership.name);
   private isElected = false;
@@ -42,7 +42,7 @@ export class Leadership {
     return this.isElected && this.ports.election.isLeader();
   }
 
-  /** The batcher of the current term, or undefined while this replica is not the leader. */
+  /** Processes the current term's orders in batches. Undefined while this replica is not the leader. */
   get sales(): SalesBatcher | undefined {
     return this.current?.sales;
   }

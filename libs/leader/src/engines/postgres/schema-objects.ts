@@ -19,7 +19,7 @@ export function lacksObjects(place: SchemaSurvey, surveys: readonly SchemaSurvey
   return missingTables(place).length > 0 || missingDomains(place, surveys).length > 0;
 }
 
-/** Creates only what is missing, so a role needs no privilege to create what an administrator has prepared. */
+/** Creates only the missing tables and types, so the role needs no privilege for those an administrator created. */
 export async function createObjects(
   client: Client,
   place: SchemaSurvey,
@@ -38,8 +38,8 @@ async function createTables(client: Client, place: SchemaSurvey): Promise<void> 
       `the schema ${schema} does not exist, and the role ${role} is not allowed to create it`,
       `CREATE SCHEMA ${schema} AUTHORIZATION ${role}`,
     );
-  // Drop the domain (a PostgreSQL type) that reserves the log table's name in `public`. This happens only for a group
-  // with `schema: 'public'`.
+  // With `schema: 'public'`, a dummy type may occupy the log table's name, to keep earlier releases from creating the
+  // table there (see `guardName`). Drop it first.
   if (place.domains.includes(guardName)) await client.query(`DROP DOMAIN ${qualified(place.schema, guardName)}`);
   const tables = missingTables(place);
   for (const table of tables) {
@@ -60,8 +60,8 @@ function missingTables({ tables }: SchemaSurvey): readonly TableName[] {
 }
 
 /**
- * Returns the PostgreSQL domains (`markerName` and `guardName`) that must be created. The guard in `public` is skipped
- * if the role may not create it, because an earlier release could not create tables there with that role either.
+ * Returns the dummy types (PostgreSQL domains) that must be created. `markerName` reveals dropped tables. `guardName`
+ * keeps earlier releases from creating tables in `public`, and is not needed if the role may not create objects there.
  */
 function missingDomains(place: SchemaSurvey, surveys: readonly SchemaSurvey[]): readonly Domain[] {
   const missing: Domain[] = [];

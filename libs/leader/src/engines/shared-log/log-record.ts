@@ -11,18 +11,18 @@ export interface Claimant {
   readonly bootId: string;
   /** How long followers wait for this leader's lease, in ms. Records written by 0.1.2 and earlier do not have it. */
   readonly leaseMs?: number;
-  /** If set, the member gives up its lease as soon as this session on the server ends. */
+  /** A database session that ends with the member's process. If set, the leader lease ends with that session. */
   readonly presence?: Presence;
-  /** Identifies the member's secret. See `CallAuthenticator.fingerprints`. */
+  /** A public identifier of the secret that signs the member's calls. See `CallAuthenticator.fingerprints`. */
   readonly fingerprint?: string | undefined;
   /** Set if the member cannot serve, and leads only because no other process claimed leadership. */
   readonly isReluctant?: true;
-  /** Set if the member applies the job requests that are stored on the server. Release 0.2.0 does not. */
+  /** Set if the member applies job changes (run, pause, ...) queued in the database. Release 0.2.0 does not. */
   readonly readsRequests?: true;
 }
 
 /**
- * The content of a slot.
+ * The record at one position (slot) of the log that PostgreSQL or etcd stores.
  *
  * - `claim`: the member `by` is the leader from this slot on.
  * - `entries`: log entries from the leader. A record without entries is a heartbeat.
@@ -33,7 +33,7 @@ export type LogRecord = {
   readonly term: number;
   /** The leader of this term. */
   readonly by: Claimant;
-  /** The id of the previous slot. If the server loses a write, readers detect it as a break in this chain. */
+  /** The id of the previous record. If the database loses a write, readers detect it as a break in this chain. */
   readonly after: SlotId;
   /** The index of the record's first entry or, if it has none, of the next entry to be appended. */
   readonly first: number;

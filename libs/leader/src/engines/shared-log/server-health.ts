@@ -1,10 +1,10 @@
-/** The minimum time before a different problem is reported while the server is still failing, in ms. */
+/** While the database server keeps failing, the minimum time before a different error is reported, in ms. */
 const reportAgainMs = 10_000;
 
 /**
- * Derives the server's current problem from the results of calls to the log, and reports each change once. Reads and
- * writes are tracked separately. A server that is full, or has revoked a privilege, still serves reads, so a successful
- * read does not clear a write problem.
+ * Derives the current problem of the database server (PostgreSQL or etcd) from the results of calls to it, and reports
+ * each change once. Reads and writes are tracked separately. A server that is full, or has revoked a privilege, still
+ * serves reads, so a successful read does not clear a write problem.
  */
 export class ServerHealth {
   private readonly problems = new Map<'read' | 'write', string>();
@@ -12,10 +12,10 @@ export class ServerHealth {
   private reportedAt = -Infinity;
   private newestSlot = 0;
 
-  /** @param report - Called with the new problem, or with undefined when the server has recovered. */
+  /** @param report - Called with the database server's new problem, or with undefined when it has recovered. */
   constructor(private readonly report: (problem: string | undefined) => void) {}
 
-  /** The current problem, or undefined while the server works. */
+  /** Why calls to the database server currently fail, or undefined while they succeed. */
   get problem(): string | undefined {
     return this.problems.get('write') ?? this.problems.get('read');
   }
@@ -33,9 +33,7 @@ export class ServerHealth {
     this.report(current);
   }
 
-  /**
-   * Records that a slot was read. A slot that is newer than all previous ones proves that the server accepts writes.
-   */
+  /** Records the last log position (`slot`) of a read. A new highest one proves that the database accepts writes. */
   saw(slot: number, now: number): void {
     if (slot <= this.newestSlot) return;
     this.newestSlot = slot;

@@ -5,7 +5,7 @@ import { Fitness } from './fitness.js';
 
 const timeoutMs = 1000;
 
-/** A fitness check whose calls settle only when the test resolves them. */
+/** A fit-to-lead check whose calls settle only when the test resolves them. */
 class HeldCheck {
   readonly ends: ((isFit: boolean) => void)[] = [];
   readonly name = 'Database.isReachable';
@@ -50,7 +50,7 @@ describe("Fitness, which runs the application's fit-to-lead check methods,", () 
     );
   });
 
-  it('shares one call of a method among concurrent callers', async () => {
+  it('runs a check method only once for concurrent callers', async () => {
     const check = new HeldCheck();
     const { clock, fitness } = setUp(check);
 
@@ -66,7 +66,7 @@ describe("Fitness, which runs the application's fit-to-lead check methods,", () 
     expect(await next).toBeUndefined();
   });
 
-  it('calls the method again for a caller that requests a fresh result', async () => {
+  it('starts a new check instead of sharing the pending one if a caller requests a fresh result', async () => {
     const check = new HeldCheck();
     const { clock, fitness } = setUp(check);
     const before = fitness.unfitReason();

@@ -7,25 +7,23 @@ import { RequestOutbox } from './requests/request-outbox.js';
 import { RequestRoutes } from './requests/request-routes.js';
 import { type ServerLog, StoredRequests } from './requests/stored-requests.js';
 
-/**
- * How long a read waits for a leader. It is short, because the job records are needed most when a group is in trouble.
- */
+/** How long a read of job state waits for a leader. It is short, because that state is needed most in an outage. */
 const readTimeoutMs = 1000;
 
 interface JobCallPorts {
   readonly replica: GroupReplica;
   /** The group's log on PostgreSQL or etcd. Undefined with embedded Raft. */
   readonly server: ServerLog | undefined;
-  /** Handles a request locally. It is called when this process is the leader. */
+  /** Handles a job change, such as a pause, locally. It is called when this process is the leader. */
   take(request: JobRequest, timeoutMs: number): Promise<JobReceipt>;
   /** Whether this process declares a job with run history that no leader has added to the `JobLedger` yet. */
   hasUnrecorded(): boolean;
   warn(text: string): void;
 }
 
-/** The reads and requests with which `LeaderJobs` reaches a group's leader from any process. */
+/** Lets `LeaderJobs` in any process send job changes to the leader, and wait for up-to-date job state. */
 export class JobCalls {
-  /** The log of job requests on PostgreSQL or etcd. Undefined with embedded Raft. */
+  /** Stores job changes (run, pause, ...) on PostgreSQL or etcd for the leader. Undefined with embedded Raft. */
   readonly requestLog: RequestLog | undefined;
   private readonly stored: StoredRequests | undefined;
   private readonly calls: GroupCalls;
@@ -43,7 +41,7 @@ export class JobCalls {
     this.outbox = new RequestOutbox(replica, routes);
   }
 
-  /** Resolves when this replica has applied the request, or when it is stored for a leader to apply. */
+  /** Requests a job change, such as a pause. Resolves once it is applied here, or stored for a leader to apply. */
   request(request: JobRequest): Promise<JobReceipt> {
     return this.outbox.send(request);
   }
@@ -53,7 +51,7 @@ export class JobCalls {
     const { replica, server } = this.ports;
     const { clock } = replica.ports;
     const deadline = clock.now() + timeoutMs;
-    // Just after startup, the ledger lacks this process's jobs until a leader has recorded them.
+    // Just after startup, a leader must first add this process's jobs to the replicated job state (`hasUnrecorded`).
     const needsLeader = server === undefined || replica.status?.role === 'leader' || this.ports.hasUnrecorded();
     const index = needsLeader ? this.indexAtLeader(deadline) : server.readEnd();
     await new Promise<void>((resolve, reject) => {

@@ -18,7 +18,7 @@ export interface GroupConfig {
   readonly firstStart: 'ask' | 'assumeNew';
   /** Whether this process is to be added to a running group. */
   readonly isJoining: boolean;
-  /** With a shared log, only the timeouts and limits of these options are used. */
+  /** If PostgreSQL or etcd stores the log, only the timeouts and limits of these Raft options are used. */
   readonly raft: RaftOptions;
   readonly sharedLog: SharedLogEngine | undefined;
   readonly limits: GroupLimits;
@@ -124,9 +124,7 @@ function timingProblems(options: GroupOptions): string[] {
   return problems;
 }
 
-/**
- * Returns the heartbeat interval and the election timeout. With a shared log, both are derived from the lease duration.
- */
+/** Returns the heartbeat interval and election timeout. On PostgreSQL or etcd, both follow from the lease duration. */
 function timesOf({ engine, heartbeatIntervalMs, electionTimeoutMs }: GroupOptions): {
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: readonly [number, number];

@@ -51,7 +51,7 @@ export class Flights {
     return this.waiting;
   }
 
-  /** The earliest time at which `expire` may have a caller to reject. */
+  /** The earliest time at which a caller that waits for a proposal may time out (see `expire`). */
   get nextDeadline(): number {
     return this.earliestDeadline;
   }

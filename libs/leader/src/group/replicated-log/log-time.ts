@@ -5,11 +5,11 @@ export interface TimeStamp {
   /** The wall clock time in ms since 1970. */
   readonly wallMs: number;
   readonly term: number;
-  /** How long the leader has led in that term, in ms by its monotonic clock. */
+  /** How long the proposer has been the leader in `term`, in ms by its monotonic clock. */
   readonly leadingMs: number;
 }
 
-/** The log time, with the `term` and `leadingMs` of the last time stamp that advanced it. */
+/** The replicated clock, with the `term` and `leadingMs` of the last entry whose `TimeStamp` advanced it. */
 export interface LogTime {
   /** The time in ms since 1970, with fractions. It is 0 until the first command is applied. */
   readonly ms: number;
@@ -19,7 +19,7 @@ export interface LogTime {
 
 export const beforeTheFirstEntry: LogTime = { ms: 0, term: 0, leadingMs: 0 };
 
-/** How much faster or slower than the leaders' monotonic clocks log time may run: one hour per day. */
+/** How much faster or slower than the leaders' monotonic clocks the replicated clock may run: one hour per day. */
 export const slewRatio = 1 / 24;
 
 /**
@@ -52,8 +52,8 @@ export function advanceLogTime(before: LogTime, stamp: TimeStamp, entryTerm: num
 }
 
 /**
- * Computes the log time of a version 1 entry, which has no monotonic reading. It uses the original rule, so that
- * replaying the log gives the same result.
+ * Advances the replicated clock for an entry in format version 1, which has only a wall clock reading. It keeps that
+ * version's rule, so that replaying the log gives the same result.
  */
 export function advanceToWallClock(before: LogTime, wallMs: number): LogTime {
   return { ...before, ms: Math.max(before.ms, wallMs) };

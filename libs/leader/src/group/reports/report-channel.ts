@@ -1,16 +1,16 @@
 import type { AttemptReport } from '../jobs/ownership/attempt-report.js';
 import type { LeadershipOffer } from '../placement/leadership-offer.js';
 
-/** A message that a process other than the leader sends to the leader. */
+/** A message from another process to the leader: a report on its job attempts, or an offer to take over. */
 export type MemberReport = AttemptReport | LeadershipOffer;
 
 /** Carries `MemberReport` messages from other processes to the leader. They may be lost or delivered twice. */
 export interface ReportChannel {
-  /** Whether a delivered report also reaches a leader that is elected later. */
+  /** Whether a message delivered to this channel also reaches a leader that is elected later. */
   readonly isDurable: boolean;
-  /** Rejects if the report may not have been delivered. */
+  /** Sends a message to the leader. Rejects if it may not have been delivered. */
   send(report: MemberReport): Promise<void>;
-  /** Starts or stops receiving reports. Only the leader receives them. */
+  /** Starts or stops receiving the messages that other processes send to the leader. */
   setReceiving(isReceiving: boolean): void;
   /** Resolves when this process has received every report that was delivered to the channel before the call. */
   sync(): Promise<void>;

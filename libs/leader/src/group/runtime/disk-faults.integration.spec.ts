@@ -66,7 +66,7 @@ class FileStorage implements MemberStorage {
   fill(): void {
     this.files.plan = ({ operation, bytes, offset }) => {
       if (operation === 'create') return { kind: 'fail', code: 'ENOSPC' };
-      // Writes at offset 0 succeed, because overwriting the 16-byte `AcknowledgedNote` file needs no new space.
+      // Let writes at offset 0 succeed: `AcknowledgedNote` overwrites its 16-byte file in place, needing no new space.
       return operation === 'write' && offset > 0
         ? { kind: bytes > 40 ? 'torn' : 'fail', bytes: 20, code: 'ENOSPC' }
         : undefined;
@@ -284,7 +284,7 @@ describe('a slow disk', () => {
     const { cluster, syncMs, transfers, load } = await onSlowDisks();
     syncMs.set('r3', 700);
     await load(1000);
-    // Drop only TimeoutNow, so that the followers look healthy and r3 cannot know that none of them will take over.
+    // Drop only TimeoutNow, so that the followers look healthy to the leader (r3), but none of them takes over.
     cluster.network.filter = ({ message }) => message.kind !== 'timeoutNowRequest';
 
     await load(60_000);

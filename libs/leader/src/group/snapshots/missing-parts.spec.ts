@@ -10,7 +10,7 @@ import { partNameOf } from '../../log-store/part-name.js';
 
 const page = Buffer.from('a page that is full');
 
-/** Sets up a follower that receives snapshots, each of which refers to `page` as a separately stored part. */
+/** Sets up a follower whose incoming snapshots refer to the blob `page`. Its fetches of it get `responses`. */
 function follower(responses: readonly (Buffer | Error)[]) {
   const replica = new DrivenReplica();
   const saved: string[] = [];
@@ -65,7 +65,7 @@ function chunksOf(index: number, count: number): SnapshotRequest[] {
   }));
 }
 
-describe('a snapshot whose separately stored parts are missing on the follower', () => {
+describe('a snapshot that refers to separately stored blobs (parts) that the follower lacks', () => {
   it("is restored only after the parts have been fetched to the follower's disk", async () => {
     const { receive, restored, saved, failures } = follower([new Error('busy'), Buffer.from('another page'), page]);
     const [first, last] = chunksOf(10, 2) as [SnapshotRequest, SnapshotRequest];

@@ -6,8 +6,8 @@ import { LeaderGroups } from '../hosting/leader-groups.js';
 import { serveProcessSocket } from './process-socket-server.js';
 
 /**
- * Opens a local socket for each group whose log is on a server, so that other processes on the same machine can send
- * leader-only requests to this specific process.
+ * Opens a Unix socket (a named pipe on Windows) for each group whose log is on PostgreSQL or etcd, so that other
+ * processes on the same machine can send leader-only requests to this specific process.
  *
  * The URL is not sufficient for that. The workers of a cluster (`node:cluster`, PM2's cluster mode) share one port, and
  * a caller cannot choose which of them responds.

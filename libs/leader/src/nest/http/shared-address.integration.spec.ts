@@ -60,7 +60,7 @@ interface Pair {
   readonly warnings: readonly string[];
 }
 
-/** Starts a leader and a follower that both announce the follower's address as their own. */
+/** Starts a leader and a follower that both announce the follower's URL, to imitate cluster workers on one port. */
 async function startPair(leads: {
   adapter: ExpressAdapter | FastifyAdapter;
   isTls: boolean;
@@ -113,7 +113,7 @@ function post(
 describe.each([
   ['Express', () => new ExpressAdapter()],
   ['Fastify', () => new FastifyAdapter({ https: mutualTls() })],
-])('the same-machine socket of a leader on %s with mutual TLS [needs OpenSSL]', (_, adapter) => {
+])('the Unix socket for same-host followers of a leader on %s with mutual TLS [needs OpenSSL]', (_, adapter) => {
   let pair: Pair;
   let socketPath: string;
 
@@ -122,7 +122,7 @@ describe.each([
     socketPath = processSocketOf(pair.leader.bootId);
   });
 
-  it('serves a follower that has one of the accepted secrets', async () => {
+  it('serves a follower that authenticates with one of the leader’s accepted secrets', async () => {
     const response = await post({ port: pair.followerPort }, 'x'.repeat(90_000));
 
     expect(response).toEqual({ status: 201, body: { ranOn: 'a', length: 90_000, seesProof: false } });
@@ -149,7 +149,7 @@ describe.each([
     await expect(response).rejects.toMatchObject({ code: 'ECONNRESET' });
   });
 
-  it('accepts a stream connection whose handshake proves knowledge of the secret', async () => {
+  it('accepts an upgrade to a persistent connection whose handshake proves knowledge of the shared secret', async () => {
     const parties = { purpose: 'tests', host: 'a', caller: 'b' };
     const place = { baseUrl: 'http://127.0.0.1', path: '/stream', socketPath, openTimeoutMs: 30_000 };
     const caller = new StreamCaller({ ...place, secret: stream.secret, parties, now: () => 0 });
@@ -161,8 +161,8 @@ describe.each([
   });
 });
 
-describe('the same-machine socket of a leader without TLS', () => {
-  it('serves a follower on version 0.1.2, which sends no proof of the secret, and rejects other requests', async () => {
+describe('the Unix socket that a leader without TLS opens for processes on its host', () => {
+  it('serves a follower on version 0.1.2, which sends no proof of the shared secret, and rejects other requests', async () => {
     const { leader } = await startPair({ adapter: new ExpressAdapter(), isTls: false, hasSecret: true });
     const socketPath = processSocketOf(leader.bootId);
 
@@ -175,18 +175,18 @@ describe('the same-machine socket of a leader without TLS', () => {
   });
 });
 
-describe('a leader with TLS and no secret [needs OpenSSL]', () => {
+describe('a leader with TLS and no shared secret for peer authentication [needs OpenSSL]', () => {
   let pair: Pair;
 
   beforeAll(async () => {
     pair = await startPair({ adapter: new ExpressAdapter(), isTls: true, hasSecret: false });
   });
 
-  it('opens no same-machine socket', async () => {
+  it('opens no Unix socket for other processes on its host', async () => {
     expect(await isColocated(pair.leader.bootId)).toBe(false);
   });
 
-  it('is unreachable for a follower that shares its address, so the follower responds with 503 and logs why once', async () => {
+  it('is unreachable for a follower on the same port (as cluster workers are), which responds with 503 and logs why once', async () => {
     const responses = [await post({ port: pair.followerPort }), await post({ port: pair.followerPort })];
 
     expect(responses).toMatchObject(responses.map(() => ({ status: 503, body: { definite: true } })));

@@ -72,8 +72,8 @@ interface WithOptions {
 
 export const yearMs = 366 * 86_400_000;
 /**
- * The threshold of `longIntervalWarning`: one hour. Deployments and autoscaling commonly replace a leader that often,
- * but rarely every few minutes.
+ * An interval job without `record` gets a warning from this length on: one hour. Its timer restarts with each leader,
+ * and deployments and autoscaling commonly replace a leader hourly, but rarely every few minutes.
  */
 const longIntervalMs = 3_600_000;
 const nameLengthMax = 200;
@@ -127,8 +127,8 @@ export function jobOptionProblems(job: WithOptions): readonly string[] {
 }
 
 /**
- * Returns a warning for a long interval without `record`, which restarts with each leader and so may never elapse. The
- * caller prefixes the decorator and its method. An explicit `record: false` accepts the risk.
+ * Returns a warning for a long `@LeaderInterval` without the `record` option: its timer restarts with each leader, so
+ * it may never fire. An explicit `record: false` accepts the risk. The caller prefixes the decorator and method name.
  */
 export function longIntervalWarning({ options, intervalMs = 0 }: WithOptions): string | undefined {
   if (intervalMs < longIntervalMs || options.record !== undefined || options.disabled === true) return undefined;

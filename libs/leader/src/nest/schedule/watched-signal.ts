@@ -25,7 +25,7 @@ export class WatchedSignal {
   reason: unknown;
   private readonly controller = new AbortController();
 
-  /** @param isDeclared - Whether the method declares the signal as a parameter. */
+  /** @param isDeclared - Whether the job method declares the abort signal as a parameter. */
   constructor(isDeclared: boolean) {
     this.signal = this.controller.signal;
     Object.setPrototypeOf(this.signal, watchingPrototype);

@@ -302,7 +302,7 @@ export class MemberInUseError extends LeaderError {
     readonly group: string,
     readonly member: string,
     readonly url: string,
-    /** The boot id of the other process, which also appears in its `GET /leader/status` response and its log output. */
+    /** The per-start id of the process that already uses this member id, as in its `GET /leader/status` and logs. */
     readonly bootId: string,
   ) {
     super(

@@ -11,7 +11,7 @@ const commitIndex = 40 as LogIndex;
 const a = { id: 'a', url: 'http://a:8091', priority: 1, kind: 'voter' };
 const d = { id: 'd', url: 'https://d.example', priority: 4, kind: 'learner' };
 
-describe('settledConfigurationOf', () => {
+describe('settledConfigurationOf, which extracts the committed member list of a Raft group,', () => {
   it('returns the members as of the commit index', () => {
     expect(settledConfigurationOf({ commitIndex, pendingChange: undefined, members: inTheLog })).toEqual({
       asOfIndex: 40,
@@ -24,7 +24,7 @@ describe('settledConfigurationOf', () => {
   });
 });
 
-describe('parseSettledConfiguration', () => {
+describe('parseSettledConfiguration, which validates a committed member list,', () => {
   it('accepts a valid configuration from another process unchanged', () => {
     const logged = settledConfigurationOf({ commitIndex, pendingChange: undefined, members: inTheLog });
 

@@ -6,7 +6,7 @@ import { isGroupId } from './founding-entry.js';
  */
 export const groupHeader = 'x-leader-group';
 
-/** The sender's own description of its group and address. */
+/** The content of the `x-leader-group` header: the id of the sender's Raft group, and the sender's address. */
 export interface Introduction {
   /** Undefined if the sender's group has no id yet. */
   readonly groupId: string | undefined;
@@ -24,7 +24,7 @@ export function encodeIntroduction({ groupId = noGroup, isSettled, url }: Introd
   return `${groupId}${isSettled || groupId === noGroup ? '' : '?'}${url === undefined ? '' : ` ${url}`}`;
 }
 
-/** Returns undefined if the header is missing or invalid. */
+/** Parses the `x-leader-group` header. Returns undefined if it is missing or invalid. */
 export function parseIntroduction(header: unknown): Introduction | undefined {
   if (typeof header !== 'string' || header.length > headerLengthMax) return undefined;
   const [name = '', url] = header.split(' ', 2);

@@ -20,7 +20,7 @@ function member(groupId: string | undefined) {
   return { peerIdentities, reported, pass: (ms: number) => void (now += ms) };
 }
 
-describe('a member that knows its group id', () => {
+describe('a member that knows the unique id of its Raft group', () => {
   const callers: [string, unknown, boolean][] = [
     ['accepts a caller of its own group', `a ${peerUrl}`, true],
     ['accepts a caller of its own group at an unexpected address', `a ${otherUrl}`, true],
@@ -76,7 +76,7 @@ describe('a member that knows its group id', () => {
   });
 });
 
-describe('a member that has no group id yet', () => {
+describe('a member that does not know the unique id of its Raft group yet', () => {
   it('accepts every caller, and records the group id of each caller', () => {
     const { peerIdentities } = member(undefined);
 

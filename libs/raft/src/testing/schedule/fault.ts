@@ -59,13 +59,13 @@ export type Fault =
   | { readonly kind: 'transfer'; readonly target: Victim | undefined }
   | { readonly kind: 'stepDown' }
   /**
-   * Replaces the victim's disk with an empty one. The fault is skipped if the group could not survive the loss of
-   * another store.
+   * Replaces the victim's disk with an empty one. The fault is skipped if the group could not survive the loss of one
+   * more replica's data.
    */
   | { readonly kind: 'loseStore'; readonly victim: Victim; readonly downMs: number }
   /**
    * Flips a bit in the victim's stored data, which is detected at its next start. The fault is skipped if the group
-   * could not survive the loss of that store.
+   * could not survive the loss of that replica's data.
    */
   | { readonly kind: 'flipBit'; readonly victim: Victim; readonly place: number }
   | { readonly kind: 'changeMembership'; readonly change: MembershipChange['kind']; readonly member: Victim };

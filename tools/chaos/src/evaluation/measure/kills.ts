@@ -19,7 +19,7 @@ export function* generateKills(seed: number, meanGapMs: number): Generator<Fault
   return yield* faults;
 }
 
-/** Describes the effect of a kill, as the shoppers and the frontend observed it. */
+/** Describes the effect of killing a replica, as the shoppers and the frontend observed it. */
 export function describeKill(
   { fault, names, fromMs, untilMs }: Outage,
   { runs, sightings }: { readonly runs: readonly RunReport[]; readonly sightings: readonly Sighting[] },
@@ -46,7 +46,7 @@ export function describeKill(
   };
 }
 
-/** How far the other replicas' logs had advanced between the kill and the replica's return. */
+/** Returns by how many applied entries a killed replica was behind the others when it came back. */
 function missedEntries(
   sightings: readonly Sighting[],
   { name, killedAtMs, backAtMs }: Pick<Kill, 'name' | 'killedAtMs' | 'backAtMs'>,

@@ -5,11 +5,11 @@ import { timing } from './timing.js';
 
 export type PersistBatch = Parameters<LogStore['append']>[0];
 
-/** A sync that will report an error, which ends the process. */
+/** An injected fsync failure, which makes the simulated process exit. */
 export interface SyncError {
-  /** Whether the batch reached the disk anyway. The process cannot know this. */
+  /** Whether the written data reached the disk despite the fsync error. The process cannot know this. */
   readonly isWritten: boolean;
-  /** Called when the process must exit. It is restarted later. */
+  /** Called when the simulated process exits because of this fsync error. The process is restarted later. */
   readonly ended: () => void;
 }
 
@@ -26,7 +26,7 @@ const spacePollMs = 20;
  * replaced.
  */
 export class Disk {
-  /** The sync failure in this incarnation, if any. It makes an exit of the process expected. */
+  /** The fsync failure injected since the process started, if any. With one, an exit is not reported as a crash. */
   failure: SyncError | undefined;
   private readonly log: MemoryLogStore;
   private syncMs: number = timing.fsyncMs;
@@ -52,7 +52,7 @@ export class Disk {
     return this.isReplaced ? Number.NaN : (this.log.durableState().storeId ?? 0);
   }
 
-  /** The term that the member would start with now. */
+  /** The Raft term on disk, with which the member would restart now. */
   get term(): number {
     return this.log.durableState().hardState.term;
   }
@@ -65,7 +65,7 @@ export class Disk {
     return this.fullUntil > this.process.world.now;
   }
 
-  /** Creates the log store for a new incarnation. */
+  /** Creates the `LogStore` through which a newly started process uses this disk. */
   store(listener: DiskListener): LogStore {
     const { process, log } = this;
     const { incarnation } = process;
@@ -75,8 +75,8 @@ export class Disk {
       open: async () => {
         const stored = await log.open();
         if (!this.isReplaced) return stored;
-        // The new log store reports that it replaces a lost one, as a real store does after a damaged one was moved
-        // away.
+        // After a disk replacement, return a new `storeId` to show that the old log is lost. A real log store does the
+        // same after a damaged one was moved away.
         const storeId = await log.identify();
         this.isReplaced = false;
         return { ...stored, storeId };

@@ -9,7 +9,7 @@ interface MemberHosting extends Omit<HostedBy, 'kind' | 'nodeId' | 'clock' | 'st
   readonly written?: DiskListener['written'];
 }
 
-/** A member of a replicated group as a virtual process. Its disk survives kills, and its `Run` does not. */
+/** A simulated process that hosts a Raft member. Its disk survives kills; its in-memory state (`Run`) does not. */
 export abstract class GroupMember<Run extends { readonly hosted: Hosted }> implements Service {
   readonly process: VirtualProcess;
   readonly disk: Disk;
@@ -39,7 +39,7 @@ export abstract class GroupMember<Run extends { readonly hosted: Hosted }> imple
     this.run = undefined;
   }
 
-  /** Undefined while the member starts. */
+  /** Returns the replica's status, or undefined while it is starting. */
   status(): ReplicaStatus | undefined {
     return this.run?.hosted.group.status();
   }
@@ -49,7 +49,7 @@ export abstract class GroupMember<Run extends { readonly hosted: Hosted }> imple
     return this.raft === undefined ? 'starting' : this.run?.hosted.group.nominated(nomination);
   }
 
-  /** Starts the group of this incarnation. `before` runs before the group opens its log. */
+  /** Starts the Raft member of a newly started process. `before` runs before the member opens its log. */
   protected host({ written, ...hosting }: MemberHosting, before: (hosted: Hosted) => void): void {
     const { store, process } = this;
     const { incarnation } = process;

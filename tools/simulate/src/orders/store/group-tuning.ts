@@ -12,16 +12,16 @@ export interface OrderGroupPlan {
   /** The priority of each initial member. */
   readonly priorities: readonly number[];
   /**
-   * The priority of a fourth replica, which runs from the start and joins when a fault adds it. If absent, there is no
-   * such replica.
+   * The priority of a fourth replica, which runs from the start and joins when the simulation injects a membership
+   * change. If absent, there is no such replica.
    */
   readonly sparePriority?: number;
   readonly tuning: GroupTuning;
 }
 
 /**
- * Timing in about the same proportions as in the real store. The deadline is short, so that proposals are retried while
- * in flight.
+ * Timeouts in about the same proportions as in the real toy store. The proposal timeout (`deadlineMs`) is short, so
+ * that proposals are retried while still in flight.
  */
 export const calmTuning: GroupTuning = {
   heartbeatMs: 100,

@@ -64,8 +64,8 @@ export function lastDueTime(calendar: Calendar, { first, through }: { first: num
 }
 
 /**
- * Returns the last instant in [from, through] that is due in both calendars. The search gives up if they rarely
- * coincide.
+ * Returns the last instant in [from, through] that is due in both calendars. Returns undefined if there is none, or if
+ * none is found within `commonSearchStepsMax` steps.
  */
 export function lastCommonDueTime(
   calendars: readonly [Calendar, Calendar],

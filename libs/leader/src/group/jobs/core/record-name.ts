@@ -1,13 +1,13 @@
-/** A decorated job or a handler, or with an `id`, one schedule of a handler. */
+/** Identifies a job by name or, with `id`, one of the schedules of a `@LeaderJob` handler. */
 export interface JobTarget {
   readonly job: string;
   readonly id?: string | undefined;
 }
 
-/** The ASCII unit separator. Ids and the names of handlers contain no control characters. */
+/** Joins a `@LeaderJob` name and a schedule id. It is a control character, which neither of them can contain. */
 const separator = '\u001f';
 
-/** Returns the key under which `JobLedger` stores a job, a handler or a schedule. */
+/** Returns the key in the replicated job state (`JobLedger`): the job's name, plus the schedule's id if any. */
 export function recordName({ job, id }: JobTarget): string {
   return id === undefined ? job : job + separator + id;
 }

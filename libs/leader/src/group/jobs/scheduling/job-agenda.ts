@@ -4,7 +4,7 @@ import { targetOf } from '../core/record-name.js';
 import { HandlerSlots } from './handler-slots.js';
 import { WakeTimes } from './wake-times.js';
 
-/** Whether this process runs a call of a record's method at the time `now`, and whether that call has timed out. */
+/** Whether this process is running a job's method at the time `now`, and whether that call has timed out. */
 export interface CallState {
   readonly now: number;
   readonly isBusy: boolean;
@@ -12,13 +12,13 @@ export interface CallState {
 }
 
 /**
- * A leader's work queue: which job records it must pass to `decideJob`, and when. It keeps the cost of a run
- * independent of the number of schedules.
+ * The job scheduler's work queue on the leader: which jobs and schedules to evaluate with `decideJob`, and when. It
+ * keeps the cost of a run independent of the number of schedules.
  */
 export class JobAgenda {
   /**
-   * Records with a request or an ended attempt. They alternate with those in `due`, so that neither queue starves the
-   * other.
+   * The jobs with a new request (such as run or cancel) or an attempt that has ended. `next` alternates between this
+   * queue and `due`, so that neither starves the other.
    */
   private readonly urgent = new Set<string>();
   private readonly due = new Set<string>();
@@ -29,7 +29,7 @@ export class JobAgenda {
   /** The schedules that have no due time or unfinished run left, oldest first. */
   private readonly retired = new Set<string>();
 
-  /** @param schedulesMax - The limit of active schedules. It applies separately to those with no runs left. */
+  /** @param schedulesMax - The maximum number of active schedules, and also of finished ones that are retained. */
   constructor(private readonly schedulesMax: number) {}
 
   get isEmpty(): boolean {
@@ -61,7 +61,6 @@ export class JobAgenda {
     this.add(this.wakeTimes.takeDue(now));
   }
 
-  /** Returns the name of the job record that the scheduler should process next. */
   next(): string | undefined {
     this.isUrgentTurn = !this.isUrgentTurn;
     const from = this.due.size === 0 || (this.isUrgentTurn && this.urgent.size > 0) ? this.urgent : this.due;
@@ -74,7 +73,7 @@ export class JobAgenda {
     return slots;
   }
 
-  /** Indexes a job's newest state after the scheduler has processed the job, and removes it from the queue. */
+  /** Dequeues a job that the scheduler has evaluated, and records its status and when to evaluate it next. */
   decided(
     name: string,
     state: JobState | null,

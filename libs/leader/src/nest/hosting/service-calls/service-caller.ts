@@ -16,7 +16,7 @@ export type ServiceOutcome =
 export class ServiceCaller {
   private readonly requests: MemberRequests;
 
-  /** @param service - The path at which the service accepts streams. */
+  /** @param service - The URL path that identifies the `StreamService` on the leader. */
   constructor(
     private readonly config: GroupConfig,
     private readonly service: string,
