@@ -137,8 +137,8 @@ export type RecordedOutcome = 'sold' | 'insufficient_stock' | 'unknown_product';
 export interface DebitReply {
   readonly intent: number;
   /**
-   * `settled` means that this request did not decrement the stock, and that the catalog no longer stores the outcome of
-   * any earlier request with the same debit id.
+   * `settled` means that this request did not decrement the stock, and that no earlier outcome can be returned. The
+   * debit's id is either too old or was already used for a different product or quantity.
    */
   readonly outcome: RecordedOutcome | 'settled';
   readonly costCents: number;
