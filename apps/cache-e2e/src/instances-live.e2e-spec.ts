@@ -11,7 +11,7 @@ import { runTool } from '@toystore/simulate/testing/run-tool';
       async (engine) => {
         const { output } = await runTool(`instances-live --engine ${engine} --reads 1 --minutes 8 --json`.split(' '));
 
-        // Assert the hit count, because the hit ratio depends on the machine. The tool waits for enough hits per fault.
+        // Assert the number of cache hits, which the tool waits to reach. The hit ratio depends on the machine.
         const { stale, hits } = JSON.parse(output) as Record<string, number>;
         expect(stale).toBe(0);
         expect(hits).toBeGreaterThanOrEqual(80_000);

@@ -104,7 +104,7 @@ export async function coherence(options: CoherenceArguments): Promise<void> {
   if (recorder !== undefined) await deliverRecording(recorder.finish({ title, world: 'live' }), options);
 }
 
-/** Reads from a store with the planted bug until a response is stale. */
+/** Runs the toy store with an injected bug, and reads from it until a response is stale. */
 export async function runMutantWithReaders({ name: without, breaks }: Mutant): Promise<Catch | undefined> {
   const dataDir = await mkdtemp(join(tmpdir(), 'toystore-mutant-'));
   const found = new AbortController();

@@ -19,7 +19,7 @@ async function expectOwnResponses({ get }: Instance, route: string, header = 'x-
   );
 }
 
-/** Caches a route whose response contains a value that is in no table. */
+/** Starts an instance and caches a route whose response includes `rate`, a value that is not in the database. */
 async function startWithRate(bed: TestBed, setup: Setup = {}): Promise<Instance & { readonly rate: { now: number } }> {
   const rate = { now: 1 };
   const quote = async (): Promise<unknown> => [await bed.read(price), rate.now];

@@ -5,7 +5,8 @@ import type { FastifyReply } from 'fastify';
 import { SalesService } from './sales.service.js';
 
 /**
- * `POST /debits` debits the stock for intents: orders that were logged before their sale, as only earlier releases do.
+ * `POST /debits` debits the stock for orders that are already in the order service's log. Only earlier releases log an
+ * order before its stock is debited.
  */
 @Controller(catalogRoutes.debits)
 export class DebitsController {

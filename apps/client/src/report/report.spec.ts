@@ -83,7 +83,7 @@ describe('LatencyRecorder', () => {
 });
 
 describe('summarizeRun', () => {
-  it('sums the results of all sessions', () => {
+  it('sums the results of all clients of a load test', () => {
     expect(run(session(), session({ placed: 5, retries: 0 }))).toMatchObject({
       queries: 40,
       orders: { placed: 9, refused: 2 },

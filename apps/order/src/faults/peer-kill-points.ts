@@ -50,7 +50,7 @@ export class PeerKillPoints {
   private store(real: LogStore): LogStore {
     return withMethods(real, {
       append: async (batch) => {
-        // The indexes of truncated entries are reused.
+        // New entries reuse the indexes of truncated ones, so those indexes must no longer count as sent.
         if (batch.truncateFrom !== undefined) this.sentIndex = Math.min(this.sentIndex, batch.truncateFrom - 1);
         await real.append(batch);
         this.durable(batch);

@@ -86,7 +86,7 @@ describe('OrdersProjection (writes orders.csv)', () => {
     );
   });
 
-  it('adds a byte-order mark to the file of an earlier release, even if its saved checkpoints match', async () => {
+  it('adds a byte-order mark to a file that an earlier release wrote, even if the file is otherwise up to date', async () => {
     const earlier = 'number,name,quantity\n0,Teddybär,1\n';
     await writeFile(path, earlier);
     await writeMarks(path, [{ orders: 1, bytes: Buffer.byteLength(earlier) }]);

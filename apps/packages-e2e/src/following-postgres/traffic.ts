@@ -11,8 +11,8 @@ const readsPerWrite = 12;
 const readsPerUrl = 3;
 
 /**
- * Concurrent reads and writes. The uncached instance is no reference here, because the data changes between two
- * requests. Instead, a response must show each row in at least the version acknowledged before its request was sent.
+ * Generates concurrent reads and writes. The data keeps changing, so responses cannot be compared with an uncached
+ * instance. Instead, each row in a response must be at least as new as its last write acknowledged before the request.
  */
 export class Traffic {
   checked = 0;

@@ -11,11 +11,11 @@ const needsSystemdOrPostgres = /systemctl|journalctl|\/var\/lib\/toystore|\/etc\
 /** Matches diagnostic commands, which must print something. */
 const diagnostic = /^(npm run lab -- status|curl|tail|df|du|grep)\b/;
 
-/** The store that an alert is about. */
+/** The running toy store that a monitoring alert is about. */
 export interface FaultyStore {
   readonly port: number;
   readonly dataDir: string;
-  /** The port of the etcd server that stores its log. */
+  /** The port of the etcd server that holds the toy store's replicated log. */
   readonly etcdPort?: number;
 }
 

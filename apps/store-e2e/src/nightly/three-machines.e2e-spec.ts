@@ -20,7 +20,7 @@ const machines = [1, 2, 3];
 const spare = 4;
 const addressOf = (machine: number): string => `10.0.0.${machine}`;
 const urlOf = (machine: number): string => `http://${addressOf(machine)}:8080`;
-/** Once this many log entries have been committed, orders are certainly being placed. */
+/** The growth of the committed log that the test takes as proof that orders are being placed. */
 const entriesOfSomeOrders = 30;
 
 /** Restock quickly, so that orders can fail only because of lost machines and not for lack of stock. */

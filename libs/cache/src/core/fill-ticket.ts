@@ -20,16 +20,16 @@ export type TicketFate = 'live' | 'overtaken' | 'void';
 export interface FillTicket {
   readonly id: number;
   readonly key: CacheKey;
-  /** The cache's `Session` when the load started. A load from before the cache was emptied is never stored. */
+  /** The cache's `Session` ID when the load started. If the cache is emptied meanwhile, the result is not stored. */
   readonly session: string | undefined;
   readonly startedAt: number;
   /** The attempt number: 1 for the first load, and one more each time the load is repeated. */
   readonly attempt: number;
-  /** The key's minimum version when the load started. The protocol forbids the data owner to return an older one. */
+  /** The oldest version that the key's invalidations allowed at the load's start. The result must not be older. */
   readonly floorAtStart: Version;
   /**
-   * False for a private load, such as one without a lease. It serves only callers that arrived before it started, and
-   * its result is not stored.
+   * Whether later callers may share this load. If false, as when the cache has no lease, the load serves only callers
+   * that arrived before it started, and its result is not stored.
    */
   readonly shared: boolean;
   /**

@@ -2,7 +2,7 @@ import type { CacheKey } from './cache-key.js';
 import { ownerRules, type OwnerRules } from './owner-rules.js';
 import type { Session } from './session.js';
 
-/** Identifies a mutation that waits for subscribers. The caller chooses the ID, and must never reuse it. */
+/** Identifies a write that waits for caches to acknowledge its invalidation. The caller must choose a unique ID. */
 export type MutationId = number;
 
 export interface LedgerLimits {
@@ -56,14 +56,14 @@ export interface SubscribedSession {
    * `neverLeased` until the first heartbeat.
    */
   leaseEndsAt: number;
-  /** True if the session's unacknowledged keys have exceeded `pendingKeysMax`. Its lease is no longer renewed. */
+  /** True if the subscriber's unacknowledged keys have exceeded `pendingKeysMax`. Its lease is no longer renewed. */
   condemned: boolean;
   readonly pending: Map<CacheKey, PendingKey>;
-  /** The mutations that wait for this session's lease to expire, because no acknowledgement can release them. */
+  /** The writes that wait for this subscriber's lease to expire, because it had too many unacknowledged keys. */
   waitingForLeaseEnd: MutationId[];
 }
 
-/** The `leaseEndsAt` of a session that has never had a lease. Such a cache is empty, so it needs no invalidations. */
+/** The `leaseEndsAt` of a subscriber that has never had a lease. Its cache is empty, so it needs no invalidations. */
 export const neverLeased = -Infinity;
 
 /**
@@ -76,7 +76,7 @@ export interface SubscriberLedger {
   readonly epoch: number;
   readonly graceEndsAt: number;
   readonly sessions: Map<string, SubscribedSession>;
-  /** The number of subscriber registrations since the owning service started. */
+  /** How many times caches have subscribed since the service that owns the data started. */
   grants: number;
   /** The highest write sequence number that has been announced since the owning service started. */
   sequence: number;

@@ -8,7 +8,7 @@ export interface Miss {
   readonly storedCount: number;
 }
 
-/** Creates the record of a miss. Call this in the same event loop turn as the lookup. */
+/** Creates the record of a cache miss. Call this in the same event loop turn as the lookup. */
 export function missOf<V>({ storedCount }: CoherentCacheState<V>, key: CacheKey): Miss {
   return { key, storedCount };
 }

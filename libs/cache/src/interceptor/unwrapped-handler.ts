@@ -4,9 +4,9 @@ import { currentScope, enter } from '../serving/call-context.js';
 import { Absent, Versioned } from '../serving/loaded.js';
 
 /**
- * One call of a cached route's handler by the interceptor. This object carries the version and the groups from
- * `versioned()` or `absent()` separately from the value, so that a serializer between the cache and the handler sees
- * the plain value.
+ * One call of a cached route's handler by the interceptor. If the handler wraps its result in `versioned()` or
+ * `absent()`, this object keeps the wrapper's version and invalidation groups, so that a serializer between the cache
+ * and the handler sees only the plain value.
  */
 export class HandlerCall {
   private wrapper: Versioned<unknown> | Absent | undefined;

@@ -254,7 +254,7 @@ describe.each([
     expect((await get('/nested')).body).toBe('{"price":12}');
   });
 
-  it('accepts any string as a group name, and serves a response with over 1,000 groups without caching it', async () => {
+  it('accepts any string as an invalidation group, and serves a response with over 1,000 such groups without caching it', async () => {
     await start();
     for (const count of [33, 1001]) await get(`/list/${count}`);
 
@@ -305,7 +305,7 @@ describe.each([
     expect(logged).toContainEqual(expect.stringContaining('"tenant/index" differs from a fresh load at price'));
   });
 
-  it('starts with a provider and an interceptor that throw when they are inspected', async () => {
+  it('starts even if a provider and an interceptor throw when their prototype or properties are read', async () => {
     const fail = (): never => {
       throw new Error('there is no request');
     };

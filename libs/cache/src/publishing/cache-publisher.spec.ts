@@ -99,7 +99,7 @@ describe("CachePublisher, which sends a data owner's invalidations to subscribed
     await publisher.mutate('products/tux', commit);
   });
 
-  it("still sends an invalidate() call's keys beyond mutationsWaitingMax, but rejects instead of waiting for the caches", async () => {
+  it('sends the invalidation but rejects the invalidate() call when mutationsWaitingMax writes are already waiting', async () => {
     const { publisher } = createPublisher({ mutationsWaitingMax: 1 });
     publisher.open(1, { graceMs: 1_000 });
     const first = publisher.invalidate('products/tux', 1);

@@ -23,7 +23,8 @@ export interface CacheRuntime {
   /** The outcomes of earlier requests, for `explain`. */
   readonly past: PastRequests;
   /**
-   * The misses of the fast path, keyed by the Node.js request. The interceptor reuses them to avoid a second lookup.
+   * Cache misses found before the interceptor ran (on the fast path), by Node.js request. The interceptor reuses them
+   * to avoid a second lookup.
    */
   readonly misses: WeakMap<object, Miss>;
   readonly advice: CacheAdvice;
@@ -55,7 +56,8 @@ export interface CacheRuntime {
   /** Set if database writes invalidate the cache, as with `followPostgres()`. */
   database?: FollowedDatabase;
   /**
-   * Set if cache-manager stores the application's own data in this cache. It must be notified of every invalidation.
+   * Present if cache-manager uses this cache. It detects a `set` of a value that was invalidated while it loaded, so it
+   * must be notified of every invalidation.
    */
   awaitedSets?: AwaitedSets;
 }

@@ -27,7 +27,7 @@ interface Hit {
 }
 
 /**
- * Decides at random whether to verify a hit.
+ * Decides at random whether to compare a cache hit with a fresh load (the `verify` option).
  *
  * @param request - The decision is remembered for this request, so that the fast path and the interceptor agree.
  */
@@ -38,11 +38,11 @@ export function isSampled({ config }: CacheRuntime, request: object | undefined)
   return isChosen;
 }
 
-/** Loads the value of a hit again, and returns the path of the first difference if there is one. */
+/** Reloads the value of a cache hit, and returns the property path at which the two values first differ, if any. */
 export async function compareWithLoad(runtime: CacheRuntime, { entry, load }: Hit): Promise<string | undefined> {
   const { changes } = runtime.state;
-  // Ignore a fresh load that read a table before the table's last write, for example in a guard. Its result is older
-  // than the entry.
+  // Skip the comparison if the reload read a table, for example in a guard, before that table's latest write. The
+  // reloaded value is then older than the cached entry.
   const isOutdated = ({ groupsReadAt }: LoadResult<Payload>): boolean =>
     [...(groupsReadAt ?? [])].some(([group, tick]) => groupChangedSince(changes, tick, [group]));
   const path = await load().then(

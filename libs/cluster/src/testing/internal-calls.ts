@@ -22,7 +22,7 @@ export function parsedResponse(response: InjectedResponse): { status: number; bo
   return { status: response.statusCode, body: response.json() };
 }
 
-/** Injects an HTTP request into an internal application, signed with the application's own secret. */
+/** Injects an HTTP request into the application, signed with its own secret as if from another service. */
 export async function injectSigned(app: NestFastifyApplication, call: InjectedCall): Promise<InjectedResponse> {
   const { method, url, headers, payload = '' } = call;
   const receiver = app.get<ServiceSettings>(SERVICE_SETTINGS).nodeId;
@@ -30,7 +30,7 @@ export async function injectSigned(app: NestFastifyApplication, call: InjectedCa
   return app.inject({ ...call, headers: { ...headers, ...signature } });
 }
 
-/** Opens a real stream to a listening internal application, and sends one call on it with the process id `caller`. */
+/** Sends one call to a listening application over a real `StreamTransport` connection, as the process `caller`. */
 export async function callOnStream(app: NestFastifyApplication, call: InjectedCall): Promise<TransportAnswer> {
   const transport = new StreamTransport({
     baseUrl: await app.getUrl(),

@@ -1,7 +1,7 @@
 /** The category of a traced message. `vote` covers both RequestVote and PreVote. */
 export type TracedMessageKind = 'vote' | 'heartbeat' | 'entries' | 'other';
 
-/** One message between two replicas, as observed by its sender or its receiver. */
+/** One Raft message between two replicas, as observed by its sender or its receiver. */
 export interface TracedMessage {
   readonly from: string;
   readonly to: string;

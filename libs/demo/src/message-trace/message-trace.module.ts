@@ -4,7 +4,7 @@ import { OBSERVER } from '@toystore/domain/observer';
 import { SERVICE_SETTINGS, type ServiceSettings } from '@toystore/service';
 import { MessageTracer } from './message-tracer.js';
 
-/** `GET /message-trace` (or `/talk`) returns the tail of this replica's log, and with `since` its Raft messages. */
+/** `GET /message-trace` (or `/talk`) returns this replica's last log entries, and its Raft messages after `since`. */
 @Controller([messageTracePath, talkPath])
 export class MessageTraceController {
   constructor(@Inject(MessageTracer) private readonly tracer: MessageTracer) {}
@@ -17,7 +17,7 @@ export class MessageTraceController {
   }
 }
 
-/** Observes an order replica, and serves its message trace. */
+/** Records the Raft messages of an order replica, and serves them at `GET /message-trace`. */
 @Global()
 @Module({
   controllers: [MessageTraceController],

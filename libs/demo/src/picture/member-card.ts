@@ -1,6 +1,6 @@
 import { element } from './page-elements.js';
 
-/** Creates an empty card for one process. Both the live page and the player use it. */
+/** Creates the empty UI card that shows one process, on the live page or in the playback of a recording. */
 export function memberCard(): HTMLElement {
   const log = element('div', 'log', element('span', 'log-written'), element('span', 'log-committed'));
   const entries = element('div', 'entries');

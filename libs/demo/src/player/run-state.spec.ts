@@ -9,7 +9,7 @@ function after(...events: Happening[]): RunState {
 }
 const node = 'a';
 
-describe('the state of a node during playback', () => {
+describe("a node's state in the playback of a recorded simulation", () => {
   it('has its log overwritten from the index at which recorded entries start, even if that leaves a gap', () => {
     const state = after(
       { kind: 'entries', node, index: 1, terms: [1, 1, 1] },

@@ -21,7 +21,7 @@ describe("ShoppingRecord, the statistics of the demo's simulated traffic", () =>
     expect(p99Ms).toEqual([5, 5, 140]);
   });
 
-  it('measures the outage after a kill until an order that was sent after the kill is acknowledged', () => {
+  it('measures an outage from a process kill to the first acknowledgement of an order that was sent after the kill', () => {
     const record = new ShoppingRecord(0);
     orders(record, 0, 1_000);
     record.note({ kind: 'kill', text: 'order-3 killed', fromMs: 1_000, doneMs: 1_010 });

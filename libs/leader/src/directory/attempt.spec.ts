@@ -11,26 +11,29 @@ describe('runAttempt, when its call to the leader gets no response,', () => {
   it.each([
     ['before lateAfterMs has passed', 50],
     ['after lateAfterMs has passed', 150],
-  ])('rejects with a timeout and unsubscribes once a new leader is known (%s)', async (_, successionAt) => {
-    const clock = new ManualClock(0);
-    const leader$ = new BehaviorSubject<Leader | undefined>(queried);
-    const attempt = runAttempt(() => new Promise(() => undefined), queried, {
-      clock,
-      deadline: 10_000,
-      lateAfterMs: 100,
-      onLate: () => undefined,
-      leader$,
-      signal: undefined,
-      number: 1,
-      indeterminateBefore: false,
-    });
-    const ended = expect(attempt).rejects.toThrow(AttemptTimeoutError);
+  ])(
+    'rejects with a timeout and stops watching for leader changes once a new leader is known (%s)',
+    async (_, successionAt) => {
+      const clock = new ManualClock(0);
+      const leader$ = new BehaviorSubject<Leader | undefined>(queried);
+      const attempt = runAttempt(() => new Promise(() => undefined), queried, {
+        clock,
+        deadline: 10_000,
+        lateAfterMs: 100,
+        onLate: () => undefined,
+        leader$,
+        signal: undefined,
+        number: 1,
+        indeterminateBefore: false,
+      });
+      const ended = expect(attempt).rejects.toThrow(AttemptTimeoutError);
 
-    await clock.advance(successionAt);
-    leader$.next(successor);
-    await clock.advance(100);
+      await clock.advance(successionAt);
+      leader$.next(successor);
+      await clock.advance(100);
 
-    await ended;
-    expect(leader$.observed).toBe(false);
-  });
+      await ended;
+      expect(leader$.observed).toBe(false);
+    },
+  );
 });

@@ -7,7 +7,7 @@ import type { LogMark } from './format/segment-header.js';
 import type { BatchPlan } from './log-outline.js';
 
 /**
- * A set of batches that become durable together, in one frame. The batches are encoded while the previous group is
+ * The write batches of one group commit, which become durable together. They are encoded while the previous commit is
  * being written, so only the checksum remains to be computed when the disk becomes free.
  */
 export class CommitGroup {
@@ -16,7 +16,7 @@ export class CommitGroup {
   resolve!: () => void;
   reject!: (error: Error) => void;
   batches = 0;
-  /** The newest snapshot among the batches. */
+  /** The newest snapshot in this group commit. */
   snapshot: Snapshot | undefined;
   #mark: LogMark | undefined;
 

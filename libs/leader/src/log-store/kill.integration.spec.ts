@@ -104,12 +104,12 @@ describe('a real process that is killed with SIGKILL while it appends', () => {
   );
 
   it(
-    'has recorded its acknowledged position, so damage to its last acknowledged entry is not mistaken for a torn write',
+    'has recorded how far its log is durable, so damage to its last acknowledged entry is not mistaken for a torn write',
     async () => {
       const writer = startWriter('plain', 1, 30);
       await writer.until(31);
       const { path, at } = await findInSegments('command 30 of term 1');
-      // Wait until the acknowledged position is in its file, which is written asynchronously and at most every 50 ms.
+      // Wait until `log.acknowledged` records this entry as durable. That file is updated at most every 50 ms.
       while (!(await noteCovers({ path, at }))) await sleep(5);
       await writer.kill();
       const file = await open(path, 'r+');

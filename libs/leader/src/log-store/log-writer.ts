@@ -27,7 +27,7 @@ interface ActiveSegment {
   readonly file: WritableFile;
   readonly salt: number;
   readonly headerEnd: number;
-  /** The offset at which the next frame is written. */
+  /** The offset in the segment file at which the next group commit is written. */
   end: number;
   /** The end of the preallocated space. The file contains zeros from `end` to this offset. */
   claimed: number;
@@ -43,7 +43,7 @@ const offsetMax = 0xffff_ffff;
 const saltMax = 2 ** 32;
 
 /**
- * Writes frames to segment files, one frame at a time.
+ * Writes group commits to the log's segment files, one at a time and each as one checksummed frame.
  *
  * After a rejection, the writer must not be used again. The exception is an error for which `isOutOfSpace` is true,
  * after which the *same* group may be committed again. Any bytes from the failed attempt lie after the end of the log,

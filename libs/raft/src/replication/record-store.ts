@@ -2,8 +2,9 @@ import type { RaftState } from '../state.js';
 import type { Follower, FromStore } from '../state/follower.js';
 
 /**
- * Records the `storeId` of a response, which changes when the follower loses its data. The caller has ruled out a late
- * response from a replaced store. If the configuration lists another id, the function traces `memberLostStore` once.
+ * Records the id of a follower's log store from its response. The id changes when the follower loses its data. The
+ * caller must already have discarded late responses from a replaced store. If the group's configuration lists another
+ * id, the function emits the trace event `memberLostStore` once.
  *
  * @returns Whether the response comes from the previously known store. If it does not, the acknowledgements of the
  * previous store no longer count.

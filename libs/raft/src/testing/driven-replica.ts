@@ -54,7 +54,7 @@ export class DrivenReplica {
   readonly raft: Raft;
   readonly peers: readonly ReplicaId[];
   now = 0;
-  /** The messages that the replica has sent, in order. A deferred message is added when its batch becomes durable. */
+  /** The messages that the replica has sent, in order. One that waits for a disk write is added after that write. */
   readonly sent: Envelope[] = [];
   readonly committed: Entry[] = [];
   readonly reads: ReadAnswer[] = [];

@@ -10,14 +10,14 @@ export type SecondTry =
   /** Do not retry, because the call would be rejected again. */
   | 'none';
 
-/** The maximum number of receivers whose challenges are cached. A process normally calls only a few receivers. */
+/** The maximum number of called processes whose authentication challenges are cached. Normally there are few. */
 const receiversMax = 1024;
 const reportIntervalMs = 60_000;
 
-/** Stores the challenges that the receivers of this process's calls have issued. */
+/** Stores the authentication challenge that each called process has issued, for signing later calls to it. */
 export class ChallengeCache {
   private readonly challenges = new Map<string, string>();
-  /** When each rejection message was last passed to `report`, in ms on the monotonic clock. */
+  /** When each authentication failure message was last passed to `report`, in ms on the monotonic clock. */
   private readonly reportedAt = new Map<string, number>();
 
   constructor(

@@ -15,15 +15,15 @@ const wanted =
  * than a toy list has: given only a few names, it classifies every language as Western European.
  */
 const misreadings: readonly RegExp[] = [
-  // Control characters, undecodable bytes, or symbols that do not occur in names: `±≥∫`.
+  // Signs of the wrong code page: control characters, undecodable bytes, or symbols that no name has, such as `±≥∫`.
   /[\u0080-\u009f\ufffdƒˆ˜]|(?![\p{ASCII}×])\p{Sm}/u,
-  // Two scripts in one word: `cafй`.
+  // A sign of the wrong code page: two scripts in one word, as in `cafй`.
   /\p{Script=Latin}[\p{Script=Cyrillic}\p{Script=Greek}]|[\p{Script=Cyrillic}\p{Script=Greek}]\p{Script=Latin}/u,
-  // A non-ASCII capital letter after a lower-case letter: `cafÈ`.
+  // A sign of the wrong code page: a non-ASCII capital letter after a lower-case letter, as in `cafÈ`.
   /\p{Ll}(?![A-Z])\p{Lu}/u,
-  // A symbol inside a word: `Teddyb„r`.
+  // A sign of the wrong code page: a symbol inside a word, as in `Teddyb„r`.
   /\p{L}[^\p{ASCII}\p{L}\p{M}\u00a0\u00ad’‘–—·®™©°]\p{L}/u,
-  // A word in Latin script without any ASCII letter: `ìåäâåäü`.
+  // A sign of the wrong code page: a word in Latin script without any ASCII letter, as in `ìåäâåäü`.
   /(?<!\p{L})(?:(?![A-Za-z])\p{Script=Latin}){3,64}(?!\p{L})/u,
 ];
 

@@ -98,7 +98,7 @@ export class ToyFigures {
     return wrong(each, 'price', regular, 'a valid price after its discount and surcharge');
   }
 
-  /** Reads a discount or a surcharge in hundredths. A discount is subtracted whether or not it has a minus sign. */
+  /** Reads a discount or surcharge in cents, or in hundredths of a percent. A discount's minus sign is ignored. */
   private change(each: ProductRow, role: 'discount' | 'surcharge'): Figure {
     const cell = this.inherited(each, role);
     if (isZero(cell)) return { value: 0 };
@@ -148,7 +148,7 @@ export class ToyFigures {
     return wrong(each, role, text.cell, wanted, decimalMarks);
   }
 
-  /** Returns undefined if no number shows the decimal mark, or if the numbers contradict each other. */
+  /** Infers the decimal mark from the rows. Returns undefined if no number reveals it, or if the numbers disagree. */
   private provenMark(rows: readonly ProductRow[]): DecimalMark | undefined {
     const proven = new Set<DecimalMark>();
     for (const each of rows) {

@@ -44,7 +44,7 @@ export interface Placed {
   readonly number: number;
 }
 
-/** Sent once at startup by the frontend, and echoed by the catalog. */
+/** The frontend subscribes to invalidations with this message at startup, and the catalog echoes it. */
 export interface Subscribe {
   readonly kind: 'subscribe';
 }

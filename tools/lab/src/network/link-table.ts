@@ -61,9 +61,9 @@ export function isCut(table: LinkTable, pair: ProcessPair): boolean {
 }
 
 /**
- * Determines how the cuts affect one link. Held bytes depend only on their direction, whichever process opened the
- * connection: a one-way cut from A to B holds both A's requests and A's responses to B. A refusal only affects the
- * connections that `from` opens.
+ * Determines how the partitions affect the connections that `from` opens to `to`. A one-way partition from A to B
+ * stalls all bytes in that direction: both A's requests and A's responses to B. A `refuse` fault from A to B affects
+ * only the connections that A opens.
  */
 export function conditionOf(table: LinkTable, link: Direction): LinkCondition {
   const forward = table.find((direction) => isSame(direction, link))?.fault;
@@ -71,7 +71,7 @@ export function conditionOf(table: LinkTable, link: Direction): LinkCondition {
   return { refused: forward === 'refuse', forwardHeld: forward === 'hold', backHeld: back === 'hold' };
 }
 
-/** Lists the table's partitions, oldest first. Two opposite directions with the same fault form one partition. */
+/** Lists the network partitions, oldest first. The same fault in both directions counts as one partition. */
 export function cutsOf(table: LinkTable): readonly Cut[] {
   const cuts: Cut[] = [];
   for (const { from, to, fault } of table) {

@@ -14,7 +14,7 @@ export async function currencyOf(
 ): Promise<string | undefined> {
   for (const { name, spec, state } of services) {
     if (spec.kind !== 'frontend' || state !== 'running') continue;
-    // A frontend that is starting or unreachable must not fail an export. The next one may respond.
+    // Ignore a frontend that is starting or unreachable, and try the next one, so that the export does not fail.
     const currency = await new StoreClient(peers.peer(name).transport).currency({ deadlineMs }).catch(() => undefined);
     if (currency !== undefined) return currency;
   }

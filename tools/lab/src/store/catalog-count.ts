@@ -13,8 +13,8 @@ export function catalogsIn(dataDir: string): number | undefined {
 }
 
 /**
- * Throws if the store cannot have this number of catalogs. An even number adds no fault tolerance, and an existing
- * group keeps its members. Neither restriction applies if PostgreSQL or etcd stores the log.
+ * Throws if the number of catalog replicas is even, which adds no fault tolerance, or differs from the number with
+ * which the toy store was created. Neither restriction applies if PostgreSQL or etcd stores the log.
  */
 export function requireCatalogs(
   catalogs: number,

@@ -22,7 +22,7 @@ export function watchFirstImport(dataDir: string): () => FirstImport | undefined
   };
 }
 
-/** Maps the path of each catalog's report to the time when it was written. */
+/** Maps the path of each catalog's report on its initial toy import to the file's modification time. */
 function reportsIn(dataDir: string): ReadonlyMap<string, number> {
   // Do not throw here if the data folder is unusable, because `startStore` reports that with a better message.
   const folders = existsSync(join(dataDir, 'catalog')) ? readdirSync(dataDir) : [];

@@ -10,7 +10,7 @@ export interface CatalogCopy {
 
 /** Returns the stock figures of the leading catalog, or undefined if there is no leader. */
 export function leadingCopy(copies: readonly CatalogCopy[]): CatalogCopy | undefined {
-  // A deposed leader reports its old epoch until it learns of its successor, so the highest epoch wins.
+  // `epoch` rises with each new leader. A deposed leader may still report its old one, so the highest wins.
   const [newest] = [...copies].sort((left, right) => right.audit.epoch - left.audit.epoch);
   return newest === undefined || newest.audit.epoch === 0 ? undefined : newest;
 }
@@ -23,9 +23,7 @@ export function whyCopiesDiffer(copies: readonly CatalogCopy[]): readonly string
   return [`the catalogs have applied different numbers of entries: ${positions}`];
 }
 
-/**
- * Compares the stock accounts of every catalog with those of the leader. All copies must be from the same log position.
- */
+/** Compares each catalog replica's stock figures with the leader's. All must be from the same log position. */
 export function copyViolations(copies: readonly CatalogCopy[]): readonly Violation[] {
   const leader = leadingCopy(copies);
   if (leader === undefined) return [];

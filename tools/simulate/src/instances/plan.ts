@@ -30,7 +30,7 @@ export interface ChangeStep {
   readonly otherKeys?: number;
 }
 
-/** `at` and `from` are instance indexes. */
+/** One step of a simulation. `at` and `from` are indexes of application instances. */
 export type Step =
   | ChangeStep
   | { readonly kind: 'read'; readonly toy: Toy }
@@ -44,12 +44,12 @@ export type Step =
   | { readonly kind: 'sever'; readonly at: number; readonly from: number; readonly ms: number }
   /** Each instance, including the old leader, learns of the new leader after its own delay. */
   | { readonly kind: 'elect'; readonly at: number; readonly heardAfterMs: readonly number[] }
-  /** Releases held messages, loads and commits, each selected by its index among those that are waiting. */
+  /** Lets suspended messages, loads and commits proceed. `places` are their indexes in the list of waiting ones. */
   | { readonly kind: 'release'; readonly places: readonly number[] };
 
 export interface InstancesPlan {
   readonly seed: number;
-  /** If true, operations proceed by themselves only during a `wait`, so the steps determine their order. */
+  /** If true, messages, loads and commits are suspended until a `release` or `wait` step lets them proceed. */
   readonly isInterleaved: boolean;
   /**
    * The role of each instance. `serves` caches, and `tells` only sends invalidations. `proceeds` caches, and also
@@ -58,8 +58,8 @@ export interface InstancesPlan {
    */
   readonly instances: readonly ('serves' | 'tells' | 'proceeds' | 'unaware')[];
   /**
-   * Instances 0, 2 and 4 share one port. A call to the leader reaches it, but a call to a peer may reach another
-   * worker.
+   * Whether instances 0, 2 and 4 share one port, like cluster workers. A call to the leader always reaches the leader,
+   * but any other call to that port reaches a random one of them.
    */
   readonly sharesAddress?: boolean;
   readonly steps: readonly Step[];

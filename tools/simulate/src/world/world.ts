@@ -52,7 +52,7 @@ export class World<Rule extends string = string> {
   private readonly queue = new EventQueue<Event>();
   private sequence = 0;
   private traceHash = 0x811c9dc5;
-  /** The trace lines, which are kept only for a replay. */
+  /** The text of the simulation's event trace. It is kept only with `keepTrace`, as when a seed is replayed. */
   private readonly lines: string[] | undefined;
 
   constructor(seed: number, { keepTrace, recorder }: WorldOptions = { keepTrace: false }) {
@@ -93,7 +93,7 @@ export class World<Rule extends string = string> {
     };
   }
 
-  /** Adds a line to the trace digest. It must be the same in every run of a seed. */
+  /** Adds a line to the hash of the simulation's trace. The line must be the same in every run of a seed. */
   trace(text: string): void {
     const line = `${this.now.toFixed(3)} ${text}`;
     for (let offset = 0; offset < line.length; offset++) {
@@ -102,7 +102,7 @@ export class World<Rule extends string = string> {
     this.lines?.push(line);
   }
 
-  /** Adds a line for readers of a replay. It is not part of the digest, and is computed only during a replay. */
+  /** Adds a trace line for people to read. It is not hashed, and `describe` runs only if the trace text is kept. */
   note(describe: () => string): void {
     this.lines?.push(`${this.now.toFixed(3)} ${describe()}`);
   }
@@ -147,14 +147,14 @@ export class World<Rule extends string = string> {
     }
   }
 
-  /** Returns undefined if there is nothing to await. */
+  /** Runs one event. Returns a promise if the event's promise callbacks must be awaited, and otherwise undefined. */
   private execute(event: Event): Promise<void> | undefined {
     const { process } = event;
     if (event.cancelled) return undefined;
     if (process !== undefined) {
       if (process.incarnation !== event.incarnation) return undefined;
       if (process.pausedUntil > event.at) {
-        // Reuse the event object, because its creator may still cancel it.
+        // Postpone the event until the pause ends. Reuse the same object, because its creator may still cancel it.
         event.at = process.pausedUntil;
         event.sequence = this.sequence++;
         event.isHeldBack = true;

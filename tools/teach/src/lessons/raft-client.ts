@@ -6,7 +6,7 @@ export const clientName = 'client';
 
 /** Writes and reads the register `x`. It calls the replicas directly, so its messages take no time and are never lost. */
 export class RaftClient {
-  /** Unacknowledged writes. A crash breaks the connection, so only the same incarnation can respond. */
+  /** Unacknowledged writes, each with the replica that received it. A replica that has restarted cannot respond. */
   private readonly waiting = new Map<string, { readonly replica: SimulatedReplica; readonly incarnation: number }>();
 
   constructor(

@@ -24,7 +24,7 @@ export interface LiveOptions extends FaultOptions {
   readonly nodes: number;
   readonly hangSeconds: number;
   readonly memoryMb: number;
-  /** The folder for log files. Each schedule writes to its own subfolder. */
+  /** The folder for log files. Each test run writes to its own subfolder. */
   readonly logs: string;
 }
 
@@ -39,19 +39,19 @@ export interface LiveOutcome {
   readonly messages: number;
   /** The faults that were injected before the violation, one per line. */
   readonly faults: readonly string[];
-  /** The families of which no fault occurred, whether or not `--faults` names them. */
+  /** The kinds of fault (partition, pause and so on) that never occurred, whether or not `--faults` names them. */
   readonly faultsNotTried: readonly FaultFamily[];
   /** The last stderr lines of the node that the violation names. */
   readonly stderr: readonly string[];
   readonly recording: Recording;
 }
 
-/** The most that the clock advances in one turn, so that a stalled machine does not look like a hanging program. */
+/** The most that the test's clock advances per poll, so that a stalled machine does not look like a hung program. */
 const turnMsMax = 100;
 const memoryEveryMs = 100;
 const keysPerSeed = 1000;
 
-/** One run in real time: start, a liveness check, load under faults, a last read of every key, a liveness check. */
+/** One real-time test: starts the nodes, applies load under faults, and checks that they serve before and after. */
 export class LiveSchedule {
   private readonly prng: Prng;
   private readonly group: NodeGroup;
@@ -136,7 +136,7 @@ export class LiveSchedule {
       const isDone = (): boolean => probe.succeeded.has(kind) || probe.isContradicted;
       await this.awaitClients(`${when}, no ${kind} succeeded`, kind, isDone);
     }
-    // The linearizability check of the history later replaces this message with the operations involved.
+    // This message is provisional. The later linearizability check replaces it with one that lists the operations.
     if (probe.isContradicted) this.fail('Linearizability', `${when}, a client did not find its own write`);
   }
 

@@ -29,9 +29,9 @@ export interface RelationFacts {
 
 export interface CatalogFacts {
   readonly hasChangeLog: boolean;
-  /** False if the change log is missing, has an older version, or was damaged by a restore. */
+  /** False if the cache's table that logs writes is missing, has an older version, or was damaged by a restore. */
   readonly isChangeLogCurrent: boolean;
-  /** Whether the cache's role owns the change log, and can therefore upgrade it. */
+  /** Whether the cache's database role owns the table that logs writes, and can therefore upgrade it. */
   readonly ownsChangeLog: boolean;
   readonly relations: readonly RelationFacts[];
   /** Functions and operators that may read or write tables, or whose results can change without a write. */

@@ -71,7 +71,7 @@ describe('an order with a shopper’s note (an optional field that earlier relea
     expect(await shop(group, noted('b'))).toMatchObject({ kind: 'placed' });
   });
 
-  it('keeps its note when the leader crashes between the sale and the log entry', async () => {
+  it('keeps its note when the leader crashes after the catalog has debited the stock but before the order is logged', async () => {
     await group.elect(one);
     catalog.at = (point, batch) => {
       if (point === 'debit.recorded' && 'orders' in batch) group.crash(one);

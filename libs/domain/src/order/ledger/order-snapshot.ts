@@ -6,7 +6,7 @@ import type { OpenIntent } from './open-intents.js';
 import type { PlacedContents } from './placed-orders.js';
 import { type BlockBytes, loadBlock, storeBlock, type StoredBlock } from './stored-block.js';
 
-/** The ledger's contents. `Block` is the representation of a block, either in memory or in a snapshot. */
+/** The order ledger's state. `Block` is the type of its binary data blocks, either in memory or in a snapshot. */
 export interface LedgerContents<Block> {
   readonly lastIndex: number;
   readonly soldDigest: string;
@@ -19,7 +19,7 @@ export interface LedgerContents<Block> {
 
 type StoredLedger = LedgerContents<StoredBlock> & { readonly version: 3 };
 
-/** Encodes the contents as JSON. If `parts` is given, the full blocks are stored there instead. */
+/** Encodes the order ledger as JSON. If `parts` is given, full data blocks go there instead of into the JSON. */
 export function encodeSnapshot(contents: LedgerContents<BlockBytes>, parts?: SnapshotParts): unknown {
   const stored: StoredLedger = { version: 3, ...withBlocks(contents, (block) => storeBlock(block, parts)) };
   return stored;

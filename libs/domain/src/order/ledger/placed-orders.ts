@@ -7,7 +7,7 @@ import { type StoredPrices, UnitPrices } from './unit-prices.js';
 /** A placed order, as every replica stores it. */
 export interface PlacedOrder extends OrderContent {
   readonly number: number;
-  /** Price × quantity at the time of sale, as a decimal number. Absent if it was not recorded. Not part of the hash. */
+  /** Price × quantity at the time of sale, as a decimal, if recorded. The ledger's state hash does not cover it. */
   readonly cost?: number;
 }
 
@@ -27,7 +27,7 @@ export interface PlacedContents<Block> {
 
 /** Stores all placed orders. Orders are numbered consecutively from 0, so an order's number is also its position. */
 export class PlacedOrders {
-  /** Every block except the last is full. */
+  /** The orders, in blocks of `ordersPerBlock`. Every block except the last is full. */
   private blocks: OrderBlock[] = [];
   private names: string[] = [];
   private positions = new Map<string, number>();
@@ -58,7 +58,7 @@ export class PlacedOrders {
     this.sold[position] = (this.sold[position] ?? 0) + quantity;
     const optional = optionalContentOf(order);
     if (optional !== undefined) this.optional.append(number, optional);
-    // A cost that no unit price reproduces exactly is dropped rather than rounded.
+    // Only unit prices are stored, so a cost that is not divisible by the quantity is dropped rather than rounded.
     const hasUnitPrice = costCents !== undefined && costCents % quantity === 0;
     this.prices.append(name, number, hasUnitPrice ? costCents / quantity : null);
     return number;

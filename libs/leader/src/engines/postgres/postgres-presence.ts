@@ -10,8 +10,8 @@ const serverRun = `concat(extract(epoch FROM pg_postmaster_start_time()), '/',
   (SELECT extract(epoch FROM stats_reset) FROM pg_stat_bgwriter))`;
 
 /**
- * Takes a session-level advisory lock with a random key, which shows other members that this process is alive. The
- * `Presence` that identifies the lock consists of that key and `serverRun`.
+ * Takes a session-level advisory lock with a random key, which shows other members that this process is alive.
+ * `changed` receives that key and the id of the server's current run, and later undefined when the connection ends.
  */
 export async function holdPresence(client: Client, changed: (presence: Presence | undefined) => void): Promise<void> {
   const key = randomBytes(8).readBigInt64BE().toString();
@@ -21,8 +21,8 @@ export async function holdPresence(client: Client, changed: (presence: Presence 
 }
 
 /**
- * Checks for new slots, and otherwise whether another member still holds its advisory lock. The query writes nothing.
- * Its shared lock lasts only for the statement, and does not conflict with other followers' polls.
+ * Checks whether the log has new records, and if not, whether another member still holds the advisory lock that shows
+ * it is alive. The query writes nothing. Its shared lock ends with the statement, and does not block other polls.
  */
 export async function pollPresence(
   client: Client,

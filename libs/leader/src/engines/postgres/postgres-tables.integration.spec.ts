@@ -3,73 +3,76 @@ import { Client } from 'pg';
 import { hasPostgres, startPostgres, type TestServer } from '../testing/server-process.js';
 import { postgres } from './index.js';
 
-(hasPostgres ? describe : describe.skip)('the engine, under a restricted PostgreSQL role [needs a POSIX shell]', () => {
-  let server: TestServer;
-  let admin: Client;
-  beforeAll(async () => {
-    server = await startPostgres();
-    admin = new Client({ connectionString: server.url });
-    await admin.connect();
-    await admin.query('CREATE ROLE app LOGIN; REVOKE CREATE ON SCHEMA public FROM PUBLIC');
-  });
-  afterAll(async () => {
-    await admin?.end();
-    await server?.dispose();
-  });
+(hasPostgres ? describe : describe.skip)(
+  'the PostgreSQL consensus engine, under a role with few privileges [needs a POSIX shell]',
+  () => {
+    let server: TestServer;
+    let admin: Client;
+    beforeAll(async () => {
+      server = await startPostgres();
+      admin = new Client({ connectionString: server.url });
+      await admin.connect();
+      await admin.query('CREATE ROLE app LOGIN; REVOKE CREATE ON SCHEMA public FROM PUBLIC');
+    });
+    afterAll(async () => {
+      await admin?.end();
+      await server?.dispose();
+    });
 
-  const opened = async (schema: string): Promise<string> => {
-    const log = postgres(server.url.replace('test@', 'app@'), { schema }).open('jobs');
-    try {
+    const opened = async (schema: string): Promise<string> => {
+      const log = postgres(server.url.replace('test@', 'app@'), { schema }).open('jobs');
+      try {
+        await log.open();
+        return await log.append(1, 'genesis', 's1', Buffer.from('x'));
+      } catch (error) {
+        return (error as Error).message;
+      } finally {
+        await log.close();
+      }
+    };
+    /** Extracts the statements that the error message recommends. */
+    const remedyIn = (message: string): string => message.replace(/^.* run: /s, '').replace(/ \(or .*/, '');
+
+    it('uses a schema that the role owns, although the role may not create schemas', async () => {
+      await admin.query('CREATE SCHEMA "Our ""jobs""" AUTHORIZATION app');
+
+      expect(await opened('Our "jobs"')).toBe('appended');
+    });
+
+    it('uses tables that another role created', async () => {
+      const log = postgres(server.url, { schema: 'shared' }).open('jobs');
       await log.open();
-      return await log.append(1, 'genesis', 's1', Buffer.from('x'));
-    } catch (error) {
-      return (error as Error).message;
-    } finally {
       await log.close();
-    }
-  };
-  /** Extracts the statements that the error message recommends. */
-  const remedyIn = (message: string): string => message.replace(/^.* run: /s, '').replace(/ \(or .*/, '');
 
-  it('uses a schema that the role owns, although the role may not create schemas', async () => {
-    await admin.query('CREATE SCHEMA "Our ""jobs""" AUTHORIZATION app');
-
-    expect(await opened('Our "jobs"')).toBe('appended');
-  });
-
-  it('uses tables that another role created', async () => {
-    const log = postgres(server.url, { schema: 'shared' }).open('jobs');
-    await log.open();
-    await log.close();
-
-    const rejection = await opened('shared');
-    expect(rejection).toMatch(/the role "app" is not allowed to use the tables in the schema "shared"/);
-    await admin.query(remedyIn(rejection));
-
-    expect(await opened('shared')).toBe('appended');
-  });
-
-  it.each([
-    ['new', /the schema "new" does not exist, and the role "app" is not allowed to create it/],
-    ['public', /the role "app" is not allowed to create tables in the schema "public"/],
-  ])(
-    'fails with the SQL statements that an administrator must run if the role may not use the schema "%s"',
-    async (schema, problem) => {
-      const rejection = await opened(schema);
-      expect(rejection).toMatch(problem);
+      const rejection = await opened('shared');
+      expect(rejection).toMatch(/the role "app" is not allowed to use the tables in the schema "shared"/);
       await admin.query(remedyIn(rejection));
 
-      expect(await opened(schema)).toBe('appended');
-    },
-  );
+      expect(await opened('shared')).toBe('appended');
+    });
 
-  it("finds the same group when the URL has another tool's parameter, such as ?schema=prisma", async () => {
-    const [log, other] = ['', '?schema=prisma'].map((query) => postgres(`${server.url}${query}`).open('shared'));
-    await log?.open();
-    await log?.append(1, 'genesis', 's1', Buffer.from('x'));
-    await other?.open();
+    it.each([
+      ['new', /the schema "new" does not exist, and the role "app" is not allowed to create it/],
+      ['public', /the role "app" is not allowed to create tables in the schema "public"/],
+    ])(
+      'fails with the SQL statements that an administrator must run if the role may not use the schema "%s"',
+      async (schema, problem) => {
+        const rejection = await opened(schema);
+        expect(rejection).toMatch(problem);
+        await admin.query(remedyIn(rejection));
 
-    expect((await other?.read(1, 1))?.map(({ id }) => id)).toEqual(['s1']);
-    await Promise.all([log?.close(), other?.close()]);
-  });
-});
+        expect(await opened(schema)).toBe('appended');
+      },
+    );
+
+    it("finds the same group when the URL has another tool's parameter, such as ?schema=prisma", async () => {
+      const [log, other] = ['', '?schema=prisma'].map((query) => postgres(`${server.url}${query}`).open('shared'));
+      await log?.open();
+      await log?.append(1, 'genesis', 's1', Buffer.from('x'));
+      await other?.open();
+
+      expect((await other?.read(1, 1))?.map(({ id }) => id)).toEqual(['s1']);
+      await Promise.all([log?.close(), other?.close()]);
+    });
+  },
+);

@@ -3,7 +3,7 @@ import type { Presence, SharedLog } from '../../log-store/shared-log.js';
 /** The minimum time between a follower's attempts to open the database session that shows it is alive, in ms. */
 const retryMs = 5000;
 
-/** Maintains the server session that shows other members that this process is alive, and reopens it after it ends. */
+/** Keeps open the database session that shows other members that this process is alive. */
 export class OwnPresence {
   private state: 'none' | 'requested' | 'held' = 'none';
   private requestedAt = -Infinity;
@@ -14,9 +14,9 @@ export class OwnPresence {
   ) {}
 
   /**
-   * Reopens this member's database session if it has ended. Call it after each successful call to the log. After a
-   * read, attempts are rate-limited, because a server that rejects writes ends the session with each attempt to claim
-   * leadership, which would otherwise be repeated without a pause.
+   * Reopens the database session that shows that this member is alive. Call it after each successful log read or write.
+   * After a read, reopening is rate-limited: a server that rejects writes ends the session at each attempt to claim
+   * leadership, so the member would otherwise reconnect and retry in a tight loop.
    */
   renew(after: 'read' | 'write', now: number): void {
     if (this.state !== 'none' || (after === 'read' && now < this.requestedAt + retryMs)) return;
@@ -27,7 +27,7 @@ export class OwnPresence {
         this.state = presence === undefined ? 'none' : 'held';
         this.changed(presence);
       })
-      // If no session opens, followers rely on lease expiry. The member's other calls report the server's problem.
+      // Without this database session, followers detect a crash by lease expiry. Other queries report the error.
       .catch(() => (this.state = 'none'));
   }
 }

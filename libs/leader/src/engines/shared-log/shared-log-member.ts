@@ -37,7 +37,7 @@ export class SharedLogMember {
    */
   private isLeaderLive = false;
   private lastSlotAtOpen = 0;
-  /** The author of the last slot, if that slot was written after this member opened the log. */
+  /** The process that wrote the log's last record, if it did so after this member opened the log. */
   lastAuthor: Claimant | undefined;
   /** The time since which this member has known that no process holds the lease. */
   vacantSince: number | undefined;
@@ -226,22 +226,22 @@ export class SharedLogMember {
     this.readFrom = undefined;
     if (this.role === 'leader' || this.write !== undefined) return;
     const [first] = read;
-    // The server never removes or changes the last slot, so a missing or different one means that it has lost writes.
+    // The database never removes or changes the log's last record, so a missing or different one means lost writes.
     const isTailThere = first !== undefined && (first.slot !== from || first.id === this.log.tail.id);
     if (this.checksTail && !isTailThere) return this.brokenAt(first ?? { slot: this.log.tail.slot, id: 'nothing' });
     this.checksTail = false;
     const unseen = read.filter(({ slot }) => slot > this.log.tail.slot);
     if (unseen.length === 0) return this.foundNothing(presence, now);
     if ((unseen[0] as Slot).slot !== this.log.tail.slot + 1) {
-      // The next slot has been trimmed, so load the snapshot that covers it.
+      // The next record that this member needs has been trimmed from the log, so load the snapshot that covers it.
       this.readFrom = from;
       this.effects.calls.push({ kind: 'loadSnapshot' });
       return;
     }
     const before = this.status();
     for (const slot of unseen) if (!this.follow(slot)) return;
-    // A follower requests a snapshot after half as many slots as the leader (factor 1 instead of 2), because the leader
-    // is busier.
+    // The leader is busier, so a follower takes a snapshot after half as much log growth as the leader (factor 1
+    // instead of 2).
     this.effects.crowded = this.log.isSnapshotDue(1);
     this.sawNewSlots(now);
     if (before.term !== this.term || before.leader !== this.status().leader) this.changed();
@@ -251,8 +251,8 @@ export class SharedLogMember {
     this.watch.caughtUp();
     this.watch.sawPresence(presence, now);
     this.vacantSince = this.watch.isVacant(this.readRequestedAt) ? (this.vacantSince ?? now) : undefined;
-    // An open database session of the leader (`held`) proves, as a new write does, that the leader uses this database.
-    // In a copied database, the last record names the leader of the original.
+    // Trust the leader only if it has written or has a session open on this database (`held`). The last record alone is
+    // no proof, because in a copied database it names the leader of the original.
     const isLive = (this.isLeaderLive || presence === 'held') && !this.watch.hasLeaseExpired(this.readRequestedAt);
     if (isLive !== this.isLeaderLive) {
       this.isLeaderLive = isLive;
@@ -285,8 +285,8 @@ export class SharedLogMember {
     this.readFrom = undefined;
     if (this.role === 'leader' || this.write !== undefined) return;
     if (snapshot === undefined || snapshot.mark.slot <= this.log.tail.slot + 1) {
-      // A server that reads from a replica may show the snapshot a moment after the slots were removed, so try again
-      // later.
+      // No snapshot covers the trimmed records yet. A database that reads from a replica may show it a moment late, so
+      // try again later.
       this.readAt = now + this.watch.pollMs;
       return;
     }
@@ -356,7 +356,7 @@ export class SharedLogMember {
 
   private presenceChanged(presence: Presence | undefined, now: number): void {
     this.watch.ownPresence = presence;
-    // A leader announces its new database session in the log immediately, instead of with its next heartbeat.
+    // Followers watch the leader's database session to detect a crash, so a leader announces a new one immediately.
     if (presence !== undefined) this.lastSentAt = -Infinity;
     else if (this.role === 'leader') this.depose('its connection to the log server was closed', now);
     else if (this.role === 'candidate') this.sawNothingOfClaim(now);

@@ -25,19 +25,19 @@ interface SnapshotContents {
    */
   readonly version: 1 | 2 | 3 | 4;
   readonly time: number;
-  /** The term of the last entry that advanced log time, and how long its leader had led by then. */
+  /** The term of the last entry that advanced the replicated clock (`logTime`), and how long its leader had led. */
   readonly leadership?: { readonly term: number; readonly ms: number };
   readonly results: readonly RecordedResultRow[];
   readonly state: unknown;
-  /** The names of the parts that are stored separately from this snapshot. */
+  /** The names of the byte arrays (`SnapshotParts`) that this snapshot refers to but does not contain. */
   readonly parts?: readonly string[];
   /** The highest command version (`ProposeOptions.needs`) that any command in the snapshot requires. */
   readonly needs?: number;
-  /** The job records. Any snapshot version may have them, because a release without job records ignores the field. */
+  /** The state of scheduled jobs. Any snapshot version may have it, because earlier releases ignore the field. */
   readonly jobs?: JobsSnapshot;
 }
 
-/** Returns the names of the parts that an encoded snapshot refers to. */
+/** Returns the names of the separately stored byte arrays (`SnapshotParts`) that an encoded snapshot refers to. */
 export function partsOf(data: Uint8Array): readonly string[] {
   return contentsOf(data).parts ?? [];
 }
@@ -71,7 +71,7 @@ export class AppliedState {
     return this.needs;
   }
 
-  /** The current log time in ms since 1970. See `advanceLogTime`. */
+  /** The time that all replicas derive from the entries' timestamps, in ms since 1970. See `advanceLogTime`. */
   get logTime(): number {
     return Math.floor(this.time.ms);
   }
@@ -109,8 +109,8 @@ export class AppliedState {
   }
 
   /**
-   * Encodes the state. With `keepsParts`, the state machine may store data in separate parts, which `HeldParts` then
-   * holds.
+   * Encodes the state as a snapshot. With `keepsParts`, the state machine may put data into separately stored byte
+   * arrays (`SnapshotParts`), which stay in memory while the snapshot is in use.
    */
   snapshot({ keepsParts = false } = {}): Buffer {
     const collected = keepsParts ? this.held.collect() : undefined;
@@ -120,8 +120,8 @@ export class AppliedState {
   }
 
   /**
-   * Like `snapshot`, but without parts and in small steps. The caller may do other work between steps, but must not
-   * apply entries.
+   * Like `snapshot`, but encodes the whole state into one buffer in small steps. The caller may do other work between
+   * steps, but must not apply entries.
    */
   *snapshotInPieces(): Generator<undefined, Buffer> {
     const bytes = new TextBytes();

@@ -40,7 +40,7 @@ function entries(from: number, to: number, bytes = 0): Entry[] {
   }));
 }
 
-describe('Applier', () => {
+describe('Applier, which applies committed log entries to the state machine,', () => {
   it('applies entries immediately when they are cheap to apply', () => {
     const { applier, applied } = setUp();
 

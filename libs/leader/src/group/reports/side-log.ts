@@ -37,7 +37,7 @@ export class SideLog {
     this.poll?.();
   }
 
-  /** @param began - Called when the earlier operations have ended, before the log is opened. */
+  /** @param began - Called once all earlier `use` calls have finished, before this one connects and runs `work`. */
   use<Result>(work: (log: SharedLog) => Promise<Result>, began?: () => void): Promise<Result> {
     const done = this.queue.then(async () => {
       began?.();
@@ -63,8 +63,8 @@ export class SideLog {
     if (this.isClosed) return;
     this.timer = clock.setTimer(clock.now() + (this.poll === undefined ? idleMs : pollMs), () => {
       if (this.poll === undefined) return void Promise.allSettled([this.disconnect()]);
-      // Re-arm the timer first: a reader that is busy ignores `poll`, and polling would then stop. The next call of
-      // `use` replaces the timer.
+      // Re-arm the timer before polling. Otherwise polling would stop if the callback is busy and does not read the
+      // log. If it does read the log, `use` replaces this timer.
       this.armTimer();
       this.poll();
     });

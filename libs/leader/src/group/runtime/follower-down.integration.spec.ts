@@ -41,7 +41,7 @@ describe('a follower that is down for 50,000 proposals', () => {
 });
 
 describe('a leader that can commit nothing', () => {
-  it('rejects proposals beyond its limits as not applied, names the limit, and buffers no more than the limits allow', async () => {
+  it('rejects proposals beyond proposalsMax or maxUncommittedBytes, names the exceeded limit, and does not buffer them', async () => {
     const { clock, cluster, leader } = await setUp({
       limits: { proposalsMax: 300 },
       tuning: { maxUncommittedBytes: 16_384 },

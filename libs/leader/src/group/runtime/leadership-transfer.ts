@@ -6,9 +6,7 @@ import type { GroupReplica } from './group-replica.js';
 import { handOverLeadership } from './hand-over.js';
 import { RetryPause } from './retry-pause.js';
 
-/**
- * How often a leader checks its own application's fitness, and that of possible successors while none of them is fit.
- */
+/** How often a leader runs its `@FitToLead` checks, and queries those of possible successors while none is fit. */
 const fitnessIntervalMs = 1000;
 
 const reasons: Record<HandOverReason, string> = {
@@ -32,8 +30,8 @@ export class LeadershipTransfer {
   private unfitReason: string | undefined;
   private checkStartedAt = -Infinity;
   private checkCount = 0;
-  // Each reason has its own backoff, because a failed transfer for a slow disk must not delay a transfer for another
-  // reason. The Raft core handles the backoff for priorities.
+  // Each reason for a leadership transfer has its own backoff, so that a failed transfer for a slow disk does not delay
+  // one for another reason. The Raft core handles the backoff of transfers to a higher-priority member.
   private readonly pauses: Partial<Record<HandOverReason, RetryPause>> = {
     slowDisk: new RetryPause(),
     unfit: new RetryPause(),
@@ -80,7 +78,7 @@ export class LeadershipTransfer {
     }
     const due = replica.running.handOverDue?.({ isFit: this.unfitReason === undefined && !isReluctant });
     if (due === undefined) return;
-    // Time spent in the backoff after a failed transfer does not count towards `priorityTakeoverStableMs`.
+    // While backing off after a failed transfer, keep restarting the wait before a higher-priority member takes over.
     if (this.pauses[due.reason]?.isOver(now) === false) replica.running.postponeTakeover?.();
     else this.yieldFor(due);
   }
@@ -135,8 +133,8 @@ export class LeadershipTransfer {
       this.pauses[reason]?.again(this.replica.ports.clock.now(), fitnessIntervalMs);
       return;
     }
-    // Check this application's fitness again. If a shared dependency was down, the other members may merely have seen
-    // it recover first.
+    // Repeat the leader's own `@FitToLead` check before it steps down. If a shared dependency was down, the successor
+    // may be fit only because that dependency has since recovered for all members.
     if (reason === 'unfit' && this.replica.reluctance === undefined && !(await this.isUnfit({ fresh: true }))) return;
     // While the fitness checks ran, leadership may have moved and members may have left the group.
     if (this.leads(term) && this.replica.running.status().voters.includes(successor))

@@ -245,7 +245,7 @@ describe('a member whose log is damaged in the middle', () => {
   );
 });
 
-describe('decideFirstStart, which determines whether an empty store means a new group or a lost disk,', () => {
+describe("decideFirstStart, which determines whether a member's empty log store means a new group or a lost disk,", () => {
   const others: GroupMember[] = ['b', 'c'].map((id) => ({ id, url: `http://${id}`, priority: 1, kind: 'voter' }));
   const none = (term = 0, bootId?: string): PeerHistory => ({ history: 'none', term, bootId });
   const some: PeerHistory = { history: 'some', term: 4 };
@@ -313,7 +313,7 @@ describe('decideFirstStart, which determines whether an empty store means a new 
       ],
       newGroup(),
     ],
-    // Member b had no log in the first round, but c may have voted it leader before c responded in the second.
+    // Member b had no log at the first poll, but c's vote may have made b leader before c responded to the second.
     [
       'stays undecided when the other members report empty stores only in different polling rounds',
       [

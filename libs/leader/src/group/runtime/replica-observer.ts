@@ -12,13 +12,13 @@ export interface ReplicaObserver {
   persisted?(durationMs: number, batch: PersistBatch): void;
   /** A snapshot of the state was encoded. With embedded Raft, nothing else ran during that time. */
   snapshotTaken?(durationMs: number, bytes: number): void;
-  /** The store has run out of space, or has space again. */
+  /** The log store has run out of disk space, or has space again. */
   storage?(condition: StoreCondition): void;
   /** The application is not fit to lead, for the given reason. Undefined means that it is fit again. */
   fitness?(unfitReason: string | undefined): void;
-  /** The store is empty, and the member cannot determine whether the group is new until these members respond. */
+  /** This member's log is empty, and it cannot determine whether the group is new until the listed members respond. */
   waitingForMembers?(silent: readonly string[]): void;
-  /** This member's store was lost. The member does not vote until it has caught up. */
+  /** This member has lost its stored log. The member does not vote until it has caught up. */
   storeLost?(why: string): void;
   /** Messages with one member's id are arriving alternately from two processes. */
   secondProcess?(found: SecondProcess): void;
@@ -30,12 +30,13 @@ export interface ReplicaObserver {
   /** A server responds at a member's URL, but it is not a functioning member. */
   memberRejects?(rejection: MemberRejection): void;
   /**
-   * The server of a shared log does not respond or rejects writes, for the given reason. Undefined means that it works
-   * again.
+   * The server that stores the log (PostgreSQL or etcd) does not respond or rejects writes, for the given reason.
+   * Undefined means that it works again.
    */
   serverHealth?(problem: string | undefined): void;
   /**
-   * The server of a shared log works, but its operator should change something. Each piece of advice is reported once.
+   * The server that stores the log (PostgreSQL or etcd) works, but its operator should change something. Each piece of
+   * advice is reported once.
    */
   serverAdvice?(message: string): void;
   /** The group has received its permanent id. */

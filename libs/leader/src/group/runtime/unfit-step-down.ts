@@ -20,12 +20,12 @@ export class UnfitStepDown {
     private readonly fitness: Fitness,
   ) {}
 
-  /** Keeps the replica from leading until its first fitness check has passed. Call it before the driver starts. */
+  /** Keeps the replica from leading until its `@FitToLead` checks first pass. Call it before the replica starts. */
   begin(): void {
     if (this.fitness.hasChecks) this.replica.running.setUnfit?.(true);
   }
 
-  /** Starts a fitness check if one is due. Call it frequently. */
+  /** Runs the application's `@FitToLead` checks if they are due. Call it frequently. */
   consider(): void {
     const { replica } = this;
     const now = replica.ports.clock.now();

@@ -12,7 +12,7 @@ export interface LockEvidence {
    * The state of the kernel lock on the lock file. It is undefined if the holder had none or if it cannot be queried.
    */
   readonly kernelLock?: 'held' | 'free' | undefined;
-  /** The holder's named pipe on Windows. Only the holder's own machine can see it. */
+  /** The state of the named pipe that serves as the lock on Windows. Only the holder's own machine can see it. */
   readonly pipeLock?: 'held' | 'free' | undefined;
   /** Whether the folder is on a disk that only one machine can use at a time, and this machine is using it now. */
   readonly isOnOwnDisk?: boolean;

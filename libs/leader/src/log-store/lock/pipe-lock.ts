@@ -19,7 +19,7 @@ export async function takePipeLock(): Promise<KernelLock | undefined> {
   } catch {
     return undefined;
   }
-  // Ignore a failed accept, which affects only the process that probes the lock.
+  // Ignore a failed accept. It affects only the process that connected to check whether the lock is held.
   server.on('error', () => undefined);
   return { pipe, release: () => new Promise((resolve) => server.close(() => resolve())) };
 }

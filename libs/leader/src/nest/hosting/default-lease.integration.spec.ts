@@ -64,7 +64,7 @@ it.each<[string, number, Setup]>([
   ['jobs and @LeaderOnly', 1000, { providers: [Job], controllers: [Guarded] }],
   ['jobs and @ForwardToLeader', 1000, { providers: [Job], controllers: [Forwarded] }],
   ['jobs and the streams of another package', 1000, { providers: [Job], hasStreams: true }],
-])('a process on PostgreSQL with %s has a lease of %d ms', async (_what, expected, setup) => {
+])('the leader lease on PostgreSQL, for an application with %s, lasts %d ms', async (_what, expected, setup) => {
   const { providers = [], controllers = [], lead = true, leaseMs, hasStreams = false } = setup;
   const engine = inMemory(postgres('postgres://user@127.0.0.1:1/unused', leaseMs === undefined ? {} : { leaseMs }));
   const imports = [LeaderModule.forRoot({ engine, lead, auth: 'none', metrics: false })];

@@ -11,7 +11,7 @@ export interface MemberCall {
   readonly url: string;
   readonly originalUrl?: string;
   readonly headers: CallHeaders;
-  /** For a peer message, the group to which it is addressed. */
+  /** For a Raft message from another member, the name of the group to which it is addressed. */
   readonly params?: { readonly group?: string };
   readonly query?: { readonly group?: unknown; readonly name?: unknown };
   /** The parsed body, or undefined if no parser has read it. */
@@ -84,8 +84,8 @@ export async function contentOf(call: MemberCall): Promise<unknown> {
 }
 
 /**
- * Returns the group name from the body or the query. Undefined means that the call names no group and refers to the
- * first one.
+ * Returns the name of the leader group from the request's body or query. Undefined means that the request names none,
+ * and so addresses the application's first group.
  */
 export function groupNamedIn(query: { readonly group?: unknown } | undefined, body: unknown): string | undefined {
   const name = (body as { readonly group?: unknown } | undefined)?.group ?? query?.group;

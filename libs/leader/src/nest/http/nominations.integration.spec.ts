@@ -101,7 +101,7 @@ describe('requests to start an election (nominations) while the leader is alive'
  */
 const termsMax = 8;
 
-/** Makes a `LeaderDirectory` pick `nominee` as candidate: n3 seems down, and other non-leaders seem to be learners. */
+/** Fakes status responses so that a client can nominate only `nominee`: n3 is down, other followers are learners. */
 function onlyFor(nominee: string): MemberCalls {
   const real = new HttpMemberCalls('counter', 'none');
   return {
@@ -165,7 +165,7 @@ describe('requests to start an election (nominations) after the leader is gone',
     await until('n3 to follow', () => group.leader() === first);
   }, 120_000);
 
-  it('advance the term by only one and start one election per election timeout, even with far-future terms', async () => {
+  it('start at most one election per election timeout, and raise the term by only one even if they name a far higher term', async () => {
     const [first, second] = await leaderGone();
     const [term = 0] = terms();
     await second.nominate(term + 1000, 'n1');
@@ -209,8 +209,8 @@ describe('requests to start an election (nominations) after the leader is gone',
     const leaders = directories.map((directory) => directory.current());
     expect(leaders[1]).toEqual(leaders[0]);
     expect(group.leader([first, second])?.id).toBe(leaders[0]?.id);
-    // Each member accepts one nomination per election timeout, and after a split vote the members agree among
-    // themselves.
+    // Each member accepts only one request to start an election per election timeout. After a split vote, the members
+    // elect a leader without further requests.
     expect(nominated.length).toBeLessThanOrEqual(2);
     expect(leaders[0]?.term).toBeGreaterThan(term);
     expect(leaders[0]?.term).toBeLessThanOrEqual(term + termsMax);

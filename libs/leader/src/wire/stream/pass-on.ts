@@ -23,7 +23,7 @@ export function passOnAsRequest(server: Server, request: IncomingMessage, socket
   handOverConnection(server, socket);
 }
 
-/** Lets the server read HTTP from a socket. On `connection`, an HTTPS server would start a TLS handshake. */
+/** Passes an open socket to the HTTP server. HTTPS needs `secureConnection`, or it would repeat the handshake. */
 export function handOverConnection(server: Server, socket: Duplex): void {
   server.emit(server instanceof TlsServer ? 'secureConnection' : 'connection', socket);
 }

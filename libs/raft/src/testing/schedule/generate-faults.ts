@@ -37,7 +37,7 @@ export const recipes = [
   'changeMembers',
 ] as const;
 
-/** A kind of disruption that a schedule can contain. Each recipe generates one or more faults. */
+/** A fault pattern that a simulation run can contain. Each recipe generates one or more faults. */
 export type Recipe = (typeof recipes)[number];
 
 export interface FaultLimits {
@@ -52,7 +52,7 @@ export interface FaultLimits {
   readonly heartbeatMs: number;
 }
 
-/** Generates all faults of a schedule, ordered by time. */
+/** Generates all faults of one simulation run, ordered by time. */
 export function generateFaults(prng: Prng, limits: FaultLimits): readonly TimedFault[] {
   const generator = new FaultGenerator(prng, limits);
   return generator.generate();

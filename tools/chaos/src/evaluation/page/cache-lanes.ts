@@ -40,7 +40,7 @@ export function cacheRows(sightings: readonly Sighting[], startMs: number): read
   ];
 }
 
-/** Merges consecutive intervals until each has enough queries for a hit ratio. Leftovers are merged into the last. */
+/** Merges consecutive intervals until each has enough cache lookups for a hit ratio. A remainder joins the last. */
 function hitRatioIntervals(steps: readonly Interval[]): readonly Interval[] {
   const isEnough = ({ sighting, next }: Interval): boolean => hasEnoughSamples(next.lookUps - sighting.lookUps);
   const joined: Interval[] = [];

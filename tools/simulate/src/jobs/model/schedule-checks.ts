@@ -15,7 +15,7 @@ import { isOneOffId, payloadOf } from './schedule-plan.js';
 
 /** Checks that each dynamic schedule matches the last request that changed it, and that each run keeps its payload. */
 export class ScheduleChecks {
-  /** The data of each run's first attempt. */
+  /** The payload that each job run had in its first attempt. */
   private readonly firstData = new Map<string, string | undefined>();
   private readonly stored = new Set<string>();
   private readonly removed = new Set<string>();
@@ -32,12 +32,12 @@ export class ScheduleChecks {
     if (response.kind === 'recorded') this.stored.add(recordName(request));
   }
 
-  /** Notes that the schedule may have no record, which happens if it is removed in the same entry that creates it. */
+  /** Exempts the schedule from the final check that it is stored, because one log entry may create and remove it. */
   removalRequested(name: string): void {
     this.removed.add(name);
   }
 
-  /** Checks a committed change to a schedule's record. Call it before the change is applied to `ledger`. */
+  /** Checks a committed change to a job schedule. Call it before the change is applied to `ledger`. */
   committed({ name, state, rows }: JobChange, { hasHistory }: { readonly hasHistory: boolean }): void {
     const { state: before, history = [] } = this.ledger.jobs.get(name) ?? {};
     const running = runningRowOf(state);
@@ -60,7 +60,7 @@ export class ScheduleChecks {
 
   called({ name, run, data }: Call): void {
     const must = assertionsOn(name, run);
-    // A manual run may start with earlier data, if the schedule was moved while the run was waiting.
+    // A manually triggered run may start with an older payload, if its schedule changed while the run was waiting.
     if (run.key !== undefined && run.attempt === 1) this.firstData.set(runOf(name, run), data);
     if (run.key === undefined && isOneOffId(targetOf(name).id))
       must(payloadOf(data)?.at === run.dueAt, 'Own Data', `got the data of another time: ${data}`);

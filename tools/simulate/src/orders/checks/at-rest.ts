@@ -3,7 +3,7 @@ import type { OrderRecord } from '../store/shoppers.js';
 import type { Store } from '../store/store.js';
 import { checkCost } from './order-cost.js';
 
-/** Whether there is a leader, no order is open, and every member has applied the same entries. */
+/** Whether there is a leader, no order awaits its outcome, and every member has applied the same entries. */
 export function isAtRest(store: Store): boolean {
   const { leader, catalog } = store;
   const ledger = leader?.machine?.ledger;

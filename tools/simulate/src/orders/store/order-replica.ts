@@ -27,7 +27,6 @@ import { spareName } from './process-names.js';
 import { timing } from './timing.js';
 import { TwoRounds } from './two-rounds.js';
 
-/** The order state machine, with an observer for applied entries. */
 class WatchedLedger extends OrderStateMachine {
   override readonly ledger: OrderLedger;
   onApplied: (entry: CommittedEntry<OrderCommand>, result: OrderCommandResult) => void = () => undefined;
@@ -47,7 +46,7 @@ class WatchedLedger extends OrderStateMachine {
   }
 }
 
-/** The replicated log, instrumented with the protocol points at which faults can be injected. */
+/** Wraps the replicated log, so that a fault can be injected just before or just after each proposal. */
 class InstrumentedLog extends ReplicatedLog<OrderCommand, OrderCommandResult> {
   constructor(
     private readonly real: ReplicatedLog<OrderCommand, OrderCommandResult>,
@@ -86,13 +85,13 @@ class InstrumentedLog extends ReplicatedLog<OrderCommand, OrderCommandResult> {
 
 const pointNames = { intent: 'intent', outcomes: 'outcome', sales: 'record' } as const;
 
-/** The in-memory state of one incarnation of a replica: the real protocol classes around a hosted group. */
+/** The in-memory state of an order replica from one start until it stops. It uses the real service's classes. */
 interface Run {
   readonly hosted: Hosted;
   readonly machine: OrderStateMachine;
   readonly service: OrderService;
   readonly beginTwoRounds: (term: number) => TwoRounds;
-  /** Replaces `service` while this replica leads on an earlier release and the log has no entry of the kind `sales`. */
+  /** Replaces `service` while this replica leads as an earlier release, which commits two log entries per order. */
   twoRounds?: TwoRounds | undefined;
 }
 
@@ -171,7 +170,6 @@ export class OrderReplica extends GroupMember<Run> {
     return this.run === undefined || this.run.service.leadership.unrecordedCount > 0;
   }
 
-  /** `POST /orders`. */
   async placeOrderHere({ deadlineMs, ...order }: OrderToPlace): Promise<PlaceOrderResult> {
     const { run } = this;
     if (run === undefined) return { kind: 'no_leader', detail: 'starting' };
@@ -185,7 +183,6 @@ export class OrderReplica extends GroupMember<Run> {
     return result;
   }
 
-  /** `GET /orders/:number`. */
   async findOrderHere(number: number, deadlineMs: number): Promise<OrderResult> {
     const { run } = this;
     if (run === undefined) return { kind: 'not_leader', detail: 'starting', leader: undefined, term: 0 };
@@ -194,7 +191,7 @@ export class OrderReplica extends GroupMember<Run> {
     return run.service.findOrder.byNumber(number as OrderNumber, { deadline: this.process.monotonicNow + deadlineMs });
   }
 
-  /** Transfers leadership as a shutdown does, but keeps running. */
+  /** Transfers leadership as in a graceful shutdown, but leaves the replica running. */
   transferLeadership(to?: string): void {
     const { run } = this;
     if (run !== undefined) this.leadership.handOver(run.hosted.election, to);
@@ -234,7 +231,7 @@ export class OrderReplica extends GroupMember<Run> {
     await run.service.leadership.leave();
   }
 
-  /** Observes what becomes durable on this replica while it is a follower. */
+  /** Signals the fault injection points that a disk write reaches: a snapshot, or order entries on a follower. */
   private written(batch: PersistBatch): void {
     const { store, name } = this;
     if (batch.snapshot !== undefined) store.points.reach('snapshot taken', name);

@@ -19,7 +19,7 @@ import type { Delivery } from './request-outbox.js';
 const electionMs = 1500;
 const pollMs = 100;
 
-/** What a member knows about the group's own log on the server. */
+/** What a member knows about the group's replicated log on PostgreSQL or etcd. */
 export interface ServerLog {
   /** The process that wrote the last record, whether or not it still leads. Undefined for a new log. */
   readonly lastLeader: { readonly readsRequests?: true } | undefined;
@@ -31,7 +31,7 @@ export interface ServerLog {
   readEnd(): Promise<number>;
 }
 
-/** The caller's side of the request log. It stores requests, and waits for the results that a leader records. */
+/** Appends job requests (run, pause, schedule) to a log in the database, and waits for a leader's results. */
 export class StoredRequests {
   private readonly sleepers = new Set<() => void>();
 
@@ -41,7 +41,7 @@ export class StoredRequests {
     private readonly server: ServerLog,
   ) {}
 
-  /** Whether the leader, or the last one, runs a release that does not read the request log. */
+  /** Whether the current or last leader runs a release that does not read job requests from the database. */
   get isLedByEarlierRelease(): boolean {
     const { lastLeader } = this.server;
     return lastLeader !== undefined && lastLeader.readsRequests !== true;
@@ -58,7 +58,7 @@ export class StoredRequests {
         "its instances have another secret, so this process may not change its jobs. Nothing was changed. Check the server's address and LEADER_SECRET",
       ]);
     const now = ports.clock.epochMs();
-    // Set the due time here, because the caller may receive it before a leader has seen the request.
+    // Set a manual run's due time here, because it may be returned to the caller before a leader sees the request.
     const requests = given.map((request) =>
       request.kind === 'run' ? { ...request, dueAt: request.dueAt ?? now } : request,
     );
@@ -70,8 +70,8 @@ export class StoredRequests {
       void isSettled.then(() => resolve(true)).finally(() => timer.cancel());
     });
     return requests.map((request, offset) => ({
-      // A `schedule` request only has to be durable. Others, such as `pause`, must take effect before another run
-      // starts.
+      // A request to create or change a schedule succeeds once it is durable. Other requests, such as `pause`, wait
+      // until they are sure to take effect before the job's next run.
       receipt: (request.kind === 'schedule' ? isDurable : isSettled).then((isCertain) =>
         this.receiptOf(request, this.replica.state.jobs.resultsOf(batch.id)?.[offset], isCertain),
       ),
@@ -79,30 +79,30 @@ export class StoredRequests {
   }
 
   /**
-   * For a leader of the previous release, which does not read the request log: stores or rejects the requests that must
-   * not be sent to it directly. Returns their outcomes, and undefined for each other request.
+   * Handles the job requests that must not be sent directly to a leader of the previous release: stores them for a
+   * later leader, or rejects them. Returns an outcome for each such request, and undefined for those that may be sent.
    */
   async withhold(requests: readonly JobRequest[], deadline: number): Promise<readonly (Delivery | undefined)[]> {
     const backlog = await this.log.backlog();
     const { jobs } = this.replica.state.jobs;
-    // Store requests for a handler that the leader does not know. It would reject them, and cannot run the handler
-    // anyway.
+    // If the leader does not know a request's job handler, store the request for a later leader. The current one would
+    // reject it, and cannot run the handler anyway.
     const isForNewHandler = ({ job, caller }: JobRequest): boolean =>
       caller?.declaresHandler === true && !jobs.has(job);
     const later = requests.filter(isForNewHandler);
     if (later.length > 0) await this.log.append(later, deadline);
     return requests.map((request) => {
       if (later.includes(request)) return { receipt: this.receiptOf(request, undefined, true) };
-      // Reject the request if an earlier one for the same target is stored. The next upgraded leader would apply the
-      // stored request after this one, and undo it.
+      // Reject the request if an earlier one for the same job and id still waits in the request log. The current leader
+      // does not read that log, so an upgraded leader would apply the earlier request later, and undo this one.
       const isUndone = backlog.some(({ job, id }) => job === request.job && id === request.id);
       return isUndone ? { error: new JobRefusedError(request.job, 'earlierRelease') } : undefined;
     });
   }
 
   /**
-   * Resolves to true once the batch is applied, or is certain to be applied before any further run starts. That is the
-   * case if the group is without a leader after the batch was stored. Resolves to false at the deadline.
+   * Resolves to true once the stored job requests are applied, or are certain to be applied before another job run
+   * starts, which holds if the group has no leader after they were stored. Resolves to false at the deadline.
    */
   private async untilSettled({ log, slot }: StoredBatch, deadline: number): Promise<boolean> {
     const { replica } = this;
@@ -139,7 +139,7 @@ export class StoredRequests {
     });
   }
 
-  /** @param response - Undefined if no leader has decided the request yet. */
+  /** @param response - The leader's result for the job request, or undefined if no leader has processed it yet. */
   private async receiptOf(
     request: JobRequest,
     response: JobResponse | undefined,
