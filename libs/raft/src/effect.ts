@@ -155,7 +155,7 @@ export interface RaftStatus {
    */
   readonly members: readonly Member[];
   readonly voters: readonly ReplicaId[];
-  /** The members that are not voters, including `returning` members. */
+  /** The members that are not voters, including former voters that have lost their data (`returning`). */
   readonly learners: readonly ReplicaId[];
   /** The index of the current configuration's entry, if that entry is not committed yet. */
   readonly pendingChange: LogIndex | undefined;

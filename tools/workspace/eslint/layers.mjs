@@ -24,7 +24,7 @@ const messages = {
     "{{from}} may not import {{to}}, which is not below it in the table in the library's eslint.config.mjs. Move what both need to a lower layer.",
 };
 
-// no-restricted-imports sees only the text of an import, and `../log` means another folder at each depth.
+// A custom rule, because no-restricted-imports sees only an import's text, not the folder that `../log` means.
 function oneWay(source, rows) {
   const entries = rows
     .flatMap((names, row) => names.map((name) => ({ name, row })))

@@ -8,8 +8,8 @@ import { expectFreshAfter, type Scenario } from './scenario.js';
 const setPrice = 'update toys set price = 11';
 const price = 'select price from toys where id = 1';
 /**
- * The tests write several prices, because the cache's poll or its check of the system catalog, which runs every second,
- * can hide a bug for a single write.
+ * The tests write several prices. With a single write, one of the cache's background checks (its poll for writes, or
+ * its schema check every second) could refresh the entry by chance and hide a bug.
  */
 const prices = [11, 12, 13, 14, 15, 16, 17, 18];
 const trimNow = `update quorumkit_cache.last_trim set trimmed_at = 'epoch'; select quorumkit_cache.trim_log()`;

@@ -30,7 +30,7 @@ export class SalesService {
     private readonly logVersion: LogVersion,
   ) {}
 
-  /** Opens a session in which the order leader of Raft term `term` may sell, and closes those of earlier leaders. */
+  /** Allows the order service's leader of Raft term `term` to deduct stock, and fences off earlier leaders. */
   async openSession(term: number): Promise<Extract<OpenedSession, { kind: 'till' }>> {
     const opened = await this.write('The session is not open yet', () => this.takeSales.openSession(term));
     if (opened.kind === 'fenced') throw this.fenced(opened.term, term);
@@ -54,7 +54,7 @@ export class SalesService {
     }
   }
 
-  /** Like `sell`, for intents: orders that an earlier release wrote to the order log before their sale. */
+  /** Deducts stock for an order leader of an earlier release, which logs each order before it requests the stock. */
   async debit({ term, settledThrough, debits }: DebitBatch): Promise<Extract<TakenDebits, { kind: 'answered' }>> {
     const request = {
       term,

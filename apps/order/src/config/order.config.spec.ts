@@ -18,14 +18,14 @@ describe('readOrderConfig', () => {
     expect(config.members.map((member) => member.priority)).toEqual([1, 2, 3]);
   });
 
-  it('resolves default paths against the store’s home folder', () => {
+  it('resolves the default data folder and cluster secret file against the given home folder', () => {
     expect(readOrderConfig({ NODE_ID: 'order-2' }, '/home')).toMatchObject({
       dataDir: join('/home/data/var/order-2'),
       clusterSecretPath: join('/home/data/var/cluster-secret'),
     });
   });
 
-  it('prefers the environment variables that are set to the defaults', () => {
+  it('lets environment variables override the defaults', () => {
     const config = readOrderConfig({
       NODE_ID: 'b',
       PORT: '9002',

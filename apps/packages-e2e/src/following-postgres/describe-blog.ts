@@ -125,7 +125,7 @@ export function describeBlog(subject: () => BlogUnderTest): void {
       writes,
     }) => {
       await comparison.using([{ path: sharers.joiner }], async () => {
-        // The shared promise reads the categories before the second request arrives, and the authors after that.
+        // Two requests await one promise. It reads `categories` before the second request arrives, and `authors` after.
         for (const table of ['categories', 'authors'] as const) {
           await writes.toAllRows('articles');
           await sharePromise(blog, sharers);
@@ -146,7 +146,8 @@ export function describeBlog(subject: () => BlogUnderTest): void {
 
         await sharePromise(blog, sharers, async () => {
           await writes.toAllRows('categories');
-          // This request makes each cache poll the database, and so see the write before the promise is shared.
+          // This request makes each cache poll the database, and see the write before a second caller joins the
+          // promise.
           await Promise.all(blog.cached.map((url) => request(`${url}/categories`)));
         });
 

@@ -2,8 +2,8 @@ import type { Prng } from '@quorumkit/raft/testing';
 import type { Probe } from './comparison.js';
 
 /**
- * Returns requests for two URLs. Each differs in one header from the first request for its URL, and has a different
- * response.
+ * Returns requests that test whether the cache distinguishes request headers. Each of two URLs gets a base request and
+ * variants of it that differ in one header, and so must get a different response.
  */
 export function headerProbes(random: Prng): readonly Probe[] {
   const first = random.integer(1, 3);

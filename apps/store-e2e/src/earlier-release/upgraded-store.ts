@@ -12,7 +12,7 @@ import { EarlierRelease } from './earlier-release.js';
 let earlier: EarlierRelease | undefined;
 let under: StoreUnderTest | undefined;
 
-/** Stops the store that `UpgradedStore.start` has started, also if its start failed halfway. */
+/** Stops the toy store processes that `UpgradedStore.start` has started, also if that start failed halfway. */
 export async function stopUpgradedStore(): Promise<void> {
   await under?.stop();
   await earlier?.remove();
@@ -21,7 +21,7 @@ export async function stopUpgradedStore(): Promise<void> {
 
 export const allProcesses = ['frontend', 'catalog', 'order-3', 'order-1', 'order-2'];
 
-/** A store with processes of an earlier release, which are replaced while shoppers buy. */
+/** A toy store cluster that starts on an earlier release, and whose processes are upgraded while shoppers buy. */
 export class UpgradedStore {
   readonly acknowledged: AcknowledgedOrder[] = [];
   private singleOrders = 0;
@@ -124,7 +124,7 @@ export class UpgradedStore {
     await until('the replicas have taken snapshots', hasSnapshots, 240_000);
   }
 
-  /** After a rollback, an order may have lost its cost. A cost that a replica still has must be the acknowledged one. */
+  /** Asserts that each acknowledged order is stored once. After a rollback, its cost may be missing, but not wrong. */
   async expectEveryOrderOnce({ wasRolledBack = false } = {}): Promise<void> {
     const { store, shop, exits } = this.under;
     const report = await store.verify({ acknowledged: this.acknowledged });

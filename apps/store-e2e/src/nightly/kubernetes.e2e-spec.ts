@@ -50,7 +50,7 @@ if (!isPossible)
     expect(warnings.get(`kubectl apply -f docs/kubernetes/${manifest}.yaml`)).toBe('');
   });
 
-  it('runs a store that takes orders at every frontend, and reports its status', async () => {
+  it('runs the toy store, which takes orders at every frontend and reports its status', async () => {
     const cluster = await LoopbackCluster.start(await objectsOf('store'));
     try {
       const orders: unknown[] = [];

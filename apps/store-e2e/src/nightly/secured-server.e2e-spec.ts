@@ -20,7 +20,7 @@ afterEach(async () => {
   for (const end of ending.splice(0).reverse()) await end();
 });
 
-(hasEtcd ? describe : describe.skip)('a store on an etcd with users and certificates', () => {
+(hasEtcd ? describe : describe.skip)('the toy store on an etcd that requires a password and certificates', () => {
   it('takes orders, and reveals its password in no status, command line or file', async () => {
     const server = await startEtcd();
     ending.push(() => server.dispose());

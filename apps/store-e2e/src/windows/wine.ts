@@ -63,7 +63,7 @@ export class Wine {
     return this.start('wine', ['C:\\node\\node.exe', ...args]);
   }
 
-  /** Ends every process of this prefix and deletes it. */
+  /** Ends every process in this Wine prefix, and deletes the prefix's folder. */
   async remove(): Promise<void> {
     await this.start('wineserver', ['--kill']).ended;
     await this.start('wineserver', ['--wait']).ended;
@@ -90,7 +90,7 @@ export class Wine {
     return { child, ended, output };
   }
 
-  /** Built from scratch, because the variables that Linux's npm and Nx set would mislead the Windows npm. */
+  /** The environment is not inherited, because the variables of Linux's npm and Nx would mislead the Windows npm. */
   private env(): NodeJS.ProcessEnv {
     return {
       PATH: process.env['PATH'],

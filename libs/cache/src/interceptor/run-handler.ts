@@ -35,7 +35,7 @@ export interface Exchange {
 }
 
 /**
- * Runs the handler as a load, and returns a result that can be shared with other requests.
+ * Runs the route handler to load a cache entry, and returns a result that can be shared with other requests.
  *
  * @throws UnshareableResponse if the response cannot be shared, or the error that the handler throws.
  */
@@ -62,8 +62,8 @@ export async function runHandler(
 }
 
 /**
- * Runs the handler through the inner interceptors. If the handler returned `versioned()` or `absent()`, their output is
- * wrapped in the same way again.
+ * Runs the handler through the inner interceptors. They see the plain value, so if the handler wrapped its result with
+ * `versioned()` or `absent()`, that wrapper is restored afterwards.
  */
 export function handlerResult({ options }: Exchange, next: CallHandler): Observable<unknown> {
   const call = new HandlerCall(options);

@@ -7,7 +7,7 @@ export interface OutgoingStreamOptions extends Pick<
   readonly url: string;
 }
 
-/** A stream to another instance: the leader, or a peer. */
+/** A persistent connection (an HTTP upgrade) that carries calls to another instance of the application. */
 export class OutgoingStream {
   /** The outcome of the first attempt to open the stream: undefined on success, or else the reason for the failure. */
   readonly opened: ReturnType<StreamCaller['open']>;

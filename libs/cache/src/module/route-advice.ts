@@ -42,7 +42,7 @@ export class RouteAdvice implements OnModuleInit {
         new Logger('CoherentCache').warn(
           `The option tables of ${name} has no effect, because the cache follows no database. Set the module's option database`,
         );
-    // Controllers that inherit a handler share its options, so exclude it if any of them has another interceptor.
+    // Routes that inherit one handler share one options object. Remove it if any of them also has another interceptor.
     for (const route of all) if (!this.survey.isCachedAlone(route)) routesCachedAlone.delete(route.options);
     for (const name of this.methodsWithoutRoute())
       new Logger('CoherentCache').warn(

@@ -32,7 +32,7 @@ export interface FinishedLoad {
    * application memoizes them.
    */
   readonly tablesOfRoute: ReadonlySet<string>;
-  /** The tables that the module or the route ignores. */
+  /** The tables in the `ignoreTables` option of the module or the route. */
   readonly ignored: readonly string[];
   readonly isIgnoringMore: boolean;
   /** Whether the route or the call sets `ttlMs`, which bounds the staleness of inputs other than tables. */
@@ -42,7 +42,7 @@ export interface FinishedLoad {
 export interface Dependencies {
   /** The logical time at which each table was first read. */
   readonly tables: ReadonlyMap<string, number>;
-  /** The tables that the request or function has read itself. */
+  /** The tables that the request or `wrap` function queried itself, not through a query that other code ran. */
   readonly ownTables: ReadonlySet<string>;
   /** Set if the value must not be cached. */
   readonly blocker: CachingBlocker | undefined;
@@ -105,8 +105,8 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: S
 }
 
 /**
- * Checks a statement that a load sent after it had already returned. Returns why the route cannot be cached, if the
- * statement may write.
+ * Checks a SQL statement that a cached handler or `wrap` function sent after it had already returned. If the statement
+ * may write, returns why the route cannot be cached.
  */
 export function lateStatementBlocker(
   read: Read,
@@ -129,7 +129,7 @@ function resolveRead(
   const found = catalog.resolve(read.statement, ignored);
   if (found === undefined) return undefined;
   const { server, earlierWrites, transaction } = read;
-  // Skip a statement that is still in flight: it has contributed no rows, and its server may be unidentified.
+  // The start time identifies a PostgreSQL server. A statement in flight may not know it yet, but has returned no rows.
   const isElsewhere = server.startedAt !== followed.startedAt && read.endedAt !== Infinity;
   if (server.address !== followed.address || isElsewhere) found.blockers.unshift(otherServer(server, followed));
   if (earlierWrites === 'certain')

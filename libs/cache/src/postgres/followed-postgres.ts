@@ -28,12 +28,12 @@ const flushCounters = { start: 'flushesAtStart', schema: 'flushesForSchema', gap
 type ScopedRequest = Record<symbol, ReadScope | undefined>;
 type Reported = Pick<Origin, 'route' | 'report'>;
 
-/** Connects a cache to PostgreSQL. Entries are tagged with one group per table, which its writes invalidate. */
+/** Connects a cache to PostgreSQL. Each entry is tagged with the tables it read, and invalidated by their writes. */
 export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstrap, OnApplicationShutdown {
   /** The request property that holds its `ReadScope`. Every request has one, so a WeakMap would slow the GC. */
   private readonly scopeKey = Symbol('read scope');
   private readonly reports = new RouteReports();
-  /** Maps the group of each table back to the table's name, because `cacheGroup` cannot be reversed for every name. */
+  /** Maps each table's invalidation tag back to the table's name, because `cacheGroup` is not always reversible. */
   private readonly tableNames = new Map<CacheKey, string>();
   private readonly tracker: ReadTracker;
   private readonly routes: FollowedRoutes;

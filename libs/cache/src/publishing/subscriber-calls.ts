@@ -6,7 +6,7 @@ import { invalidationHeaders, invalidationPath } from '../invalidation/invalidat
 
 export type DeliveryOutcome =
   | { readonly kind: 'acknowledged' }
-  /** The response came from a different session than the one that was addressed. See `recordResponder`. */
+  /** The responder is another cache than the addressed one, or has subscribed again. See `recordResponder`. */
   | { readonly kind: 'other-session'; readonly session: string }
   | { readonly kind: 'failed'; readonly why: string };
 
@@ -53,7 +53,7 @@ export class SubscriberCalls {
     }
   }
 
-  /** Closes the connections of sessions that have ended. */
+  /** Closes the connections to caches whose subscription has ended, which means that it is not in `sessions`. */
   keepOnly(sessions: ReadonlyMap<string, unknown>): void {
     for (const [session, caller] of this.callers) {
       if (sessions.has(session)) continue;

@@ -52,7 +52,7 @@ const target = { method: 'POST', path: '/debits', receiver: 'catalog' };
 const refused = new ConnectionFailedError(target, { definite: true, cause: new Error('ECONNREFUSED') });
 const broken = new ConnectionFailedError(target, { definite: false, cause: new Error('ECONNRESET') });
 
-describe('CatalogGroupTransport', () => {
+describe('CatalogGroupTransport, the HTTP client for the leader of the catalog replicas,', () => {
   it.each<[string, ScriptedResponse]>([
     ['reports another leader', 421],
     ['is dead', refused],

@@ -37,9 +37,9 @@ export type Fault =
   | { readonly kind: 'lose-unsynced' }
   /** After another `bytes` bytes, every write fails with ENOSPC until the faults are cleared. */
   | { readonly kind: 'disk-full'; readonly bytes: number }
-  /** Every sync fails with EIO. */
+  /** Every disk sync fails with EIO. */
   | { readonly kind: 'sync-error' }
-  /** Every sync takes `ms` longer. */
+  /** Every disk sync takes `ms` milliseconds longer. */
   | { readonly kind: 'slow-sync'; readonly ms: number };
 
 /**

@@ -31,7 +31,7 @@ describe('the order cost in a response between services', () => {
     ['latest', undefined],
     ['4', 77.97],
     ['10', 77.97],
-  ])('depends on the caller’s release: Log-Version %s gets the cost %s', (header, cost) => {
+  ])('depends on the caller’s release: a request with the Log-Version header %s gets the cost %s', (header, cost) => {
     expect([internalOrderView(order, header).cost, internalPlacedView(placed, header).cost]).toEqual([cost, cost]);
   });
 });

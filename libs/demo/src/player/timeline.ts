@@ -10,7 +10,7 @@ export type Message = Extract<RecordedEvent, { kind: 'message' }>;
 export type PlayedEvent =
   RecordedEvent | { readonly kind: 'arrival'; readonly atMs: number; readonly message: Message };
 
-/** One step of the player, with at most one event per run. */
+/** One playback step. It has at most one event from each of the recordings that are played side by side. */
 export interface Step {
   readonly atMs: number;
   readonly events: readonly (PlayedEvent | undefined)[];

@@ -15,15 +15,15 @@ export interface VersionedGroup extends Pick<HostedGroup, 'commandsNeeded' | 'co
   readonly log: Pick<ReplicatedLog<VersionCommand>, 'propose'>;
 }
 
-/** The newest log version of the previous release, which is the oldest release that may run alongside this one. */
+/** The newest log format version of the previous release, which is the oldest that may run alongside this one. */
 const previousReleaseVersion = logVersionWithCorrections;
 
 /** The interval at which the members are queried until all of them support the newest version, in ms. */
 const retryIntervalMs = 500;
 
 /**
- * Tracks the log version of a group, which determines the kinds of entries that its log may contain. The version is
- * raised when a new feature is first used, not when the release is installed. Until then, the store can be rolled back.
+ * Tracks the format version of a group's log, which determines the kinds of entries that it may contain. The version is
+ * raised when a new feature is first used, not when the release is installed. Until then, a downgrade is possible.
  *
  * For a member that does not respond, the version that it last reported is used, so one dead member does not block a
  * new feature. If that member restarts with an earlier release, it stops at the entry that raised the version.
@@ -40,7 +40,7 @@ export class LogVersion implements OnApplicationBootstrap, OnModuleDestroy {
 
   constructor(private readonly group: VersionedGroup) {}
 
-  /** The log version, according to the entries that this member has applied. */
+  /** The format version of the replicated log, according to the entries that this member has applied. */
   get current(): number {
     return this.group.commandsNeeded;
   }

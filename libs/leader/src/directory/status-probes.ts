@@ -73,7 +73,7 @@ export class StatusProbes {
     else this.groupIds.set(id, groupId);
     const before = this.ownGroup;
     this.ownGroup = groupNamedByMost(allMembersOf(this.latest), this.groupIds) ?? before;
-    // If the tracked group id has changed, discard the learned members, which may belong to the wrong group.
+    // Most members now report a different group id, so discard the discovered members: they may be in the wrong group.
     if (before !== undefined && this.ownGroup !== before) this.latest = initialMembers(this.settings.members);
     if (groupId === undefined || groupId === this.ownGroup) {
       this.foreignMembers.delete(id);

@@ -1,5 +1,5 @@
 export const defaultLeaseMs = 1000;
-/** The default on PostgreSQL for a group that only runs jobs. Each renewal is a commit, so a long lease writes less. */
+/** The default lease on PostgreSQL for a group that only runs jobs. It is long because each renewal is a write. */
 export const jobsLeaseMs = 20_000;
 const defaultCallMs = 2000;
 

@@ -6,7 +6,8 @@ import { LogFiles } from './log-files.js';
 import { replaceFile } from './replace-file.js';
 
 /**
- * The minimum interval between two writes of the `AcknowledgedNote`. Each costs a round trip through the thread pool.
+ * The minimum interval between two writes of the file that records how far the log was acknowledged. Each write costs a
+ * round trip through the thread pool.
  */
 const writeIntervalMs = 50;
 
@@ -30,7 +31,7 @@ export class AcknowledgedNote {
   readonly #pause: (ms: number) => Promise<void>;
   readonly #onFailure: (error: unknown) => void;
   #isClosing = false;
-  /** Ends the pause between two writes of the acknowledged position early. */
+  /** Cuts short the delay (`writeIntervalMs`) between two writes of this file. */
   #endPause: () => void = () => undefined;
   #next: Acknowledged | undefined;
   #writing: Promise<void> | undefined;

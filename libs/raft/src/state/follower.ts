@@ -24,7 +24,7 @@ export interface FromStore {
 
 /** One round in which a learner catches up with the leader's log. */
 export interface CatchUpRound {
-  /** The leader's last log index when the round began. */
+  /** The index that the learner must reach: the leader's last log index when this catch-up round began. */
   readonly target: number;
   readonly startedAt: number;
 }
@@ -71,10 +71,7 @@ export class Follower {
    * election.
    */
   lastWriteTookMs = Number.POSITIVE_INFINITY;
-  /**
-   * When the follower acknowledged its last write. `slowWriteAt` is the same time for the last write that was observed
-   * to be slow.
-   */
+  /** When the follower last acknowledged a write. `slowWriteAt` is the time of its last write that was slow. */
   lastWriteAt = Number.NEGATIVE_INFINITY;
   slowWriteAt = Number.NEGATIVE_INFINITY;
   /**

@@ -11,7 +11,7 @@ function acknowledged(
 
 const tux = (number: number) => ({ number, name: 'tux', quantity: 1 });
 
-describe('judgeOrders', () => {
+describe('judgeOrders, which compares the responses that shoppers got with the stored orders,', () => {
   it('reports nothing when every acknowledged order is stored with its number and content', () => {
     expect(judgeOrders([acknowledged(0), acknowledged(1)], [tux(0), tux(1)])).toEqual([]);
   });
@@ -51,7 +51,7 @@ describe('judgeOrders', () => {
     ],
     ['an order number listed twice', [acknowledged(0)], [tux(0), tux(0)], /listed twice/],
   ];
-  it.each(cases)('reports %s', (_title, records, stored, description) => {
+  it.each(cases)('reports a violation for %s', (_title, records, stored, description) => {
     expect(judgeOrders(records, stored).join('\n')).toMatch(description);
   });
 });

@@ -49,7 +49,7 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
     expect((await run(['status', '--env', '/a', '--json'], { services: [service] })).exitCode).toBe(code);
   });
 
-  it('warns after an import that order numbers issued since the export will be issued again', async () => {
+  it('warns, after it restores a toy store from an export file, that order numbers issued since the export will be reused', async () => {
     expect((await run(['import', '/a'])).out.join()).toMatch(/next order gets number 3\..*issued again.*idempotency/);
   });
 
@@ -115,7 +115,7 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
     expect(out.join()).toMatch(/has 3 orders.*--data-dir \/b --engine etcd:\/\/127.0.0.1:1/);
   });
 
-  it('adds the currency of an imported store to its start command', async () => {
+  it('includes --currency in the start command that it prints after restoring a toy store from an export file', async () => {
     const { out } = await run(['import', '/a', '--data-dir', '/b'], { currency: 'EUR' });
 
     expect(out.join()).toContain('--data-dir /b --currency EUR');
@@ -161,7 +161,7 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
     expect(out[0]).toContain('  tux: 25.99 → 19.99\n');
   });
 
-  it('sends toys import with options as a separate command kind, and prints which columns were ignored', async () => {
+  it('sends "toys import" with CSV options to the lab as import-toys-with-options, and prints the ignored columns', async () => {
     const columns = { columnsUsed: [], columnsIgnored: [{ number: 4, name: 'SKU' }] };
     const reading = { ...columns, skipped: [], skippedCount: 0, adjusted: [], adjustedCount: 0 };
     const options = ['--only', 'A=1', '--ignore-others', '--only', 'A=2'];

@@ -5,7 +5,7 @@ import type { StoreTraits } from './store-traits.js';
 /** In Windows PowerShell, `curl` is an alias of another command. */
 const curl = process.platform === 'win32' ? 'curl.exe' : 'curl';
 
-/** A command for a terminal in the checkout, and what it shows. */
+/** A shell command that the lab suggests to the user, and a description of what it demonstrates. */
 export interface Suggestion {
   readonly command: string;
   readonly what: string;

@@ -34,7 +34,7 @@ export class LinkProxy {
     this.target.onChange(() => void this.openOrShut());
   }
 
-  /** The number of connections that are open or held back. */
+  /** The number of proxied connections, including those that a simulated partition is stalling. */
   get connectionCount(): number {
     return this.connections.size;
   }

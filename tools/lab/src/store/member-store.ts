@@ -90,7 +90,7 @@ export async function runOnMembers(
   }
 }
 
-/** Waiting or retrying cannot help when a process rejects the lab's requests. */
+/** Throws if a process has rejected the lab's requests, because waiting or retrying cannot help then. */
 function requireAccepted(services: readonly ServiceStatus[]): void {
   const rejections = rejectionLines(services);
   if (rejections.length === 0) return;

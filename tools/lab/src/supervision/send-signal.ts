@@ -17,10 +17,10 @@ export function requirePausing(platform: NodeJS.Platform = process.platform): vo
 }
 
 /**
- * Sends a signal to a process that has loaded the orphan guard. Returns false if the process has already exited.
+ * Sends a signal to a child process that has preloaded orphan-guard.mjs. Returns false if it has already exited.
  *
  * On Windows, `kill` terminates a process immediately, whatever the signal. SIGTERM and SIGINT therefore go through the
- * IPC channel, and the guard runs their handlers.
+ * IPC channel, and the preloaded script runs their handlers.
  *
  * @throws LabError `not-available` for a signal that has no equivalent on Windows
  */

@@ -2,7 +2,7 @@ import type { Recording } from '@toystore/contracts/recording';
 import type { Simulation } from '../campaign/campaign.js';
 import { Recorder } from './recorder.js';
 
-/** Runs a plan again to record it. */
+/** Reruns a simulation from its `plan`, and records its events for playback. */
 export async function recordSchedule(
   simulation: Pick<Simulation, 'run'>,
   plan: unknown,

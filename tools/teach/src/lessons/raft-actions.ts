@@ -2,21 +2,21 @@ import type { SimulatedReplica } from '@quorumkit/raft/internal/testing';
 import type { RaftClient } from './raft-client.js';
 import { neverMs, type ThreeReplicas, workingDisk } from './three-replicas.js';
 
-/** The context in which one move of a Raft lesson is executed. */
+/** The context in which one step of a Raft lesson is executed. */
 export interface Turn {
   readonly group: ThreeReplicas;
   readonly client: RaftClient;
   readonly actor: SimulatedReplica;
   /** The other replicas that are not partitioned. */
   readonly peers: readonly SimulatedReplica[];
-  /** What the client writes, if it writes in this move. */
+  /** The value that the client writes, if this lesson step includes a write. */
   readonly command: string;
 }
 
 export interface Action {
-  /** Whether the move needs a replica that believes it is the leader, or one that does not. */
+  /** Whether the replica that performs this lesson step must believe that it is the leader (true) or must not. */
   readonly byLeader: boolean;
-  /** The client's request in this move. */
+  /** The kind of request that the client sends in this lesson step. */
   readonly request?: 'write' | 'read';
   readonly describe: (turn: Turn) => string;
   readonly act: (turn: Turn) => void;

@@ -2,10 +2,10 @@ import { Prng } from '@quorumkit/raft/testing';
 import type { Direction, Fault, NetworkConditions } from '@quorumkit/raft/internal/testing';
 import { shuffled, type PlannedFault } from './live-faults.js';
 
-/** The group at the moment of a fault. */
+/** The state of the cluster when a fault is about to be injected. */
 export interface GroupView {
   readonly nodes: readonly string[];
-  /** Neither paused nor dead. */
+  /** The nodes that are neither paused nor dead. */
   readonly running: readonly string[];
   readonly leader: string | undefined;
   readonly isNetworkDegraded: boolean;

@@ -13,7 +13,7 @@ export function memoryOfGroups(groups: readonly number[]): ReadonlyMap<number, n
   return sums;
 }
 
-/** Small Linux images have no `ps`. */
+/** Reads each process's group and resident memory from /proc, because small Linux images have no `ps`. */
 function fromProc(groups: readonly number[]): number[][] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))

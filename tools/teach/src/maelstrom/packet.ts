@@ -11,7 +11,7 @@ export interface Packet {
   readonly to: string;
   readonly src: string;
   readonly body: Body;
-  /** Forwarded verbatim, because parsing would round 64-bit numbers. */
+  /** The message's original JSON line. It is forwarded verbatim, because parsing would round 64-bit numbers. */
   readonly line: string;
 }
 
@@ -89,7 +89,7 @@ export function describePacket({ from, to, body }: Packet): MessageDescription {
         ? 'entries'
         : 'other';
   const text = `${name} ${values.join(', ')}`.trim().slice(0, 160);
-  // The clients share a lane, so the text names the client.
+  // All clients share one lane of the diagram, so the message's label names the client.
   const client = [from, to].find(isClient);
   return { topic, isAnswer: isResponse(body), text: client === undefined ? text : `${text} (${client})` };
 }

@@ -28,7 +28,7 @@ describe('a stale read in a Maelstrom history', () => {
     ['any completed write, if the read finds no key', [write(1, 0, 1), read(null, 2, 3)], 0, 0],
     ['a cas that overlaps the older write', [write(1, 0, 9), cas(1, 2, 1, 2), read(1, 3, 4)], 1, 1],
     ['a read of an unacknowledged write', [write(1, 0, 1), write(2, 2), read(2, 3, 4), read(1, 5, 6)], 1, 2],
-  ])('is proved by %s', (_what, calls, newerWrite, witness) => {
+  ])('is reported if the evidence is %s', (_what, calls, newerWrite, witness) => {
     expect(explain(calls)).toMatchObject({ newerWrite: calls[newerWrite], witness: calls[witness] });
   });
 
@@ -36,7 +36,7 @@ describe('a stale read in a Maelstrom history', () => {
     ['a write that overlaps the read', [write(1, 0, 1), write(2, 2, 4), read(1, 3, 5)]],
     ['a write that overlaps the older write', [write(1, 0, 2), write(2, 1, 3), read(1, 4, 5)]],
     ['a write without a response', [write(1, 0, 1), write(2, 2), read(1, 4, 5)]],
-  ])('is not proved by %s', (_what, calls) => {
+  ])('is not reported if the only evidence is %s', (_what, calls) => {
     expect(explain(calls)).toBeUndefined();
   });
 

@@ -4,7 +4,7 @@ import type { Stage } from './stages.js';
 
 export type Place = { readonly scenario: string } | { readonly stage: Stage; readonly seed: number };
 
-/** One failure, and where it was found. */
+/** A guarantee that the student's Raft violated, with the scenario or the random seed that exposed the violation. */
 export type Finding = { readonly promise: string; readonly detail: string; readonly atMs?: number | undefined } & (
   { readonly scenario: string; readonly rule: string } | { readonly stage: Stage; readonly seed: number }
 );
@@ -26,8 +26,8 @@ export function isConsequence(promise: string): boolean {
 }
 
 /**
- * Returns the failure that points most directly to the student's mistake. A scenario takes precedence over a random
- * schedule of the same rank.
+ * Returns the failure that points most directly to the student's mistake. If two are equally specific, one from a
+ * scripted scenario takes precedence over one from a randomized simulation.
  */
 export function mostSpecific(
   scenarios: readonly ScenarioVerdict[],
@@ -44,6 +44,6 @@ export function mostSpecific(
 
 function rankOf(finding: Finding): number {
   const level = consequences.findIndex((guarantees) => guarantees.includes(finding.promise));
-  // A scenario tests a single rule, so its failure ranks first, unless it is a setup or liveness failure.
+  // A scripted scenario tests one Raft rule, so its failure is the most specific, unless it concerns setup or liveness.
   return 'scenario' in finding && level < 2 ? -1 : level;
 }

@@ -1,6 +1,6 @@
 /**
- * The guarantees that a verdict can name, each with the rule that upholds it. Sections and figures refer to the Raft
- * paper.
+ * The guarantees that a student's Raft implementation is checked against, each with the rule that upholds it. Sections
+ * and figures refer to the Raft paper.
  */
 export const ownRaftGuarantees = {
   'Election Safety': 'A term has at most one leader (§5.2).',

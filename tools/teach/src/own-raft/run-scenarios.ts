@@ -4,7 +4,7 @@ import type { Scenario } from './scenarios/scenario.js';
 export interface ScenarioVerdict {
   readonly name: string;
   readonly rule: string;
-  /** `blocked`: another mistake kept the scenario from testing its rule. */
+  /** `blocked` means that another bug in the student's code kept the scenario from reaching the rule it tests. */
   readonly result: 'passed' | 'failed' | 'blocked';
   readonly promise?: string;
   readonly detail?: string;

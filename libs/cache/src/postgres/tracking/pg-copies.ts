@@ -20,7 +20,7 @@ export function findCopiesOfPg(found: (copy: PgModule) => void): () => void {
   found(pg);
   for (const path of Object.keys(cache)) if (entryOfPg.test(path)) found((cache[path]?.exports ?? {}) as PgModule);
 
-  // Test runners that have their own module system provide no loader here.
+  // `require.extensions` has no `.js` loader under test runners that have their own module system.
   const load = extensions['.js'] as (typeof extensions)['.js'] | undefined;
   if (load === undefined) return () => undefined;
   let isStopped = false;

@@ -23,7 +23,7 @@ function find(...lookups: Reaction<OrderResult>[]) {
   return new LookUpOrder(new ScriptedOrderGroup({ lookups }), { deadlineMs: 10_000 }).execute(0 as OrderNumber);
 }
 
-describe('LookUpOrder', () => {
+describe('LookUpOrder, which fetches an order from the leader of the order service,', () => {
   it('returns the leader’s response', async () => {
     await expect(find(found)).resolves.toMatchObject({ found });
     await expect(find(absent)).resolves.toMatchObject({ found: absent });

@@ -1,17 +1,15 @@
 import type { Slot } from '../../log-store/shared-log.js';
 
-/**
- * How long a reader waits for the notification that a slot it has read is durable, before it checks for itself, in ms.
- */
+/** How long a reader waits to be notified that a log append is durable, before it queries PostgreSQL itself, in ms. */
 const notificationWaitMsMax = 25;
 
 /**
- * Tracks which slots will survive a failover. A readable slot is not necessarily durable. If a commit's wait for the
- * standby is cancelled, or interrupted by a crash of the primary, the commit is visible on the primary but may be
- * missing on the standby that takes over.
+ * Tracks which log appends (slots) will survive a PostgreSQL failover. A readable one is not necessarily durable. If a
+ * commit's wait for the standby is cancelled, or interrupted by a crash of the primary, the commit is visible on the
+ * primary but may be missing on the standby that takes over.
  */
 export class DurableSlots {
-  /** The last slot that is known to be durable. All earlier slots are durable too. */
+  /** The position of the last log append that is known to be durable. All earlier appends are durable too. */
   newest = 0;
   private onNotified: (() => void) | undefined;
 
@@ -26,8 +24,8 @@ export class DurableSlots {
   }
 
   /**
-   * Waits for the notification that these slots are durable, which the writer sends shortly after each append. Resolves
-   * when it arrives, or after `notificationWaitMsMax`.
+   * Waits for the notification that these log appends (slots) are durable, which the writer sends shortly after each
+   * append. Resolves when it arrives, or after `notificationWaitMsMax`.
    */
   async awaitNotification(slots: readonly Slot[]): Promise<void> {
     if (this.cover(slots)) return;

@@ -48,7 +48,7 @@ export async function exposureOf(client: Client, schema: string): Promise<string
   return `${grantees} may write to the group's tables. Unless an instance connects with such a role, run: REVOKE ALL ON ${listOf(schema, tableNames)} FROM ${grantees}`;
 }
 
-/** The error for a role that may not use existing tables. */
+/** Creates the error for a PostgreSQL role that lacks privileges on the engine's existing tables. */
 export function accessDenied(
   { schema, role }: { readonly schema: string; readonly role: string },
   cause?: unknown,

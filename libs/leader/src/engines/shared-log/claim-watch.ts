@@ -7,9 +7,9 @@ const driftShare = 0.05;
 /** How much longer than the others a member that cannot serve as leader waits before it claims leadership. */
 const reluctanceMs = 500;
 const pollsInLease = 10;
-/** The longest interval between checks that the leader's session on the server is still open, in ms. */
+/** The longest interval between checks that the leader's database session is still open, in ms. */
 const presencePollMs = 600;
-/** The time that a running leader has to notice that its session on the server has ended, in ms. */
+/** The time that followers give a running leader to notice that its database session has ended, in ms. */
 const presenceGraceMs = 300;
 /** The successor if a leader steps down without naming one. The first member to claim leadership gets it. */
 export const anyMember = '*';
@@ -26,7 +26,7 @@ export class ClaimWatch {
   private successor: string | undefined = anyMember;
   /** The boot id of the process that last claimed leadership, unless that process has stepped down. */
   private claimedBy: string | undefined;
-  /** Whether an outside caller has reported the leader as missing, and no record has been read since. */
+  /** Whether this member was asked to replace a missing leader (`nominate`), and has read no log record since. */
   private isClaimRequested = false;
   private hasLeaderEnded = false;
   private notBefore = 0;
@@ -69,7 +69,7 @@ export class ClaimWatch {
     return this.statedLeaseMs ?? this.options.leaseMs;
   }
 
-  /** How often a follower polls the log for slots that it was not notified about, in ms. */
+  /** How often a follower polls the log for appends that it was not notified about, in ms. */
   get pollMs(): number {
     return Math.min(this.leaseMs / pollsInLease, this.leaderPresence === undefined ? Infinity : presencePollMs);
   }
@@ -82,7 +82,7 @@ export class ClaimWatch {
     const { hasReadFailed } = this;
     this.hasReadFailed = false;
     const isQuiet = now >= Math.max(this.lastAppendSeenAt, this.presenceCheckedAt) + this.pollMs;
-    // After a failed read, do not check the leader's session. That check may be what failed, and must not block reads.
+    // After a failed read, skip the check of the leader's database session: it may be the cause, and would block reads.
     if (hasReadFailed || !(isQuiet || !isLeaderLive || this.absentSince !== Infinity)) return undefined;
     this.presenceCheckedAt = now;
     return this.leaderPresence;
@@ -176,7 +176,7 @@ export class ClaimWatch {
     this.statedLeaseMs = isRelease ? Math.min(record.by.leaseMs ?? Infinity, defaultLeaseMs) : record.by.leaseMs;
     this.leaderPresence = isRelease ? undefined : record.by.presence;
     this.absentSince = Infinity;
-    // Only a new leader resets the flag, because a dead leader's records may be read after its death was detected.
+    // Only a new leader resets `hasLeaderEnded`: a dead leader's records may be read after its death was detected.
     if (record.kind === 'claim') this.hasLeaderEnded = false;
   }
 
@@ -188,7 +188,7 @@ export class ClaimWatch {
     this.absentSince = Infinity;
   }
 
-  /** Called when an outside caller believes that the leader is gone. */
+  /** Called when this member is asked to take over (`nominate`) by a caller that believes the leader is gone. */
   requestClaim(): void {
     this.isClaimRequested = true;
   }

@@ -4,9 +4,9 @@ import type { Claimant } from './log-record.js';
 interface SharedLogTuning {
   /** The duration of the lease in ms. It starts when the leader first sent its last acknowledged write. */
   readonly leaseMs: number;
-  /** The maximum total size of the commands in one slot, in bytes. A single command may exceed it. */
+  /** The maximum total size of the commands in one log append, in bytes. A single command may exceed it. */
   readonly batchBytesMax: number;
-  /** The maximum total size of the commands that are waiting for a slot, in bytes. Further commands are rejected. */
+  /** The maximum total size of the commands that wait to be appended, in bytes. Further commands are rejected. */
   readonly queueBytesMax: number;
 }
 

@@ -3,7 +3,7 @@ import type { ServerFindings, SharedLog } from '../../log-store/shared-log.js';
 
 const inspectEveryMs = 10_000;
 
-/** Inspects the server while a member runs, and warns once about each finding for as long as it lasts. */
+/** Periodically checks the database server for problems, and warns of each only once for as long as it lasts. */
 export class ServerWatch {
   private findings: ServerFindings | undefined;
   private timer: Timer | undefined;
@@ -16,8 +16,8 @@ export class ServerWatch {
   ) {}
 
   /**
-   * Whether a failover of the server could lose acknowledged writes. Undefined before the first inspection, and for a
-   * log that does not support inspections.
+   * Whether a database failover could lose acknowledged writes. Undefined until `log.inspect` has first checked the
+   * database server, and for an engine without that method.
    */
   get risksLoss(): boolean | undefined {
     return this.findings?.risksLoss;

@@ -18,7 +18,7 @@ export interface SharedLogMemberSettings {
   readonly engine: SharedLogEngine;
   readonly clock: Clock;
   readonly bootId: string;
-  /** The fingerprints of the secrets that the group may have. If omitted, the secret is not checked. */
+  /** Fingerprints of this member's shared secrets. If set, opening the log checks that the group uses one of them. */
   readonly acceptedSecrets?: readonly string[] | undefined;
   readonly isObserver?: boolean;
   readonly sighted?: LeaderContactOptions['sighted'];
@@ -26,13 +26,13 @@ export interface SharedLogMemberSettings {
 
 const openAgainMs = 1000;
 /**
- * The maximum size of the commands in one slot. Including its encoding, a slot stays below etcd's request limit of 1.5
- * MiB.
+ * The maximum size of the commands in one log append. Even after encoding, an append stays below etcd's request limit
+ * of 1.5 MiB.
  */
 const batchBytesMax = 900_000;
 const promptMs = 1000;
 
-/** A replica that has no local log, and instead reads and writes the shared log on the server. */
+/** A replica that has no local log, and instead reads and writes the group's shared log on PostgreSQL or etcd. */
 export class SharedLogReplica implements GroupEngine {
   private readonly log: SharedLog;
   private readonly watch: ServerWatch;
@@ -41,7 +41,7 @@ export class SharedLogReplica implements GroupEngine {
   private driver: SharedLogDriver | undefined;
   private host: EngineHost | undefined;
   private prompts: GroupCalls | undefined;
-  /** The last slot that `readEnd` has found. */
+  /** The position and record of the last log append that `readEnd` has found. */
   private end: { readonly slot: number; readonly record?: LogRecord } = genesis;
   private readonly health = new ServerHealth((problem) => this.host?.observer.serverHealth?.(problem));
 
@@ -69,7 +69,7 @@ export class SharedLogReplica implements GroupEngine {
     return problem && `${this.settings.engine.server} does not take part (${problem})`;
   }
 
-  /** Whether a failover of the server could lose acknowledged writes; undefined if that is not known. */
+  /** Whether a failover of the database could lose acknowledged writes; undefined if that is not known. */
   get risksLoss(): boolean | undefined {
     return this.watch.risksLoss;
   }
@@ -110,7 +110,7 @@ export class SharedLogReplica implements GroupEngine {
     return this.settings.isObserver === true && theirs !== undefined && own?.includes(theirs) === false;
   }
 
-  /** Queries the server for the last log index. Every write that was acknowledged before the call is at or before it. */
+  /** Queries the database for the last log index, which covers every write that was acknowledged before the call. */
   async readEnd(): Promise<number> {
     const last = await lastSlotOf(this.log, this.end.slot);
     if (last !== undefined && last.slot > genesis.slot)

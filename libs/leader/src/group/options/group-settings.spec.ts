@@ -6,7 +6,7 @@ import { sharedSecret } from '../../wire/signing/shared-secret.js';
 
 const members = 'a=http://10.0.0.1:3000, b=http://10.0.0.2:3000/api';
 
-describe('completeGroup', () => {
+describe('completeGroup, which fills in the omitted options of a leader election group,', () => {
   it('reads all group settings from environment variables', () => {
     const secret = 'correct horse battery'.replaceAll(' ', '-');
 

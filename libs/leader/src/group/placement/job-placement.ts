@@ -12,7 +12,7 @@ interface PlacementPorts {
   readonly replica: GroupReplica;
   readonly jobs: ReadonlySet<string>;
   publish(coverage: JobCoverage): void;
-  /** The jobs that do not run, because the leader lacks them. */
+  /** The jobs that do not run, because the leader's code does not declare them. */
   unassigned(): readonly string[];
   warn(names: readonly string[]): void;
 }
@@ -36,7 +36,10 @@ export class JobPlacement {
     private readonly ports: PlacementPorts,
   ) {}
 
-  /** Publishes which jobs the leader has and lacks, if changed. Call it at term start and when jobs are declared. */
+  /**
+   * Publishes which jobs the leader's code declares and which only other instances declare, if that has changed. Call
+   * it at the start of a term and when jobs are declared.
+   */
   review(): void {
     const { replica, jobs } = this.ports;
     const { clock } = replica.ports;

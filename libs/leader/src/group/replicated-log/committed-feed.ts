@@ -45,8 +45,8 @@ const notFed = -1;
 export class CommittedFeed {
   private readonly followers = new Set<Follower>();
   /**
-   * The log time of each applied entry from index `timesFrom` on, or `notFed`. Log time cannot be derived from the
-   * entry alone.
+   * The timestamp (`CommittedEntry.time`) of each applied entry from index `timesFrom` on, or `notFed` if subscribers
+   * do not receive the entry. It is stored because it cannot be derived from the entry alone.
    */
   private times: number[] = [];
   private timesFrom = 1;

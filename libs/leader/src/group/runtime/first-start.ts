@@ -29,13 +29,13 @@ export interface FirstStartSettings {
   readonly bootId: string;
   readonly clock: Clock;
   readonly query: QueryPeerHistory;
-  /** Returns true if the replica has been stopped, so that the decision is no longer needed. */
+  /** Returns true if the replica has been stopped, so that `decideFirstStart` can stop querying the other members. */
   readonly isStopped: () => boolean;
   /** Called when the decision has to wait for members that do not respond, and again whenever that set changes. */
   readonly waiting: (silent: readonly string[]) => void;
 }
 
-/** The reason why this member's store is empty, as determined from the other members' responses. */
+/** Why this member starts with no Raft data (a new group or a lost disk), according to the other members. */
 export type FirstStart =
   /**
    * Every other member's log is also empty, or was empty at some time since this process started. The group therefore
@@ -83,8 +83,8 @@ export async function decideFirstStart(settings: FirstStartSettings): Promise<Fi
     );
     if (isStopped()) return { kind: 'stopped' };
     const term = Math.max(0, ...peers.map((peer) => peer.term)) as Term;
-    // Look for a peer that saw this process with an empty store when the group was new. That peer's term is at least
-    // that of any election in which this member can have voted with an earlier store.
+    // Look for a peer that saw this process without Raft data when the group was new. That peer's term is at least that
+    // of any election in which this member may have voted before losing a disk.
     const companion = peers.find(({ beganWith }) => beganWith?.includes(bootId));
     if (companion?.beganWith !== undefined) return { kind: 'newGroup', term, beganWith: companion.beganWith };
     const witness = others.find((_, position) => peers[position]?.history === 'some');

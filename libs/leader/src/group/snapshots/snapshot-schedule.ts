@@ -10,7 +10,7 @@ export interface SnapshotLimits {
 /** The lower bound of the factor by which each replica scales the snapshot thresholds. */
 const fractionMin = 0.5;
 const overdueFactor = 1.5;
-/** Scales down the snapshot thresholds after restoring a snapshot that uses no `SnapshotParts`. See `restored`. */
+/** Brings the next snapshot forward after restoring one that is a single blob, so that it is soon split up. */
 const fractionAfterUnsplit = 0.1;
 
 /**
@@ -39,7 +39,7 @@ export class SnapshotSchedule {
     return this.hasReached(this.fraction);
   }
 
-  /** True when the thresholds are exceeded by so much that any other replica would have taken a snapshot by now. */
+  /** True when the log has grown so far past the snapshot thresholds that any other replica would have taken one. */
   get isOverdue(): boolean {
     return this.hasReached(overdueFactor);
   }
@@ -58,10 +58,10 @@ export class SnapshotSchedule {
   }
 
   /**
-   * Restarts the counting from a restored snapshot.
+   * Resets the counts of entries and bytes since the last snapshot, after `snapshot` was restored.
    *
-   * `isWhole` means that the snapshot contains data which the next one may move into parts. The next one is then taken
-   * early, regardless of this one's size, because a snapshot without parts costs time and memory at each start.
+   * `isWhole` means that the snapshot is one blob, although its data could be stored in pieces (`SnapshotParts`). One
+   * blob costs time and memory at each start, so the next snapshot is taken early, regardless of this one's size.
    */
   restored(snapshot: Snapshot, { isWhole = false } = {}): void {
     this.taken(snapshot.index, isWhole ? 0 : snapshot.data.length);
@@ -82,8 +82,8 @@ function isReached(count: number, limit: number): boolean {
 }
 
 /**
- * Returns the fraction of the thresholds to use. It is evenly distributed over replicas and snapshots, and is the same
- * after a restart. The hash is FNV-1a with the finalizer of MurmurHash3.
+ * Returns the factor that scales a replica's snapshot thresholds. It is evenly distributed over replicas and snapshots,
+ * and is the same after a restart. The hash is FNV-1a with the finalizer of MurmurHash3.
  */
 function thresholdFractionOf(replica: string, lastIndex: number): number {
   let hash = 0x811c_9dc5;

@@ -158,8 +158,8 @@ async function isFree(options: FolderLockOptions, number: number): Promise<boole
 
 async function evidenceOf(options: FolderLockOptions, record: LockRecord, path: string): Promise<LockEvidence> {
   const { processes, folder } = options;
-  // Older lock files lack `isOnOwnDisk`. If the disk is local now and the lock predates this machine's boot, the holder
-  // cannot be another machine that uses the disk through this one, such as a virtual machine with a shared folder.
+  // Older lock files do not record whether the disk was local (`isOnOwnDisk`). Assume so only if the lock predates this
+  // machine's boot, because a newer lock may belong to a virtual machine that shares this machine's folder.
   const wasOwnDisk = record.isOnOwnDisk ?? Date.parse(record.since) < (processes.bootedAt?.() ?? -Infinity);
   return {
     kernelLock: record.hasKernelLock ? await processes.queryKernelLock?.(path) : undefined,

@@ -50,8 +50,8 @@ export interface ReplicaStatus {
    */
   readonly groupId: string | null;
   /**
-   * Whether a server stores the log. If so, the server determines the leader, and no majority of the members has to be
-   * running.
+   * Whether PostgreSQL or etcd stores the log. If so, that server determines the leader, and no majority of the members
+   * has to be running.
    */
   readonly sharesLog: boolean;
   /** A digest of the applied state, if the state machine provides one. */

@@ -155,7 +155,7 @@ interface Call {
   readonly method?: string;
   readonly headers?: OutgoingHttpHeaders;
   readonly body?: string | Buffer;
-  /** The client's address. Default: 127.0.0.1, which the applications trust. */
+  /** The client's address. Default: 127.0.0.1, which the test applications trust as a proxy. */
   readonly from?: string;
 }
 

@@ -39,7 +39,7 @@ export function interceptRequests(adapter: AbstractHttpAdapter, inFront: Request
 
 /**
  * Wraps the private `handle` method, which an Express application calls for each request. If that method does not
- * exist, Nest's routes serve all calls.
+ * exist, nothing is intercepted, and every request takes Nest's normal routing.
  */
 function interceptExpress(express: ExpressLike, inFront: RequestInterceptor): void {
   const { handle } = express;

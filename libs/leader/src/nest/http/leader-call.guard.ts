@@ -4,8 +4,8 @@ import { CallVerification, UnverifiedCallError } from './call-verification.js';
 import type { MemberCall, MemberReply } from './member-call.js';
 
 /**
- * Authenticates the calls to this package's routes that pass through the application. These are the calls from web
- * pages and the calls that `VerifiedCalls` could not verify.
+ * Authenticates the calls to this package's routes that `VerifiedCalls` did not serve ahead of the application's
+ * middleware. These are the calls from web pages and the calls that it could not verify.
  */
 @Injectable()
 export class LeaderCallGuard implements CanActivate {

@@ -15,7 +15,7 @@ import { prepareSocket } from './framed-stream.js';
 import { HostedStream, type StreamService } from './hosted-stream.js';
 import { passOnAsRequest } from './pass-on.js';
 
-/** The maximum number of open streams per server. Further callers keep using plain HTTP. */
+/** The maximum number of upgraded connections (streams) per HTTP server. Further callers keep using plain HTTP. */
 const streamsMax = 512;
 const callerLengthMax = 128;
 
@@ -24,8 +24,8 @@ const hosts = new WeakMap<Server, StreamHost>();
 type UpgradeFilteringServer = Server & { shouldUpgradeCallback?: (request: IncomingMessage) => boolean };
 
 /**
- * Lets callers upgrade a connection to an HTTP server into a stream. Each server has one instance, which all its stream
- * services share.
+ * Lets callers upgrade an HTTP connection into a stream, a persistent connection that multiplexes calls. Each HTTP
+ * server has one instance, which all its stream services share.
  *
  * Requests to upgrade to any other protocol are left to other `upgrade` listeners, or served as ordinary requests if
  * there are none. Other listeners never see a request for a stream, because a WebSocket gateway would reject it on the
@@ -68,8 +68,8 @@ export class StreamHost {
   }
 
   /**
-   * Newer versions of Node.js call `shouldUpgradeCallback` to decide which requests are upgrades. In older versions,
-   * the `upgrade` listener receives all of them and hands the others back.
+   * Serves upgrade requests that no listener handles as ordinary requests, through `shouldUpgradeCallback`. Older
+   * versions of Node.js lack that callback, so there the `upgrade` listener hands such requests back to the server.
    */
   private serveOthersAsRequests(server: UpgradeFilteringServer): void {
     const previous = server.shouldUpgradeCallback;
@@ -79,8 +79,8 @@ export class StreamHost {
   }
 
   /**
-   * Wraps `emit` to intercept stream requests. A listener would not be enough, because an event also reaches all other
-   * listeners, including those that are added later.
+   * Wraps `server.emit` to intercept HTTP upgrades to this package's stream protocol. A listener would not be enough,
+   * because an event also reaches all other listeners, including those that are added later.
    */
   private takeStreams(server: Server): void {
     const emit = server.emit.bind(server) as (event: string, ...values: unknown[]) => boolean;

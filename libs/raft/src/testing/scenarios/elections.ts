@@ -4,7 +4,7 @@ import { SimulatedCluster } from '../simulated-cluster.js';
 import { drivenLeader } from '../driven-roles.js';
 import { expectThat, type Scenario } from './scenario.js';
 
-/** Scenarios in which a vote, a pre-vote or a nomination must be rejected. */
+/** Scenarios in which a replica must reject a vote, a pre-vote or a request to start an election (`nominate`). */
 export const elections: readonly Scenario[] = [
   {
     name: 'a candidate whose log is longer but ends in an older term gets no vote',

@@ -5,7 +5,7 @@ import { origin } from './job-plan.js';
 
 export type CommittedLog = { readonly term: number; readonly entry?: JobsEntry }[];
 
-/** One member with its clocks, and the snapshot that outlives its processes. */
+/** A simulated group member, with its own clocks and a snapshot that survives its restarts. */
 export class SimulatedMember implements Clock {
   ledger = new JobLedger();
   /** `earlier` represents a release that neither runs nor records jobs, and whose snapshots contain none. */
@@ -14,7 +14,7 @@ export class SimulatedMember implements Clock {
   frozenUntil = 0;
   /** The member cannot be elected before this time. */
   awayUntil = 0;
-  /** The member can neither send nor receive before this time. */
+  /** The member is partitioned from the network until this time. */
   cutUntil = 0;
   hasHistory = true;
   private boot = 0;

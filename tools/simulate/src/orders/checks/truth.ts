@@ -113,7 +113,7 @@ export class Truth {
       );
   }
 
-  /** @returns the orders that the catalog decided in this entry */
+  /** Checks and records an entry of the catalog's log. Returns the orders that the entry accepted or rejected. */
   stockApplied(
     entry: CommittedEntry<StockCommand>,
     result: StockResult,
@@ -220,7 +220,7 @@ export class Truth {
     return undefined;
   }
 
-  /** The true cost of a placed order, as a decimal number. */
+  /** The cost of a placed order according to the logs, in currency units instead of cents. */
   costOf(number: number): number | undefined {
     const cents = this.orderCosts.get(number);
     return cents === undefined ? undefined : cents / 100;
@@ -236,7 +236,7 @@ export class Truth {
       if (ended?.kind === 'refused')
         this.world.violate('Placed If Sold', `intent ${sale.intent} is sold after it was rejected`);
       const intent = this.intents.get(sale.intent);
-      // The leader applies an order's intent entry before it asks the catalog for stock, so the intent must be known.
+      // The leader logs an order attempt (intent) before it asks the catalog for stock, so the attempt must be known.
       if (intent === undefined)
         this.world.violate('Sold Once', `intent ${sale.intent} is sold, but no replica has applied it`);
       else if (intent.name !== sale.name || intent.quantity !== sale.quantity) {
@@ -256,7 +256,6 @@ export class Truth {
   }
 }
 
-/** The sequence in a version `<epoch>;<sequence>`. */
 function sequenceOf(version: string | undefined): number {
   return Number(version?.split(';')[1] ?? -1);
 }

@@ -4,8 +4,8 @@ const order = 'domain/dist/order';
 const catalog = 'domain/dist/catalog';
 
 /**
- * An edit that stops the order leader from opening a new session with the catalog after an outage. The catalog responds
- * to that request with the unrecorded sales, which would hide the bugs that use this edit.
+ * A code edit that stops the order leader from resynchronizing with the catalog (`POST /tills`) after an outage. That
+ * call recovers the sales that the order log lacks, which would hide the bugs of the mutants that include this edit.
  */
 const noNewSession: Edit = [
   `${order}/batching/sales-batcher.js`,

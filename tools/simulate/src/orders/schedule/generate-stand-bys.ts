@@ -5,8 +5,8 @@ import type { OrderFault, TimedOrderFault } from './order-fault.js';
 import type { StandByPlan } from './order-plan.js';
 
 /**
- * Schedules from this seed on have three catalogs, and faults that move leadership among them. Lower seeds have one
- * catalog, so that their schedules stay unchanged.
+ * Simulation runs from this seed on have three catalog processes, and faults that move leadership among them. Lower
+ * seeds have one catalog, so that they keep producing the same runs.
  */
 export const firstSeedWithStandBys = 2_000_000;
 

@@ -59,7 +59,7 @@ class WatchedStock extends StockStateMachine {
   }
 }
 
-/** The objects that the catalog's modules would create. The simulation adds no logic of its own. */
+/** The providers that Nest would create in a real catalog process. The simulation adds no logic of its own. */
 interface Run {
   readonly machine: StockStateMachine;
   readonly hosted: Hosted;
@@ -236,7 +236,7 @@ export class Catalog extends GroupMember<Run> {
     }
   }
 
-  /** `GET /products/:name`. */
+  /** Handles `GET /products/:name`. */
   product(name: string): StockResponse | Promise<StockResponse | Misdirected> {
     if (!this.store.hasStandBys) return this.read(name);
     return this.isConfirmed().then((isLeader) => (isLeader ? this.read(name) : misdirected));
@@ -275,7 +275,7 @@ export class Catalog extends GroupMember<Run> {
       .catch((error: unknown) => this.store.world.note(() => `${this.name} hands nothing over: ${String(error)}`));
   }
 
-  /** Returns the plan's initial stock. The real catalog reads it from a file. */
+  /** Returns the initial stock of this simulation run. The real catalog reads it from a file. */
   private async initialStock(): Promise<readonly InitialProduct[]> {
     return Object.entries(this.store.options.stock).map(([name, quantity]) => ({ name, quantity, priceCents: 100 }));
   }

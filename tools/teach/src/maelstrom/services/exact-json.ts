@@ -1,4 +1,4 @@
-/** Stands for an integer that a double cannot represent. */
+/** The prefix of a string that replaces an integer too large for a double during parsing. */
 const marker = '\u0000integer:';
 const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const markedInteger = /"\\u0000integer:(-?\d+)"/g;
@@ -15,7 +15,7 @@ export function stringifyExact(value: unknown): string {
   return JSON.stringify(value).replace(markedInteger, '$1');
 }
 
-/** Equal JSON values have the same identity, whatever the order of their fields. */
+/** Returns a string that is the same for equal JSON values, whatever the order of their fields. */
 export function identityOf(value: unknown): string {
   return JSON.stringify(value ?? null, (_field, inner: unknown) =>
     typeof inner === 'object' && inner !== null && !Array.isArray(inner)

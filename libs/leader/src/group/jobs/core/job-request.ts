@@ -6,8 +6,8 @@ import { type JobTarget, recordName } from './record-name.js';
 import { changesDueTimes, removeSchedule, replaceSchedule } from './replace-schedule.js';
 
 /**
- * The maximum number of unfinished runs of one job. It is low because each change of the job in the log contains all of
- * them.
+ * The maximum number of unfinished runs of one job. It is low because every log entry that updates the job repeats all
+ * of its unfinished runs.
  */
 const openRowsMax = 16;
 
@@ -37,13 +37,13 @@ interface ScheduleRequest {
 
 interface PauseRequest {
   readonly kind: 'pause';
-  /** Keeps waiting runs and one-off runs until the job is resumed. */
+  /** If set, queued runs and one-off runs are postponed until the job is resumed, instead of being dropped. */
   readonly hold?: true | undefined;
 }
 
-/** Advisory facts about the process that made a request. */
+/** What the process that sent a job request knows about the job. The leader uses it as a hint. */
 export interface JobCaller {
-  /** The process declares the job as a `@LeaderJob` handler. */
+  /** Set if the calling process has a `@LeaderJob` handler with the job's name. */
   readonly declaresHandler?: true | undefined;
   /** Set if the calling process was running the job or schedule that the request refers to. */
   readonly isRunning?: true | undefined;
@@ -60,37 +60,37 @@ type RejectionReason =
 export type JobResponse =
   | { readonly kind: 'recorded'; readonly dueAt: number; readonly replayed: boolean }
   | { readonly kind: 'refused'; readonly why: RejectionReason }
-  /** The leader cannot interpret a request that it has read from the `RequestLog`. */
+  /** The leader cannot interpret a job request that an instance has queued in the database (`RequestLog`). */
   | { readonly kind: 'invalid'; readonly problem: string }
   /** The outcome is unknown, because the term ended or the request timed out while its entry was in flight. */
   | { readonly kind: 'indeterminate' };
 
-/** The leader's response to a request that it has recorded. */
+/** The leader's response to a job request that it has recorded in the replicated log. */
 export interface JobReceipt {
   /** The request's entry is at or before this log index. */
   readonly index: number;
   readonly dueAt: number;
   /**
-   * True if the request changed nothing, because its key was already known or there was nothing to cancel or
-   * unschedule.
+   * True if the request changed nothing, because its idempotency key was already known or there was nothing to cancel
+   * or unschedule.
    */
   readonly replayed: boolean;
 }
 
 export interface RequestContext {
   readonly ledger: JobLedger;
-  /** Whether the leader has the job's method. */
+  /** Whether the leader's code declares the method that runs the job. */
   readonly isDeclared: boolean;
-  /** Whether the job is a schedule of a known handler. */
+  /** Whether the request is for a schedule created at run time, whose `@LeaderJob` handler is known. */
   readonly hasHandler: boolean;
-  /** Whether the group is below its limit of schedules. */
+  /** Whether another job schedule can be created without exceeding `jobs.schedulesMax`. */
   readonly hasRoom: boolean;
   readonly catchUpMs: number;
 }
 
 /**
- * Applies a request to the draft. The response is valid once the draft's entry is applied. For an accepted `remove`
- * request, `decideJob` deletes the record.
+ * Applies a request to `draft`, the leader's working copy of the job's state. The response is valid once that change is
+ * applied from the log. For an accepted `remove` request, `decideJob` deletes the job.
  */
 export function decideRequest(draft: JobDraft, request: JobRequest, context: RequestContext): JobResponse {
   if (request.kind === 'schedule') return schedule(draft, request, context);

@@ -4,8 +4,8 @@ import type { JobDraft } from './job-draft.js';
 const reason = 'another release or schedule led';
 
 /**
- * Accounts for the pending due times of the old schedule, and switches to the new one. The newest pending time that
- * matches both schedules still runs, provided it is at most `catchUpMs` late.
+ * Switches a job to a new schedule. Runs of the old schedule that are due but not yet queued are recorded as missed.
+ * The newest of them that also matches the new schedule still runs, provided it is at most `catchUpMs` late.
  */
 export function reschedule(draft: JobDraft, schedule: Schedule, catchUpMs: number): void {
   const { now } = draft;

@@ -21,9 +21,9 @@ export interface RequestRoutePorts {
 }
 
 /**
- * Chooses how a batch reaches the leader. On PostgreSQL and etcd it goes through the server, even on the leader,
- * where it could otherwise overtake a stored request that has been acknowledged. With embedded Raft, and
- * while the previous release leads, it is sent to the leader's address.
+ * Chooses how a batch of job requests reaches the leader. On PostgreSQL and etcd it is stored in the database, even by
+ * the leader, whose own requests could otherwise overtake a stored one that has been acknowledged. With embedded Raft,
+ * and while the leader runs the previous release, it is sent to the leader's address.
  */
 export class RequestRoutes {
   constructor(private readonly ports: RequestRoutePorts) {}
@@ -59,7 +59,7 @@ export class RequestRoutes {
       : error;
   }
 
-  /** The previous release accepts one request per call. A failure stops the batch, so that the order is kept. */
+  /** Sends requests singly, as a leader on the previous release requires. A failure stops the rest, to keep order. */
   private async callSingly(
     leader: MemberOptions,
     requests: readonly JobRequest[],
@@ -98,7 +98,7 @@ export class RequestRoutes {
     );
   }
 
-  /** The caller receives the receipt when this replica has applied the request too, or at the deadline. */
+  /** Delays the leader's response (`receipt`) until this replica has applied the request too, or until `deadline`. */
   private applied(receipt: JobReceipt, deadline: number): Delivery {
     return { receipt: Promise.allSettled([this.ports.replica.applied(receipt.index, deadline)]).then(() => receipt) };
   }
