@@ -4,7 +4,7 @@
 //
 // The test environment skips it on the platforms that lack the requirement. Linux meets every requirement.
 
-/** For each requirement, whether a platform meets it. */
+/** Maps each requirement that a test title can name in `[needs ...]` to a check of whether a platform meets it. */
 const requirements = new Map([
   // Windows cannot suspend a process with a signal, and it turns SIGTERM and SIGINT into a hard kill.
   ['POSIX signals', (platform) => platform !== 'win32'],
@@ -40,7 +40,7 @@ function skipUnsupported(block, isInSkippedBlock = false) {
   }
 }
 
-/** One line for each requirement. `unmetRequirements` has one entry for each skipped test. */
+/** Formats one line per unmet requirement with its number of skipped tests. The argument has one entry per test. */
 function describeSkips(unmetRequirements) {
   return [...new Set(unmetRequirements)]
     .map((name) => {

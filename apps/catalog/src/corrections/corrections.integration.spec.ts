@@ -88,8 +88,8 @@ describe('POST /toys/corrections (sets a toy’s stock or price, or removes the 
 
     const responses = Promise.all([correct(setTux), catalog.sendToys('name,quantity,price\ntux,1,9\n', 'apply=true')]);
     while (proposals.mock.calls.length < 2) await setImmediate();
-    // This later proposal has the default deadline. Once it has timed out, the two earlier proposals have waited longer
-    // than that deadline.
+    // Wait until a new proposal with the default deadline times out. The correction and the import, which were proposed
+    // earlier, have then been pending for longer than that deadline.
     await expect(log.propose({ kind: 'restock', names: [], level: 1 })).rejects.toBeInstanceOf(IndeterminateError);
     release();
 

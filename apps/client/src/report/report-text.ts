@@ -16,8 +16,8 @@ const failuresShownMax = 10;
 const tooFewMark = '*';
 
 /**
- * Formats the report as text: one table row per probability, followed by the problems, the failed requests, the
- * requirements and the verdict.
+ * Formats the load test report as text: one table row per order probability, followed by the problems, the failed
+ * requests, the checked requirements and the verdict.
  */
 export function reportText(report: FleetReport): string {
   const head = [

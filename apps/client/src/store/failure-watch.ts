@@ -3,17 +3,17 @@ import type { ShopperApi } from './assignment-store.js';
 import { FailureLog } from './failure-log.js';
 import type { RecordingTransport } from './recording-transport.js';
 
-/** Running totals of the items of one toy that all sessions have ordered. */
+/** Running totals of the quantity of one toy that all simulated shoppers have ordered. */
 interface Demand {
-  /** Items in orders that were sent and not rejected. */
+  /** The total quantity of this toy in orders that were sent and not rejected. */
   mayBeSold: number;
-  /** Items in acknowledged orders. */
+  /** The total quantity of this toy in orders that the store confirmed as placed. */
   sold: number;
 }
 
 /**
- * Records the failed requests of all sessions. A rejected order is a failure only if the stock covered it, so a correct
- * store that sells out has none.
+ * Records the failed requests of all simulated shoppers. An out-of-stock rejection counts as a failure only if there
+ * was enough stock, so selling out causes no failures.
  */
 export class FailureWatch {
   private readonly failures: FailureLog;
@@ -33,7 +33,7 @@ export class FailureWatch {
     return (hasSales ? this.failures : this.failuresWithoutSales).list();
   }
 
-  /** Wraps the client of one session, which sends one request at a time through `transport`. */
+  /** Wraps one simulated shopper's client to record its failures. The client must send one request at a time. */
   watch(store: ShopperApi, transport: RecordingTransport): ShopperApi {
     let lastRead: { readonly name: string; readonly stock: number; readonly soldBefore: number } | undefined;
     const record = (route: string, logs: readonly FailureLog[], error?: unknown): void => {

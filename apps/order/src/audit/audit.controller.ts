@@ -16,7 +16,7 @@ export class AuditController {
     private readonly groups: LeaderGroups,
   ) {}
 
-  /** Exports the complete state of the order group, from which another toy store can be started. */
+  /** Exports the complete replicated state of the order service, from which another toy store can be started. */
   @Get('state')
   @Header('content-type', 'application/octet-stream')
   state(): Uint8Array | undefined {

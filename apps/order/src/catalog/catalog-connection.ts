@@ -40,7 +40,8 @@ export class CatalogConnection implements OnApplicationShutdown {
     let transport: HttpTransport;
     if (first !== undefined && catalogMembers.length === 1) transport = connect(first);
     else {
-      // No heartbeat: only the order leader calls the catalog, and each call shows whether its receiver still leads.
+      // Heartbeats are off: only the order leader calls the catalog, and each response shows whether that catalog
+      // replica still leads.
       const directory = new LeaderDirectory({
         group: 'catalog',
         members: catalogMembers,

@@ -7,7 +7,7 @@ import { OrdersFile } from './orders-file.js';
 
 const rowsPerWriteMax = 2_000;
 const retryDelayMs = 1_000;
-/** The number of orders between two checkpoints (marks). A restart verifies the file from the latest one on. */
+/** The number of orders between two checkpoints of `orders.csv`. A restart verifies the file from the latest one. */
 const ordersPerCheckpoint = 10_000;
 /**
  * The pause between two writes under load. The file is only for people to read, and batching the rows lowers the cost
@@ -103,7 +103,7 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
     const file = await OrdersFile.open(this.path);
     this.file = file;
     const header = csvHeader(this.columns);
-    // A file with another header is rewritten, even if its checkpoints (marks) match. Earlier releases wrote no
+    // Rewrite the file if its CSV header differs, even if its rows are correct. For example, earlier releases wrote no
     // byte-order mark.
     const isResumed = (await file.startsWith(header)) && (await this.resumeFromCheckpoint(file));
     if (!isResumed) await file.follow(header);
@@ -111,8 +111,8 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
   }
 
   /**
-   * Resumes from the latest checkpoint (mark), but only if the rows before it match this log. The file may be left over
-   * from another log.
+   * Resumes `orders.csv` from its latest checkpoint, but only if the rows before it match the orders in the replicated
+   * log. The file may be left over from another log.
    */
   private async resumeFromCheckpoint(file: OrdersFile): Promise<boolean> {
     const { ledger } = this.machine;

@@ -47,7 +47,8 @@ export function describeEqualInstances(orms: () => string): void {
     const PORT = `${await freePort()}`;
     const sharing = await Shop.open(application, 'dist/instances.js');
     try {
-      // This imitates the workers of a Node.js cluster in the worst case, where no connection ever reaches the leader.
+      // The leader advertises the second process's port, so no connection reaches the leader. This imitates the worst
+      // case for Node.js cluster workers that share one port.
       await sharing.start({ LEADER_URL: `http://127.0.0.1:${PORT}` });
       await sharing.start({ PORT });
       await sharing.start();

@@ -10,8 +10,8 @@ export interface Sharers {
 }
 
 /**
- * Makes two requests share one in-flight promise on each cached instance. Neither URL path may be cached yet. The
- * bodies are not compared, because even without a cache they may predate a write in `whilePaused`.
+ * Makes two requests share one in-flight promise on each instance that has a cache. Neither URL path may be cached yet.
+ * The response bodies are not checked, because even without a cache they may predate a write made by `whilePaused`.
  */
 export async function sharePromise(
   blog: Blog,

@@ -70,7 +70,7 @@ describe("the simulate maelstrom command, which tests a program that speaks Mael
     expect(JSON.parse(json.output).notRun.faults).toEqual(['partition', 'pause', 'network', 'duplicate', 'kill']);
   });
 
-  it('lets a node use a service before init_ok, only warns of a wrong in_reply_to, and saves stderr and the history', async () => {
+  it('lets a node call lin-tso before init_ok, only warns of a wrong in_reply_to, and saves stderr and the history', async () => {
     const logs = join(folder, 'logs');
     const onInit = `console.error('starting', body.node_id);
       reply({ type: 'error', in_reply_to: 7 });

@@ -49,17 +49,17 @@ export interface CoherenceRules {
   /** Whether an invalidation prevents later requests from joining the load in flight. */
   invalidationEndsFlight(): boolean;
   /**
-   * Whether invalidating a group prevents later requests from joining loads in flight, whose groups are not known until
-   * they complete.
+   * Whether invalidating a tag (group) prevents later requests from sharing any load in flight. A load's tags are not
+   * known until it completes.
    */
   groupEndsFlights(): boolean;
   /**
    * Whether a load counts as started when its request arrived. A guard or a middleware may already have read the data.
    */
   countsFromArrival(): boolean;
-  /** Whether a completed load is checked for groups that were invalidated without a version while it ran. */
+  /** Whether a completed load is checked for unversioned invalidations of its tags (groups) made while it ran. */
   judgesByGroups(): boolean;
-  /** Whether a caller retries if it joined a load after one of the load's groups had been invalidated. */
+  /** Whether a caller retries if it began to share a running load after one of its tags (groups) was invalidated. */
   lateJoinerAsksAgain(): boolean;
   /** Whether invalidating a key also invalidates its variants, such as its entries for each user or language. */
   reachesVariants(): boolean;
@@ -69,11 +69,11 @@ export interface CoherenceRules {
   /** Whether emptying the cache also prevents loads in flight from storing their results. */
   flushVoidsLoads(): boolean;
   /**
-   * Whether a value that is stored under a session's first lease must be at least as new as every write announced
-   * before that lease.
+   * Whether a cache that has just subscribed to the data owner rejects values older than the last write announced
+   * before its first lease.
    */
   firstLeaseRaisesFloor(): boolean;
-  /** Whether the response to a request that was sent in `requestSession` applies to the session `own`. */
+  /** Whether a response applies to the cache's current subscription (`own`), given the one that sent the request. */
   isOfThisSession(own: string, requestSession: string): boolean;
   /** Whether a response comes from the same run (epoch) of the data owner that the cache registered with. */
   isOfThisEpoch(registered: number, responseEpoch: number): boolean;
@@ -84,7 +84,7 @@ export interface CoherenceRules {
   appliesAnswers(): boolean;
 }
 
-/** The reasons not to store a result, in the order in which they are checked. */
+/** The reasons not to cache a loaded value, in the order in which they are checked. */
 const storeRejections: Readonly<Record<StoreRejection, (fill: FillFacts, compare: CompareVersions) => boolean>> = {
   private: ({ ticket }) => !ticket.shared,
   void: ({ ticket }) => ticket.fate === 'void',
@@ -97,9 +97,9 @@ const storeRejections: Readonly<Record<StoreRejection, (fill: FillFacts, compare
 };
 
 /**
- * Creates the rule `mayStore`.
+ * Creates the rule `mayStore`, which decides whether a loaded value may be cached.
  *
- * @param forgotten - The reasons that the rule does not check. Only the model checks pass any.
+ * @param forgotten - The checks to skip. Only the model checker passes any, to show that each check is needed.
  */
 export function storeRule(
   compare: CompareVersions,
@@ -145,7 +145,7 @@ export function coherenceRulesOver(compare: CompareVersions): CoherenceRules {
 
     invalidationEndsFlight: () => true,
 
-    // A load's groups are known only when it completes, so any load in flight may belong to the invalidated group.
+    // A value's tags (groups) are known only once it is loaded, so any load in flight may have the invalidated tag.
     groupEndsFlights: () => true,
 
     countsFromArrival: () => true,
@@ -160,13 +160,13 @@ export function coherenceRulesOver(compare: CompareVersions): CoherenceRules {
 
     mergeFloor: (global, forgotten) => newerOf(global, forgotten, compare),
 
-    // Invalidations that are sent between two sessions are lost, so a new session must not serve the old one's entries.
+    // Invalidations are lost while a cache is not subscribed, so each new subscription (session) starts empty.
     newSessionStartsEmpty: () => true,
 
     flushVoidsLoads: () => true,
 
-    // A session's first lease raises the minimum version of all keys. Invalidations that were lost between sessions
-    // raised no minimum, and a value may come from a source other than a load of this session.
+    // A cache misses invalidations while it is not subscribed, and may later be given a value that was read back then.
+    // The first lease of a new subscription therefore raises the minimum cacheable version of all keys.
     firstLeaseRaisesFloor: () => true,
 
     isOfThisSession: (own, requestSession) => own === requestSession,

@@ -1,6 +1,6 @@
 /**
- * The owner's time-limited permission to serve from the cache. Times are in milliseconds on the subscriber's own
- * monotonic clock, which is never compared with the owner's clock.
+ * A time-limited permission to serve cached values, granted by the service that owns the data. Times are in
+ * milliseconds on the cache's own monotonic clock, which is never compared with the owner's clock.
  *
  * Source: C. Gray, D. Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache Consistency",
  * 1989.

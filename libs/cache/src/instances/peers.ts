@@ -4,8 +4,8 @@ import type { InstanceGroup, PeerConnection } from './instance-group.js';
 import type { Peer } from './messages.js';
 
 /**
- * The timeout of a call to a peer. It is well below a lease, so that a write waits no longer for a paused peer than it
- * would through the leader.
+ * The timeout of an invalidation sent directly to another instance. It is well below the lease duration, so a frozen
+ * instance delays a write no longer than it would if the leader relayed the invalidation.
  */
 const responseMsMax = 500;
 
@@ -15,9 +15,9 @@ interface Link {
 }
 
 /**
- * The lease holders to which this instance sends invalidations directly, which takes one round trip instead of two.
- * Correctness does not depend on this list being accurate, because the leader notifies every holder that the writer's
- * call does not list.
+ * The other cache instances to which this one sends invalidations directly, which takes one round trip instead of two
+ * through the leader. Correctness does not depend on this list being accurate, because the leader notifies every lease
+ * holder that the writer does not report as a direct recipient.
  */
 export class Peers {
   private readonly links = new Map<string, Link>();

@@ -68,16 +68,16 @@ export class KeyedOrder implements OrderRequest {
 export type OptionalContent = Omit<OrderContent, 'name' | 'quantity'>;
 
 /**
- * The optional fields, each with the first log version that supports it. Hashes and files use the fields in this order,
- * so add a new field at the end.
+ * An order's optional fields, each with the first log format version that supports it. Hashes and files use the fields
+ * in this order, so add a new field at the end.
  */
 export const optionalFields: readonly { readonly field: keyof OptionalContent; readonly since: number }[] = [
   { field: 'note', since: 3 },
 ];
 
 /**
- * Returns those optional fields of an order that log version `version` supports, or `undefined` if there are none. An
- * empty string counts as absent.
+ * Returns those optional fields of an order that this `version` of the log format supports, or `undefined` if there are
+ * none. An empty string counts as absent.
  */
 export function optionalContentOf(order: OptionalContent, version = Infinity): OptionalContent | undefined {
   let content: OptionalContent | undefined;
@@ -87,7 +87,7 @@ export function optionalContentOf(order: OptionalContent, version = Infinity): O
   return content;
 }
 
-/** Returns the log version that the optional fields of an order require, or 0 if it has none. */
+/** Returns the log format version that the optional fields of an order require, or 0 if it has none. */
 export function versionNeededBy(order: OptionalContent): number {
   return optionalFields.findLast(({ field }) => hasField(order, field))?.since ?? 0;
 }
@@ -97,8 +97,8 @@ function hasField(order: OptionalContent, field: keyof OptionalContent): boolean
 }
 
 /**
- * Copies only the `OrderContent` fields of an object. With `version`, it omits the fields that later log versions
- * introduced.
+ * Copies only the `OrderContent` fields of an object. With `version`, it omits the fields that later versions of the
+ * log format introduced.
  */
 export function contentOf(order: OrderContent, { version }: { readonly version?: number } = {}): OrderContent {
   return { name: order.name, quantity: order.quantity, ...optionalContentOf(order, version) };

@@ -1,6 +1,6 @@
 /** A rule of the protocol that can be removed to show why it is needed. */
 export interface Rule {
-  /** The name of the planted bug that removes the rule. */
+  /** The name of the deliberately injected bug that removes this protocol rule. */
   readonly name: string;
   /** The heading under which the rule is listed. */
   readonly subject: string;
@@ -9,9 +9,9 @@ export interface Rule {
   readonly source: string;
   /** The file that implements the rule, relative to the repository root. */
   readonly file: string;
-  /** What the code does without the rule. */
+  /** Describes how the code behaves when this protocol rule is removed. */
   readonly without: string;
-  /** The guarantee that is violated without the rule. */
+  /** The guarantee that is violated when this protocol rule is removed. */
   readonly promise: string;
 }
 
@@ -20,9 +20,9 @@ export interface Lesson {
   readonly rule: Rule;
   /** Why the protocol rule is needed, explained with this lesson's events as the example. */
   readonly why?: string;
-  /** A description of the events that the two recordings omit. */
+  /** Describes the simulated events that are omitted from the recordings `withRule` and `withoutRule`. */
   readonly leftOut?: string;
-  /** One sentence that describes how this schedule of events was found. */
+  /** One sentence that describes how the simulated events that expose the bug were found. */
   readonly found: string;
   /** The serialized recording of the run without the rule. It contains a violated guarantee (a `broken` event). */
   readonly withoutRule: string;

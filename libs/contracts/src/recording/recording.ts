@@ -1,4 +1,4 @@
-/** The version of the format that this release writes and reads. */
+/** The version of the recording file format that this release writes and reads. */
 export const recordingVersion = 1;
 
 /** The limits of a recording. The reader skips and reports anything that exceeds them. Lengths are in characters. */
@@ -41,13 +41,12 @@ export type Happening =
       readonly from: string;
       readonly to: string;
       readonly topic: (typeof messageTopics)[number];
-      /** True for a response. */
       readonly isAnswer: boolean;
       readonly text: string;
       /** A short form of `text` for the message's arrow. */
       readonly label?: string;
       readonly heardMs: number | null;
-      /** A short label that highlights the message in the picture, such as `stale read: 7`. */
+      /** A short label that highlights the message in the diagram, such as `stale read: 7`. */
       readonly mark?: string;
     }
   /** A node changed its role. `role` is usually `follower`, `candidate` or `leader`, but may be any word. */
@@ -74,7 +73,7 @@ export type Happening =
       readonly key: string;
       readonly value: string | null;
     }
-  /** A remark, as a full sentence. `node` selects the lane in which it is shown. */
+  /** A remark, as a full sentence. The diagram shows it on the timeline of `node`. */
   | { readonly kind: 'note'; readonly node?: string; readonly text: string }
   /** The guarantee named in `promise` is violated. */
   | { readonly kind: 'broken'; readonly promise: string; readonly text: string }

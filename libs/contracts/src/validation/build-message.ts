@@ -12,7 +12,7 @@ interface MessageShape {
   readonly type: MessageClass;
   readonly byName: ReadonlyMap<string, PropertySpec>;
   readonly requiredCount: number;
-  /** Whether the fast path can validate the class: it has this library's decorators and no other validation rules. */
+  /** Whether `buildMessage` can skip class-validator, because the class uses only this library's decorators. */
   readonly isCompilable: boolean;
 }
 

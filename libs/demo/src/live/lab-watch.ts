@@ -18,7 +18,7 @@ export class LabWatch {
     void this.refresh();
   }
 
-  /** Polls now. Call this after a change, so that the page shows it immediately. */
+  /** Polls the lab's state now. Call this after changing that state, so that the page shows it immediately. */
   async refresh(settings?: TrafficWish | 'stop'): Promise<void> {
     clearTimeout(this.timer);
     if (document.hidden && settings === undefined) return;

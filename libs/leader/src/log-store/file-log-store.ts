@@ -42,7 +42,7 @@ const spacePauseMs = { first: 100, longest: 5000 };
 
 interface OpenLog {
   readonly outline: LogOutline;
-  /** The state of the log after the last accepted batch. */
+  /** A summary of the log (last index, term, vote, snapshot) after the last accepted batch. */
   mark: LogMark;
   writer: LogWriter;
   note: AcknowledgedNote;
@@ -184,7 +184,7 @@ export class FileLogStore implements LogStore {
           ? await LogWriter.begin(context, mark, leftovers)
           : await LogWriter.resume(context, recovered, leftovers);
       if (replaced !== undefined) await finishSetAside(this.#files, this.#names);
-      // Ignore a full disk when recording the acknowledged position, because that record may lag behind the log.
+      // `AcknowledgedNote` records how much of the log was acknowledged. It may lag, so a full disk is not a failure.
       const onFailure = (error: unknown): void => (isOutOfSpace(error) ? undefined : this.#fail(error));
       const note = await AcknowledgedNote.begin(this.#files, this.#names, writer.position(), {
         pause: this.#options.pause,

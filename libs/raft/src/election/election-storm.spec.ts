@@ -36,7 +36,7 @@ describe('four surviving replicas of five, with equal priority, whose first elec
   it.each([
     // On this network, the election after the split vote succeeds, delayed only by `campaignRetryMs` (30 ms).
     { network: 'a reliable network', conditions: calmNetwork, withinMs: 100, termsMax: 2, electionsMax: 8 },
-    // Responses take up to 250 ms, so later elections can be split as well.
+    // Responses take up to 250 ms on this network, so elections after the first can also end in a split vote.
     {
       network: 'a network of 75 ± 50 ms',
       conditions: { ...calmNetwork, delayMinMs: 25, delayMaxMs: 125 },

@@ -22,7 +22,7 @@ export class Durability {
     this.index = durableIndex;
   }
 
-  /** The sequence number that the current step's batch will have, if the step produces one. */
+  /** The sequence number for the batch of disk writes from the current Raft `step` call, if it produces one. */
   get nextSequence(): number {
     return this.lastSequence + 1;
   }
@@ -37,7 +37,7 @@ export class Durability {
     return this.hardState;
   }
 
-  /** When the oldest pending batch was issued, or undefined if no batch is pending. */
+  /** When the oldest batch that is not yet on disk was issued, or undefined if there is none. */
   get waitingSince(): number | undefined {
     return this.pending[0]?.issuedAt;
   }
@@ -60,8 +60,8 @@ export class Durability {
   }
 
   /**
-   * Registers the current step's batch, which makes the log durable up to the index `through`, and returns its sequence
-   * number.
+   * Registers the batch of disk writes from the current Raft `step` call, and returns its sequence number. The batch
+   * makes the log durable up to the index `through`.
    */
   issue(through: number, issuedAt: number): number {
     this.lastSequence += 1;

@@ -247,7 +247,7 @@ describe('when a replica has lost its log store', () => {
     expect(a.status.members[1]).toMatchObject({ kind: 'returning', storeId: 3 });
   });
 
-  it('the leader drops a response from an unknown store if the request was sent before the known store first responded', () => {
+  it('the leader ignores a new store id in a response to a request sent before the current id was first seen', () => {
     const a = leader();
     const early = a.latest('heartbeatRequest', 'b');
     a.confirmAppend('b');

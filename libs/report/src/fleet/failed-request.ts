@@ -11,7 +11,7 @@ export interface FailedRequest {
   readonly body: string | null;
   /** Why no response arrived, or why the client could not use it. Null if the response reports an error itself. */
   readonly error: string | null;
-  /** The number of requests in the group, including retries. */
+  /** The number of requests that failed in this same way, including retries. */
   readonly count: number;
 }
 

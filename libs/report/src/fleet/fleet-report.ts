@@ -29,7 +29,7 @@ export interface RunReport {
   readonly notFound: number;
   readonly failedQueries: number;
   readonly orders: {
-    /** The number of product reads after which the client intended to order. Each is also counted under its outcome. */
+    /** How often a client decided to order after a product read, whether or not the order was then sent or placed. */
     readonly wanted: number;
     /** Intended orders that were not sent because the toy was sold out. */
     readonly soldOut: number;
@@ -44,7 +44,7 @@ export interface RunReport {
     readonly unresolved: number;
     /** Orders with an unknown outcome that were not retried, because the store has no idempotency keys. */
     readonly unknown?: number;
-    /** Orders that an earlier run left unresolved and that this run resolved. */
+    /** Orders whose outcome was unknown after an earlier load test, and which this load test resolved. */
     readonly resumed: number;
     /** Placed orders that were not verified, because the run was interrupted or the store stayed down. */
     readonly unverified: number;
@@ -73,7 +73,7 @@ export interface FleetReport {
   /** The planned number of visits (a product read and possibly an order), over all clients and runs. */
   readonly visitsPlanned: number;
   readonly runs: readonly RunReport[];
-  /** The result for each requirement, over all runs. Absent in the reports of earlier releases. */
+  /** The result of each check, such as no overselling, over all runs. Absent in the reports of earlier releases. */
   readonly requirements?: readonly RequirementResult[];
   /** The failed requests of all runs, grouped, with the earliest first. Absent in the reports of earlier releases. */
   readonly failedRequests?: readonly FailedRequest[];

@@ -10,7 +10,7 @@ import { UnauthenticatedCallError } from './unauthenticated-call-error.js';
 const secret = 'correct horse battery staple, many times over';
 const dayMs = 24 * 60 * 60 * 1000;
 
-/** A process with its own wall clock, which the test can restart. */
+/** A simulated process that has its own wall clock and can be restarted. */
 class Machine {
   wallMs: number;
   auth: HmacAuthenticator;
@@ -126,7 +126,8 @@ describe('HMAC-signed calls between processes', () => {
       send(new HmacAuthenticator({ self: 'lab', secret }), catalog.auth, { receiver: 'catalog' }),
     );
 
-    // The last sender exceeds `sessionsMax`, so the receiver replaces its challenge and rejects that sender's call.
+    // The last sender is one more than the receiver tracks, so the receiver issues a new challenge and rejects the
+    // call.
     expect(all.filter(({ isAccepted }) => !isAccepted)).toHaveLength(1);
     expect(send(new HmacAuthenticator({ self: 'lab', secret }), catalog.auth, { receiver: 'catalog' }).isAccepted).toBe(
       true,

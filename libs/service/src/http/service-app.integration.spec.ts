@@ -139,9 +139,12 @@ describe('createServiceApp', () => {
   it.each([
     ['http://x/fast', 400],
     ['/fast/', 404],
-  ])('rejects the non-canonical request target %s in an internal app', async (target, status) => {
-    expect((await send('GET', target))?.status).toBe(status);
-  });
+  ])(
+    'rejects the non-canonical request target %s in an app that serves calls between services',
+    async (target, status) => {
+      expect((await send('GET', target))?.status).toBe(status);
+    },
+  );
 
   it('serves /metrics as plain text', async () => {
     const reply = await send('GET', '/metrics');

@@ -8,7 +8,7 @@ export class PrivateDatabase {
 
   private constructor(readonly url: string) {}
 
-  /** Starts a server, and stops it together with its clients and applications when `use` has settled. */
+  /** Starts PostgreSQL, and stops it together with its clients and applications when `use` has settled. */
   static async during<T>(use: (database: PrivateDatabase) => Promise<T>): Promise<T> {
     const server = await startPostgres();
     const database = new PrivateDatabase(server.url);

@@ -91,7 +91,10 @@ export function* generateFaults(
   }
 }
 
-/** The mix for a platform that cannot pause a process. The other kinds of fault keep their proportions; if there are none, kills remain. */
+/**
+ * Removes pauses from the fault mix, for platforms without SIGSTOP. The other kinds of fault keep their proportions. A
+ * mix of only pauses becomes one of only kills.
+ */
 export function withoutPauses(mix: FaultMix): FaultMix {
   const { pauseShare, cutShare, sufferShare = 0 } = mix;
   const scale = pauseShare < 1 ? 1 / (1 - pauseShare) : 0;

@@ -18,8 +18,8 @@ const bytesFreeMax = 4_000;
 const syncMs = { min: 50, max: 1_500 } as const;
 
 /**
- * Picks in-process faults for a victim. A crash point has no effect unless the victim reaches it while the fault is
- * armed.
+ * Picks random faults to inject inside the target process. A crash at a named point in the code happens only if the
+ * process reaches that point while the fault is active.
  */
 export function generateProcessFaults(
   random: Prng,

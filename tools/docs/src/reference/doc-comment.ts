@@ -41,7 +41,7 @@ export function parseComment(comment: string, resolve: LinkResolver): DocComment
   };
 }
 
-/** The description with its parameters, result, errors and examples. */
+/** Formats a doc comment as Markdown: its description, parameters, result, errors and examples. */
 export function formatComment({ text, tags }: DocComment): string {
   const labels: Readonly<Record<string, string>> = { returns: 'Returns', throws: 'Throws', see: 'See' };
   const listed = tags.flatMap((tag) => {

@@ -45,8 +45,8 @@ const killingFrontend: Breakage = {
 };
 
 /**
- * This fault is not offered if PostgreSQL or etcd stores the log, because the leader then does not depend on the other
- * replicas.
+ * Partitions the leader from the other replicas. This fault is not offered if PostgreSQL or etcd stores the log,
+ * because the leader then does not depend on them.
  */
 const isolating: Breakage = {
   key: 'n',

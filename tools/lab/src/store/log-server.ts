@@ -3,8 +3,8 @@ import { engineFields, readConfig } from '@toystore/service';
 import { messageOf } from '../lab-error.js';
 
 /**
- * Returns the server that stores the log, according to `env` and the inherited environment, or undefined if there is
- * none.
+ * Returns the PostgreSQL or etcd server that stores the replicated log, according to `env` and the inherited
+ * environment, or undefined if there is none.
  */
 export async function logServer(env: Readonly<Record<string, string>>): Promise<LogServer | undefined> {
   // Imported lazily, because most commands do not need it.
@@ -13,8 +13,8 @@ export async function logServer(env: Readonly<Record<string, string>>): Promise<
 }
 
 /**
- * Returns the reason why the log server cannot be used yet, or undefined if it can. The processes wait for the server,
- * and report the reason only in their log files.
+ * Returns why the PostgreSQL or etcd server cannot be used yet, or undefined if it can. The store's processes wait for
+ * the server, and report the reason only in their log files.
  */
 export async function serverProblem(env: Readonly<Record<string, string>>): Promise<string | undefined> {
   try {

@@ -75,7 +75,7 @@ export interface StartStoreOptions {
   readonly onUnexpectedExit?: (name: string, exit: ProcessExit) => void;
   /** Called when the proxy between two processes fails without an injected partition. Only applies with `faults`. */
   readonly onNetworkTrouble?: (message: string) => void;
-  /** Called with a message about the data folder that the user should see. */
+  /** Called with a warning for the user, such as that the data folder was copied from a running store. */
   readonly onNotice?: (message: string) => void;
   /**
    * If set, the store opens even if some processes are not ready, and this function is called for each of them.
@@ -160,8 +160,8 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
   const control = new ControlServer(
     (command) =>
       runCommand(store, command).catch((error: unknown) => {
-        // Add the data folder to the commands in the message, because the lab page that may show it does not know the
-        // folder.
+        // The error message may suggest shell commands. Add the data folder to them here, because the lab page that may
+        // show the message does not know the folder.
         throw error instanceof LabError
           ? error.reworded((text) => commandsForStore(text, { dataDir, port: basePort }))
           : error;
@@ -209,7 +209,7 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
   return store;
 }
 
-/** Throws unless the processes listen on 127.0.0.1, where the proxies of a store with faults connect to them. */
+/** Throws unless the processes listen on 127.0.0.1, where the proxies that inject network faults connect to them. */
 function requireReachableByLinks({ internal }: StoreHosts): void {
   if (['127.0.0.1', '0.0.0.0', 'localhost'].includes(internal)) return;
   throw new LabError(

@@ -6,8 +6,8 @@ export const continueAtEndOfInput = 'read -r _; kill -CONT "$1"';
 
 /**
  * A watchdog for a paused process, which cannot notice by itself that the lab has died. While the process is paused, a
- * shell waits on a pipe from the lab. If the lab dies, the pipe closes and the shell resumes the process, whose orphan
- * guard then stops it.
+ * shell waits on a pipe from the lab. If the lab dies, the pipe closes and the shell resumes the process, which then
+ * notices that its parent is gone and exits.
  */
 export class PauseWatch {
   private readonly shell: ChildProcess;

@@ -10,10 +10,10 @@ const deadlineMs = 5_000;
 /** The running processes that hold the store's state. */
 export interface StoreMembers {
   readonly catalog: ServicePeer | undefined;
-  /** The running catalogs, if the store has several. `catalog` is then not queried. */
+  /** The running catalog processes, if there are several. They are queried instead of `catalog`. */
   readonly catalogs?: readonly ServicePeer[];
   readonly replicas: readonly ServicePeer[];
-  /** The replicas that do not run. */
+  /** The order replicas that are not running, and therefore cannot be verified. */
   readonly unchecked?: readonly UncheckedReplica[];
 }
 

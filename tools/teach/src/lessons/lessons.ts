@@ -9,12 +9,12 @@ import { plant, plantedMutant } from '@toystore/simulate/mutants/plant';
 import { inWorkspace } from '@toystore/simulate/workspace';
 import { type Chapter, lecture, type Subject } from './lecture.js';
 
-/** A planted bug that can be shown as a lesson. */
+/** A deliberately injected bug that can be shown as a lesson. */
 export interface Taught {
   readonly subject: Subject;
   readonly campaign: string;
   readonly mutant: Mutant;
-  /** If undefined, the bug is not in the lecture, and its campaign's random schedules are searched instead. */
+  /** The bug's entry in `lecture`. Without one, random simulation runs are searched for a failure instead. */
   readonly chapter?: Chapter;
 }
 
@@ -38,7 +38,7 @@ export class NoScheduleError extends Error {
 
 const processMsMax = 300_000;
 
-/** Lists the lecture's bugs in order, followed by the other planted bugs of the same campaigns. */
+/** Lists the bugs that `lecture` teaches, in order, followed by the other injectable bugs of the same simulations. */
 function allTaught(): readonly Taught[] {
   const planted = lecture.flatMap((subject) =>
     subject.campaigns.flatMap((campaign) =>
@@ -61,7 +61,7 @@ export function listRules({ all = false } = {}): Rule[] {
     .map(ruleOf);
 }
 
-/** @param typed a bug's name, or its number in the list @throws UsageError */
+/** @param typed a bug's name, or its number in the output of the `rules` command @throws UsageError */
 export function taughtCalled(typed: string): Taught {
   const taught = allTaught();
   const mutants = taught.map(({ mutant }) => mutant);
@@ -74,7 +74,7 @@ export function taughtCalled(typed: string): Taught {
 }
 
 /**
- * Searches for a failing schedule in a process with the bug, and replays it in a process without.
+ * Finds simulated events under which the named bug violates a guarantee, and replays the same events without the bug.
  * @throws NoScheduleError
  */
 export async function findLesson(typed: string, signal?: AbortSignal): Promise<Lesson> {
@@ -82,7 +82,7 @@ export async function findLesson(typed: string, signal?: AbortSignal): Promise<L
   const { subject, mutant, chapter } = taught;
   const run = async (edits: Mutant['edits'], ...args: readonly string[]): Promise<LessonRun> => {
     const script = inWorkspace('tools/teach/dist/lessons/lesson-process.js');
-    // If this process has a planted bug, the child must not inherit it, so a mutant without edits replaces it.
+    // The child must not inherit a mutant that is active in this process, so it then gets a mutant without edits.
     const isPlain = edits.length === 0 && plantedMutant() === undefined;
     const env = { ...process.env, ...(!isPlain && plant({ name: mutant.name, edits })) };
     const options = { env, signal, timeout: processMsMax, maxBuffer: 128 * 1024 * 1024 };

@@ -7,7 +7,7 @@ import type { Warn } from './warnings.js';
 const stderrCharactersMax = 50_000_000;
 const ownFiles = /^(n\d\.stderr\.log|history\.(txt|jsonl))$/;
 
-/** The folder with the stderr of each node and the history of one schedule. */
+/** The log folder of one seeded test run. It contains each node's stderr and the history of client operations. */
 export class ScheduleLogs {
   private readonly written = new Map<string, number>();
 
@@ -46,7 +46,7 @@ export class ScheduleLogs {
     this.append('history.jsonl', records.join(''));
   }
 
-  /** A full disk must not prevent the verdict. */
+  /** Only warns if the write fails, so that a full disk does not prevent the test result from being reported. */
   private append(name: string, text: string): void {
     try {
       appendFileSync(join(this.folder, name), text);

@@ -3,7 +3,7 @@ import { notRunOf, notRunText, passedText } from './not-run.js';
 import { scenarios } from './scenarios/all-scenarios.js';
 import type { Stage } from './stages.js';
 
-/** Returns what was left out of a run in which these scenarios, and these numbers of schedules per stage, passed. */
+/** Returns the tests that were skipped, given the scenarios that ran and the number of random runs per stage. */
 function after(chosen: typeof scenarios, schedules: Partial<Record<Stage, number>>) {
   const stages = Object.keys(schedules) as Stage[];
   const passed = { committed: 0, failures: [], cutShort: undefined };

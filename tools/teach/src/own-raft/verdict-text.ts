@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type { FailedSeed } from '@toystore/simulate/campaign/campaign';
 import { printable } from '../player/event-lines.js';
 
-/** Describes a violation in a student's program, with the values involved and the rule. */
+/** Describes how a student's program violated a guarantee, with the values involved and the guarantee's definition. */
 export function breachText(who: string, failure: FailedSeed, guarantees: Readonly<Record<string, string>>): string {
   const { promise, detail, seed, atMs } = failure;
   const when = atMs === undefined ? '' : `, at ${atMs.toFixed(1)} ms`;
@@ -11,7 +11,8 @@ export function breachText(who: string, failure: FailedSeed, guarantees: Readonl
 }
 
 /**
- * Returns nothing if there are no lines. The lines may be a program's output, so control characters are neutralized.
+ * Formats a heading with indented lines, or returns '' if there are none. The lines may be a program's output, so
+ * control characters are neutralized.
  */
 export function section(heading: string, lines: readonly string[]): string {
   if (lines.length === 0) return '';

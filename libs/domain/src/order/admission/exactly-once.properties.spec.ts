@@ -7,10 +7,10 @@ import { shop, until } from '../testing/shopper.js';
 
 /**
  * Goal: with many concurrent shoppers that each send their order twice, and with faults at any step, every key gets one
- * outcome, placed orders equal sold debits, order numbers have no gaps and all replicas are equal.
+ * outcome, placed orders match the catalog's sales, order numbers have no gaps and all replicas are equal.
  *
- * Method: a randomly generated list determines the faults at the first points that are reached. After that, no more
- * faults are injected.
+ * Method: each time the test reaches a point where a fault can occur, it takes the next item from a random list. When
+ * the list is used up, no more faults are injected.
  */
 type Fate = 'nothing' | 'leader dies' | 'leader changes' | 'a replica returns' | CatalogFault;
 
@@ -79,7 +79,7 @@ const ordersOf = (hasIntents: boolean) =>
 
 describe('concurrent orders under random crashes, leader changes and catalog faults', () => {
   it.each([true, false])(
-    'are placed exactly once, numbered without gaps, on identical replicas (left unfinished by an earlier release: %s)',
+    'are placed exactly once and numbered without gaps, and replicas agree (an earlier release began the orders: %s)',
     async (hasIntents) => {
       await fc.assert(ordersOf(hasIntents), { numRuns: 60, endOnFailure: true });
     },

@@ -93,8 +93,8 @@ export class PlaceOrder {
   }
 
   /**
-   * Looks up the order's key in both spellings. `k` and `"k"` are the same key, which is stored in the spelling that
-   * arrived first.
+   * Looks up the order's idempotency key with and without quotes. `k` and `"k"` are the same key, which is stored in
+   * the spelling that arrived first.
    *
    * The ledger itself compares keys exactly, because old logs may contain both spellings as two orders, and every
    * release must apply those logs identically. A key that is known in the requested spelling therefore takes
@@ -166,7 +166,7 @@ export class PlaceOrder {
       : this.resultOf(settlement, order, { replayed: false });
   }
 
-  /** The cost comes from the ledger, so the first response and every replay have the same one. */
+  /** The order's total price is read from the ledger, so the first response and every retry report the same amount. */
   private resultOf(settlement: Settlement, order: OrderContent, { replayed }: { replayed: boolean }): PlaceOrderResult {
     if (settlement.kind !== 'placed') return notSold(settlement.reason, order);
     const { number, version } = settlement;

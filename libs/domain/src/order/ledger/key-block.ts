@@ -34,20 +34,20 @@ export interface SoughtKey {
 }
 
 /**
- * Stores finished idempotency keys in the order in which they finished, with a hash table as an index. A record takes
- * about 40 bytes if its key is a UUID. Its fields are the key, the fingerprint, the time, the outcome and the catalog's
+ * Stores the idempotency keys of finished orders, oldest first, with a hash table as an index. A record takes about 40
+ * bytes if its key is a UUID. Its fields are the key, the order's fingerprint, the time, the outcome and the catalog's
  * version.
  */
 export class KeyBlock {
   private slots = new Uint32Array(small.slots);
   private end = firstOffset;
   private keys = 0;
-  /** The `<epoch>` prefix of a catalog version written last, and the offset by which later records reuse it. */
+  /** The last prefix written for a catalog version (`<epoch>;<sequence>`). Later records store only its offset. */
   private epoch: { readonly text: string; readonly offset: number } | undefined;
 
   private constructor(private fields: PackedFields) {}
 
-  /** @param since - The log time of the block's first key, in ms. */
+  /** @param since - The timestamp of the block's first idempotency key, in ms on the replicated log's clock. */
   static empty(since: number): KeyBlock {
     const bytes = Buffer.alloc(small.bytes);
     bytes.writeDoubleLE(since);
@@ -68,7 +68,6 @@ export class KeyBlock {
 
   static readonly start = firstOffset;
 
-  /** The offset at which the next record will be written. */
   get endOffset(): number {
     return this.end;
   }
@@ -199,7 +198,6 @@ export class KeyBlock {
     if (this.keys >= fillMax * this.slots.length && this.slots.length < full.slots) this.rebuildHashTable(full.slots);
   }
 
-  /** Rebuilds the hash table from the records. */
   private rebuildHashTable(slots: number): void {
     const { fields } = this;
     this.slots = new Uint32Array(slots);
@@ -244,8 +242,8 @@ function recordBytesMax({ key, fingerprint, settlement }: FinishedKey): number {
 }
 
 /**
- * Splits a version into epoch and sequence. If the sequence cannot be stored as a number without loss, the whole string
- * is returned as the epoch.
+ * Splits a catalog version of the form `<epoch>;<sequence>`. If the sequence cannot be stored as a number without loss,
+ * the whole string is returned as the epoch.
  */
 function partsOf(version: string): readonly [epoch: string, sequence: number | undefined] {
   const at = version.lastIndexOf(';');

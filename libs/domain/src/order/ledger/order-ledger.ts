@@ -28,11 +28,11 @@ import { StateHash } from './state-hash.js';
 const keyRetentionMs = 25 * 60 * 60 * 1000;
 
 /**
- * The maximum number of idempotency keys that one log entry expires, plus `keysExpiredPerSaleMax` for each sale. The
- * limit is high enough that expiry always catches up with new keys.
+ * Applying a log entry deletes at most this many expired idempotency keys, plus `keysExpiredPerSaleMax` for each sale
+ * in the entry. The limit is high enough that deletion always catches up with new keys.
  */
 const keysExpiredPerEntryMax = 16;
-/** The number of additional keys that an entry may expire for each sale that it contains. */
+/** How many more expired idempotency keys may be deleted for each sale in the log entry that is being applied. */
 const keysExpiredPerSaleMax = 2;
 
 export type KeyLookup =
@@ -41,13 +41,13 @@ export type KeyLookup =
   | { readonly kind: 'finished'; readonly settlement: Settlement }
   | { readonly kind: 'conflict' };
 
-/** The log time at which the catalog's response was applied, and the catalog's version in that response. */
+/** When the catalog's response to an order was applied (on the log's clock), and the catalog version in it. */
 interface SettledAt {
   readonly time: number;
   readonly version: string | undefined;
 }
 
-/** An order whose outcome is being applied. Only a recorded sale can have a cost. */
+/** An order whose outcome is being applied. `costCents` can be set only if it comes from a `sales` log entry. */
 type EndingOrder = OpenIntent & Pick<RecordedSale, 'costCents'>;
 
 /** An order that received its outcome in the applied entry. */
@@ -67,8 +67,8 @@ export interface Applied {
 }
 
 /**
- * The state that the order group replicates: the placed orders, the open intents and the used idempotency keys. The
- * state depends only on the log, so replicas that have applied the same entries have equal states.
+ * The state that the order group replicates: the placed orders, the used idempotency keys and the open intents (orders
+ * logged before their sale). It depends only on the log, so replicas that have applied the same entries are equal.
  *
  * An intent is settled once: the first outcome that is applied for it counts, and later ones change nothing. The
  * catalog also executes each intent id only once, so it is harmless if two leaders settle the same intent.
@@ -126,8 +126,8 @@ export class OrderLedger {
   }
 
   /**
-   * No intent (an order logged before its sale) at or below this id lacks an outcome, and none ever will, because ids
-   * only increase. The catalog may delete its records of those intents.
+   * Earlier releases log an order as an intent before deducting its stock. Every intent up to this id has an outcome,
+   * and new ones get higher ids, so the catalog may delete its records up to this id.
    */
   get settledThrough(): number {
     const oldest = this.intents.oldest();
@@ -135,8 +135,8 @@ export class OrderLedger {
   }
 
   /**
-   * The ledger contains every sale up to this number. It is undefined until a leader has opened the first session for
-   * selling with the catalog. From then on, every member supports `sales` entries.
+   * The catalog numbers its sales, and the ledger contains all of them up to this number. It is undefined until the
+   * first `sales` log entry is applied. From then on, every member supports such entries.
    */
   get salesThrough(): number | undefined {
     return this.lastSale;
@@ -199,7 +199,8 @@ export class OrderLedger {
   }
 
   /**
-   * @param parts - Stores the blocks that will no longer change. Without it, the snapshot contains all blocks inline.
+   * @param parts - Storage outside the snapshot for blocks of orders and idempotency keys that will no longer change.
+   * Without it, the snapshot contains all blocks inline.
    */
   snapshot(parts?: SnapshotParts): unknown {
     const { lastIndex, soldDigest, hash, lastSale: salesThrough, orders, keys } = this;
@@ -314,7 +315,7 @@ export class OrderLedger {
 
 function keysExpiredBy(command: OrderCommand): number {
   if (command.kind !== 'sales') return keysExpiredPerEntryMax;
-  // The empty entry that records the first sale number expires no idempotency keys, so the state hash of an idle store
-  // does not change.
+  // A `sales` entry without sales only initializes the sale counter. It expires no idempotency keys, so that the state
+  // hash of an idle store does not change.
   return command.sales.length === 0 ? 0 : keysExpiredPerEntryMax + keysExpiredPerSaleMax * command.sales.length;
 }

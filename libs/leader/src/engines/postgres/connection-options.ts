@@ -37,7 +37,7 @@ export interface PostgresConnectionOptions {
 }
 
 const secondArgument = 'it belongs in the second argument of postgres()';
-/** Rejected options and the advice for each. Ignoring one would silently select another server, role or log. */
+/** Unsupported options, each with advice. Ignoring one would silently select another server, database role or log. */
 const mistakes: Readonly<Record<string, string>> = {
   url: 'use connectionString',
   username: 'use user',

@@ -7,9 +7,9 @@ const firstPauseMs = 10;
 const longestPauseMs = 200;
 
 /**
- * A record that is being appended to the log. While the outcome is unknown, the record is resent with the same slot and
- * id, so that at most one copy is stored. If a retry had a new id, commands could be reported as rejected although an
- * earlier copy had committed them.
+ * A record that is being appended to the log. While the outcome is unknown, the record is resent with the same log
+ * position and id, so that at most one copy is stored. If a retry had a new id, commands could be reported as rejected
+ * although an earlier copy had committed them.
  */
 export class OutstandingWrite {
   private readonly bytes: Uint8Array;
@@ -25,7 +25,7 @@ export class OutstandingWrite {
     readonly proposals: readonly number[],
     /** The ids of the linearizable reads for which this write confirms leadership. */
     readonly reads: readonly number[],
-    /** When the write was first sent. The lease starts then, because other members may have seen that attempt. */
+    /** When the write was first sent. The leader's lease counts from then, as other members may have seen that copy. */
     readonly firstSentAt: number,
   ) {
     this.bytes = encodeRecord(record);

@@ -26,14 +26,16 @@ export class Founding {
   ) {}
 
   /**
-   * Returns the data of an entry to append to the log, if one is needed now. Call it after every event of the replica.
+   * Returns the data of the log entry that assigns the group its id, if this replica should append it now. Call this
+   * method after every event of the replica.
    *
    * @param now - The monotonic time in ms.
    */
   consider(status: RaftStatus, now: number): Uint8Array | undefined {
     const { own } = this.peerIdentities;
     if (own.isSettled) return undefined;
-    // A member that lost its disk or joined late may have received a snapshot instead of the entry with the id.
+    // Adopt the group id that other members report. A member that lost its disk or joined late may have received a
+    // snapshot instead of the log entry with that id.
     const groupId = this.groupOfOthers(status);
     if (groupId !== undefined) {
       own.settle(groupId);

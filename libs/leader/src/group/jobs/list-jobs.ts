@@ -19,7 +19,7 @@ export function listJobs(groups: readonly JobLists[], options: ListOptions): rea
 
   if (limit === undefined && options.offset === undefined)
     return groups.flatMap((lists) =>
-      // The sort is stable, so each handler precedes its schedules.
+      // A `@LeaderJob` handler and its schedules have the same name. The sort is stable, so the handler stays first.
       jobsOf(lists)
         .concat(schedules ? lists.schedules(filter).page : [])
         .sort((one, other) => compare(one.name, other.name)),

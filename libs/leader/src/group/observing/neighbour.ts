@@ -7,7 +7,10 @@ import type { GroupCalls } from './group-calls.js';
 const requestTimeoutMs = 2000;
 /** The maximum time to wait for the log to show which member is the leader. */
 const leaderKnownMs = 5000;
-/** How long the application must be absent to count as gone. A restart during a deployment takes less time. */
+/**
+ * How long the application must be down before a script that runs alongside it may become the leader. A restart during
+ * a deployment takes less time.
+ */
 const goneMs = 30_000;
 
 /**
@@ -52,7 +55,7 @@ export class Neighbour implements FitnessCheck {
     await Promise.allSettled([replica.changes.until(() => replica.leaderRef() !== undefined, deadline, 'a leader')]);
     const leader = replica.leaderRef();
     if (leader === undefined) return false;
-    // The leader runs the same application, so its URL provides the route prefix.
+    // If this process's URL has no route prefix, use that of the leader, which runs the same application.
     const url = splitMemberUrl(self.url).path === '' ? self.url + splitMemberUrl(leader.url).path : self.url;
     const reply = await this.calls.status({ ...anyone, url }, requestTimeoutMs);
     // Compare the leaders, to rule out a group with the same name whose log is on another server.

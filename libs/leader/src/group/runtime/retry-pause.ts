@@ -20,8 +20,8 @@ export class RetryPause {
   }
 
   /**
-   * Starts a fixed pause because no successor was available. Finding that out blocked nothing, so the backoff does not
-   * grow.
+   * Delays the next leadership transfer by a fixed time, because no successor was available. No proposals were blocked,
+   * so the backoff does not grow.
    */
   again(now: number, afterMs: number): void {
     this.at = Math.max(this.at, now + afterMs);

@@ -174,7 +174,8 @@ describe('log recovery of a corrupted data directory', () => {
         }
       }
     }
-    // Recovery must reject every bit flip, except in the acknowledged-position file and in preallocated space.
+    // Recovery must reject every bit flip, except in preallocated space and in the file that records how much of the
+    // log was acknowledged.
     expect(outcomes.refused).toBeGreaterThan(500);
     expect(outcomes.recovered).toBeGreaterThan(16);
   });

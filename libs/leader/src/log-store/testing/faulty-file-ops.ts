@@ -50,8 +50,8 @@ export class FaultyFileOps implements FileOps {
   plan: FaultPlan;
 
   /**
-   * If `canWriteThrough` is true, files may be opened in write-through mode. The plan then sees durable `write` calls
-   * that no `syncData` follows.
+   * If `canWriteThrough` is true, files may be opened in a mode in which every write is durable. The `plan` callback
+   * then sees `write` calls without a following `syncData`.
    */
   constructor(inner: FileOps, plan: FaultPlan = () => undefined, { canWriteThrough = false } = {}) {
     this.#inner = inner;

@@ -16,8 +16,8 @@ interface Configuration {
  * package does not depend on MikroORM.
  */
 export function mikroOrmWarning(discovery: DiscoveryService, { database, schema }: TableLocation): string | undefined {
-  // Do not advise ignoring `public`, which would also exclude the application's tables. The engine has its own warning
-  // for that schema.
+  // The warning recommends MikroORM's `ignoreSchema`, which for `public` would also exclude the application's tables.
+  // The PostgreSQL engine has its own warning for that schema.
   if (schema === 'public') return undefined;
   const dropsTables = discovery
     .getProviders()

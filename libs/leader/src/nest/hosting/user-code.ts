@@ -127,7 +127,7 @@ export class UserCode {
   }
 
   /**
-   * Like `forGroups`, but for a module that the application loaded after the groups had started.
+   * Returns the hooks and jobs of each group, for a module that was lazily loaded after the groups had started.
    *
    * @throws `InvalidOptionsError` if the module has a state machine, or does not match the configured groups.
    */

@@ -21,7 +21,7 @@ export interface FramedStreamOptions {
 const nothing = Buffer.alloc(0);
 /** If more than this is queued in one turn of the event loop, it is sent in several batches. */
 const batchBytesMax = 1024 * 1024;
-/** The maximum size of the first batch, which contains no more than the `hello` frame and small calls. */
+/** The maximum size of the first batch of frames, which authenticates the peer (`hello`) and may add small calls. */
 const unauthenticatedBytesMax = 64 * 1024;
 
 /** Sends and receives frames over one connection. Frames that are queued together are sent in one write. */

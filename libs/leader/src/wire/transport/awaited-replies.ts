@@ -24,8 +24,8 @@ export class AwaitedReplies {
   }
 
   /**
-   * Responds to a request, and returns whether it was still waiting. An undefined body means that the core will not
-   * send a response.
+   * Responds to a peer's request, and returns whether it was still waiting. An undefined body means that the Raft core
+   * will not send a response.
    */
   settle(requestId: number, body: Buffer | undefined): boolean {
     const awaiting = this.take(requestId);

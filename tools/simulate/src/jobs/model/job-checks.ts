@@ -22,7 +22,7 @@ export interface Call {
   abortedBy?: 'timeout' | 'revoked';
 }
 
-/** What has really happened to one job or schedule. */
+/** What the simulation observed of one job or schedule. The stored job records are checked against this. */
 interface Expected {
   readonly job: PlannedJob;
   readonly calls: Call[];
@@ -48,9 +48,9 @@ export class JobChecks {
   readonly ownership: OwnershipChecks;
   readonly progress: ProgressChecks;
   readonly schedules = new ScheduleChecks(this.ledger);
-  /** True once a member has led whose snapshot lacked the job records, so a manual run's key may run twice. */
+  /** True once a member without the job history has led. An idempotency key may then start a second manual run. */
   mayForgetKeys = false;
-  /** Like `ledger`, but without a limit on the history. */
+  /** A second copy of the job records in `ledger`, which keeps all history rows regardless of `historyMax`. */
   private readonly everything = new JobLedger();
   private readonly expectations = new Map<string, Expected>();
 
@@ -85,7 +85,7 @@ export class JobChecks {
     this.expectation(name).acknowledgedKeys.add(key);
   }
 
-  /** Records a pause, which lasts from the response to the pause request until a resume is requested. */
+  /** Records a period in which a job was paused, from the response to the pause request until the resume request. */
   paused(name: string, span: Span): void {
     this.expectation(name).pauses.push(span);
   }
@@ -152,8 +152,8 @@ export class JobChecks {
       for (const row of state?.open ?? []) assertionsOn(name, row)(false, 'One Outcome', 'has no final outcome');
       if (isOneOffId(id)) checkOnce(name, state?.schedule, history);
       else checkDueTimes(expectation, history, calm.until);
-      // A job that blocks its process stalls the others, and schedules compete for concurrency slots. In those cases it
-      // is enough that any job has run.
+      // Normally each job must have run since the faults ended. If a job blocks its process, or schedules compete for a
+      // concurrency limit, it is enough that any job has run.
       const isHindered = this.plan.jobs.some(({ blocks }) => blocks);
       const runs =
         expectation.job.handler === undefined && !isHindered ? [expectation] : [...this.expectations.values()];

@@ -3,19 +3,17 @@ import { assertionsOn } from './guarantee-violation.js';
 import type { Call } from './job-checks.js';
 import { type JobPlan, origin } from './job-plan.js';
 
-/**
- * What has really happened to one process. Times are the simulation's global times, and not those of a member's clock.
- */
+/** One run of a simulated process, from start to exit. Times are on the simulation's global clock. */
 export interface Boot {
   readonly id: string;
   endedAt?: number;
   wasKilled?: boolean;
   isEndDetectable?: boolean;
-  /** For how long it was frozen or partitioned, in total. */
+  /** The total time for which the process was frozen or partitioned. */
   unreachableMs: number;
 }
 
-/** The leader must not give up on a process that runs a job and was unreachable for less than this time. */
+/** The leader must not take a running job away from a process that was unreachable for less than this time. */
 const timeoutMs = 25_000;
 
 /** Checks that a job attempt is never taken from the process that runs it while that process is alive and reachable. */
@@ -41,8 +39,8 @@ export class OwnershipChecks {
   called(call: Call): void {
     const must = assertionsOn(call.name, call.run);
     this.calls = this.calls.filter(({ hasSettled, boot }) => hasSettled !== true && boot.endedAt === undefined);
-    // Ignore the timed-out calls of other processes, because only the process that made such a call knows that it is
-    // still running.
+    // A job call that timed out in another process does not count as an overlap, because only that process knows that
+    // the call is still running.
     const running = this.calls.filter(
       ({ boot, abortedBy }) => boot === call.boot || (abortedBy !== 'timeout' && boot.unreachableMs < timeoutMs),
     );

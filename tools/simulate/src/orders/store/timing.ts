@@ -1,6 +1,6 @@
 /**
- * Times in ms. They are shorter than in the real store but in the same proportions, because virtual time also costs
- * CPU.
+ * The timing of the simulated toy store, in ms. The values are shorter than the real ones but in the same proportions,
+ * because virtual time also costs CPU.
  */
 export const timing = {
   /** Each incarnation of the catalog uses one of these lease durations. */

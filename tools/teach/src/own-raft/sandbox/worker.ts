@@ -7,6 +7,6 @@ const files = new StudentFiles(file);
 
 parentPort?.on('message', (job: Job) => {
   const result = runJob(files, job, (call) => Atomics.store(runningCall, 0, call));
-  // Let the student's pending promise callbacks run first, so that their errors count for this job.
+  // Let the student's pending promise callbacks run first, so that their errors are attributed to this test run.
   setImmediate(() => parentPort?.postMessage(result));
 });

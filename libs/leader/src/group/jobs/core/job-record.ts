@@ -4,16 +4,15 @@ import type { JobRow, MissedReason } from '../job-views.js';
 import type { JobResponse } from './job-request.js';
 import type { Span } from './run-spans.js';
 
-/** The process that runs an attempt. */
+/** The process that runs one attempt of a scheduled job. */
 export interface AttemptOwner {
   readonly bootId: string;
   readonly url: string;
   readonly process?: ProcessIdentity | undefined;
 }
 
-/** The position of an entry. Together with a job's name, it identifies the attempt that the entry started. */
+/** The position of a log entry. Together with a job's name, it identifies the job attempt that the entry started. */
 export interface EntryId {
-  /** The term of the leader that created the entry. */
   readonly term: number;
   /** The number of the entry within its term, starting at 1. */
   readonly sequence: number;
@@ -22,7 +21,7 @@ export interface EntryId {
 /** A `JobRow` as it is stored in entries and snapshots. Times are in ms since 1970, by a leader's wall clock. */
 export interface StoredRow {
   readonly dueAt: number;
-  /** While `retryAt` is set, this is the outcome of the last attempt. */
+  /** The outcome of the run, or of its last attempt while a retry is pending (`retryAt` is set). */
   readonly outcome: JobRow['outcome'];
   readonly attempt: number;
   readonly startedAt?: number;
@@ -36,7 +35,7 @@ export interface StoredRow {
   readonly count?: number | undefined;
   /** The trace context of the caller that requested the run. It is removed when the row becomes final. */
   readonly trace?: Readonly<Record<string, string>> | undefined;
-  /** Set while the row is running, unless a leader on release 0.1.2 started the attempt. */
+  /** Which process runs the current attempt. Unset if none is running, or a leader on release 0.1.2 started it. */
   readonly ownership?: Ownership | undefined;
   /** The schedule's earlier properties, if it changed while this run was unfinished. Removed when the run ends. */
   readonly origin?: RunOrigin | undefined;
@@ -48,16 +47,16 @@ export interface StoredRow {
  */
 interface RunOrigin {
   readonly data?: string | undefined;
-  /** Set if the run came from a one-off schedule. Later due times do not end the retries of such a run. */
+  /** Set if the run came from a one-off schedule. Its retries continue even when a later run becomes due. */
   readonly isOneOff?: true | undefined;
-  /** The schedule was removed during the attempt, so no retry follows even if it has been created again. */
+  /** Set if the schedule was removed during an attempt. The run is not retried, even if the schedule is re-created. */
   readonly isUnscheduled?: true | undefined;
 }
 
 export interface Ownership {
   readonly owner: AttemptOwner;
   readonly start: EntryId;
-  /** The row as it was before this retry started. It is restored if the job's method is never called. */
+  /** The run's history row from before this retry started. It is restored if the job's method is never called. */
   readonly previous?: StoredRow | undefined;
   /** Set if the run was cancelled. The process that runs the attempt must abort it, and no retry follows. */
   readonly isCancelled?: true;
@@ -70,8 +69,8 @@ export interface Ownership {
  */
 export interface JobState {
   /**
-   * The last term whose leader declared this job. Release 0.1.2 reads it. It is not updated for the schedules of a
-   * handler.
+   * The last term whose leader had this job in its code. Release 0.1.2 reads this field. It is not updated for the
+   * schedules of a `@LeaderJob` handler.
    */
   readonly term: number;
   readonly schedule: Schedule;
@@ -88,30 +87,30 @@ export interface JobState {
   /** The runs without a final outcome, oldest first. At most one is running. */
   readonly open: readonly StoredRow[];
   readonly lastSuccessAt?: number | undefined;
-  /** The time since which no leader has declared this job. */
+  /** The time since which this job has been missing from the code of every leader. */
   readonly absentSince?: number | undefined;
-  /** Set if a leader has declared this job with `record: false` since the last leader that recorded it. */
+  /** Set if the job was configured with `record: false` on a leader, and no leader has recorded its runs since. */
   readonly ranUnrecorded?: true | undefined;
   /** The ranges of due times that have already run. They are never started again, even if the clock is set back. */
   readonly ran?: readonly Span[] | undefined;
-  /** Set if the leader declares the job, but it is disabled or stopped there. */
+  /** Set if the job exists in the leader's code, but is disabled or stopped there. */
   readonly isStopped?: true | undefined;
   /** Set on the record of a `@LeaderJob` handler, which has no due times of its own. */
   readonly isHandler?: true | undefined;
-  /** On a handler's record: how many of its schedules may run at the same time. */
+  /** For a `@LeaderJob` handler: how many of its schedules may run at the same time. */
   readonly concurrency?: number | undefined;
-  /** Set while the leader still runs a call of the method that has timed out. No attempt starts until it settles. */
+  /** Set while the job's method still runs on the leader after its timeout. No attempt starts until it settles. */
   readonly isOverrunning?: true | undefined;
   /** Why the leader cannot evaluate this record, such as an unknown time zone. The job does not run meanwhile. */
   readonly problem?: string | undefined;
-  /** Set once the `pauseJobs` option has paused this job. See `InitialPause`. */
+  /** Set once the `pauseJobs` option has paused this job, so that a job that is then resumed stays resumed. */
   readonly initialPause?: string | undefined;
   /**
-   * On a handler's record, when its last pause ended. On a one-off schedule, a copy of the handler's value from when
-   * the run was scheduled, which shows that this pause was already over and does not affect the run.
+   * For a `@LeaderJob` handler, when it was last resumed. A one-off schedule copies its handler's value when it is
+   * created, so that a pause that had already ended does not affect its run.
    */
   readonly resumedAt?: number | undefined;
-  /** When the last pause that kept its waiting runs (`hold`) ended. Their lateness counts from this time. */
+  /** When the job was last resumed from a pause with `hold`. Runs that waited count as late only from this time. */
   readonly heldUntil?: number | undefined;
   /** A schedule's payload, as JSON. */
   readonly data?: string | undefined;
@@ -126,13 +125,13 @@ export interface JobState {
  */
 export interface JobChange {
   readonly name: string;
-  /** The new state, or null to delete the job's record. */
+  /** The job's new state, or null to delete the job's record. */
   readonly state: JobState | null;
   /** The history rows of the runs that got their final outcome in this change. */
   readonly rows: readonly StoredRow[];
   /**
-   * Removes the missed rows after this instant. A leader with a wrong clock recorded them, and they are still in the
-   * future.
+   * Deletes the history rows that report runs due after this time as missed. A leader whose clock was ahead wrote them,
+   * and those runs are not due yet.
    */
   readonly withdrawAfter?: number | undefined;
 }
@@ -144,9 +143,9 @@ export interface JobCoverage {
   readonly lacks: readonly string[];
 }
 
-/** A position in the `RequestLog`, which stores job requests on PostgreSQL or etcd. */
+/** A position in the `RequestLog`, which queues requests such as scheduling a job on PostgreSQL or etcd. */
 export interface RequestPosition {
-  /** The id of the request log. */
+  /** The id of the `RequestLog` to which this position refers. */
   readonly log: string;
   readonly slot: number;
 }
@@ -182,7 +181,7 @@ export function isSameEntry(one: EntryId | undefined, other: EntryId): boolean {
   return one?.term === other.term && one.sequence === other.sequence;
 }
 
-/** The bytes that a row's numbers, outcome and field names take in JSON. */
+/** The size in JSON of a job history row's numbers, outcome and field names, in bytes. */
 const fixedRowBytes = 160;
 
 /** Returns an upper bound for the size of the rows as JSON. */

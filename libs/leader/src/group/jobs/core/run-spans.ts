@@ -1,18 +1,16 @@
 import type { Calendar } from '../calendar/schedule.js';
 
-/**
- * A range of due times, from one run's to another's, both included. Every due time within it already has an outcome.
- */
+/** An inclusive time range between two runs of a job. Every run that was due within it already has an outcome. */
 export type Span = readonly [from: number, through: number];
 
 /**
- * A new `Span` (a range of due times that never run again) begins after a gap longer than this. Without the limit, one
- * run on a clock that is a year ahead would extend a span over that year, and the job would not run during it.
+ * If two runs of a job are further apart than this, the time between them is not marked as already run. Otherwise, one
+ * run on a clock that is a year ahead would mark that whole year, and the job would not run during it.
  */
 const gapMsMax = 3_600_000;
 const spansMax = 8;
 
-/** The first span that contains the instant or follows it. */
+/** Returns the first of the time ranges that contains `instant` or starts after it. */
 export function spanFrom(instant: number, spans: readonly Span[] = []): Span | undefined {
   return spans.find(([, through]) => through >= instant);
 }
