@@ -34,13 +34,16 @@ describe('runAtPoint, which simulates one fault at a named step of the order pro
   const run = { point: 'debit logged', fault: 'kill it', seed: 7, host: 'bare', visit: 2 } as const;
   const strikes = (sequence: readonly string[]) => sequence.filter((line) => line.includes('kill it at '));
 
-  it.each(['bare', 'module'] as const)('is deterministic (Raft groups hosted as: %s)', async (host) => {
-    const first = await runAtPoint({ ...run, host }, { record: true });
-    const second = await runAtPoint({ ...run, host }, { record: true });
+  it.each(['bare', 'module'] as const)(
+    'produces the same result twice for the same run (Raft groups with or without a Nest module: %s)',
+    async (host) => {
+      const first = await runAtPoint({ ...run, host }, { record: true });
+      const second = await runAtPoint({ ...run, host }, { record: true });
 
-    expect(first.failure).toBeUndefined();
-    expect(second).toEqual(first);
-  });
+      expect(first.failure).toBeUndefined();
+      expect(second).toEqual(first);
+    },
+  );
 
   it("creates Nest applications for the Raft groups only with host: 'module'", async () => {
     const applications = jest.spyOn(NestFactory, 'createApplicationContext');

@@ -69,7 +69,7 @@ export async function startStoreUnderTest({
   };
 }
 
-/** Polls until the condition holds. Only a broken store should reach the limit, not a slow machine. */
+/** Polls until the condition holds. The timeout is long, so that a slow machine does not fail the test. */
 export async function until(what: string, condition: () => Promise<boolean>, limitMs = 60_000): Promise<void> {
   const deadline = performance.now() + limitMs;
   while (performance.now() < deadline) {

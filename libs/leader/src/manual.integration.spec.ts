@@ -185,7 +185,7 @@ describe('the counter example in the manual', () => {
     expect(await (await fetch(`${url}/counter`)).json()).toEqual({ total: 2 });
   });
 
-  it('is found by a LeaderDirectory, and applies a repeated idempotency key only once', async () => {
+  it('can be called through the leader-discovery client LeaderDirectory, and applies a repeated idempotency key only once', async () => {
     const members = [{ id: 'a', url, priority: 1 }];
     const add = async (): Promise<unknown> => {
       // example: directory
@@ -209,7 +209,7 @@ describe('the counter example in the manual', () => {
     expect([await add(), await add()]).toMatchObject([{ replayed: false }, { replayed: true }]);
   });
 
-  it('accepts the command of a seed script once, although the script runs twice', async () => {
+  it("applies a seed script's increment only once when the script runs twice with the same idempotency key", async () => {
     const before = app.get(Counter).total;
     const seed = async (): Promise<void> => {
       // example: script

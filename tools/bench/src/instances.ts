@@ -33,7 +33,7 @@ interface Rounds {
 
 interface Bench {
   readonly five: PriceFleet;
-  /** The baseline: as many processes as in `five`, but with independent caches that do not invalidate each other. */
+  /** The baseline: five processes with independent caches that do not invalidate each other. */
   readonly alone: PriceFleet;
   readonly redis: RedisServer | undefined;
   readonly rounds: number;

@@ -55,7 +55,7 @@ function withoutExcess(confirmed: number, history: History): Finding {
   return { status: 'passed', detail };
 }
 
-/** `confirmed` counts the orders that were followed by a read that would have revealed a stale stock. */
+/** Finds reads that show too much stock. `confirmed` counts the orders that a later read provably reflected. */
 function compareReads(timeline: ToyTimeline, restock: RestockRule): { confirmed: number; excesses: readonly Excess[] } {
   const restocksAtOrBelow = restockThreshold(restock);
   const excesses: Excess[] = [];
@@ -94,7 +94,7 @@ function restockThreshold(restock: RestockRule): number {
   return restock.level === undefined ? orderQuantityMax - 1 : 0;
 }
 
-/** Whether occasional refills to the toy's highest stock explain all reads of too much stock (sorted by read). */
+/** Whether periodic refills to the toy's peak stock explain every read of too much stock. Pass them in read order. */
 function resemblesTopUps(excesses: readonly Excess[], timeline: ToyTimeline): boolean {
   let previous: Excess | undefined;
   for (const excess of excesses) {

@@ -61,9 +61,8 @@ const absentToy = 'no-such-toy';
 const ownProblemType = 'urn:toystore:problem:';
 
 /**
- * Connects the clients to a store, and finds out whether it is this project's store or another implementation of its
- * basic routes. It requests a toy that does not exist, because only this project's error responses have its problem
- * types.
+ * Connects the clients to a shop, and detects whether it is this project's or a third-party implementation. To do so,
+ * it requests a toy that does not exist, and looks for this project's RFC 9457 problem type in the error response.
  */
 export class StoreConnector {
   /** Undefined until the store has responded to the request that identifies it. */
@@ -79,7 +78,7 @@ export class StoreConnector {
     return this.options.idempotencyKeys ?? this.kind === 'own';
   }
 
-  /** If `failures` is given, it records the failed requests of the connection's `store()`. */
+  /** Creates one shopper's connection to the shop. If `failures` is given, it records the failed API requests. */
   connect(url: string, client: string, failures?: FailureWatch): StoreConnection {
     const transport = new RecordingTransport(
       new UndiciTransport({ baseUrl: url, connections: 1, receiver: 'the store' }),
@@ -119,8 +118,8 @@ export class StoreConnector {
   private async tryToFindToys(link: Link): Promise<readonly string[]> {
     await this.identify(link);
     if (this.kind === undefined) {
-      // The store is either down or fails on the identifying request for an unknown toy. If it serves its toys and that
-      // request then fails again, it is a third-party implementation.
+      // `identify` failed: the shop is down, or it cannot handle a request for an unknown toy. If it serves its toys
+      // and `identify` then fails again, it is a third-party implementation.
       await this.requestToys(link);
       await this.identify(link);
       this.kind ??= 'other';
@@ -130,7 +129,7 @@ export class StoreConnector {
     return toys;
   }
 
-  /** Concurrent callers share one request. */
+  /** Detects whether the shop is this project's or a third-party one. Concurrent callers share one request. */
   private async identify({ transport, sessionId }: Link): Promise<void> {
     if (this.kind !== undefined) return;
     this.identification ??= transport
@@ -143,7 +142,7 @@ export class StoreConnector {
       })
       .then(({ status, body }) => {
         if (body.includes(ownProblemType)) this.kind ??= 'own';
-        // A gateway in front of a store that is restarting responds with 5xx, which identifies nothing.
+        // A 5xx does not reveal which shop implementation this is, because a gateway sends it during a restart.
         else if (status < 500 && status !== 429) this.kind ??= 'other';
       }, readFailure)
       .then(() => (this.identification = undefined));
@@ -172,8 +171,8 @@ export class StoreConnector {
   }
 
   /**
-   * Describes why the toys could not be fetched. The message of the error's cause is preferred, because it does not
-   * matter here whether the request was sent.
+   * Describes why the toys could not be fetched. It prefers the message of the error's `cause`, because the wrapping
+   * error adds whether the request was sent, which does not matter for a read.
    */
   private reasonOf(error: Error): string {
     const hint = 'if it has only the three routes of the assignment, name its toys with --toys';

@@ -8,10 +8,10 @@ import { traceTo } from '../nomination/directory-trace.js';
 
 const connections = 32;
 
-/** How often the leader of several catalogs is checked, so that the cache's lease follows it even without reads. */
+/** How often to check which catalog replica leads, so that even an idle cache gets its lease from a new leader. */
 const heartbeatIntervalMs = 500;
 
-/** If a read takes longer than this, `LeaderDirectory` queries the catalogs to find out which of them is the leader. */
+/** If a read takes longer than this, `LeaderDirectory` queries the catalog replicas to find their current leader. */
 const attemptTimeoutMs = 250;
 
 /** The connection to the only catalog, or to the leader of several. */

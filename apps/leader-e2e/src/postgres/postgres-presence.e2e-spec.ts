@@ -54,7 +54,7 @@ import { postgres } from '@quorumkit/leader/postgres';
     return rows[0]?.pid ?? NaN;
   }
 
-  it("keeps its advisory lock until the leader closes its log, and a poll reports new log entries before the lock's state", async () => {
+  it('is held until the leader closes its log, and a follower that polls it is told of unread log entries first', async () => {
     const [leader, follower] = [await open('closed'), await open('closed')];
     const { presence } = await hold(leader);
     expect(await follower.pollPresence?.(presence, 1)).toBe('held');
@@ -70,7 +70,7 @@ import { postgres } from '@quorumkit/leader/postgres';
     ['the server recovers from a crashed backend', 'unknown', async () => process.kill(await holderPid(), 'SIGKILL')],
     ['the server restarts', 'unknown', () => server.restart()],
   ])(
-    'notifies the leader that its advisory lock is lost when %s, and other members then poll the lock as "%s"',
+    'is reported to the leader as lost when %s, and other members then see its state as "%s"',
     async (_when, expected, fault) => {
       const [leader, follower] = [await open('faults'), await open('faults')];
       const { presence, noticed } = await hold(leader);

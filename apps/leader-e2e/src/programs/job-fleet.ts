@@ -61,7 +61,7 @@ export class JobProcess {
   }
 }
 
-/** Up to three processes of one group, which stores its log on a server or uses embedded Raft. */
+/** Up to three processes of one group, which stores its log in an external database or uses embedded Raft. */
 export class JobFleet {
   private readonly all: JobProcess[] = [];
 
@@ -81,7 +81,7 @@ export class JobFleet {
     return this.all.flatMap(({ events }) => events);
   }
 
-  /** Starts a process. Resolves when it is ready, has entered its slow bootstrap hook, or has exited. */
+  /** Starts a process. Resolves when it has exited or is ready, or with `startsSlowly`, when it is bootstrapping. */
   async start(id: string, setup: ProcessSetup = {}): Promise<JobProcess> {
     const { NODE_OPTIONS: _, ...inherited } = process.env;
     const { url } = this.members.find((member) => member.id === id) as MemberOptions;

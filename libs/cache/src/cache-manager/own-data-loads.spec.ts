@@ -131,7 +131,7 @@ describe.each([
     },
   );
 
-  it('does not store an outdated background refresh, even if a hit joins the refresh after the write', async () => {
+  it('does not store a background refresh that began before a write, even if a request after the write shares that refresh', async () => {
     const { time, reader, write, wrap } = await shop(caches);
     const refresh = createGate();
     await wrap();

@@ -60,7 +60,7 @@ export function cacheGroup(name: string): CacheKey {
   return `${groupPrefix}${plainGroupName.test(name) ? name : digestName(String(name))}`;
 }
 
-/** Encodes the name in a group key as `cacheGroup` does. Other keys are returned unchanged. */
+/** Encodes the name in a `groups/<name>` key as `cacheGroup` does. Other keys are returned unchanged. */
 export function canonicalKey(key: CacheKey): CacheKey {
   return isGroup(key) && key !== groupPrefix ? cacheGroup(nameOf(key)) : key;
 }
@@ -109,7 +109,7 @@ export function baseOf(key: CacheKey): CacheKey {
   return mark === -1 ? key : (key.slice(0, mark) as CacheKey);
 }
 
-/** Returns the variant part of the key, or an empty string if the key is not a variant. */
+/** Returns the key's variant suffix, such as a user or a language, or an empty string if it has none. */
 export function variantIn(key: CacheKey): string {
   const mark = key.indexOf(variantSeparator);
   return mark === -1 ? '' : key.slice(mark + 1);

@@ -273,7 +273,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(serve(cache, tux, now)).toMatchObject({ role: 'queued' });
     });
 
-    it('makes the cached entries usable again when the same session is renewed after expiring', () => {
+    it('makes the cached entries usable again when it expires and is then renewed for the same subscription', () => {
       beginSession(cache, 's.2');
       lease('s.2', { leaseMs: 100 });
       put(tux, 1);
@@ -329,7 +329,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(offer(cache, 'products/fox', value('new enough', 6), now)).toBe('stored');
     });
 
-    it('is not extended by a heartbeat response for an ended session, and a response from a restarted owner is reported', () => {
+    it('is not extended by a heartbeat response for an earlier subscription, or by one from a restarted owner', () => {
       beginSession(cache, 's.2');
 
       expect(lease('s.1').kind).toBe('obsolete');
@@ -339,7 +339,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(lease('s.2', { epoch: 2 }).kind).toBe('other-epoch');
     });
 
-    it('when requested for a new session, empties the cache and prevents earlier loads from being stored', () => {
+    it('when requested for a new subscription, empties the cache and prevents earlier loads from being stored', () => {
       put('products/fox', 1);
       const before = load();
 

@@ -1,15 +1,14 @@
 /**
- * One incarnation of a subscriber's cache, from an empty cache to the next registration. It is written as
- * `<instance>.<ordinal>`.
+ * One subscription of a cache to the service that owns the data. It is written as `<instance>.<ordinal>`.
  *
- * The instance is a random ID of the process, and the ordinal increases by one with each registration of that process.
- * A cache is emptied before it registers again, so the owner knows that only the highest ordinal of an instance can
+ * The instance is a random ID of the process, and the ordinal increases by one each time that process subscribes. A
+ * cache is emptied before it subscribes again, so the owner knows that only the highest ordinal of an instance can
  * still be serving.
  */
 export interface Session {
   /** The random ID of the subscriber's process, as 32 lower-case hexadecimal digits. */
   readonly instance: string;
-  /** Counts the registrations of this process with the data owner, starting at 1. */
+  /** Counts how often this process has subscribed to the data owner's invalidations, starting at 1. */
   readonly ordinal: number;
 }
 
@@ -24,7 +23,7 @@ export function parseSession(text: unknown): Session | undefined {
   return match === null ? undefined : { instance: match[1] as string, ordinal: Number(match[2]) };
 }
 
-/** Whether the existence of the session `later` proves that the session `earlier` no longer serves anything. */
+/** Whether `later` is a newer subscription of the same process, which proves that `earlier` serves nothing. */
 export function supersedes(later: Session, earlier: Session): boolean {
   return later.instance === earlier.instance && later.ordinal > earlier.ordinal;
 }

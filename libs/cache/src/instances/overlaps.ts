@@ -5,10 +5,13 @@ import { holdOffMsMax, type NoteUpdates, type OpenChange, type Peer } from './me
 import type { Peers } from './peers.js';
 import type { StandingNotes } from './standing-notes.js';
 
-/** The fraction of a no-caching period (`HoldOff`) in which the write must end. The rest allows for clock drift. */
+/**
+ * Other instances briefly stop caching the keys of a short write. The write must end within this fraction of that
+ * period, or send a second invalidation. The rest of the period allows for clock drift.
+ */
 const usableShare = 0.95;
 
-/** A call that registers a write with the leader, and is in flight while that write already runs. */
+/** A call that announces a write's cache keys to the leader while the write itself is already running. */
 export interface Overlap {
   readonly keys: readonly CacheKey[];
   readonly isConfirmed: Promise<boolean>;
@@ -20,9 +23,9 @@ export interface Overlap {
 }
 
 /**
- * Lets a fast write run while the call that registers it with the leader is still in flight. A very fast write also
- * sends its invalidation in that call. The other instances then remove the keys and suspend caching of them briefly (a
- * hold-off). If the write commits within the hold-off, it needs no second invalidation.
+ * Runs a write that is expected to be short concurrently with the call that announces its keys to the leader. For a
+ * very short write, that call also carries the invalidation: the other instances remove the keys and briefly stop
+ * caching them (`holdOff`). If the write commits within that time, it needs no second invalidation.
  */
 export class Overlaps {
   /** The IDs of writes that the leader may stop tracking. Each ID stays here until a heartbeat has delivered it. */
@@ -37,8 +40,8 @@ export class Overlaps {
   ) {}
 
   /**
-   * Registers a fast write with the leader without waiting for the response. Returns undefined, and sends nothing, if
-   * the write must wait for its registration instead.
+   * Announces the keys of a write that is expected to be short to the leader, without waiting for the response. Returns
+   * undefined, and sends nothing, if the write may start only after the leader has responded.
    */
   begin({ id, keys }: OpenChange): Overlap | undefined {
     const expectedMs = this.standing.expectedMs(keys);
@@ -75,7 +78,7 @@ export class Overlaps {
 
   /**
    * Records that a leader has responded to a heartbeat. This instance connects to other followers (`peers`) only if it
-   * has recently made fast writes, because only those send their invalidations directly.
+   * has recently made writes of short duration, because only those send invalidations without going through the leader.
    */
   heartbeatAcknowledged({ open, ended = [] }: NoteUpdates, sentAt: number, peers: readonly Peer[] = []): void {
     this.standing.heartbeatAcknowledged(open, sentAt);
@@ -84,9 +87,9 @@ export class Overlaps {
   }
 
   /**
-   * Notifies the peers directly and the other instances through the leader. If a peer fails, the leader has to notify
-   * all instances. The calls report no write as ended, because the leader does not learn whether the peers have
-   * responded.
+   * Sends the invalidation directly to the connected followers (`peers`), and through the leader to the rest. If a
+   * direct call fails, the leader has to notify all instances. The leader is not told that the write has ended, because
+   * it does not learn whether the direct calls succeeded.
    */
   private async invalidate(keys: readonly CacheKey[]): Promise<Failure> {
     const others = this.reports.invalidate(keys, [], this.peers.sessions);

@@ -7,7 +7,7 @@ import type { ReadTracker } from './tracking/read-tracker.js';
 
 export interface LoadToTrack<T> {
   readonly terms: TrackedTerms;
-  /** The database reads of the HTTP request, if the load is a route's handler and the request's arrival was seen. */
+  /** The database reads of the HTTP request. Set only for a route handler whose request was tracked from its start. */
   readonly request: ReadScope | undefined;
   readonly startedAt: number;
   /**

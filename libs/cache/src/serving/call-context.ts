@@ -6,7 +6,7 @@ import { setTimeout } from 'node:timers';
 import { nameOf, type CacheKey } from '../core/cache-key.js';
 import { compareVersions, newerOf, type Version } from '../core/version.js';
 
-/** Collects the groups and versions that a value depends on while its load runs. */
+/** Collects the invalidation tags (`groups`) and data versions that a value depends on while it is loaded. */
 export class LoadScope {
   readonly groups: string[] = [];
   private oldest: Version | undefined;
@@ -20,12 +20,12 @@ export class LoadScope {
     private readonly minimum: Version | undefined,
   ) {}
 
-  /** Adds groups to the value being loaded. A value that is built from another entry belongs to that entry's groups. */
+  /** Adds invalidation tags (`groups`) to the value being loaded. It also inherits those of entries that it reads. */
   add(groups: readonly CacheKey[]): void {
     for (const group of groups) this.groups.push(nameOf(group));
   }
 
-  /** Records that the load has read an entry. */
+  /** Records that the value being loaded depends on a cached entry, with that entry's version and invalidation tags. */
   read(cache: object, { groups, version }: { readonly groups: readonly CacheKey[]; readonly version: Version }): void {
     this.add(groups);
     if (cache === this.cache) this.oldest = this.versionOf(version);
@@ -41,8 +41,8 @@ export class LoadScope {
   }
 
   /**
-   * Returns the minimum version for an entry that the load reads. An older entry would make the loaded value too old to
-   * be stored.
+   * Returns the minimum version that a cached entry needs if this load builds its value from that entry. The value
+   * inherits an older entry's version, and would then be too old to be stored.
    */
   minimumFor(cache: object, requested: Version | undefined): Version | undefined {
     if (cache !== this.cache || this.minimum === undefined) return requested;
@@ -98,7 +98,7 @@ export function runWrite<T>(scope: WriteScope, write: () => T | Promise<T>): Pro
   return runIn(scope, write);
 }
 
-/** Returns the innermost open scope of the current async context for which `test` returns true. */
+/** Returns the innermost running cache operation (a load, a write, ...) in this async context that passes `test`. */
 export function currentScope<S extends object>(test: (scope: object) => scope is S): S | undefined {
   return openFrames === 0 ? undefined : (find(test)?.scope as S | undefined);
 }

@@ -39,7 +39,7 @@ describe('options of the cache', () => {
     expect(Object.isFrozen(config)).toBe(true);
   });
 
-  it('default to no invalidation subscription and a higher maxTtlMs if the application owns the cached data itself', () => {
+  it('default to no invalidation subscription and a maxTtlMs of one day when the options are empty', () => {
     expect(parseCacheOptions({})).toMatchObject({
       subscription: undefined,
       capacity: 1_000,

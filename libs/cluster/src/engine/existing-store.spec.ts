@@ -13,8 +13,8 @@ let store: string;
 beforeEach(() => void (store = mkdtempSync(join(tmpdir(), 'existing-store-'))));
 afterEach(() => rmSync(store, { recursive: true }));
 
-// Calls `engineOfMember` on a data folder with these files. No server is needed, because the engine connects only when
-// a log is opened. The end-to-end tests cover a server that lacks the store.
+// Calls `engineOfMember` on a data folder with these files. No database is needed, because the engine connects only
+// when a log is opened. The end-to-end tests cover a database that lacks the shop's data.
 function engineIn(files: Record<string, string>, engine?: string, storeName?: string) {
   const dataDir = join(store, 'order-1');
   mkdirSync(dataDir);

@@ -9,8 +9,8 @@ import {
 export const productsMax = 10_000;
 
 /**
- * The maximum number of removed products whose stock accounting the catalog retains. They do not count towards
- * `productsMax`.
+ * The maximum number of removed products whose stock figures the catalog retains. Further removals are rejected.
+ * Removed products do not count towards `productsMax`.
  */
 export const removedProductsMax = 50_000;
 

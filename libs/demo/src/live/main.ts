@@ -133,7 +133,7 @@ async function setUpFaultControls({
   readonly lab: LabWatch;
   readonly onCommand: OnCommand;
 }): Promise<void> {
-  /** Sends a command to the lab and adds its result to the event list. */
+  /** Sends a command to the process supervisor and adds its result to the page's event list. */
   const execute = async (title: string, order: object): Promise<void> => {
     const response = await sendCommand<{ readonly name?: string }>(access, order);
     happenings.add(

@@ -8,8 +8,8 @@ const characterWidthPx = 7.2;
 const labelHeightPx = 18;
 
 /**
- * Highlights the messages up to step `at` that have a `mark`. A message that has scrolled out of the chart keeps its
- * label at the left edge, so that a violation and its evidence are visible together.
+ * Highlights the messages up to step `at` that have a label (`mark`), such as `stale read: 7`. A message that has
+ * scrolled out of the chart keeps its label at the left edge, so that a violation and its evidence are both visible.
  */
 export function markedMessages(
   events: readonly (PlayedEvent | undefined)[],

@@ -3,7 +3,7 @@ import { markedMessages } from './marked-messages.js';
 import { type PlayedEvent, type Step, wordsOf } from './timeline.js';
 
 const stepWidthPx = 17;
-/** The number of empty steps on the right, which leave room for messages in flight. */
+/** The chart's right margin in playback steps, which leaves room for the arrows of messages in flight. */
 const stepsAhead = 4;
 const arrowsMax = 200;
 
@@ -20,7 +20,7 @@ export class RunChart {
   private readonly arrows: readonly Arrow[];
   private readonly spans: readonly Span[];
 
-  /** @param events this run's event at each playback step */
+  /** @param events the simulation event to draw at each playback step, if there is one */
   constructor(
     private readonly lanes: readonly string[],
     private readonly events: readonly (PlayedEvent | undefined)[],

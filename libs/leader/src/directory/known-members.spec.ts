@@ -16,7 +16,7 @@ const learn = (known: KnownMembers, asOfIndex: number, text: string): KnownMembe
   learnMembers(known, { asOfIndex, members: membersOf(text) });
 const idsOf = (members: readonly { readonly id: string }[]): string => members.map(({ id }) => id).join(' ');
 
-describe('the members known to a LeaderDirectory', () => {
+describe('the group members that a client (LeaderDirectory) tracks to find the leader', () => {
   const first = initialMembers(configured);
 
   it('are initially the configured members, all treated as voters', () => {
@@ -45,17 +45,17 @@ describe('the members known to a LeaderDirectory', () => {
     ['a joining replica that has no log yet', 0],
     ['a member that reports the same index', 20],
   ];
-  it.each(older)('do not change after a report from %s', (_, asOfIndex) => {
+  it.each(older)('ignore a membership report from %s', (_, asOfIndex) => {
     const known = learn(first, 20, 'r3 r4 r5');
 
     expect(learn(known, asOfIndex, 'r1 r2 r3')).toBe(known);
   });
 
-  it('remain the configured members until a member has committed an entry', () => {
+  it('stay as configured when a membership report comes from a member that has not committed any entry', () => {
     expect(learn(first, 0, 'r1 r9')).toBe(first);
   });
 
-  it('converge regardless of the order in which responses arrive', () => {
+  it('end up the same regardless of the order in which membership reports arrive', () => {
     const history: [number, string][] = [
       [5, 'r1 r2 r3'],
       [12, 'r1 r2 r3 r4:learner'],
@@ -86,7 +86,7 @@ describe('the members known to a LeaderDirectory', () => {
     expect(idsOf(votersIn(learn(first, 20, 'r3 r4:learner r5:returning r6')))).toBe('r3 r6');
   });
 
-  it('are listed for querying together with the originally configured members, without duplicates', () => {
+  it('are listed without duplicates: first those that the group reported, then the remaining configured ones', () => {
     const known = learn(first, 20, 'r3 r4:learner r5');
 
     expect(idsOf(allMembersOf(known))).toBe('r3 r4 r5 r1 r2');

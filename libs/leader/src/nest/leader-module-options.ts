@@ -70,7 +70,7 @@ export interface ProcessOptions {
 /** The default name of a group. */
 export const soleGroupName = 'main';
 
-/** Normalizes both forms of the options to the form with a `groups` list. */
+/** Converts single-group options to the form with a `groups` list. Options in that form stay as they are. */
 export function withGroups(options: LeaderModuleOptions | SoleGroupOptions, name = soleGroupName): LeaderModuleOptions {
   if (options.groups !== undefined) return options;
   const { metrics, logger, onFatal, serveFrom, takeOffice, listen, jobs, groups: _, ...group } = options;

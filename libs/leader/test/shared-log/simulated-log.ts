@@ -3,11 +3,11 @@ import { genesis, type Presence, type Slot, type StoredSnapshot } from '../../sr
 
 /** Faults that a real server must never have. Tests enable them to prove that the simulation's checks detect them. */
 export interface ServerFlaws {
-  /** A session that was lost in a restart of the server is reported as `ended` instead of `unknown`. */
+  /** After a database restart, a leader's lost session is reported as `ended`, although the leader may be alive. */
   readonly hidesRestarts?: boolean;
-  /** A write replaces another member's write in the same slot. */
+  /** A write overwrites the entry that another member has stored at the same log position. */
   readonly overwrites?: boolean;
-  /** Readers see slots that have not been replicated to the standby yet. */
+  /** Readers see log entries that have not been replicated to the database's standby yet. */
   readonly showsUndurable?: boolean;
 }
 
@@ -28,7 +28,7 @@ export class SimulatedLog {
     return this.slots.length;
   }
 
-  /** Restarts the server, which loses all sessions. */
+  /** Simulates a restart of the database, which drops the sessions that show which members are alive. */
   restart(): void {
     for (const presence of this.presences.keys())
       this.presences.set(presence, this.flaws.hidesRestarts === true ? 'ended' : 'unknown');
@@ -49,7 +49,7 @@ export class SimulatedLog {
     this.keptSlot = Math.min(this.keptSlot, (this.slots.at(-1) as Slot).slot);
   }
 
-  /** Reconnects the standby. It either catches up, or takes over with only the slots that it has. */
+  /** Reconnects the database standby. It catches up or, with `takesOver`, is promoted with only the entries it has. */
   regainStandby(takesOver: boolean): void {
     if (takesOver) this.slots = this.slots.filter(({ slot }) => slot <= this.keptSlot);
     this.keptSlot = Infinity;

@@ -8,7 +8,7 @@ const windowMs = 5000;
 const accept = (window: ReplayWindow, serial: number, session = 's', nowMs = 0): boolean =>
   window.accept({ session, serial, timeMs: nowMs, nowMs });
 
-describe('ReplayWindow', () => {
+describe('ReplayWindow (rejects replayed calls by their serial numbers)', () => {
   it('accepts every serial number at most once, in any order of arrival', () => {
     const serials = fc.array(fc.oneof(fc.integer({ min: 1, max: 50 }), fc.integer({ min: 1, max: 200_000 })), {
       maxLength: 200,
@@ -49,13 +49,13 @@ describe('ReplayWindow', () => {
     expect(accept(window, 5 + serialsTrackedMax * 3 - 1)).toBe(true);
   });
 
-  it('tracks the serial numbers of each sender session separately', () => {
+  it("tracks serial numbers separately for each run of the sender's process", () => {
     const window = new ReplayWindow(windowMs);
 
     expect([accept(window, 1, 'a'), accept(window, 1, 'b'), accept(window, 1, 'a')]).toEqual([true, true, false]);
   });
 
-  it('rejects a new session when the session limit is reached, until all calls of an old session have expired', () => {
+  it("rejects calls from a restarted sender if too many of its earlier runs are tracked, until one run's calls have expired", () => {
     const window = new ReplayWindow(windowMs);
     for (let session = 0; session < sessionsPerSenderMax; session += 1) accept(window, 1, `s${session}`, 0);
 

@@ -21,7 +21,7 @@ export type NumberReading =
   | {
       readonly kind: 'number';
       readonly value: Decimal;
-      /** The decimal mark of the list, if this number's notation reveals it. */
+      /** The decimal mark that the imported file uses, if this number's notation reveals it. */
       readonly proves?: DecimalMark;
     }
   | ({ readonly kind: 'either' } & AmbiguousNumber)
@@ -58,7 +58,7 @@ export function readNumber(raw: string): NumberReading {
   return { kind: 'number', value: decimal(whole.replace(/\D/g, ''), fraction), proves: mark };
 }
 
-/** Resolves an ambiguous number, given the list's decimal mark. */
+/** Resolves an ambiguous number such as `1.000`, given the decimal mark that the imported file uses. */
 export function settle(raw: string, { mark }: AmbiguousNumber, decimalMark: DecimalMark): Decimal {
   const text = raw.normalize('NFKC').trim();
   const [whole = '', fraction = ''] = text.split(mark);

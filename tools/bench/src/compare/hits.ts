@@ -43,7 +43,7 @@ export async function hits([current, baseline]: Pair<string>, schedule: Schedule
   };
 }
 
-/** Copies the server to a scratch folder in which imports resolve to the packages of the checkout. */
+/** Copies the benchmark's HTTP server to a scratch folder whose imports resolve to the packages of `checkout`. */
 async function serverEntryFor(checkout: string): Promise<string> {
   const folder = await newFolder('hit-server-');
   await symlink(join(checkout, 'node_modules'), join(folder, 'node_modules'));

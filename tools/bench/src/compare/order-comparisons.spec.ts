@@ -6,8 +6,8 @@ function seriesOf(service: string, perSecond: number, cpuMicros: Record<string, 
   return { service, connections: 16, rounds: [{ perSecond, p50Ms: 1, p99Ms: 2, cpuMicros, loadCpuMicros: 5 }] };
 }
 
-describe('orderComparisons', () => {
-  it('compares throughput and CPU time per role with the baseline, and excludes the load generator from the total', () => {
+describe('orderComparisons (compares the order benchmark results of two checkouts)', () => {
+  it('compares throughput, and CPU time for each kind of process, and excludes the load generator from the total', () => {
     const series = [
       seriesOf(sideNames[1], 1000, { frontend: 10, leader: 20 }),
       seriesOf(sideNames[0], 900, { leader: 25, frontend: 15 }),

@@ -4,7 +4,7 @@ import type { Fault } from './fault-plan.js';
 export interface Outage {
   readonly fault: Fault;
   readonly names: readonly string[];
-  /** The processes from which the victims were partitioned. */
+  /** For a network partition, the processes on the other side from those in `names`. */
   readonly counterparts: readonly string[];
   readonly fromMs: number;
   /** When all affected processes were ready again. */

@@ -9,8 +9,8 @@ const retryMs = 200;
 const connections = 8;
 
 /**
- * Reads the orders back through the public API, as a shopper would. Covers `count` orders, and all numbers up to the
- * highest acknowledged one.
+ * Reads the orders back through the public API, as a shopper would. It requests the first `count` order numbers, and
+ * continues up to the highest acknowledged number if that is greater.
  */
 export async function fetchOrders(
   url: string,

@@ -11,7 +11,7 @@ export const decidedByTheLab: Readonly<Record<string, string>> = {
   CALLBACK_URL: 'the frontends’ internal ports are derived from --port',
 };
 
-/** The variables that the lab itself also needs in order to call the processes. */
+/** The host variables of the shop's processes. Their supervisor also needs them, to call those processes. */
 const hosts = ['HOST', 'INTERNAL_HOST'] as const;
 /**
  * The variables that contain a path. A relative path is resolved against the folder in which the user typed the

@@ -30,7 +30,7 @@ function respondingWith(status: number, response: unknown): (name: string) => Se
 const healthy = { order: ['leader', 'follower', 'follower'], catalog: ['leader'] } as const;
 const unfit = { fit: false, why: 'the catalog did not answer within 1000 ms' };
 
-describe("the status report's reason why the store rejects orders", () => {
+describe('in the status report, a reason why no order can be placed', () => {
   it.each<[string, Parameters<typeof store>[0], string]>([
     [
       'most order replicas are dead',

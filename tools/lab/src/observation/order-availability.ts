@@ -21,7 +21,7 @@ export async function withOrderAvailability(
   const ofOrders = leader === null ? withoutLeader('order', report) : {};
   const ofCatalogs = catalogLeader === null ? withoutLeader('catalog', report) : {};
   const outage = [ofOrders, ofCatalogs].find(({ ordersRefused }) => ordersRefused !== undefined);
-  // The order leader knows whether it reaches a catalog, even one that the lab does not reach.
+  // Prefer the order leader's own report, because it may reach a catalog that this supervisor cannot reach.
   const finding = outage ?? (leader === null ? ofOrders : ((await fitnessOf(peer(leader))) ?? ofCatalogs));
   return { ...report, ...finding };
 }
@@ -40,7 +40,7 @@ function withoutLeader(kind: ServiceKind, { services }: StatusReport): Finding {
   };
 }
 
-/** Queries whether the leader can place orders. Resolves to undefined if its release lacks this route. */
+/** Queries whether the leader can place orders. Resolves to undefined if its release lacks `/leader/fitness`. */
 async function fitnessOf({ spec: { name }, transport }: ServicePeer): Promise<Finding | undefined> {
   try {
     const { status, body } = await transport.request({ method: 'GET', path: '/leader/fitness', deadlineMs });

@@ -3,7 +3,6 @@ import type { CatalogCopy } from './catalog-copies.js';
 
 export interface ReplicaSnapshot {
   readonly audit: OrderAudit;
-  /** All orders, as the replica lists them. */
   readonly orders: readonly OrderView[];
 }
 
@@ -24,8 +23,8 @@ export interface RestingStore {
 }
 
 /**
- * A store that is busy, or in which a process does not respond. Its processes cannot be compared with each other, only
- * checked individually.
+ * A snapshot of the shop, taken while it was busy or a process did not respond. The states of its processes cannot be
+ * compared with each other, only checked individually.
  */
 export interface WorkingStore {
   readonly kind: 'at-work';

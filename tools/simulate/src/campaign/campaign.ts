@@ -17,7 +17,7 @@ export interface Campaign {
   /** The descriptions of the guarantees, keyed by the names that verdicts use. */
   readonly guarantees: Readonly<Record<string, string>>;
   readonly mutants: readonly Mutant[];
-  /** A campaign with a simulation gets a command, worker threads, replay, shrinking and mutation runs automatically. */
+  /** Loads the simulation. The CLI command, worker threads, replay, shrinking and mutation runs are built on it. */
   readonly simulation?: () => Promise<Simulation>;
   /** Adds options and an action to the command of a campaign that has no simulation. */
   readonly command?: (command: Command) => Promise<unknown>;
@@ -36,7 +36,7 @@ export interface Simulation<Plan = unknown> {
   shrink?(plan: Plan): Plan | Promise<Plan>;
   /** Describes the faults of the plan, one per line. */
   describe?(plan: Plan): readonly string[];
-  /** The command-line flags that select other kinds of plan, with their help texts. */
+  /** The command-line flags that select other kinds of generated fault schedule, with their help texts. */
   readonly variants?: Readonly<Record<string, string>>;
   /** The number of worker threads, unless the command line sets it. Default 1. */
   readonly workers?: number;
@@ -44,9 +44,9 @@ export interface Simulation<Plan = unknown> {
   readonly scenarios?: readonly Scenario[];
   /** Scripted scenarios that a mutation run tries if no random schedule has caught the mutant. */
   lastResort?(seed: number): readonly Scenario[];
-  /** Custom output, for a campaign that has its own released JSON format. */
+  /** Custom output, for a simulation whose JSON format has been released and differs from the default. */
   readonly format?: {
-    /** Formats the verdict. Return undefined to use the common format. */
+    /** Formats the overall result of the simulation runs. Return undefined to use the default format. */
     verdict(verdict: Verdict, options: { readonly json: boolean }): string | undefined;
     /** Returns the name of a replay file and its additional fields. */
     file(plan: Plan, outcome: Outcome): { readonly name: string; readonly fields: object };
@@ -75,7 +75,7 @@ export interface Breach {
   readonly atMs?: number;
 }
 
-/** Counters that are summed over schedules. For a name that starts with `longest`, the maximum is kept instead. */
+/** Counters that are summed over simulated runs. For a name that starts with `longest`, the maximum is kept. */
 export interface Counts {
   [name: string]: number | Counts;
 }
@@ -95,7 +95,7 @@ export interface FailedSeed extends Breach {
 }
 
 export interface Verdict {
-  /** `repeated`: schedules that were run a second time, to compare digests. */
+  /** `schedules` counts the simulated runs, and `repeated` those that ran a second time to check determinism. */
   readonly totals: Counts & { schedules: number; repeated: number };
   readonly failures: readonly FailedSeed[];
   readonly elapsedMs: number;
@@ -103,7 +103,6 @@ export interface Verdict {
   readonly cpuSeconds: number;
 }
 
-/** How a mutant was caught. */
 export interface Catch extends Breach {
   /** The scripted scenario or the test that caught the mutant. */
   readonly scenario?: string;

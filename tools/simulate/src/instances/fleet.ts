@@ -16,7 +16,6 @@ interface Leadership {
 
 interface Route {
   readonly from: Member;
-  /** The incarnation of the calling process. */
   readonly incarnation: number;
   readonly to: Member;
   readonly call: string;
@@ -39,7 +38,7 @@ export interface Member {
  */
 export class Fleet {
   readonly members: readonly Member[];
-  /** Pending operations that wait for a `release` step. If undefined, operations proceed after a random delay. */
+  /** Network deliveries that wait until the test plan releases them. If undefined, each has a random delay instead. */
   held: (() => void)[] | undefined;
   private readonly incarnations: InstanceInMemory[] = [];
   private leadership: Leadership | undefined;
@@ -152,7 +151,7 @@ export class Fleet {
     return this.plan.sharesAddress === true && this.members.indexOf(member) % 2 === 0 ? 'shared' : member.process.name;
   }
 
-  /** Each call reaches a random one of the processes that share the address. */
+  /** Connects to `url`. If several processes share it, as cluster workers do, each call reaches a random one. */
   private connect(from: Member, incarnation: number, url: string): PeerConnection {
     return {
       call: (call, onResponse) => {

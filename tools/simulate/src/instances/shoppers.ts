@@ -11,7 +11,7 @@ const browseMs = 5;
 
 class PlannedFailure extends Error {}
 
-/** One write on one incarnation of an instance. */
+/** One simulated price write, with the application instance and the cache that run it. */
 interface Attempt {
   readonly step: ChangeStep;
   readonly member: Member;
@@ -77,7 +77,7 @@ export class Shoppers {
     check(await this.priceOf(member, cache, toy));
   }
 
-  /** An offer is an entry whose load reads another entry: the toy's price. */
+  /** Reads a derived cache entry (the toy's offer), whose loader reads another cache entry: the toy's price. */
   private async readOffer(member: Member, cache: CoherentCache, toy: Toy): Promise<void> {
     const check = this.prices.readStarted(toy, `the offer of ${member.process.name}`);
     check(await cache.wrap(offerOf(toy), () => this.priceOf(member, cache, toy), { groups: [toy] }));
@@ -104,8 +104,8 @@ export class Shoppers {
     if (outcome !== 'failed') this.counts[outcome] += 1;
     if (attempt.price === undefined) return;
     if (outcome === 'refused') world.violate('Refused', `${step.toy} = ${attempt.price} was rejected, but is written`);
-    // A write that throws does not reveal whether its invalidation was confirmed. An unconfirmed invalidation takes
-    // seconds, so a write that failed quickly counts as confirmed.
+    // A write that throws does not reveal whether its invalidation was confirmed. The cache retries an unconfirmed
+    // invalidation for seconds, so a write that failed quickly counts as confirmed.
     const wasQuick = world.now - attempt.beganAt < step.lastsMs + leaseMs;
     if (member.role !== 'proceeds' && (outcome === 'acknowledged' || (outcome === 'failed' && wasQuick)))
       this.prices.promise({ promise: 'Acknowledged', toy: step.toy, price: attempt.price, fromMs: world.now });
@@ -144,8 +144,8 @@ export class Shoppers {
       case 'dies before a late commit':
         return cache.mutate(keys, () => abandon(lateCommitMs).then(die));
       case 'dies while it tells': {
-        // The write is nested in a write to another collection, so that the instance's heartbeats have not announced
-        // its key to the leader in advance.
+        // Heartbeats tell the leader in advance which key collections an instance writes to. Nest the write in one to
+        // `orders`, so that its own keys have not been announced that way.
         const dieSoon = () => void member.process.after(2, () => void die());
         return cache.mutate('orders/1', () => cache.mutate(keys, () => abandon(0)).then(dieSoon));
       }
@@ -175,14 +175,15 @@ export class Shoppers {
     }
   }
 
-  /** Schedules a commit that the instance never learns about. */
+  /** Schedules a late database commit of the write, which the application instance never learns about. */
   private commitUnseen({ cache, member, step, beganAt }: Attempt, afterMs: number): void {
     const { world } = this.fleet;
     const { leaseInForce, leaseRemainingMs } = cache.stats();
-    // A lower bound on the last contact with a leader: the message that announced the write, which is at most
-    // `trustedMs` older than the write, or the heartbeat that renewed the lease.
+    // The instance last reached a leader no earlier than this. It announced the write at most `trustedMs` before the
+    // write began, and a valid lease shows when it sent its last successful heartbeat.
     const contactAt = Math.max(beganAt - trustedMs, leaseInForce ? world.now + leaseRemainingMs - leaseMs : 0);
-    // A running instance lists the write in its heartbeats for as long as it retries the invalidation.
+    // An instance that survives keeps reporting the write as in flight for this long, while it retries the
+    // invalidation.
     const silentAfterMs = step.manner.includes('dies') ? 0 : 5_000;
     world.schedule(world.now + afterMs, 'commit', () => {
       const price = this.prices.commit(step.toy);
@@ -200,7 +201,10 @@ function offerOf(toy: Toy): string {
   return `toys/offer of ${toy}`;
 }
 
-/** Lists the derived entry (offer) first and its source (price) last, to expose a partly applied invalidation. */
+/**
+ * Returns the keys that a write invalidates. The toy's offer, which is computed from its cached price, comes first and
+ * the price last, to expose a partly applied invalidation.
+ */
 function keysOf({ toy, names, at, otherKeys = 0 }: ChangeStep): readonly string[] {
   const others = Array.from({ length: otherKeys }, (_, index) => `toys/${index} of ${at}`);
   if (names === 'key') return [offerOf(toy), ...others, `toys/${toy}`];

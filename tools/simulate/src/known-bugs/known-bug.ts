@@ -16,7 +16,7 @@ export type Evidence =
   /** A mutant that reproduces the failure. */
   | { readonly campaign: 'raft' | 'orders'; readonly mutant: string };
 
-/** Reads the known failures that a campaign tests for, grouped by subject. */
+/** Reads the bugs of other systems that the test suite `campaign` checks for, grouped by subject. */
 export function knownBugsOf(campaign: string): Readonly<Record<string, readonly KnownBug[]>> {
   const file = inWorkspace(`tools/simulate/known-bugs/${campaign}.json`);
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Record<string, KnownBug[]>) : {};

@@ -12,8 +12,8 @@ export function ruleLines(rules: readonly Rule[]): readonly string[] {
 }
 
 /**
- * Formats the runs with and without the rule: first their common beginning, then both side by side from where they
- * diverge.
+ * Formats a lesson's two simulation runs, one with and one without the protocol rule that it teaches: first their
+ * common beginning, then both side by side from where they diverge.
  */
 export function lessonLines(
   { rule, why, leftOut, found, withoutRule, withRule }: Lesson,

@@ -33,7 +33,6 @@ export function valueOf({ kind, data }: Entry): string {
   return kind === 'command' ? textOf(data) : 'no-op';
 }
 
-/** The log of a running replica. */
 export function logOf({ raft, status }: SimulatedReplica): readonly Entry[] {
   return raft === undefined ? [] : entriesOf(raft, 1 as LogIndex, (status.lastLogIndex + 1) as LogIndex);
 }
@@ -111,7 +110,7 @@ export class ThreeReplicas {
     return replica;
   }
 
-  /** Starts an election as in the paper. The core skips its pre-vote on TimeoutNow (dissertation §3.10). */
+  /** Starts an election without a pre-vote, by sending TimeoutNow to the replica (Raft dissertation §3.10). */
   startElection(replica: SimulatedReplica): void {
     const message = { kind: 'timeoutNowRequest', requestId: 0, term: replica.status.term } as const;
     replica.give({ kind: 'message', from: timer, message });
@@ -151,7 +150,7 @@ export class ThreeReplicas {
       this.replica(to).give({ kind: 'message', from, message });
     } catch (error) {
       if (this.harm === undefined || !(error instanceof InvariantViolation)) throw error;
-      // After a violation, the core's own assertions can fail. Such a replica takes no further step.
+      // Once a safety guarantee is violated, the Raft core's own assertions can fail. Pause the replica that threw.
       this.replica(to).pause();
     }
   }

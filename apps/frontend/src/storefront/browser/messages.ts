@@ -74,7 +74,7 @@ export function describeStock(quantity: number): { readonly level: 'none' | 'few
   return { level: 'plenty', text: `${quantity} in stock` };
 }
 
-/** Creating a format is slow, and a page can have thousands of prices. */
+/** Cached, because creating an `Intl.NumberFormat` is slow and a page can have thousands of prices. */
 const priceFormats = new Map<string, Intl.NumberFormat>();
 
 /**

@@ -36,7 +36,7 @@ export class BufferedStream {
     private readonly like: StreamedBody,
   ) {}
 
-  /** Returns a new body of the same kind as the handler's, with the same bytes. */
+  /** Returns a new stream or `StreamableFile`, whichever the route handler returned, with the buffered bytes. */
   again(): StreamedBody {
     const stream = sourceOf(this.like);
     return withSource(this.like, Readable.from(this.chunks, { objectMode: stream.readableObjectMode }));

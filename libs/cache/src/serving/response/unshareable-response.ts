@@ -3,7 +3,7 @@ import type { CachedResponse } from './cached-response.js';
 /** The reason why a response must not be shared with other clients. */
 export type UnshareableReason = 'set-cookie' | 'cache-control' | 'vary' | 'status' | 'body' | 'uncopyable';
 
-/** A description of each reason, for logs and error messages. */
+/** Describes each reason why a response must not be shared between clients, for logs and error messages. */
 export const unshareableReasons = {
   'set-cookie': 'the handler sets a cookie, which is meant for one client',
   'cache-control': 'the handler marks the response as private or no-store',

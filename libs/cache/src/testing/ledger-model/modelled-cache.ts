@@ -15,7 +15,7 @@ export interface ModelledResponse {
  */
 export class ModelledCache {
   readonly held = new Map<CacheKey, number>();
-  /** The data owner's epoch and the number that it gave this subscription. Undefined until the owner responds. */
+  /** Identifies the data owner's run (`epoch`) and this subscription (`grant`). Undefined until the owner responds. */
   granted: { readonly epoch: number; readonly grant: number } | undefined;
   acknowledge: readonly PendingInvalidation[] = [];
   private ordinal = 0;

@@ -3,7 +3,6 @@ import { walkLedger } from '../ledger-model/walk-ledger.js';
 import type { RedundantRule } from './redundant-rules.js';
 import { simulate } from './sim-world.js';
 
-/** The result of testing one mutant. */
 export interface MutantResult {
   readonly mutant: string;
   /** The number of simulated runs up to and including the first that violated a guarantee, or undefined if none did. */
@@ -38,8 +37,8 @@ export function testAllMutants(seedsMax: number): readonly MutantResult[] {
 }
 
 /**
- * The result of testing a redundant rule. `alone` is the result of removing only that rule, and `together` is the
- * result of also removing its backup rule, which `behind` describes.
+ * The result of testing a protocol rule that a second rule (`behind`) makes redundant. `alone` is the result of
+ * removing only the first rule from the code, and `together` is the result of removing both.
  */
 export interface RedundancyResult {
   readonly behind: string;

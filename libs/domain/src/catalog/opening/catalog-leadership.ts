@@ -47,8 +47,8 @@ export class CatalogLeadership {
   }
 
   /**
-   * Ends the `CatalogEpoch` when leadership is lost, because the next leader issues cache versions under its own. A
-   * catalog without standbys keeps the epoch that its caches already know.
+   * Stops issuing cache versions under this leader's term (`CatalogEpoch`), because the next leader uses its own term.
+   * A catalog without standbys keeps using the term that its caches already know.
    */
   @OnDeposed('catalog')
   leave(): void {

@@ -13,8 +13,8 @@ export type OpenedSession = (ResultOf<'till'> & { readonly version: Version }) |
 export type TakenSales = (ResultOf<'sold'> & { readonly version: Version }) | ResultOf<'closed' | 'fenced'>;
 
 /**
- * Sells stock to orders before they are recorded in the order log. Each batch is one durable write, and completes when
- * no cache can still serve the stock from before the batch.
+ * Deducts the stock for a batch of orders before the order service logs them. Each batch is one durable write, and
+ * completes when no cache can still serve the stock from before the batch.
  */
 @Injectable()
 export class TakeSales {
@@ -25,9 +25,9 @@ export class TakeSales {
   ) {}
 
   /**
-   * Opens the session in which the order leader of `term` sends its orders. Products whose sales may be missing from
-   * the order log are invalidated again, because the previous leader may never have received confirmation that all
-   * caches were invalidated.
+   * Registers the order service's leader of `term` before it sends orders, which fences older leaders. Products whose
+   * sales may be missing from the order log are invalidated again, because the previous leader may never have received
+   * confirmation that all caches were invalidated.
    */
   async openSession(term: number): Promise<OpenedSession> {
     const { ledger } = this.machine;
@@ -60,8 +60,8 @@ export class TakeSales {
     const keys = (result: StockResult): readonly CacheKey[] =>
       [...new Set(soldIn(result).map(({ name }) => name))].map(productKey);
     return this.publisher.mutate<StockResult>(keys, async () => {
-      // Any `till` entry (which opens an order leader's session) may be the first, so each declares the log format
-      // version that it needs. A catalog that is too old then stops applying the log before it reaches any sale.
+      // A `till` entry announces an order leader's term and precedes its sales. Each one declares the log format
+      // version that sales need, so a catalog that is too old stops applying the log before it reaches any sale.
       const { index, result } = await this.log.propose(
         command,
         command.kind === 'till' ? { needs: logVersionMin } : {},

@@ -9,11 +9,11 @@ export interface DebitRecord extends StockDebit {
 export type DebitRuling = { readonly kind: 'execute' } | { readonly kind: 'answer'; readonly answer: DebitReply };
 
 /**
- * Records which debits were executed, and their outcomes.
+ * Records which stock debits were executed, and their outcomes, so that a retried debit is not executed again.
  *
- * The settled watermark limits the number of records. A leader that sends watermark W has an outcome in its log for
- * every intent up to W, so those records are no longer needed. Ids at or below W are rejected from then on, so deleting
- * their records cannot cause a debit to be executed twice.
+ * A watermark limits the number of records. An order leader that sends watermark W has logged the outcome of every
+ * debit with an id up to W, so those records are no longer needed. Ids at or below W are rejected from then on, so
+ * deleting their records cannot cause a debit to be executed twice.
  */
 export class DebitMemory {
   private readonly records = new Map<number, DebitRecord>();

@@ -20,7 +20,7 @@ const command: fc.Arbitrary<StockCommand> = fc.oneof(
       term: fc.integer({ min: 1, max: 3 }),
       settledThrough: fc.nat(8),
       debits: fc.array(
-        // The content of a debit is a function of its id, as in a real log.
+        // A repeated debit id (`intent`) always has the same product and quantity, as in a real order log.
         fc.integer({ min: 1, max: 20 }).map((intent) => ({
           intent,
           name: names[intent % 3] ?? 'tux',

@@ -4,7 +4,7 @@ import type { RecordedSale } from '../ledger/order-command.js';
 /** An order that has arrived at the leader and is not in the log yet. */
 export interface PendingOrder extends KeyedOrder {
   /**
-   * `waiting`: the catalog has certainly not sold the order. `sent`: it was sent, so the catalog may have sold it.
+   * `waiting`: the catalog has certainly deducted no stock for the order. `sent`: the catalog may have processed it.
    * `sold`: the catalog has returned its outcome.
    */
   stage: 'waiting' | 'sent' | 'sold';
@@ -20,10 +20,10 @@ export interface Numbered<T> {
 
 /**
  * The orders that the leader has accepted and that are not in the log yet. Each is waiting to be sent to the catalog,
- * has been sent, or has been sold and is waiting to be recorded.
+ * has been sent, or has the catalog's result and is waiting to be recorded.
  *
- * A request with the key of a pending order joins that order. The log does not contain the key yet, so the order would
- * otherwise be sold twice.
+ * A request with the idempotency key of a pending order shares that order's outcome. The log does not contain the key
+ * yet, so the stock would otherwise be deducted twice.
  */
 export class PendingOrders {
   private readonly byKey = new Map<string, PendingOrder>();
@@ -56,7 +56,7 @@ export class PendingOrders {
     return this.isSending || this.sold.length > 0;
   }
 
-  /** The keys of the orders that the catalog has certainly not sold. */
+  /** The idempotency keys of the queued orders, for which the catalog has certainly deducted no stock. */
   get waitingKeys(): readonly string[] {
     return [...this.waiting.keys()];
   }
@@ -79,9 +79,9 @@ export class PendingOrders {
   }
 
   /**
-   * Adopts the sales that the catalog returned when this leader opened a session with it. They are all the earlier
-   * sales that may be missing from the log, and they become pending here, whichever leader accepted them. An order that
-   * was sent but is not among them was not sold, and returns to the queue.
+   * Adopts the sales that the catalog returned when this leader announced its term. They are all the earlier sales that
+   * may be missing from the order log, and they become pending here, whichever leader accepted them. An order that was
+   * sent but is not among them was not sold, and returns to the queue.
    */
   takeOver({ first, items }: Numbered<RecordedSale>, recordedThrough: number): void {
     this.sold = items.slice(Math.max(0, recordedThrough + 1 - first));

@@ -51,7 +51,7 @@ const stateOf = (letter: string, bytes = 700_001): Buffer => Buffer.alloc(bytes,
 
     expect(await snapshots().load()).toEqual({ mark: markAt(2), state: stateOf('b') });
     expect(await rows()).toHaveLength(1 + 3);
-    // This is the text that an earlier release reports if it has to load this snapshot.
+    // An earlier release cannot load a chunked snapshot and reports its `version`, so that field explains the failure.
     expect(JSON.parse(String((await rows())[0]?.state)).version).toMatch(/^5 \(in pieces: this release is too old/);
   });
 

@@ -36,7 +36,7 @@ export class JobLists {
     private readonly now: number,
   ) {}
 
-  /** Returns the jobs and handlers, sorted by name. With `search`, a handler counts only its matching schedules. */
+  /** Returns each job's status, sorted by name. A `@LeaderJob` handler counts only schedules matching `search`. */
   summaries({ name: only, search }: Omit<JobFilter, 'only'> = {}): readonly JobStatus[] {
     const tallies = new Map<string, Tally>();
     const tallyOf = (job: string): Tally => tallies.get(job) ?? (tallies.set(job, new Tally()).get(job) as Tally);
@@ -96,7 +96,7 @@ export class JobLists {
     return newest.sorted().map(({ row, name }) => showRow(row, targetOf(name).id));
   }
 
-  /** Recorded jobs that the leader lacks, and jobs that only other instances have. */
+  /** Returns the jobs that are in the log or declared by other instances, but that the leader's code lacks. */
   unassigned(): readonly string[] {
     const { jobs, coverage } = this.ledger;
     const names = new Set(coverage?.lacks);
@@ -106,7 +106,7 @@ export class JobLists {
     return [...names].sort();
   }
 
-  /** Passes each matching schedule to the visitor of its handler. Returns the names of the jobs and handlers. */
+  /** Calls `visitorOf(job)`'s callback for each matching schedule. Returns the names of the jobs and handlers. */
   private scan({ name: only, search = '' }: JobFilter, visitorOf: (job: string) => Visitor): string[] {
     const { ledger, now } = this;
     const jobs: string[] = [];
@@ -206,7 +206,7 @@ export function isFound(job: Pick<JobStatus, 'name' | 'id'>, search: string): bo
   return titleOf(job).toLowerCase().includes(search.toLowerCase());
 }
 
-/** Whether a job is in the given condition. A handler is in every condition that one of its schedules is in. */
+/** Whether a job is failing, paused, etc. A `@LeaderJob` handler matches if any of its schedules does. */
 export function isIn({ schedules, failing, current, waiting, paused }: JobStatus, condition: JobCondition): boolean {
   const running = current?.outcome === 'running';
   const own = { failing: failing === true, failedEarlier: false, running, waiting: waiting !== undefined, paused };

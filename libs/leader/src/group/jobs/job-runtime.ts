@@ -9,7 +9,7 @@ import { JobScheduler, type SchedulerPorts } from './scheduling/job-scheduler.js
 export interface JobRuntimePorts extends SchedulerPorts, RequestFeedPorts {
   /** The log of job requests on PostgreSQL or etcd. Undefined if requests reach the leader directly. */
   readonly requests: RequestSource | undefined;
-  /** Sends a report to whichever process leads. */
+  /** Reports to the current leader that this process is alive, and which of its job attempts have ended. */
   send(report: AttemptReport, sent: (isDelivered: boolean) => void): void;
   probeOwner(owner: SchedulerPorts['owner'], instance: string, callback: (state: OwnerState) => void): void;
   lost(name: string, instance: string, why: string): void;
@@ -17,9 +17,9 @@ export interface JobRuntimePorts extends SchedulerPorts, RequestFeedPorts {
 }
 
 /**
- * Runs the recorded jobs of one process across terms. It has a scheduler while the process leads, and tracks the
- * process's attempts for as long as they run. It uses callbacks instead of promises, so that the simulator can run it
- * in virtual time.
+ * Runs, in one process and across terms, the jobs whose runs are recorded in the replicated log. It has a scheduler
+ * while the process leads, and tracks the process's job attempts for as long as they run. It uses callbacks instead of
+ * promises, so that the simulator can run it in virtual time.
  */
 export class JobRuntime {
   readonly own: OwnAttempts;
@@ -39,14 +39,14 @@ export class JobRuntime {
     this.reporter = new AttemptReporter({ ...ports, bootId }, this.own);
   }
 
-  /** Undefined while this process does not lead. */
+  /** The job scheduler, or undefined while this process is not the leader. */
   get scheduler(): JobScheduler | undefined {
     return this.current;
   }
 
   /**
-   * Passes a request that arrived directly, and not through the request log, to the scheduler. Rejects it if this
-   * process does not lead.
+   * Passes a job request that was sent straight to this process, instead of being stored in PostgreSQL or etcd, to the
+   * scheduler. Rejects it if this process is not the leader.
    */
   request(...[request, callback]: Parameters<JobScheduler['request']>): void {
     const receiver = this.feed ?? this.current;
@@ -65,9 +65,9 @@ export class JobRuntime {
   }
 
   /**
-   * Stops the scheduler, if there is one.
+   * Stops the job scheduler, if there is one, because this process is not the leader.
    *
-   * @param term - The newest known term, or undefined if there is no other leader to report to.
+   * @param term - The newest known term, or undefined if there is no other leader to report job outcomes to.
    */
   follow(term: number | undefined): void {
     const { current, feed } = this;

@@ -5,12 +5,12 @@ import { type FirstStart, decideFirstStart, isEmptyStore, prepareEmptyStore } fr
 import type { ReplicaObserver } from './replica-observer.js';
 import type { RaftPorts } from './replica-ports.js';
 
-/** How a member starts, depending on the contents of its store. */
+/** How a member starts, depending on whether it has stored Raft state. */
 export type Opening =
   | { readonly kind: 'ready'; readonly stored: StoredState }
   /**
-   * The store is empty, so the member must query the others about whether the group is new. They may be waiting for it
-   * to listen, so startup does not await `prepared`, which resolves to undefined if the member is stopped first.
+   * This member has no stored Raft state, so it must query the others about whether the group is new. They may be
+   * waiting for it to listen, so startup does not await `prepared` (undefined if the member is stopped first).
    */
   | { readonly kind: 'asking'; readonly prepared: Promise<StoredState | undefined> };
 
@@ -20,13 +20,11 @@ export interface OpeningMember {
   readonly observer: ReplicaObserver;
   readonly others: readonly GroupMember[];
   readonly isStopped: () => boolean;
-  /** Called before the member participates in a new group, with the boot ids of the other founding members. */
+  /** Called before the member participates in a new group, with the other founders' random per-start ids. */
   readonly begins: (beganWith: readonly string[]) => void;
 }
 
-/**
- * A member that has a log starts from it. An empty store may belong to a new group, or may replace one that was lost.
- */
+/** Decides how a member starts. If it has no stored Raft state, either the group is new or the state was lost. */
 export async function openingOf(stored: StoredState, member: OpeningMember): Promise<Opening> {
   const { config, ports, others } = member;
   if (!isEmptyStore(stored) || others.length === 0) return { kind: 'ready', stored };

@@ -14,7 +14,7 @@ type Report = (what: string, error: unknown) => void;
 export class GroupShutdown {
   /** Tasks that must run before this process gives up leadership. */
   readonly before: (() => Promise<void>)[] = [];
-  /** Functions that wait for running jobs, which finish after leadership has moved. */
+  /** Functions that wait for running jobs to finish. They are called after leadership has been handed over. */
   readonly after: (() => Promise<void>)[] = [];
   private handedOver: Promise<void> | undefined;
 

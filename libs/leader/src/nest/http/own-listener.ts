@@ -33,8 +33,8 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
   async onApplicationBootstrap(): Promise<void> {
     // Despite its type, `httpAdapter` is null in an application without HTTP.
     if (this.adapterHost.httpAdapter) return;
-    // The groups must first check whether another process responds at their addresses, which works only before this one
-    // listens.
+    // At startup, each group checks whether another process already responds at this member's address. That check works
+    // only before this process listens.
     await this.groups.started;
     try {
       const places = this.groups.all
@@ -43,7 +43,7 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
       const distinct = new Map(places.map((place) => [JSON.stringify(place), place]));
       for (const place of distinct.values()) this.servers.push(await this.listen(place));
     } catch (error) {
-      // Nest does not shut down an application that failed to start, and an unreachable member must not keep running.
+      // Stop the replicas, which no member can reach now. Nest runs no shutdown hooks after a failed start.
       await this.groups.onApplicationShutdown();
       throw error;
     }
@@ -61,8 +61,8 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
   private isCalledByOthers(group: HostedGroup): boolean {
     const { config, isObserver, jobs } = group;
     if (isObserver || config.ports.transport !== undefined) return false;
-    // If a server stores the log, only instances of the previous release send job requests over HTTP, so a listener is
-    // opened for them only if the `listen` option is set.
+    // On PostgreSQL or etcd, job requests go through the database. Only instances of the previous release send them
+    // over HTTP, so a listener is opened for them only if the `listen` option is set.
     const takesJobRequests =
       config.sharedLog !== undefined && jobs.declaresAny && this.groups.options.listen !== undefined;
     return (

@@ -8,7 +8,7 @@ import { bootHeader } from '../../wire/transport/peer-processes.js';
 import type { MemberCall, MemberReply } from './member-call.js';
 import { problemDetails } from './problem-details.js';
 
-/** Passes messages from other members to `HttpPeerTransport`. It uses no body parser, validation library or mapping. */
+/** Passes HTTP messages from other members to `HttpPeerTransport`, without a body parser or validation library. */
 export class PeerMessages {
   constructor(private readonly groups: LeaderGroups) {}
 

@@ -24,7 +24,7 @@ export interface ForwardingMember {
   readonly group: string;
   readonly auth: CallAuthenticator | 'none';
   readonly election: Pick<Election, 'state' | 'state$'>;
-  /** Returns the leader's boot id if the leader is another process with the same URL as this one. */
+  /** Returns the leader's random per-start id if it is another process on this URL, such as a cluster worker. */
   readonly leaderBehindOwnUrl: () => string | undefined;
   /** Returns the path prefix of this application's routes. */
   readonly basePath: () => string;
@@ -58,8 +58,8 @@ export async function routeToLeader(
   const path = incoming.originalUrl ?? incoming.url ?? '/';
   const headers = { [forwardedHeader]: id };
 
-  // If the leader shares this process's URL, use its local socket. Do so even for a request that another member has
-  // forwarded, because that member can address only the URL, not a specific process.
+  // If the leader shares this process's URL (cluster workers on one port), use its IPC socket. Do so even for a request
+  // that another member has forwarded, because that member can address only the URL, not a specific process.
   const process = incoming.headers[colocatedHeader] === undefined ? member.leaderBehindOwnUrl() : undefined;
   if (process !== undefined && (await isColocated(process))) {
     const origin = `http://${new URL(leaderUrl).host}`;

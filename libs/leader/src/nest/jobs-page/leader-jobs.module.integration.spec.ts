@@ -93,7 +93,7 @@ describe('the jobs page in an application without a group secret', () => {
     return app.getUrl();
   }
 
-  it('exposes the metadata of its configured decorators to a global guard', async () => {
+  it('lets a global guard read the metadata that is set through the decorators option', async () => {
     const origin = await serve({ public: true, decorators: [SetMetadata('isPublic', true)] });
 
     expect((await fetch(`${origin}/jobs/list`)).status).toBe(200);

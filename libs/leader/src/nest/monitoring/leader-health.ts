@@ -18,7 +18,7 @@ export interface GroupHealth {
    * next member would leave no majority.
    */
   readonly ready: boolean;
-  /** Whether the replica has lost its store. It cannot vote until it has caught up. */
+  /** Whether the replica has lost its stored Raft state. It cannot vote until it has caught up. */
   readonly recovering: boolean;
   /**
    * On a leader, whether it has been in contact with a quorum within its lease. On other replicas, whether they have
@@ -96,7 +96,7 @@ function healthOf(group: HostedGroup, lagMax?: number): GroupHealth {
   const alive = !(group.replica?.hasFailed ?? false);
   const lagEntries = commitIndex - appliedIndex;
   const age = role === 'stopped' ? Infinity : (group.replica?.running.leaderContactAgeMs() ?? Infinity);
-  // If a server stores the log, the leader may have a longer lease than this process, and then renews it less often.
+  // On PostgreSQL or etcd, the leader may use a longer lease than this process, and then renews it less often.
   const leaseMs = role === 'stopped' ? 0 : (group.replica?.running.leaderLeaseMs ?? 0);
   const hasQuorum = leader !== undefined && age < Math.max(group.config.raft.electionTimeoutMaxMs, 2 * leaseMs);
   const obstacle = group.obstacle(lagMax);

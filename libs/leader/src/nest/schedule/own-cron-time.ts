@@ -10,7 +10,7 @@ type DateTime = ReturnType<CronTime['getNextDateFrom']>;
  */
 class CalendarCronTime extends CronTime {
   override getNextDateFrom(...[start, zone]: Parameters<CronTime['getNextDateFrom']>): DateTime {
-    // The inherited result supplies a `DateTime` in the right zone, without a dependency on Luxon.
+    // Call the base class to get a Luxon `DateTime` in the right zone without importing Luxon.
     const inherited = super.getNextDateFrom(start, zone);
     if (this.realDate || (zone ?? this.timeZone) !== this.timeZone) return inherited;
     const dueAt = calendarOf(scheduleOf(this), 0).next(start.valueOf());

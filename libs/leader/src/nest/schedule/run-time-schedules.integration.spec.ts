@@ -250,7 +250,7 @@ describe('replacing a job schedule', () => {
     ['one-off', { at: at(2000) }],
     ['recurring', { cron: '2 0 * * * *', timeZone: 'UTC' }],
   ])(
-    "from within its own run, which then fails, keeps that run's retries, even if the new %s schedule is due before them",
+    'from inside a run that then fails keeps the retries of that run, even if the new %s schedule is due earlier',
     async (_, timing) => {
       const step: JobMethod = async (fence, signal, run) => {
         if (run.data === 'second') return;
@@ -267,7 +267,7 @@ describe('replacing a job schedule', () => {
     },
   );
 
-  it('after it was unscheduled does not revive the retries of its earlier run', async () => {
+  it("by unschedule() and then schedule() does not retry the old schedule's failed run", async () => {
     await start([handler({ retries: 2 }, (...run) => sleep(2000).then(() => failing(...run)))]);
     await schedule({ id: 'a', at: at(1), data: 'today' });
     await clock.advance(500);

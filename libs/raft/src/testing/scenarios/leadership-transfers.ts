@@ -68,7 +68,7 @@ function expectTakeoverAfter(a: DrivenReplica, durationMs: number): void {
   expectDue(a, 'priority: b');
 }
 
-/** Scenarios for what `handOverDue` reports to a driver that starts leadership transfers itself. */
+/** Scenarios in which the Raft core only recommends a leadership transfer (`handOverDue`), and its host starts it. */
 export const leadershipTransfers: readonly Scenario[] = [
   {
     name: 'the core recommends a higher-priority follower after the stable period, and leaves the transfer to the driver',

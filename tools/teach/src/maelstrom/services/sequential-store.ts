@@ -13,7 +13,7 @@ const lagMax = 32;
  */
 export class SequentialStore {
   private readonly values = new Map<string, unknown>();
-  /** What the most recent updates replaced, oldest first. */
+  /** The values that the most recent updates overwrote, oldest first. They are used to serve stale reads. */
   private readonly replaced: { readonly version: number; readonly key: string; readonly value: unknown }[] = [];
   private readonly observed = new Map<string, number>();
   private version = 0;

@@ -15,7 +15,7 @@ const read = { type: 'read' };
 const write = (value: unknown): Body => ({ type: 'write', value });
 const cas = (from: unknown, to: unknown): Body => ({ type: 'cas', from, to });
 
-/** The distinct results of a script over all seeds. */
+/** Runs `script` against a new instance of the service for each random seed, and returns the distinct results. */
 function resultsOf(service: string, script: (request: SendRequest) => unknown): Set<unknown> {
   return new Set(seeds.map((seed) => script(open(service, seed))));
 }

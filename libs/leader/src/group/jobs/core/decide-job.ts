@@ -44,19 +44,15 @@ export interface HandlerPolicy {
    * however late it is.
    */
   readonly alwaysRunsOnce: boolean;
-  /** Overrides the limit of timed-out calls (`overrunsMaxOf`), so that the simulator reaches it with few schedules. */
+  /** How many timed-out calls may keep running without counting towards `concurrency`. Set by the simulator. */
   readonly overrunsMax?: number;
 }
 
-/** A job as it is currently declared in this process. */
 export interface DeclaredJob {
   readonly schedule: Schedule;
   readonly policy: JobPolicy;
   readonly handler?: HandlerPolicy | undefined;
-  /**
-   * How long this leader has been serving the job, by the monotonic clock. Undefined while the method must not be
-   * called.
-   */
+  /** How long this leader has been able to run the job, by the monotonic clock. Undefined while it must not run it. */
   readonly servedMs: number | undefined;
   readonly isStopped: boolean;
 }
@@ -71,7 +67,7 @@ export interface DecidingLeader {
   readonly now: number;
 }
 
-/** The information about a job that the leader has and the log does not. */
+/** The inputs to `decideJob` that only the leader knows, because they are not in the replicated log. */
 export interface JobInputs {
   readonly name: string;
   /** The job's declaration in this process. For a schedule, this is the declaration of its handler. */
@@ -157,7 +153,7 @@ export function decideJob(leader: DecidingLeader, inputs: JobInputs): JobDecisio
   return { change, started, answers: responses, needsSlot, isBlocked, expiresAt, dropped };
 }
 
-/** Returns the initial record of a `@LeaderJob` handler. Its schedules need one even if the leader lacks the method. */
+/** Returns a `@LeaderJob` handler's initial record. Its schedules need one even if the leader's code lacks it. */
 export function firstHandlerState(leader: DecidingLeader): JobState {
   return { ...blankState(leader), isHandler: true, absentSince: leader.now };
 }
@@ -194,7 +190,7 @@ function blankState({ entry: { term }, now }: DecidingLeader, policy?: JobPolicy
   return { term, ...times, paused: false, open: [], retries, retryDelayMs, historyMax };
 }
 
-/** Applies a pause to a job's runs. Pausing a handler does not update its schedules, so each one catches up here. */
+/** Applies a pause to a job's runs. A schedule also picks up the pause of its `@LeaderJob` handler here. */
 function settlePause(draft: JobDraft): void {
   const { resumedAt = -Infinity, heldUntil } = draft.handler ?? {};
   const isSpared = draft.isOneOff && (resumedAt === heldUntil || resumedAt === draft.state.resumedAt);

@@ -5,9 +5,9 @@ import type { JobLedger } from '../core/job-ledger.js';
 import type { EntryId, Ownership, StoredRow } from '../core/job-record.js';
 import { type AttemptId, type ReportedEnd, isClosed, keyOf, rowOf } from './attempt-report.js';
 
-/** An attempt whose start is committed. */
+/** A job attempt whose start is committed to the replicated log. */
 export interface StartedAttempt {
-  /** The name of the job's record in the ledger. See `recordName`. */
+  /** The key of the job or schedule in the replicated job records. See `recordName`. */
   readonly name: string;
   readonly row: StoredRow;
   /** The schedule's payload, as JSON. */
@@ -25,14 +25,14 @@ export type CallEnd = Omit<AttemptEnd, 'endedAt'>;
 export interface RunnableJob extends DeclaredJob {
   /** True while the job's method is running because of `fireOnTick()`. Such a call is not recorded in the history. */
   readonly isFired?: boolean;
-  /** Calls the method. Returns the function that aborts its signal. */
+  /** Calls the job's method. Returns a function that aborts the `AbortSignal` passed to that method. */
   call(attempt: StartedAttempt, settled: (end: CallEnd) => void): (abort: AttemptAbort) => void;
 }
 
 interface OwnAttemptsPorts {
   readonly clock: Clock;
   readonly ledger: JobLedger;
-  /** An attempt has ended, or its method has settled after a timeout. */
+  /** Called when a job attempt has ended, or when the job's method finally settles after a timeout. */
   changed(name: string): void;
   /** Called when an attempt ends after a leader has already recorded a different outcome for it. */
   cameLate(row: StoredRow, end: ReportedEnd): void;
@@ -46,11 +46,11 @@ interface Attempt extends AttemptId {
   hasTimedOut?: true;
 }
 
-/** The attempts that this process has started. It owns each one until the method settles, whether or not it still leads. */
+/** Tracks each job attempt that this process started until its method settles, even after leadership is lost. */
 export class OwnAttempts {
   /** Attempts whose method has not settled, by name. */
   private readonly busy = new Map<string, Attempt>();
-  /** Attempts for which the ledger has no outcome yet. */
+  /** Job attempts whose outcome is not in the replicated job records yet. */
   private readonly open = new Map<string, Attempt>();
 
   constructor(private readonly ports: OwnAttemptsPorts) {}
@@ -59,7 +59,7 @@ export class OwnAttempts {
     return this.open.size > 0;
   }
 
-  /** The outcomes that the ledger does not contain yet. */
+  /** The outcomes of this process's job attempts that are not in the replicated job records yet. */
   get ends(): readonly ReportedEnd[] {
     return [...this.open.values()].flatMap(({ end }) => end ?? []);
   }

@@ -4,7 +4,7 @@ import { rejectionOf } from './request-errors.js';
 
 const linesPerSecondMax = 10;
 
-/** Logs the stored requests that the leader rejects, without flooding the log when a whole backlog is rejected. */
+/** Logs the queued job requests that the leader rejects, without flooding the log if it rejects a whole backlog. */
 export class RejectionLog {
   private secondEndsAt = -Infinity;
   private count = 0;

@@ -8,48 +8,48 @@ import { type StoredBatch, batchLength } from './request-batch.js';
 
 const tryAgainMs = 250;
 /**
- * The rejection of a request that was stored less than this long ago is not logged, because its caller is still waiting
- * and receives the error.
+ * If the leader rejects a job request within this time after it was stored, the rejection is not logged, because the
+ * caller is still waiting and receives the error.
  */
 const awaitedMs = 1000;
 
-/** The request log, as its reader uses it. A callback receives undefined if the server did not respond. */
+/** Reads the log of job requests in PostgreSQL or etcd. A callback receives undefined if there was no response. */
 export interface RequestSource {
   /** Calls `wake` whenever the log may have grown. Pass undefined to stop. */
   watch(wake: (() => void) | undefined): void;
   last(found: (position: RequestPosition | undefined) => void): void;
-  /** Reads consecutive batches from this slot on. The result is empty if there are none. */
+  /** Reads consecutive batches of job requests from log position `from` on. The result may be empty. */
   read(from: number, found: (batches: readonly StoredBatch[] | undefined) => void): void;
-  /** Called when the slots in this range, including both ends, have been applied and can be removed. */
+  /** Called when the job requests at these log positions (inclusive) have been applied and can be removed. */
   applied(from: number, through: number): void;
 }
 
 export interface RequestFeedPorts {
   readonly clock: Clock;
   readonly ledger: JobLedger;
-  /** Called when the rejection of a stored request is committed, if its caller may have stopped waiting. */
+  /** Reports that the leader has rejected a stored job request whose caller may have stopped waiting. */
   rejected(request: JobRequest, response: JobResponse): void;
 }
 
 interface Place {
-  /** The position in the request log to read next. */
+  /** The next position to read in the log of stored job requests. */
   next: number;
-  /** The last position that the request log had when this term began. */
+  /** The position of the last stored job request when this leader's term began. */
   readonly backlogEnd: number;
 }
 
 /**
- * Passes the requests in the request log to the scheduler of one term, in order. The entry that carries their effects
- * also carries their position, so each request takes effect once, whichever leader applies it.
+ * Passes the job requests that are stored in PostgreSQL or etcd to the scheduler of one term, in order. The log entry
+ * with their effects also records the read position, so each request takes effect once, whichever leader applies it.
  *
  * A caller may have been told that its request is stored while there was no leader. The scheduler therefore starts no
  * run, and accepts no other request, until it has applied everything that was stored before its term.
  */
 export class RequestFeed {
-  /** The read position in the request log. Undefined until the server has responded. */
+  /** The read position in the log of job requests. Undefined until PostgreSQL or etcd has responded. */
   private place: Place | undefined;
   private unapplied: readonly StoredBatch[] = [];
-  /** Requests that instances of the previous release sent directly. They wait until the stored backlog is applied. */
+  /** Job requests that instances of the previous release sent over HTTP. They wait until stored ones are applied. */
   private readonly deferred: Parameters<JobScheduler['request']>[] = [];
   private isBusy = false;
   private isWoken = false;
@@ -67,8 +67,8 @@ export class RequestFeed {
   }
 
   /**
-   * Passes a request that arrived directly to the scheduler, but only after the backlog of stored requests has been
-   * applied.
+   * Handles a job request that was sent straight to the leader instead of being stored in PostgreSQL or etcd. The
+   * scheduler receives it only after the backlog of stored requests has been applied.
    */
   request(...call: Parameters<JobScheduler['request']>): void {
     if (this.scheduler.hasBacklog) this.deferred.push(call);
@@ -120,8 +120,7 @@ export class RequestFeed {
     if (last === undefined) return this.read(place);
     this.unapplied = this.unapplied.slice(batches.length);
     const stored = batches.flatMap(({ requests }) => requests);
-    // Validate the requests, because the process that stored them may run a later release with kinds that this release
-    // does not know.
+    // Validate the job requests, because a later release may have stored request types that this one does not know.
     const invalid = new Map(stored.flatMap((request) => problemOf(request)));
     const valid = stored.filter((request) => !invalid.has(request));
     const responseTo = (request: JobRequest, responses: readonly JobResponse[]): JobResponse =>
@@ -166,9 +165,7 @@ export class RequestFeed {
   }
 }
 
-/**
- * Returns as many batches from the start of the list as can be decided in one entry. The first one is always included.
- */
+/** Returns the first batches of job requests that fit into one log entry, and always at least one batch. */
 function leadingBatches(batches: readonly StoredBatch[]): readonly StoredBatch[] {
   let room = batchLength(batches.flatMap(({ requests }) => requests));
   const count = batches.findIndex(({ requests }) => (room -= requests.length) < 0);
@@ -176,7 +173,7 @@ function leadingBatches(batches: readonly StoredBatch[]): readonly StoredBatch[]
 }
 
 function problemOf(request: JobRequest): [JobRequest, JobResponse][] {
-  // A schedule that this version of Node.js cannot evaluate is still stored, and runs under a leader that can.
+  // Skip validating the schedule's timing: if this Node.js version cannot evaluate it, a later leader's may.
   const isSchedule = request.kind === 'schedule' && typeof request.schedule?.kind === 'string';
   const problem = jobRequestProblem(isSchedule ? { ...request, schedule: { kind: 'once', at: 1 } } : request);
   return problem === undefined ? [] : [[request, { kind: 'invalid', problem }]];
