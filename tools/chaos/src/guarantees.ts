@@ -9,5 +9,5 @@ export const storedGuarantees = {
 export const liveGuarantees = {
   ...storedGuarantees,
   'Fresh Reads': orderRules['Fresh Reads'],
-  'Bounded Wait': 'a sale waits for a cache no longer than one lease plus its renewal guard',
+  'Bounded Wait': 'a sale waits for a cache no longer than one lease plus a safety margin',
 };

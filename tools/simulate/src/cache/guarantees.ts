@@ -1,6 +1,6 @@
 export const moduleGuarantees = {
   'Fresh Reads': 'no read returns a value from before an acknowledged write',
-  'Bounded Wait': 'a write waits for a cache no longer than one lease plus its renewal guard',
+  'Bounded Wait': 'a write waits for a cache no longer than one lease plus a safety margin',
   Bounds: 'entries, floors and pending writes stay within their limits',
   Liveness: 'after the faults end, the cache is used again',
 };
