@@ -64,7 +64,7 @@ export class LeaderDirectory {
   private readonly search: Search;
   private readonly waiters: LeaderWaiters;
   private readonly known = new BehaviorSubject<Leader | undefined>(undefined);
-  /** Set while the known leader is suspected to have failed. Responses to earlier requests do not clear it. */
+  /** Set while the known leader is suspected to have failed. Responses to requests sent before that do not clear it. */
   private suspicion: { readonly leader: Leader } | undefined;
   private newestTerm = 0;
   private adoptions = 0;

@@ -58,7 +58,7 @@ export class FakeCatalog {
   readonly stock = new Map<string, number>();
   /** Unit prices in cents. The sale of a product that is not listed reports no cost, as in earlier releases. */
   readonly prices = new Map<string, number>();
-  /** How often each order was sold, by request id. A count above 1 is the bug that these tests look for. */
+  /** How often each order was sold, by intent id or negated sale number. A count above 1 is a bug. */
   readonly executions = new Map<number, number>();
   soldDigest = emptySoldDigest;
   private readonly recorded = new Map<number, DebitResult>();

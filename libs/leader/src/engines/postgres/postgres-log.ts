@@ -30,7 +30,7 @@ export interface PostgresLogOptions extends OpeningOptions {
   readonly maxSnapshotBytes: number;
 }
 
-/** The `NOTIFY` channel that announces appends. A payload names a group and its last durable log position. */
+/** The `NOTIFY` channel that announces durable appends. A payload names a group and its last durable log position. */
 const durableChannel = 'quorumkit_kept';
 /** Appends within this many ms are announced in a single `NOTIFY`. */
 const notifyEveryMs = 5;

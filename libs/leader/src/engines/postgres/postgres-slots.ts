@@ -17,7 +17,7 @@ interface SlotRow {
 const responseBytes = 256 * 1024;
 const deleteBatchSize = 1024;
 
-/** Reads a group's log slots (rows that each hold a batch of entries), and removes those that a snapshot covers. */
+/** Reads a group's committed log slots (batches of entries) in order, and removes those that a snapshot covers. */
 export class PostgresSlots {
   constructor(
     private readonly reader: PostgresConnection,

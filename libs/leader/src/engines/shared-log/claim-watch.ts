@@ -82,7 +82,7 @@ export class ClaimWatch {
     const { hasReadFailed } = this;
     this.hasReadFailed = false;
     const isQuiet = now >= Math.max(this.lastAppendSeenAt, this.presenceCheckedAt) + this.pollMs;
-    // After a failed read, skip the check of the leader's database session: it may be the cause, and would block reads.
+    // After a failed read, skip the check of the leader's session, so that a failing check cannot block every read.
     if (hasReadFailed || !(isQuiet || !isLeaderLive || this.absentSince !== Infinity)) return undefined;
     this.presenceCheckedAt = now;
     return this.leaderPresence;

@@ -12,7 +12,7 @@ export type LogInput =
   | { readonly kind: 'snapshotLoaded'; readonly snapshot: StoredSnapshot | undefined }
   | { readonly kind: 'appendCompleted'; readonly id: SlotId; readonly outcome: 'appended' | 'refused' | 'unknown' }
   | { readonly kind: 'snapshotSaved'; readonly mark: Mark; readonly bytes: number }
-  /** The snapshot upload failed. The next snapshot will be as large, so it is delayed in proportion to `bytes`. */
+  /** The snapshot upload failed. The next one is likely to take as long, so it is delayed in proportion to `bytes`. */
   | { readonly kind: 'snapshotNotSaved'; readonly bytes: number }
   /**
    * The database has a snapshot from another member. This member no longer needs the entries up to and including

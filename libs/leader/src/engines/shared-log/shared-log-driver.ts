@@ -45,7 +45,7 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
   private timerAt = Infinity;
   private stopFollowing: (() => void) | undefined;
   private saving = false;
-  /** The log position of the latest snapshot that this member knows about. */
+  /** The slot number (not the entry index) of the latest snapshot that this member knows about. */
   private newestSlot = 0;
 
   /** @param snapshot - The snapshot that the log had when it was opened. */

@@ -40,7 +40,7 @@ function firstClaimAt(writes: readonly (readonly [at: number, kind: 'claim' | 'r
 }
 
 describe('a member that starts while another has a higher priority', () => {
-  it('waits a limited time before claiming vacant leadership, so that the higher-priority member can claim it first', () => {
+  it('waits a limited time before claiming leadership of a new group or after a step-down, so that the higher-priority member can go first', () => {
     const released = [
       [0, 'claim'],
       [0, 'release'],

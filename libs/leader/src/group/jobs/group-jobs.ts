@@ -75,7 +75,7 @@ export class GroupJobs {
     else this.declared.set(name, job);
   }
 
-  /** Pauses jobs at startup (the `pauseJobs` option). Call it before `start`, with a hash of the group's secret. */
+  /** Applies the `pauseJobs` option. Call it before `start`, with the fingerprint of this process's secret. */
   pauseInitially(fingerprint = 'none'): void {
     this.initialPause = new InitialPause(fingerprint, (names) =>
       this.warn(
@@ -299,7 +299,7 @@ export class GroupJobs {
     return calls.request({ ...request, caller });
   }
 
-  /** Waits until this replica has every job state change from before the call. Rejects if it cannot catch up. */
+  /** Waits until this replica has every job change that a leader recorded before the call. Rejects if it cannot. */
   catchUp(timeoutMs?: number): Promise<void> {
     return this.running.calls.catchUp(timeoutMs);
   }

@@ -43,8 +43,8 @@ export function conditionsOf({ state, history }: RecordedJob, handler: JobState 
 }
 
 /**
- * Whether the job is paused with the `hold` option, which keeps due runs waiting instead of discarding them. For a
- * schedule that is not paused itself, the pause of its `handler` (the method that it runs) applies.
+ * Whether the job is paused with the `hold` option, which keeps waiting runs and one-off runs until it is resumed. For
+ * a schedule that is not paused itself, the pause of its `handler` (the method that it runs) applies.
  */
 export function isHeld(state: JobState, handler: JobState | undefined): boolean {
   const pausing = state.paused ? state : handler;

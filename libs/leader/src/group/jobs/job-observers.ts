@@ -2,7 +2,7 @@ import type { StoredRow } from './core/job-record.js';
 import type { JobEnded, JobRow, JobRun } from './job-views.js';
 
 export type ObservedRun = JobRun & {
-  /** The name of the scheduled job, or of the `@LeaderJob` method for a schedule that was created at run time. */
+  /** The job's name. For a schedule that was created at run time, it is the name of its `@LeaderJob` handler. */
   readonly job: string;
   readonly recorded: boolean;
   readonly trace?: StoredRow['trace'];
@@ -15,7 +15,7 @@ export interface JobObserver {
   ended?(ended: JobEnded): void;
   /** Called when a run's final outcome is committed, only on the leader that wrote it and not during log replay. */
   recorded?(job: string, row: JobRow): void;
-  /** Called when the leader rejects a job request that was queued in the database. Its sender may no longer wait. */
+  /** Called when the leader rejects a job request stored in the database. Its sender may have stopped waiting. */
   rejected?(job: string): void;
   /** Something about the jobs needs an operator's attention. */
   warning?(text: string): void;

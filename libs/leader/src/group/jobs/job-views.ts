@@ -206,7 +206,7 @@ export interface ListOptions {
   readonly only?: JobCondition | undefined;
   /** Whether to also list each schedule that was created at run time for a `@LeaderJob`. Default: true. */
   readonly schedules?: boolean | undefined;
-  /** The page size. Paged results list all jobs first, then the `@LeaderJob` schedules. Default: no limit. */
+  /** The page size. With `limit` or `offset`, all jobs precede all `@LeaderJob` schedules. Default: no limit. */
   readonly limit?: number | undefined;
   /** The number of entries to skip. Default: 0. */
   readonly offset?: number | undefined;

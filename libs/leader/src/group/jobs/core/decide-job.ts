@@ -44,7 +44,10 @@ export interface HandlerPolicy {
    * however late it is.
    */
   readonly alwaysRunsOnce: boolean;
-  /** How many timed-out calls may keep running without counting towards `concurrency`. Set by the simulator. */
+  /**
+   * How many timed-out calls may keep running without counting towards `concurrency`. The simulator overrides the
+   * default of `overrunsMaxOf` with it, in order to reach the limit with few schedules.
+   */
   readonly overrunsMax?: number;
 }
 
@@ -153,7 +156,7 @@ export function decideJob(leader: DecidingLeader, inputs: JobInputs): JobDecisio
   return { change, started, answers: responses, needsSlot, isBlocked, expiresAt, dropped };
 }
 
-/** Returns a `@LeaderJob` handler's initial record. Its schedules need one even if the leader's code lacks it. */
+/** Returns a `@LeaderJob` handler's initial record. Its schedules need one even if the leader lacks the method. */
 export function firstHandlerState(leader: DecidingLeader): JobState {
   return { ...blankState(leader), isHandler: true, absentSince: leader.now };
 }
@@ -190,7 +193,10 @@ function blankState({ entry: { term }, now }: DecidingLeader, policy?: JobPolicy
   return { term, ...times, paused: false, open: [], retries, retryDelayMs, historyMax };
 }
 
-/** Applies a pause to a job's runs. A schedule also picks up the pause of its `@LeaderJob` handler here. */
+/**
+ * Applies a pause to a job's runs. The pause of a `@LeaderJob` handler is not written to its schedules, so each
+ * schedule picks it up here.
+ */
 function settlePause(draft: JobDraft): void {
   const { resumedAt = -Infinity, heldUntil } = draft.handler ?? {};
   const isSpared = draft.isOneOff && (resumedAt === heldUntil || resumedAt === draft.state.resumedAt);

@@ -52,7 +52,10 @@ export class JobDraft {
     return this.state.paused || this.handler?.paused === true;
   }
 
-  /** Whether the job is paused with the `hold` option, which keeps due runs waiting instead of discarding them. */
+  /**
+   * Whether the job is paused with the `hold` option, which keeps waiting runs and one-off runs until it is resumed. A
+   * schedule's own pause takes precedence over that of its `@LeaderJob` handler.
+   */
   get isHeld(): boolean {
     return this.isPaused && (this.state.paused ? this.state : this.handler)?.isHeld === true;
   }

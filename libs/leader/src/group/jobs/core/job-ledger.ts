@@ -24,8 +24,8 @@ const bytesPerSchedule = 1024;
 const trimmedShare = 0.9;
 const keysMax = 10_000;
 /**
- * How many batches of requests to the scheduler (run, pause and so on) have their responses remembered. A caller
- * collects its responses as soon as its batch is applied.
+ * How many stored batches of job requests (see `RequestLog`) have their responses remembered. A caller collects its
+ * responses as soon as its batch is applied.
  */
 const resultsMax = 1024;
 /**
@@ -66,7 +66,7 @@ export class JobLedger {
   private published: JobCoverage | undefined;
   private requestsApplied: RequestPosition | undefined;
   /**
-   * The responses to requests to run, pause or schedule jobs, by batch id. Snapshots omit them, because only a live
+   * The responses to the job requests stored in the `RequestLog`, by batch id. Snapshots omit them, because only a live
    * process awaits them.
    */
   private readonly results = new Map<string, readonly JobResponse[]>();

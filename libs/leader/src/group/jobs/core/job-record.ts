@@ -106,8 +106,8 @@ export interface JobState {
   /** Set once the `pauseJobs` option has paused this job, so that a job that is then resumed stays resumed. */
   readonly initialPause?: string | undefined;
   /**
-   * For a `@LeaderJob` handler, when it was last resumed. A one-off schedule copies its handler's value when it is
-   * created, so that a pause that had already ended does not affect its run.
+   * For a `@LeaderJob` handler, when it was last resumed. A one-off schedule copies its handler's value whenever its
+   * run is scheduled, so that a pause that had already ended does not affect that run.
    */
   readonly resumedAt?: number | undefined;
   /** When the job was last resumed from a pause with `hold`. Runs that waited count as late only from this time. */

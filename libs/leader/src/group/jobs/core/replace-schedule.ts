@@ -12,7 +12,7 @@ interface Replacement {
   readonly catchUpMs: number;
 }
 
-/** Whether `schedule` would change when the job runs. Repeating a one-off schedule does so if its run was missed. */
+/** Whether `schedule` changes the job's due times. An identical one-off schedule does if its run was missed. */
 export function changesDueTimes(draft: JobDraft, schedule: Schedule): boolean {
   if (!isSameSchedule(schedule, draft.state.schedule ?? neverDue)) return true;
   return schedule.kind === 'once' && draft.state.nextDueAt === null && draft.wasMissed(schedule.at);

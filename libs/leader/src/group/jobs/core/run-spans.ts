@@ -4,8 +4,8 @@ import type { Calendar } from '../calendar/schedule.js';
 export type Span = readonly [from: number, through: number];
 
 /**
- * If two runs of a job are further apart than this, the time between them is not marked as already run. Otherwise, one
- * run on a clock that is a year ahead would mark that whole year, and the job would not run during it.
+ * If a job's due times were missed for longer than this, its next run starts a new `Span`. Otherwise, one run on a
+ * clock that is a year ahead would mark that whole year as already run, and the job would not run during it.
  */
 const gapMsMax = 3_600_000;
 const spansMax = 8;

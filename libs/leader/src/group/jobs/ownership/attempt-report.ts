@@ -23,7 +23,7 @@ export function keyOf({ name, start }: AttemptId): string {
   return `${start.term}.${start.sequence} ${name}`;
 }
 
-/** Returns the job attempt's row in the run history, if the attempt is still recorded as running. */
+/** Returns the job attempt's row, if the replicated job state still records the attempt as running. */
 export function rowOf({ name, start }: AttemptId, ledger: JobLedger): StoredRow | undefined {
   const running = runningRowOf(ledger.jobs.get(name)?.state);
   return isSameEntry(running?.ownership?.start, start) ? running : undefined;

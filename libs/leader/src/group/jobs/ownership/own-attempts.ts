@@ -34,7 +34,7 @@ interface OwnAttemptsPorts {
   readonly ledger: JobLedger;
   /** Called when a job attempt has ended, or when the job's method finally settles after a timeout. */
   changed(name: string): void;
-  /** Called when an attempt ends after a leader has already recorded a different outcome for it. */
+  /** Called when an attempt has ended and a leader has recorded a different outcome for it, in either order. */
   cameLate(row: StoredRow, end: ReportedEnd): void;
 }
 

@@ -12,7 +12,7 @@ export interface StoredBatch extends RequestPosition {
   /** The unique id of this batch's log entry. The caller uses it to find the results of its requests. */
   readonly id: string;
   readonly requests: readonly JobRequest[];
-  /** The caller's wall-clock time of storing. The leader logs rejections of old batches, as no caller awaits them. */
+  /** When the batch was stored, by the caller's wall clock. It only determines whether the leader logs a rejection. */
   readonly storedAt: number;
 }
 

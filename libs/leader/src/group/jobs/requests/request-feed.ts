@@ -18,7 +18,7 @@ export interface RequestSource {
   /** Calls `wake` whenever the log may have grown. Pass undefined to stop. */
   watch(wake: (() => void) | undefined): void;
   last(found: (position: RequestPosition | undefined) => void): void;
-  /** Reads consecutive batches of job requests from log position `from` on. The result may be empty. */
+  /** Reads consecutive batches of job requests from log position `from` on. The result is empty if there are none. */
   read(from: number, found: (batches: readonly StoredBatch[] | undefined) => void): void;
   /** Called when the job requests at these log positions (inclusive) have been applied and can be removed. */
   applied(from: number, through: number): void;
@@ -27,7 +27,7 @@ export interface RequestSource {
 export interface RequestFeedPorts {
   readonly clock: Clock;
   readonly ledger: JobLedger;
-  /** Reports that the leader has rejected a stored job request whose caller may have stopped waiting. */
+  /** Called when the rejection of a stored job request is committed, if its caller may have stopped waiting. */
   rejected(request: JobRequest, response: JobResponse): void;
 }
 
