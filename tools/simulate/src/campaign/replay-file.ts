@@ -8,7 +8,9 @@ export interface ReplayFile {
   /** The name of the simulation that wrote the file, such as `raft`. */
   readonly of: string;
   readonly plan: unknown;
-  /** A hash of the run. If a replay gives another, the code or the simulator has changed since the file was written. */
+  /**
+   * A hash of the run. If a replay's hash differs, the code or the simulator has changed since the file was written.
+   */
   readonly digest: unknown;
 }
 

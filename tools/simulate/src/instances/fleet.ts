@@ -38,7 +38,7 @@ export interface Member {
  */
 export class Fleet {
   readonly members: readonly Member[];
-  /** Network deliveries that wait until the test plan releases them. If undefined, each has a random delay instead. */
+  /** Messages, loads and commits that wait for the plan to release them. If undefined, each has a random delay. */
   held: (() => void)[] | undefined;
   private readonly incarnations: InstanceInMemory[] = [];
   private leadership: Leadership | undefined;

@@ -85,7 +85,7 @@ export const openings: Readonly<Record<string, Opening>> = {
       ]),
     ],
   }),
-  /** Two overlapping writes, one long and one short, each make the other instances stop caching the written keys. */
+  /** Two writes overlap, so a short suspension of caching for the written keys begins during a long one. */
   'two quick writers': (random) => ({
     instances,
     steps: [

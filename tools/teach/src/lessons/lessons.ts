@@ -82,7 +82,7 @@ export async function findLesson(typed: string, signal?: AbortSignal): Promise<L
   const { subject, mutant, chapter } = taught;
   const run = async (edits: Mutant['edits'], ...args: readonly string[]): Promise<LessonRun> => {
     const script = inWorkspace('tools/teach/dist/lessons/lesson-process.js');
-    // The child must not inherit a mutant that is active in this process, so it then gets a mutant without edits.
+    // For the run without the bug, a mutant without edits replaces any that the child would inherit from this process.
     const isPlain = edits.length === 0 && plantedMutant() === undefined;
     const env = { ...process.env, ...(!isPlain && plant({ name: mutant.name, edits })) };
     const options = { env, signal, timeout: processMsMax, maxBuffer: 128 * 1024 * 1024 };

@@ -29,7 +29,7 @@ export interface CacheMove {
 }
 
 const linkMs = 5;
-/** The network delays simulated after each lesson action: enough for a request, its response and their effects. */
+/** The number of network hops after each lesson action: enough for a request, its response and their effects. */
 const hopsPerMove = 4;
 
 /** The simulation for the cache lessons: the real cache, the service that owns the data, and one toy. */
@@ -54,7 +54,7 @@ export const smallCache: SmallWorld<CacheMove> = {
       }
       if (store.broken.length > 0) return { kind: 'broken' };
     }
-    // When recording, let the lease expire, so that waiting sales and reads finish and appear in the recording.
+    // When recording, run for longer than a lease, so that waiting sales and reads finish and are recorded.
     if (recorder !== undefined) await take(outlastLease, store);
     return { kind: 'kept' };
   },

@@ -51,7 +51,10 @@ const turnMsMax = 100;
 const memoryEveryMs = 100;
 const keysPerSeed = 1000;
 
-/** One real-time test: starts the nodes, applies load under faults, and checks that they serve before and after. */
+/**
+ * One real-time test. It starts the nodes, checks that they serve, applies load under faults, reads every key a last
+ * time, and checks again that they serve.
+ */
 export class LiveSchedule {
   private readonly prng: Prng;
   private readonly group: NodeGroup;

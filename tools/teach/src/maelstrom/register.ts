@@ -27,7 +27,10 @@ export function applyRequest(value: unknown, request: Body): { readonly next: un
   return { next: request['to'] ?? null, answer: { type: 'cas_ok' } };
 }
 
-/** The linearizability model of one key. For a missing key, a read may fail or return null, and `cas` must fail. */
+/**
+ * The linearizability model of one key. For a missing key, a read may fail or return null, and a `cas` may fail with
+ * either error code, 20 or 22.
+ */
 export const register: Model<unknown, Body, Body> = {
   init: undefined,
   step(value, { input, output }) {

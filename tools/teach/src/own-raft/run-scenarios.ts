@@ -10,7 +10,7 @@ export interface ScenarioVerdict {
   readonly detail?: string;
 }
 
-/** Restarting the sandbox process after a hang or crash takes seconds, so the run ends after this many. */
+/** The remaining scenarios are skipped after this many sandbox hangs or crashes, as each restart takes seconds. */
 const sandboxesLostMax = 2;
 
 export async function runScenarios(sandbox: Sandbox, chosen: readonly Scenario[]): Promise<ScenarioVerdict[]> {

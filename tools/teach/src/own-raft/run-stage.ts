@@ -14,7 +14,7 @@ export interface StageVerdict {
 }
 
 const failuresMax = 10;
-/** A stage stops after this many failing seeds if none reveals which Raft rule is broken. A later seed may do so. */
+/** A stage's failure limit while no failure names a specific Raft rule. It is higher, as a later seed may name one. */
 const consequencesMax = 20;
 /** A test stage ends after its sandbox process has hung or crashed this often, because each restart takes seconds. */
 const sandboxesLostMax = 2;

@@ -1,10 +1,10 @@
 import { findLesson, listRules } from '../lessons/lessons.js';
 
 interface Watched {
-  /** The recorded simulation run to replay, as text. Without one, the page opens the list of safety rules. */
+  /** The recorded run to replay, as text. Without one, the page opens the list of protocol rules. */
   readonly recording?: string;
   readonly rule?: string;
-  /** Whether the page lists all safety rules, rather than only those selected for teaching. */
+  /** Whether the page lists all protocol rules, rather than only those selected for teaching. */
   readonly all?: boolean;
 }
 

@@ -19,7 +19,7 @@ import { hungId, isOneOffId } from './schedule-plan.js';
 export class ProgressChecks {
   /** The simulation's global time from which there are no more faults. */
   calmFrom = Infinity;
-  /** When each job's waiting runs were last dropped by a cancel, unschedule, reschedule, or pause without `hold`. */
+  /** When a cancel, unschedule, reschedule, or pause without `hold` was last requested for each job or schedule. */
   private readonly stoppedAt = new Map<string, number>();
   /** The time that was last requested for each one-off schedule. */
   private readonly times = new Map<string, number>();

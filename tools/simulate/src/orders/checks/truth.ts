@@ -47,10 +47,7 @@ export class Truth {
 
   /** For each product, the index of the last catalog log entry that restocked it. */
   private readonly restocks = new Map<string, number>();
-  /**
-   * For each product, the index of the last catalog log entry that restocked it and whose invalidation all caches have
-   * acknowledged.
-   */
+  /** For each product, the catalog log index of its last complete restock (see `restockAcknowledged`). */
   private readonly restocksKnown = new Map<string, number>();
 
   /** The highest term of an order leader whose request the catalog has executed. */
@@ -201,12 +198,12 @@ export class Truth {
     });
   }
 
-  /** Called when all caches have acknowledged the invalidations for a restock of these products. */
+  /** Called when a restock is complete: each cache has acknowledged its invalidation, or its lease has expired. */
   restockAcknowledged(names: readonly string[]): void {
     for (const name of names) this.restocksKnown.set(name, this.restocks.get(name) ?? 0);
   }
 
-  /** Returns the catalog log index of the product's last restock whose invalidation all caches have acknowledged. */
+  /** Returns the catalog log index of the product's last complete restock (see `restockAcknowledged`). */
   restockKnown(name: string): number {
     return this.restocksKnown.get(name) ?? 0;
   }

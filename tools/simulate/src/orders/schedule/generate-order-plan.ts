@@ -8,7 +8,7 @@ import { generateRefusals, firstSeedWithRefusals } from './generate-refusals.js'
 import { generateStandBys, generateTransfers, firstSeedWithStandBys } from './generate-stand-bys.js';
 import { type KeyPlan, keysOfADay, type OrderPlan, type ReleasePlan } from './order-plan.js';
 
-/** How long a higher-priority follower waits before it takes over leadership, in the runs that allow this. */
+/** How long a higher-priority follower must be stable before it may take over, in the runs that allow this. */
 export const takeoverStableMs = 300;
 
 const products = ['tux', 'fox'] as const;

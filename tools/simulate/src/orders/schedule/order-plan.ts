@@ -53,7 +53,7 @@ export interface KeyPlan {
    * 1/24 faster than real time.
    */
   readonly clientLifeMs: number;
-  /** Late shoppers, arriving one by one at the idle shop. Their orders trigger the expiry of old idempotency keys. */
+  /** Late shoppers, arriving one by one at the idle shop. Idempotency keys expire only when entries are appended. */
   readonly visits: readonly { readonly afterMs: number; readonly wishes: readonly Omit<PlannedOrder, 'key'>[] }[];
 }
 

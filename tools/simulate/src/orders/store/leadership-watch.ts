@@ -46,7 +46,7 @@ export class LeadershipWatch {
     store.priorityTransfer = undefined;
   }
 
-  /** Counts an unrequested leadership transfer by cause: slow or full disk, removal, or a higher-priority successor. */
+  /** Counts an unrequested leadership transfer if its cause is a slow disk or a higher-priority successor. */
   private countTransfer(successor: string, term: number): void {
     const { store, replica } = this;
     const { disk, raft, name } = replica;

@@ -91,7 +91,10 @@ interface Run {
   readonly machine: OrderStateMachine;
   readonly service: OrderService;
   readonly beginTwoRounds: (term: number) => TwoRounds;
-  /** Replaces `service` while this replica leads as an earlier release, which commits two log entries per order. */
+  /**
+   * Places orders instead of `service` while this replica leads on an earlier release and the log has no `sales` entry.
+   * It commits two log entries per order.
+   */
   twoRounds?: TwoRounds | undefined;
 }
 

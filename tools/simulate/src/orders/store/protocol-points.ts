@@ -2,8 +2,8 @@
  * Every point on an order's request path at which a fault can be injected, in order. `where` is the process that
  * reaches the point.
  *
- * `way` marks the points that only one order protocol reaches. `sales` takes one consensus round per order. `intents`
- * takes two, and an earlier release uses it until the log contains a `sales` entry (see `TwoRounds`).
+ * An order normally takes one consensus round. `way: 'intents'` marks the points of the two-round protocol, which an
+ * earlier release uses until the log contains a `sales` entry (see `TwoRounds`).
  */
 export const protocolPoints = [
   { name: 'order arrived at frontend', where: 'frontend' },

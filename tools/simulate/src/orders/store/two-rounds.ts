@@ -11,8 +11,8 @@ import {
 } from '@toystore/domain/order';
 
 /**
- * Simulates one term of an order leader from an earlier release, which commits two log entries per order: first the
- * request, then its outcome. This tests that the current release can work with logs in that format.
+ * Simulates one term of an order leader from an earlier release, in a log without `sales` entries. It commits two
+ * entries per order: the request, then its outcome. This tests that the current release can work with such logs.
  */
 export class TwoRounds {
   private readonly over = new AbortController();
