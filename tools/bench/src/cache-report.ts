@@ -4,7 +4,7 @@ import { median, quantile, round } from './figures.js';
 import type { LoadFigures } from './http-load.js';
 import type { Measurement } from './measurement.js';
 
-/** The display names of the servers with which the cache is compared. */
+/** The display names of the baseline servers, the store's frontend and the targets of the DELETE benchmark. */
 export const titles = {
   bare: 'bare Fastify, body only',
   store: "the store's frontend, all headers",

@@ -3,7 +3,7 @@ import type { Goal, Measurement } from './measurement.js';
 import type { OrderRound, OrderSeries } from './order-rounds.js';
 import { orderServiceNames } from './order-service-names.js';
 
-/** Target throughput by connection count, as a multiple of that of a plain Fastify and PostgreSQL implementation. */
+/** The store's minimum throughput by connection count, as a multiple of a plain Fastify and PostgreSQL service's. */
 const plainRatiosMin: Readonly<Record<number, number>> = { 1: 0.6, 16: 1.4, 64: 2.5 };
 
 /** Reports all rounds: a table of throughput and latency with the goals, and a table of CPU time. */

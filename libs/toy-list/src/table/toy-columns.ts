@@ -58,7 +58,8 @@ function bestMatch(header: ListHeader, role: keyof typeof headersOf, taken: Read
 }
 
 /**
- * Determines what each CSV column contains (name, price, …), from the options or else from its header.
+ * Assigns a role (name, price, …) to each CSV column that an option names or that has a known header. Options take
+ * precedence.
  *
  * @throws ToyListError if an option names a column that the list does not have
  */
@@ -167,7 +168,7 @@ function resolve(header: ListHeader, column: string, where: string): readonly nu
   throw new ToyListError({ where, wanted: `the name of one of the columns ${names.join(', ')}` });
 }
 
-/** Returns the row's value for a field (`role`) such as the price, or an empty string if no column has that field. */
+/** Returns a row's cell in the first column with this role, such as price, or an empty string if there is none. */
 export function cellOf(row: Row | undefined, { roles }: ToyColumns, role: Role): string {
   return row?.cells[roles.get(role)?.[0] ?? -1] ?? '';
 }

@@ -113,7 +113,7 @@ async function afterWarmUpRound<T>(
   return { current, baseline };
 }
 
-/** Times the toy store's startup with `lab up`. `npm start` would build first, which might modify the checkout. */
+/** Times the store's startup with `lab up`. `npm start` would build first, which may modify the baseline checkout. */
 async function secondsUntilOpen(checkout: string): Promise<number> {
   const dataDir = await newFolder('toystore-bench-');
   const args = [labMainOf(checkout), 'up', '--port', String(await findFreeBasePort()), '--data-dir', dataDir];

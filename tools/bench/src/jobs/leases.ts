@@ -5,7 +5,7 @@ import { median, medianAndRange } from '../figures.js';
 import type { Measurement } from '../measurement.js';
 import { JobGroup, type JobMember } from './job-group.js';
 
-/** How often the idle load is measured. The median excludes PostgreSQL's background work, such as autovacuum. */
+/** The number of idle load measurements. Their median excludes PostgreSQL's background work, such as autovacuum. */
 const windows = 5;
 const windowMs = 5000;
 /** The measurement window for a group that only runs jobs and has the default leader lease. It spans three renewals. */

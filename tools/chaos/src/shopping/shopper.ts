@@ -24,8 +24,8 @@ export interface ShopperOptions extends Shopping {
 const extraReadDeadlineMs = 1_500;
 const meanPauseMs = 60;
 /**
- * A shopper's mean pause between orders while its product may be sold out. It is long, so that other clients can read
- * the restocked quantity before the product sells out again.
+ * The mean pause between the orders of a `buys` shopper while its product may be sold out. It is long, so that other
+ * clients can read the restocked quantity before the product is sold again.
  */
 const meanSoldOutPauseMs = 1_000;
 

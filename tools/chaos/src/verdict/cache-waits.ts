@@ -7,7 +7,7 @@ export interface CacheWaitVerdict {
   readonly longestMs: number;
   /**
    * The longest time that a write waited for caches to acknowledge an invalidation, excluding time in which the catalog
-   * process was paused. This value must not exceed `boundMs`.
+   * process was paused, blocked or not scheduled. This value must not exceed `boundMs`.
    */
   readonly longestRunningMs: number;
   readonly boundMs: number;

@@ -27,8 +27,8 @@ const keyHelp = 'repeat a command whose outcome is unknown, with the key from it
 
 /** Adds `lab toys set NAME` and `lab toys remove NAME` to the `toys` command. */
 export function addToyCorrections(toys: Command, { command, send, print }: CommandPorts): void {
-  // Whether the store has never run a release before 0.2.0, so that no rollback warning is needed. A failed status
-  // query counts as false and is not an error, because the toy has already been changed.
+  // Whether no release before 0.2.0 has stored orders in this store, so that no rollback warning is needed. A failed
+  // status query counts as false and is not an error, because the toy has already been changed.
   const isNewStore = (options: CorrectionOptions): Promise<boolean> =>
     send(options, { kind: 'status' }).then(
       (status) => (status as StatusReport).hasEarlierRelease === false,

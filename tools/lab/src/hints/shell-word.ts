@@ -7,7 +7,8 @@ export function shellWord(word: string, platform: NodeJS.Platform = process.plat
 function windowsWord(word: string): string {
   // PowerShell gives `,` and `@` a meaning, and Git Bash drops a backslash that is not quoted.
   if (/^[\w+=:./-]+$/.test(word)) return word;
-  // PowerShell, the default shell, expands these characters in double quotes. Use single ones, which cmd.exe lacks.
+  // PowerShell expands these characters in double quotes. Single quotes do not work in cmd.exe, but are used because
+  // PowerShell is the default shell.
   if (/[$`"]/.test(word)) return `'${word.replaceAll("'", "''")}'`;
   // A backslash before the closing quote would escape it. `D:\.` is the same folder as `D:\`.
   return `"${word.replace(/\\$/, '\\.')}"`;

@@ -18,8 +18,8 @@ export interface CacheWaits {
 }
 
 /**
- * The error, in ms, with which the catalog measures its wait for cache acknowledgements. Timers are rounded up, and the
- * catalog does not detect its own stalls of less than 25 ms.
+ * The tolerated error, in ms, in the catalog's measurement of a wait for cache acknowledgements. Timers are rounded up,
+ * and the catalog does not detect its own stalls of less than 25 ms.
  */
 export const timerAllowanceMs = 50;
 

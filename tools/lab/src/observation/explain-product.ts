@@ -17,7 +17,7 @@ export interface PastRequests {
 export type FrontendExplanation = { readonly name: string } & (
   | {
       readonly kind: 'explained';
-      /** How the cache would serve a request now, e.g. `hit`, `load`, `join` (share a load) or `pass` (not cache). */
+      /** How the cache would serve a request now, e.g. `hit`, `load`, `join` (share a load) or `pass` (bypass). */
       readonly wouldServe: string;
       /** The version of the cached entry as `epoch.sequence`, or null if the product is not cached. */
       readonly version: string | null;

@@ -3,7 +3,7 @@ import type { ServiceSpec } from '../topology/store-topology.js';
 export type Readiness =
   | {
       readonly ready: true;
-      /** True for an order leader that has yet to connect to the catalog, and so rejects or delays orders. */
+      /** True for an order leader that currently has no session with the catalog, and so rejects or delays orders. */
       readonly awaitsCatalog?: boolean;
     }
   | {

@@ -18,7 +18,7 @@ export interface ToyExport {
 }
 
 export interface RetriedImportReport extends ToyImportReport {
-  /** Set if a retried import changed nothing, so an earlier attempt with an unknown outcome may have applied it. */
+  /** Set if an earlier import attempt had an unknown outcome, and the last retry found nothing left to change. */
   readonly mayBeAppliedEarlier?: true;
 }
 

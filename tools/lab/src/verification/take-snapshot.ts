@@ -13,7 +13,7 @@ export interface StoreMembers {
   /** The running catalog processes, if there are several. They are queried instead of `catalog`. */
   readonly catalogs?: readonly ServicePeer[];
   readonly replicas: readonly ServicePeer[];
-  /** The order replicas that are not running, and therefore cannot be verified. */
+  /** The order and catalog replicas that are not running, and therefore cannot be verified. */
   readonly unchecked?: readonly UncheckedReplica[];
 }
 

@@ -5,7 +5,7 @@ import { judgeStore, type VerifyReport } from './verify-report.js';
 export interface VerifyOptions {
   /** The orders that were acknowledged to clients. Each must exist exactly as acknowledged. */
   readonly acknowledged?: readonly AcknowledgedOrder[];
-  /** How long to wait for the orders in progress to finish, in ms. Default 30000. */
+  /** How long to wait for orders in progress to finish and for all replicas to catch up, in ms. Default 30000. */
   readonly restWaitMs?: number;
   /** Whether dead and paused replicas may go unchecked. By default, each such replica is reported as a violation. */
   readonly allowUnchecked?: boolean;

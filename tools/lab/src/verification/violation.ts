@@ -1,6 +1,6 @@
 /** The invariants that `verify` checks. */
 export type Invariant =
-  /** The shop finished all orders in progress, and every running process responded. */
+  /** All orders in progress finished, the running replicas caught up, and every running process responded. */
   | 'at-rest'
   /** Every replica could be queried. */
   | 'all-checked'

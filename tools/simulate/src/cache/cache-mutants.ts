@@ -19,8 +19,8 @@ const flaw = (name: string): Edit => ['testing/simulation/sim-owner.js', `${name
 const source = 'docs/cache/instances.md#invalidation-by-another-service';
 
 /**
- * The cache's planted bugs. Each of the last eight disables two coherence rules at once, because either rule alone
- * still prevents stale reads, as the library's own specs show.
+ * The cache's planted bugs. Each of the last eight disables two coherence rules together, because either rule alone
+ * upholds the guarantee in `breaks`, as the library's own specs show.
  */
 export const cacheMutants = mutantsIn('libs/cache/dist', { source, breaks: 'Fresh Reads' }, [
   {

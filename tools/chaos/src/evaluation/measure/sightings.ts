@@ -27,7 +27,7 @@ export async function fetchStatus(url: string): Promise<Sighting> {
   };
 }
 
-/** Resolves when the frontend reports its first cache lookup, or when `stop` is aborted. */
+/** Resolves when the frontend reports its first cache lookup since this call, or when `stop` is aborted. */
 export async function firstLookUp(url: string, stop: AbortSignal): Promise<void> {
   const { lookUps } = await fetchStatus(url);
   while (!stop.aborted && (await fetchStatus(url)).lookUps === lookUps) await sleep(everyMs);

@@ -146,8 +146,8 @@ const wiring = mutantsIn(
 const ofCore = (name: string): Mutant => mutantCalled(cacheMutants, name);
 
 /**
- * The planted bugs that the simulation of the cache's real Nest modules must catch. They include those of the cache's
- * core. Bugs in the service that owns the data are planted in this simulation's stand-in for that service.
+ * The planted bugs that the simulation of the cache's real Nest modules must catch. Some are shared with the simulation
+ * of the cache's core. Bugs in the service that owns the data are planted in this simulation's stand-in for it.
  */
 export const moduleMutants: readonly Mutant[] = [
   ofCore('stores whatever a load brings, whether an invalidation overtook it or not'),
