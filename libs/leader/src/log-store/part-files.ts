@@ -53,7 +53,7 @@ export class PartFiles implements PartStore {
     this.saved.add(name);
   }
 
-  /** Runs file operations in sequence, because one may write the same snapshot file that the previous one removes. */
+  /** Runs file operations in sequence, because one may write the same snapshot part that the previous one removes. */
   private next(step: () => Promise<void>): Promise<void> {
     const done = this.last.then(step);
     this.last = done.catch((error: unknown) => {

@@ -155,7 +155,7 @@ export interface SharedLogEngine {
    * the lease of a leader that was killed.
    */
   readonly holdsPresence?: boolean;
-  /** A variant of this engine with different lease settings, for a process that only runs scheduled jobs. */
+  /** A variant of this engine with different lease settings, for a process that uses the group only for jobs. */
   readonly forJobs?: SharedLogEngine;
   open(group: string): SharedLog;
   /** Returns where the group's tables are. Only an engine for an SQL database has this method. */

@@ -84,8 +84,8 @@ export class GroupCalls extends HttpMemberCalls {
   }
 
   /**
-   * Sends the leader a batch of requests to run, pause or schedule jobs, and returns a receipt or an error for each.
-   * Returns undefined if the leader's release does not accept batches.
+   * Sends the leader a batch of job requests (such as run, pause or cancel), and returns a receipt or an error for
+   * each. Returns undefined if the leader's release does not accept batches.
    */
   async requestJobs(
     leader: MemberOptions,

@@ -44,7 +44,7 @@ export class Callers {
     for (const proposal of proposals) this.flights.rejectProposal(proposal.id, rejectionError(proposal, this.settings));
   }
 
-  /** Resolves the linearizable reads for which the Raft core has confirmed leadership, and rejects the others. */
+  /** Resolves or rejects the linearizable reads in `results`, depending on whether Raft confirmed leadership. */
   readsResolved(results: readonly ReadAnswer[]): void {
     for (const { id, index, term } of results) {
       if (index === undefined) this.reads.refused(id, this.settings.notLeader());

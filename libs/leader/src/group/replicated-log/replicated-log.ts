@@ -8,8 +8,8 @@ export interface ProposeOptions {
    * proposal returns the first result with `replayed: true` and is not applied again. Never use one key for different
    * commands.
    *
-   * The group remembers a key across restarts and leader changes for `limits.resultTtlMs`, measured by the timestamps
-   * of log entries. The default of 25 h lasts at least 24 real hours, whatever the wall clocks show. At most
+   * The group remembers a key across restarts and leader changes for `limits.resultTtlMs`, measured by the log's clock
+   * (`CommittedEntry.time`). The default of 25 h lasts at least 24 real hours, whatever the wall clocks show. At most
    * `limits.resultsMax` keys are remembered.
    */
   readonly key?: string;

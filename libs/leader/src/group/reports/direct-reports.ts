@@ -5,8 +5,8 @@ import type { MemberReport, ReportChannel } from './report-channel.js';
 const timeoutMs = 2000;
 
 /**
- * Sends a member's reports about its jobs to the leader with `POST /leader/reports`. It is used with embedded Raft,
- * whose members have working addresses for each other.
+ * Sends a member's job reports and offers to take over to the leader with `POST /leader/reports`. It is used with
+ * embedded Raft, whose members have working addresses for each other.
  */
 export class DirectReports implements ReportChannel {
   readonly isDurable = false;

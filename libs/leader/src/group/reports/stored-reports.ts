@@ -10,7 +10,7 @@ const slotsPerRead = 64;
 const conflictsMax = 10;
 
 /**
- * Passes the members' reports about their jobs to the leader through a second log in PostgreSQL or etcd, to which every
+ * Passes job reports and offers to take over to the leader through a second log in PostgreSQL or etcd, to which every
  * instance may append. Direct calls would not work: instances may have no HTTP listener or a wrong address, and the
  * last one to stop has no leader to call.
  */

@@ -47,7 +47,7 @@ export class GroupReplica {
   private readonly candidacy: Candidacy;
   private readonly turn: TurnBatch;
   private readonly memberList: MemberList;
-  /** The ids of the other processes that founded the group with this one, when all of their logs were empty. */
+  /** The `bootId` of each other process that also had no log when this one determined that the group was new. */
   beganWith: readonly string[] = [];
   private readonly founding: Founding | undefined;
   private resigning = false;
@@ -327,8 +327,8 @@ export class GroupReplica {
   }
 
   /**
-   * Passes Raft a suggestion from a process outside the group: to forget the leader, or to start an election. Returns
-   * the reason why the suggestion was ignored, or undefined if it was accepted.
+   * Passes the driver a suggestion from the application or a client: to forget the leader, or to start an election.
+   * Returns the reason why the suggestion was ignored, or undefined if it was accepted.
    */
   hint(input: Extract<Input, { kind: 'forgetLeader' | 'nominate' }>): string | undefined {
     this.rejection = undefined;

@@ -20,7 +20,7 @@ export interface OpeningMember {
   readonly observer: ReplicaObserver;
   readonly others: readonly GroupMember[];
   readonly isStopped: () => boolean;
-  /** Called before the member participates in a new group, with the other founders' random per-start ids. */
+  /** Called before the member participates in a new group, with the `bootId` of each other founding member. */
   readonly begins: (beganWith: readonly string[]) => void;
 }
 

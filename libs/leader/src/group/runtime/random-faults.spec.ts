@@ -37,7 +37,7 @@ class Run {
     });
   }
 
-  /** Simulates a rolling upgrade: at a random start, a member moves for good to a release that checks group ids. */
+  /** Simulates a rolling upgrade: each start may move a member permanently to a release that checks group ids. */
   private peerIdentities(id: string, url: string): PeerIdentities | undefined {
     if (!this.upgraded.has(id) && this.prng.integer(0, 2) > 0) return undefined;
     this.upgraded.add(id);

@@ -20,7 +20,7 @@ export class UnfitStepDown {
     private readonly fitness: Fitness,
   ) {}
 
-  /** Keeps the replica from leading until its `@FitToLead` checks first pass. Call it before the replica starts. */
+  /** Keeps the replica from leading until its `@FitToLead` checks first pass. Call it before its driver starts. */
   begin(): void {
     if (this.fitness.hasChecks) this.replica.running.setUnfit?.(true);
   }

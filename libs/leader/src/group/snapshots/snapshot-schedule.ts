@@ -10,7 +10,7 @@ export interface SnapshotLimits {
 /** The lower bound of the factor by which each replica scales the snapshot thresholds. */
 const fractionMin = 0.5;
 const overdueFactor = 1.5;
-/** Brings the next snapshot forward after restoring one that is a single blob, so that it is soon split up. */
+/** Scales down the snapshot thresholds after restoring a snapshot that is one blob, so that it is soon split up. */
 const fractionAfterUnsplit = 0.1;
 
 /**

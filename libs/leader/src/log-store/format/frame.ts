@@ -56,7 +56,7 @@ export interface SegmentScan {
     | { readonly kind: 'clean' }
     /** Invalid bytes follow, with no valid frame after them. The cause is either an interrupted write or damage. */
     | { readonly kind: 'torn'; readonly bytes: number }
-    /** Invalid bytes lie between valid frames. An interrupted write cannot cause this, so the file is corrupted. */
+    /** Invalid bytes precede a valid frame. An interrupted write cannot cause this, so the file is corrupted. */
     | { readonly kind: 'broken'; readonly nextFrame: number };
 }
 

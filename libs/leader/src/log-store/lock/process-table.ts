@@ -42,7 +42,7 @@ export interface ProcessTable {
    * cannot see all processes of the machine.
    */
   search?(run: ProcessIdentity): ProcessLookup | undefined;
-  /** Locks a file until this process exits. Resolves to undefined if no kernel lock is available. */
+  /** Locks a file until the lock is released or this process exits. Resolves to undefined without kernel locks. */
   takeKernelLock?(path: string): Promise<KernelLock | undefined>;
   /** Checks whether a process holds the kernel lock on a file. Resolves to undefined if that cannot be determined. */
   queryKernelLock?(path: string): Promise<'held' | 'free' | undefined>;

@@ -192,8 +192,8 @@ function intactHeader(path: string, file: Buffer, number: number): { header: Seg
 }
 
 /**
- * Throws if a log segment file is corrupt. An incomplete record at the very end of the log is not corruption: a crash
- * interrupted that write, and it is truncated later.
+ * Throws if a log segment file is corrupt. An incomplete last write (frame) of the log is not corruption unless it was
+ * acknowledged: a crash interrupted that write, and it is truncated later.
  */
 function checkScan(
   path: string,

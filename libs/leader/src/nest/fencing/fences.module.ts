@@ -30,7 +30,7 @@ export interface FencesModuleOptions {
  */
 @Module({})
 export class FencesModule {
-  /** Registers the module globally. The highest fencing terms are stored in `dataDir`, unless that is `'memory'`. */
+  /** Registers the module globally. The highest terms are stored in `dataDir`, or in memory if that is `'memory'`. */
   static forRoot({ dataDir, ...limits }: FencesModuleOptions): DynamicModule {
     const useFactory = (): Promise<DurableFences> | FenceMemory =>
       dataDir === 'memory' ? new FenceMemory(limits) : DurableFences.open(dataDir, limits);

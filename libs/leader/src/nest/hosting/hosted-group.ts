@@ -156,7 +156,7 @@ export class HostedGroup {
   }
 
   /**
-   * Returns the path of the leader's Unix socket if the leader is another process on this machine with the same URL, as
+   * Returns the path of the leader's IPC socket if the leader is another process on this machine with the same URL, as
    * with cluster workers on one port. Unlike the URL, the socket reaches only the leader. It does not use TLS.
    */
   async leaderSocket(): Promise<string | undefined> {
@@ -230,8 +230,8 @@ export class HostedGroup {
   }
 
   /**
-   * Hashes of the authentication secrets that this process accepts, to compare with the group's secret. Undefined for
-   * an observer (a non-member, such as a script), which needs no comparison because it can never take over the group.
+   * Hashes of the authentication secrets that this process accepts, to compare with the group's secret. Undefined skips
+   * the comparison, as for `replaceSecret` and for an observer (a non-member), which can never take over the group.
    */
   private get acceptedSecrets(): readonly string[] | undefined {
     const { auth } = this.config;

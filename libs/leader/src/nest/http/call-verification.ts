@@ -71,8 +71,8 @@ export class CallVerification {
   }
 
   /**
-   * Returns the authenticators that may accept the call. A message between members needs that of the group in its path.
-   * Other calls may also use that of the first configured group, which represents the whole process.
+   * Returns the authenticators that may accept the call. A Raft message needs that of the group in its path. Other
+   * calls may also use that of the first configured group, which represents the whole process.
    */
   private verifiersOf({ params, query, body }: MemberCall): readonly Verifier[] {
     const first = this.groups.all[0];

@@ -62,7 +62,7 @@ export function serveProcessSocket(
   return server.listen({ path: processSocketOf(bootId), exclusive: true });
 }
 
-/** Creates a server that accepts only HTTP upgrade requests, because they are authenticated by their own handshake. */
+/** Creates a server that accepts only upgrades to member streams, whose own handshake authenticates the caller. */
 function streamsOnlyServer(application: HttpServer): HttpServer {
   return createHttpServer((_request, response) => {
     response.writeHead(503, { 'content-type': 'application/json', connection: 'close' }).end(rejection);

@@ -24,7 +24,7 @@ export interface ForwardingMember {
   readonly group: string;
   readonly auth: CallAuthenticator | 'none';
   readonly election: Pick<Election, 'state' | 'state$'>;
-  /** Returns the leader's random per-start id if it is another process on this URL, such as a cluster worker. */
+  /** Returns the leader's `bootId` if the leader is another process with this URL, such as a cluster worker. */
   readonly leaderBehindOwnUrl: () => string | undefined;
   /** Returns the path prefix of this application's routes. */
   readonly basePath: () => string;

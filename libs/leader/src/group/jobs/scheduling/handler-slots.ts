@@ -26,7 +26,7 @@ export class HandlerSlots {
   readonly overrunning = new Set<string>();
   /** The schedules that are queued by the concurrency limit, oldest first, with the time at which each was queued. */
   readonly queue = new Map<string, number>();
-  /** The schedules whose previous run has timed out but not yet returned, with the time since which they wait. */
+  /** The schedules with a due run that is blocked by their own timed-out call, and since when. Oldest first. */
   readonly blocked = new Map<string, number>();
 
   /** The schedule that has waited longest. */

@@ -48,7 +48,7 @@ export interface SchedulerPorts {
   readonly ledger: JobLedger;
   /** The jobs that this process declares and whose runs are recorded in the log. More may be added later. */
   readonly jobs: ReadonlyMap<string, RunnableJob>;
-  /** The names of the jobs that this process runs with `record: false`, which keeps no history. */
+  /** The names of this process's jobs whose runs are not recorded in the replicated log. */
   readonly unrecorded: ReadonlySet<string>;
   readonly schedulesMax: number;
   readonly initialPause?: InitialPause | undefined;
@@ -112,7 +112,7 @@ export class JobScheduler {
     { readonly entry: JobsEntry; readonly decided: readonly Decided[]; readonly applied: () => void } | undefined;
   private coverage: JobCoverage | undefined;
   private readonly initialPause: InitialPause;
-  /** The jobs to which the `pauseJobs` startup option has yet to be applied, before any other scheduling. */
+  /** The jobs whose `initialPause` (see the `pauseJobs` option) must be set or cleared before other scheduling. */
   private unmarked: readonly string[] = [];
   private sequence = 0;
   private reviewAt = 0;
@@ -148,7 +148,7 @@ export class JobScheduler {
     this.wake();
   }
 
-  /** Re-examines one job. Call it when there is new information about the job's running attempt. */
+  /** Re-examines one job. Call it when there is new information about the job's attempt, such as its end. */
   review(name: string): void {
     this.agenda.addUrgent(name);
     this.wake();
@@ -223,7 +223,8 @@ export class JobScheduler {
       respond: () => undefined,
     }));
     const decided = this.decideRound({ ledger, entry: id, instance, owner, now }, pendingRequests);
-    // Even a job request that changes nothing is logged, so that a deposed leader cannot respond from stale state.
+    // Even a job request that changes nothing goes through the replicated log, so that a deposed leader cannot respond
+    // from stale state.
     if (decided.length > 0 || coverage !== undefined || stored !== undefined) {
       const responses = responsesTo(pendingRequests, decided);
       const changes = decided.flatMap(({ change }) => change ?? []);
@@ -289,7 +290,10 @@ export class JobScheduler {
     return round.decided;
   }
 
-  /** Whether to apply the `pauseJobs` option now. Queued requests go first, because a `resume` would undo the pause. */
+  /**
+   * Whether to apply the `pauseJobs` option now. The backlog of job requests stored in the database is applied first,
+   * because a stored `resume` would undo the pause.
+   */
   private get isPausing(): boolean {
     return this.unmarked.length > 0 && !this.hasBacklog;
   }
@@ -340,7 +344,7 @@ export class JobScheduler {
     return (change ?? this.ports.ledger.jobs.get(job))?.state ?? undefined;
   }
 
-  /** Logs a job handler's initial state. The handler stays in the work queue, as requests for it may be waiting. */
+  /** Adds a handler's initial state to the log entry. The handler is not dequeued, as it may have requests waiting. */
   private addHandler(round: Round, name: string): void {
     const change = { name, state: firstHandlerState(round.leader), rows: [] };
     round.decided.push({ name, change, started: undefined, answers: [], pendingRequests: [], needsSlot: false });

@@ -20,13 +20,13 @@ interface Tally {
 }
 
 /**
- * Logs why scheduled job runs are delayed or dropped, or why their times cannot be computed. The number of log lines
- * does not grow with the number of schedules.
+ * Logs why scheduled job runs are delayed or dropped, or why a stored schedule cannot be interpreted. The number of log
+ * lines does not grow with the number of schedules.
  */
 export class SchedulerWarnings {
   private readonly tallies = new Map<string, Tally>();
   private readonly loggedAt = new Map<string, number>();
-  /** The jobs and schedules whose next run time cannot be computed, and that a warning has already counted. */
+  /** The jobs and schedules whose stored state cannot be interpreted, and that a warning has already counted. */
   private readonly broken = new Set<string>();
 
   constructor(private readonly ports: { readonly clock: Clock; warn(text: string): void }) {}

@@ -6,14 +6,14 @@ import { type Sealed, type ServiceCall, type ServiceResponse, seal, serviceCallK
 import { problemException } from '../../http/problem-details.js';
 
 /**
- * How long, in ms, a call between members may wait for its result before it gets the response `pending`. This is well
- * below proxy timeouts, such as Envoy's default of 15 s.
+ * How long, in ms, a `StreamService` call sent by POST may wait for its result before it gets the response `pending`.
+ * This is well below proxy timeouts, such as Envoy's default of 15 s.
  */
 const heldMsMax = 5_000;
 
 type Respond = (response: ServiceResponse) => void;
 
-/** Serves calls between members as plain HTTP POST requests, for callers that have no persistent connection. */
+/** Serves `StreamService` calls that arrive as HTTP POST requests, from members without a persistent connection. */
 export class PostedCalls {
   isDraining = false;
   private readonly open = new Map<Promise<ServiceResponse>, Respond>();
