@@ -77,7 +77,7 @@ async function requestUntilPaused({ advanceClock }: Instance, request: (count: n
       expect(bed.logged(/not cached/)).toEqual([expect.stringContaining('the header x-job differs')]);
     });
 
-    it('stops caching wrap() results that never get a hit, but a write still invalidates a cached route that uses them', async () => {
+    it('pauses the caching of wrap() results that never get a hit, but a write still invalidates a cached route that uses them', async () => {
       const wrap = () => instance.cache.wrap('toys/1', () => bed.sql(price), { tables: ['toys'] });
       const instance = await bed.start({ routes: { menu: async () => [await bed.read('table users'), await wrap()] } });
 

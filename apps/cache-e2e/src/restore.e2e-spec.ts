@@ -118,7 +118,7 @@ async function run(program: string, ...parameters: string[]): Promise<void> {
       },
     );
 
-    it("keeps caching on a logical replication subscriber, even if the cache's own change log table is replicated to it", async () => {
+    it("keeps caching the local tables of a logical replication subscriber whose publication includes the cache's change log table", async () => {
       const source = await TestBed.open(bed.build, server);
       bed.onClose(() => source.close());
       await source.sql(`drop table toys; ${install} ${trim}`);

@@ -193,8 +193,8 @@ for (const [name, isInstalled, start] of kinds) {
 }
 
 /**
- * Cancels the commits that are waiting for a synchronous standby that is down. Those commits succeed and are readable,
- * but exist only on the primary.
+ * Cancels the wait of commits for a synchronous standby that is down. Those commits succeed and are readable, but exist
+ * only on the primary.
  */
 async function cancelCommits(server: TestServer, count: number): Promise<void> {
   const admin = new Client({ connectionString: server.url });

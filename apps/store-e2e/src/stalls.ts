@@ -1,7 +1,10 @@
 import { afterAll } from '@jest/globals';
 
 const checkEveryMs = 100;
-/** A longer gap between timer ticks means that the machine froze. About a frontend's timeout for catalog calls. */
+/**
+ * A gap between timer ticks longer than this counts as a stall of the machine. The value is close to a frontend's
+ * deadline for a call to the catalog.
+ */
 const longMs = 1_000;
 /** How long the processes need to re-establish contact with each other after the whole machine froze. */
 const settleMs = 2_000;

@@ -11,7 +11,7 @@ export interface Scenario {
   readonly bugs: readonly PlantedBug[];
 }
 
-/** A bug that is injected by replacing `text` in a file of the compiled package. It must occur there exactly once. */
+/** A bug that is injected by replacing `text`, which must occur exactly once, in a file of the compiled package. */
 export type PlantedBug = readonly [file: string, text: string, replacement: string];
 
 /** Caches the route's response, runs the write, and asserts that the next response has the expected value. */

@@ -72,7 +72,7 @@ async function inTransaction(bed: TestBed, statements: readonly string[]): Promi
   client.release();
 }
 
-/** Test cases in which the cache cannot tell from the async context which request or database a query belongs to. */
+/** Test cases in which the async context does not show which request made a query, or on which server it runs. */
 export const sharingScenarios: readonly Scenario[] = [
   {
     title: 'a request joins the promise of another route after its first query',

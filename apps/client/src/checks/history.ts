@@ -68,7 +68,10 @@ export interface History {
 
 /** How the store restocks. The stock checks never report an increase that the rule permits. */
 export type RestockRule =
-  /** A toy is refilled some time after it has sold out. `level` is the stock after a refill, if it is known. */
+  /**
+   * A toy is refilled some time after it has sold out. Giving `level` makes the checks strict: they then assume that a
+   * toy is refilled only at a stock of 0, and to exactly `level`.
+   */
   | { readonly kind: 'sold-out'; readonly level?: number }
   | { readonly kind: 'never' }
   /** The stock may increase at any time. */

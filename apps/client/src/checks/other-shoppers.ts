@@ -1,8 +1,8 @@
 import type { History, OrderEvent, OtherOrder } from './history.js';
 
 /**
- * To detect other shoppers, the client looks up order numbers that it was not given: one for each of its own orders
- * that was rejected or has an unknown outcome, plus this many.
+ * To detect other shoppers, the client looks up gaps in its order numbers: one for each of its orders that has an
+ * unknown outcome or was rejected (up to `rejectedLookupsMax`), plus this many.
  */
 const spareLookupsCount = 50;
 const spareFollowingCount = 4;

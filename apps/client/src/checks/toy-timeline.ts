@@ -2,8 +2,8 @@ import type { History, OrderEvent, ReadEvent, RestockRule } from './history.js';
 import { coveredSinceMs } from './other-shoppers.js';
 
 /**
- * The checks compare a stock read with earlier reads (baselines). These offsets select them, counting back from the
- * most recent. One baseline would be sound, but older ones also reveal an error that the most recent one shares.
+ * The checks compare reads and sales with earlier stock reads (baselines). These offsets select them, counting back
+ * from the latest. One baseline would be sound, but older ones also reveal an error that the latest one shares.
  */
 const baselineOffsets = [0, 1, 2, 4, 8, 16, 32];
 

@@ -26,7 +26,7 @@ export async function checkStore(recorded: History, options: CheckOptions): Prom
   try {
     let history = recorded;
     let results = checkHistory(history, restock);
-    // Look up other clients' orders only if the stock looks wrong, because they serve only to explain such a mismatch.
+    // Look up other shoppers' orders only if the stock looks wrong, because they serve only to explain that.
     if (results.some(({ id, examples }) => (id === 'fresh-stock' || id === 'no-overselling') && examples.length > 0))
       history = { ...history, otherOrders: await findOtherOrders(history, options) };
     // Skip the oversized test order on this project's own store, because that store may be in production.

@@ -2,7 +2,7 @@
 const unprintable = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 const excerptLengthMax = 600;
 
-/** Escapes characters that a terminal could interpret as `\uXXXX`. Unindented JSON still parses to the same value. */
+/** Replaces characters that a terminal could interpret with `\uXXXX`. Unindented JSON keeps its meaning. */
 export function printable(text: string): string {
   return text.replace(unprintable, (character) =>
     character

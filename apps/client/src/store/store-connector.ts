@@ -78,7 +78,7 @@ export class StoreConnector {
     return this.options.idempotencyKeys ?? this.kind === 'own';
   }
 
-  /** Creates one shopper's connection to the shop. If `failures` is given, it records the failed API requests. */
+  /** Creates one shopper's connection. If `failures` is given, it records the failed requests of its `store()`. */
   connect(url: string, client: string, failures?: FailureWatch): StoreConnection {
     const transport = new RecordingTransport(
       new UndiciTransport({ baseUrl: url, connections: 1, receiver: 'the store' }),
@@ -142,7 +142,7 @@ export class StoreConnector {
       })
       .then(({ status, body }) => {
         if (body.includes(ownProblemType)) this.kind ??= 'own';
-        // A 5xx does not reveal which shop implementation this is, because a gateway sends it during a restart.
+        // A 5xx does not identify the implementation, because a gateway may send it while the shop restarts.
         else if (status < 500 && status !== 429) this.kind ??= 'other';
       }, readFailure)
       .then(() => (this.identification = undefined));

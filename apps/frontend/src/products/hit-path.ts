@@ -44,7 +44,10 @@ export class HitPath implements OnApplicationBootstrap {
     this.logger.log(`Cached products are served through Nest instead of the fast path, because ${reason}.`);
   }
 
-  /** @throws if the product route is not cached, or has a step, such as a guard, that the fast path would skip. */
+  /**
+   * @throws FastPathRefusedError if the product route has a step, such as a guard, that the fast path would skip, or
+   * UnknownFastRouteError if no cached route matches the product path.
+   */
   private createFastPath(): FastPath {
     const log = new RequestLog(this.jsonLogger, 'info');
     // The fast path uses the application only to look up a provider, so a ModuleRef can replace it.

@@ -111,8 +111,8 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
   }
 
   /**
-   * Resumes `orders.csv` from its latest checkpoint, but only if the rows before it match the orders in the replicated
-   * log. The file may be left over from another log.
+   * Resumes `orders.csv` from its latest checkpoint, but only if the last rows before it match the orders in the
+   * replicated log. The file may be left over from another log.
    */
   private async resumeFromCheckpoint(file: OrdersFile): Promise<boolean> {
     const { ledger } = this.machine;

@@ -47,7 +47,7 @@ export class EarlierRelease {
     return join(this.folder, 'release', 'node_modules', packageName, file);
   }
 
-  /** The environment variables that make the processes named in `install()` load the earlier release. */
+  /** The environment variables that make a service load the earlier release while that release is selected for it. */
   get env(): Record<string, string> {
     return { EARLIER_RELEASE: this.folder, NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
   }

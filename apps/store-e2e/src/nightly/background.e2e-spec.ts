@@ -76,8 +76,8 @@ describe('a store with INVALIDATION_MODE=background (sales do not wait for cache
     expect(waitsBefore).toBeDefined();
     expect(await waitsCounted()).toEqual(waitsBefore);
     expect(shownToOthers).toBe(stock);
-    // The partitioned frontend cannot reach the catalog, so it reports that it is unavailable. The other two frontends
-    // reload the product.
+    // The buyer requires the version that includes the sale. The partitioned frontend cannot load it from the catalog,
+    // so it is unavailable to the buyer. The other two frontends reload the product.
     expect(shownToBuyer).toEqual([stock - 1, undefined, stock - 1]);
 
     await until('the partitioned frontend no longer shows the old stock', async () => {

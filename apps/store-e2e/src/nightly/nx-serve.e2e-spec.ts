@@ -54,7 +54,7 @@ function copyCheckout(copy: string): void {
   }
 }
 
-// These tests run in order and share one `nx serve`. They run the commands of Nx's task graph in a checkout copy.
+// These tests run in order and share one set of processes: the commands of Nx's task graph, in a copy of the checkout.
 describe('nx serve frontend [needs a POSIX shell]', () => {
   const tasks: ChildProcess[] = [];
   let copy: string;

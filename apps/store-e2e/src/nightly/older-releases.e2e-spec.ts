@@ -56,7 +56,7 @@ describe('a store that runs the first release', () => {
 });
 
 describe('a store that runs the earlier release 0bb942a', () => {
-  it('makes a single upgraded replica log why it cannot join, and records order costs once all processes are upgraded', async () => {
+  it('makes a single upgraded replica log why it cannot join, and records order costs once the rest is stopped and upgraded together', async () => {
     const store = await UpgradedStore.start(release0bb942a, allProcesses);
     const log = (): Promise<string> => readFile(join(store.under.dataDir, 'order-1', 'service.log'), 'utf8');
     await store.place({ name: 'tux', quantity: 3, key: 'before' });

@@ -82,7 +82,7 @@ export class CoherentKeyvStore {
       if (error instanceof UnversionedValueError) counters.unversionedSetsRefused += 1;
       if (!(error instanceof UncopyableError)) throw error;
       advice.uncopyable(key, error);
-      // The new value cannot be copied, so it is not cached. Remove the old entry, which the caller meant to replace.
+      // The value cannot be copied, so it is not cached. Remove the old entry, which it may have been meant to replace.
       const remove = (): false => {
         forget(state, key);
         return false;

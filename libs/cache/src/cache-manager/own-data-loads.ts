@@ -82,8 +82,8 @@ export class OwnDataLoads {
       return false;
     }
 
-    // A `set` after a cache miss only stores the loaded value on this instance. Any other `set` is a write, and
-    // invalidates the key on the other instances.
+    // The first `set` within `fillTimeoutMs` of a cache miss is a load, and does not affect the other instances. Any
+    // other `set` may be a write, so it invalidates the key on all instances.
     const verdict = isSecond ? 'late' : sets.evaluate(key, groups, own?.read);
     if (verdict === 'fresh') return store();
     if (verdict === 'overtaken') return false;

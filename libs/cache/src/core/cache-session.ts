@@ -7,7 +7,7 @@ import { leaseEnd, leaseInForce, noLease, type Grant, type Lease } from './lease
 import { noteChangeOfEverything } from './recent-changes.js';
 import type { Version } from './version.js';
 
-/** An invalidation that the service that owns the data delivers in its response to a lease heartbeat. */
+/** An invalidation in the data owner's response to a lease heartbeat. Its epoch is the epoch of that response. */
 export interface PendingInvalidation {
   readonly key: CacheKey;
   readonly sequence: number;

@@ -70,7 +70,7 @@ export interface CoherentCacheState<V> {
   readonly privates: Slots<CacheKey, Entry<V>>;
   /** Maps each base key to its cached variants (such as one per user) in `values`, `absences` and `privates`. */
   readonly heldVariants: HeldVariants;
-  /** Maps each invalidation tag (`cacheGroup`) and each key prefix, such as `products`, to its cached keys. */
+  /** Maps each invalidation tag (`cacheGroup`) and each collection, such as `products/`, to its cached keys. */
   readonly members: Map<CacheKey, Set<CacheKey>>;
   readonly bytes: Record<EntryScope, number>;
   readonly changes: RecentChanges;
@@ -91,7 +91,7 @@ export interface CoherentCacheState<V> {
   /** The number of loads that have timed out and have not ended yet. */
   fillsAbandoned: number;
   lastTicketId: number;
-  /** Counts the entries stored so far. A recorded lookup miss (`Miss`) stays valid while the count is unchanged. */
+  /** Counts every time an entry is stored. A recorded lookup miss (`Miss`) is valid while the count is unchanged. */
   storedCount: number;
 }
 

@@ -140,7 +140,7 @@ export function coherenceRulesOver(compare: CompareVersions): CoherenceRules {
 
     mayStore: storeRule(compare),
 
-    // An unshared load serves only callers that arrived before it started, so its result is always new enough.
+    // A load that bypasses the cache serves only callers that arrived before it started, so its result is new enough.
     mayAnswer: (fill) => !fill.ticket.shared || compare(fill.version, fill.floor) >= 0,
 
     invalidationEndsFlight: () => true,
