@@ -219,7 +219,7 @@ describe('a data owner and a frontend cache under network faults', () => {
     expect(frontend.cache.stats()).toMatchObject({ leaseInForce: true });
   });
 
-  it('a duplicate of an old subscription request does not revive an expired lease, so the frontend drops its entries', async () => {
+  it('a duplicate subscribe request does not revive a subscription that ended in a partition, so the frontend drops its entries', async () => {
     toFrontend.requests = 'lost';
     toOwner.requests = 'lost';
     await waitOf(owner.sell());

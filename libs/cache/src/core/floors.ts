@@ -16,7 +16,7 @@ export interface Floors {
   global: Version;
 }
 
-/** Computes the cache-wide oldest storable version when the limit for one key (`forgotten`) is evicted. */
+/** Computes the oldest storable version for all keys when that of one key (`forgotten`) is evicted. */
 export type MergeFloor = (global: Version, forgotten: Version) => Version;
 
 export function emptyFloors(max: number, compare: CompareVersions = compareVersions): Floors {

@@ -2,7 +2,7 @@ import type { CacheKey } from './cache-key.js';
 import { ownerRules, type OwnerRules } from './owner-rules.js';
 import type { Session } from './session.js';
 
-/** Identifies a write that waits for caches to acknowledge its invalidation. The caller must choose a unique ID. */
+/** Identifies a write that waits for caches to acknowledge it. The caller picks the ID and must never reuse it. */
 export type MutationId = number;
 
 export interface LedgerLimits {
@@ -17,7 +17,7 @@ export interface SubscriberFacts {
   readonly id: string;
   readonly session: Session;
   readonly callbackUrl: string;
-  /** The subscriber's secret token. The data owner authenticates each invalidation request (DELETE) with it. */
+  /** The subscriber's secret token. The data owner sends it with each invalidation (DELETE) to prove its identity. */
   readonly capability: string | undefined;
 }
 

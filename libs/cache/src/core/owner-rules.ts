@@ -21,7 +21,7 @@ export interface OwnerRules {
   mustWaitFor(leaseEndsAt: number, now: number): boolean;
   /** Whether a cache whose lease expires at `leaseEndsAt` is unsubscribed instead of being notified of a write. */
   forgetsWhoMissed(leaseEndsAt: number, now: number): boolean;
-  /** Whether a new subscription (`later`) proves that the cache of the subscription `earlier` serves nothing more. */
+  /** Whether a new subscription (`later`) proves that nothing is served under the subscription `earlier` any more. */
   registrationEnds(later: Session, earlier: Session): boolean;
   /** Whether the subscription `addressee` has ended, given that `responder` replied to an invalidation sent to it. */
   answerEnds(responder: Session, addressee: Session): boolean;
@@ -55,8 +55,8 @@ export const ownerRules: OwnerRules = Object.freeze<OwnerRules>({
 
   registrationEnds: supersedes,
 
-  // A cache's subscription ends only if its own process responds to an invalidation under a newer subscription. A
-  // response from another process proves nothing about that cache, so the write keeps waiting for it.
+  // A response to an invalidation ends the addressed subscription only if it names a newer one of the same process. A
+  // response from another process proves nothing about the addressed cache, so the write keeps waiting for it.
   answerEnds: supersedes,
 
   covers: (acknowledged, announced) => announced <= acknowledged,

@@ -13,7 +13,7 @@ const keysMax = 8192;
  */
 export interface RecentChanges {
   tick: number;
-  /** The last `tick` at which all keys were invalidated together, for example because the cache was emptied. */
+  /** Every key counts as invalidated at this `tick`. It rises when the cache is emptied or `older` is discarded. */
   everythingAt: number;
   /** The `tick` of the latest invalidation of any group (entries that share a tag), or of the whole cache. */
   anyGroupAt: number;
@@ -47,7 +47,7 @@ export function noteChangeOfEverything(changes: RecentChanges): void {
   changes.anyGroupAt = changes.everythingAt;
 }
 
-/** Whether the key was invalidated after the tick `since`, directly or through a broader key that covers it. */
+/** Whether the key, its base key (for a variant) or its collection was invalidated after the tick `since`. */
 export function keyChangedSince(changes: RecentChanges, since: number, key: CacheKey): boolean {
   if (changes.everythingAt > since) return true;
   return [key, baseOf(key), wholeCollection(collectionOf(key))].some((each) => changedAt(changes, each) > since);

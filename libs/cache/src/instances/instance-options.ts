@@ -24,11 +24,11 @@ export interface InstanceOptions {
    */
   readonly withoutLeader?: 'refuse' | 'proceed';
   /**
-   * Whether a write may start before the leader has confirmed which keys it changes. This applies only if recent writes
-   * to the same collections took less than 25 ms, and the leader responded to the last heartbeat. With `false`, every
-   * write waits for the leader before it runs. The default is `true`.
+   * Whether a write may start before the leader has confirmed which keys it changes. This applies only if each of its
+   * collections recently had a write of less than 25 ms on this instance, and the leader responded to the last
+   * heartbeat. With `false`, every write waits for the leader before it runs. The default is `true`.
    *
-   * An instance may need 0.6 s to notice that it has lost the leader. A write in that time runs and then fails with
+   * An instance may need 0.6 s to notice that it has lost the leader. In that time, such a write runs and fails with
    * 504. Set `false` if it should fail with 503 before it runs. Instances then connect only to the leader.
    */
   readonly overlap?: boolean;

@@ -14,8 +14,8 @@ const proofLastsMs = quietMs - 50;
 
 /**
  * Verifies leadership, and reuses the result for a short time. A successful check shows that no successor was elected
- * before the check began. A new leader grants no leases for `quietMs`, so calls in that period can share the check. On
- * PostgreSQL, a check for each call would cost one commit per call.
+ * before the check began. No successor can therefore grant a lease within `quietMs` of the check's start, so calls in
+ * that period can share the check. On PostgreSQL, a check for each call would cost one commit per call.
  */
 export class LeadershipProof {
   private last: { readonly beganAt: number; readonly holds: Promise<boolean> } | undefined;

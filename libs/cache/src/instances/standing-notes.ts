@@ -22,7 +22,7 @@ interface StandingNote {
 
 /**
  * Saves fast writes a round trip. A write normally waits until the leader has recorded it, so that the leader can
- * invalidate its keys if this instance crashes. Instead, heartbeats keep reporting each recently written collection as
+ * invalidate its keys if this instance crashes. Instead, heartbeats report each collection with a recent fast write as
  * a write in progress (a standing note), so the next write to that collection can start immediately.
  */
 export class StandingNotes {

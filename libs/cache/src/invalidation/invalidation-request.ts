@@ -12,7 +12,7 @@ export const invalidationHeaders = {
    */
   session: 'cache-session',
   capability: 'cache-capability',
-  /** A response header with the invalidation's effect on the cache. See `InvalidateOutcome.applied`. */
+  /** A response header with the invalidation's effect on the cache: `dropped`, `raised` or `unchanged`. */
   applied: 'cache-applied',
 } as const;
 

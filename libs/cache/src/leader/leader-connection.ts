@@ -13,7 +13,7 @@ type PostCaller = ReturnType<LeaderGroups['memberStreams']['callerOf']>;
  */
 export type Lane = 'lease' | 'writes';
 
-/** How long calls wait for the HTTP upgrade before they fall back to POST. A proxy may never respond to it. */
+/** How many ms calls wait for the HTTP upgrade before they use POST. A proxy may never respond to an upgrade. */
 const streamWaitMs = 250;
 
 export interface LeaderConnectionOptions extends Omit<OutgoingStreamOptions, 'socketPath' | 'onClosed'> {

@@ -76,7 +76,7 @@ export class Catalog {
     return statement.kind === 'write' || statement.kind === 'unknown' || this.opaqueCallOf(statement) !== undefined;
   }
 
-  /** Resolves table names that the application declared in the cache's options, as opposed to names found in SQL. */
+  /** Resolves a list of table names, such as the `tables` option or the tables that a route has read before. */
   resolveNames(names: readonly string[], ignored: readonly string[]): Resolution {
     const found: Resolution = { tables: new Set(), blockers: [] };
     for (const name of names) {

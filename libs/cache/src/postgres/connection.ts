@@ -21,7 +21,7 @@ const closeTimeoutMs = 1000;
  */
 const asText = { getTypeParser: () => (text: string) => text };
 
-/** The cache's two PostgreSQL connections: one polls the change log, the other installs or trims it meanwhile. */
+/** The cache's own PostgreSQL pool: one connection for polls, and a second while maintenance overlaps a poll. */
 export class Connection {
   readonly server: string;
   /** The number of times that an idle connection has broken. That may be the only sign that the server has crashed. */

@@ -6,7 +6,7 @@ import type { CachingBlocker } from './catalog.js';
 import { HitRate } from './hit-rate.js';
 import { routesMax, type RouteReport } from './route-reports.js';
 
-/** To detect stale data, the first hit at this age compares an entry with a fresh load, unless it sets `ttlMs`. */
+/** Without an explicit `ttlMs`, an entry is compared with a fresh load on its first hit after reaching this age. */
 const checkAfterMs = 5000;
 /**
  * An entry is compared with a fresh load again after `checkAfterMs` and this many hits, so that few requests pay for

@@ -34,7 +34,7 @@ class Observation {
   loads = 0;
   uncacheableLoads = 0;
   readonly lossesByTable = new Map<string, number>();
-  /** The distinct values of each request header, sampled from the route's first `lostLoadsMin` cache misses. */
+  /** The distinct values of each request header in the first `lostLoadsMin` loads of this observation period. */
   readonly headerValues = new Map<string, Set<string>>();
 
   constructor(

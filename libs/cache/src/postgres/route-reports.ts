@@ -17,7 +17,7 @@ const keysMax = 10_000;
 
 export interface RouteReport {
   readonly route: string;
-  /** For each table that the route has read, how many of the route's cache entries its writes have invalidated. */
+  /** For each table that the route's entries have depended on, how many of them its writes have invalidated. */
   readonly invalidations: Map<string, number>;
   readonly uncached: Map<CachingBlocker['reason'], number>;
   readonly logged: Set<string>;

@@ -167,8 +167,8 @@ export class CachePublisher implements OnApplicationShutdown {
     }: { readonly unrecordedMs?: number; readonly signal?: AbortSignal } = {},
   ): Promise<void> {
     const { config, scheduler } = this.parts;
-    // `record` stores the longest lease duration granted so far. Cancel any timer that would lower that value, because
-    // it must stay stored until all leases from before this call have expired.
+    // `record` stores the longest duration of any lease that may still be valid. Cancel any timer that would lower that
+    // value, because it must stay stored until all leases from before this call have expired.
     this.cancelShrink();
     const recordedMs = await record.read();
     const { graceMs, longestMs, shrinks } = planLeases(config.leaseMs, { recordedMs, unrecordedMs });

@@ -45,7 +45,7 @@ export type SetVerdict = 'fresh' | 'overtaken' | 'late' | 'unasked';
 export class AwaitedSets {
   /** For each key, the misses that have not been followed by a `set` yet, oldest first. */
   private readonly misses = new Map<CacheKey, readonly Read[]>();
-  /** Maps each key, or name of a set of keys, to the ordinal number of its last invalidation, oldest first. */
+  /** Maps each key, collection and group (tag) to the ordinal number of its last invalidation, oldest first. */
   private readonly invalidatedAt = new Map<CacheKey, number>();
   /**
    * A `get` that precedes the invalidation with this ordinal number counts as invalidated, because the history up to

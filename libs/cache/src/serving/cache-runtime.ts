@@ -56,8 +56,8 @@ export interface CacheRuntime {
   /** Set if database writes invalidate the cache, as with `followPostgres()`. */
   database?: FollowedDatabase;
   /**
-   * Present if cache-manager uses this cache. It detects a `set` of a value that was invalidated while it loaded, so it
-   * must be notified of every invalidation.
+   * Present if cache-manager stores the application's own data in this cache. It detects a `set` of a value that was
+   * invalidated while it loaded, so it must be notified of every invalidation.
    */
   awaitedSets?: AwaitedSets;
 }

@@ -37,13 +37,13 @@ export interface TrackedLoad<T> {
   readonly readAt: ReadonlyMap<CacheKey, number>;
   /** The result must be neither stored nor given to another caller. */
   readonly isUncacheable: boolean;
-  /** Call this with the tags under which the result is cached, so that its hits count toward its route's hit rate. */
+  /** Call this with the result's `groups` array (its tags), which links the stored entry to its route. */
   storedAs(groups: readonly CacheKey[]): void;
 }
 
 /** The cache's interface to a database whose writes invalidate it. */
 export interface FollowedDatabase {
-  /** Whether the calling code is inside a database transaction that has already modified data. */
+  /** Whether the calling code is inside a database transaction that has modified data, or may have done so. */
   readonly isInWrite: boolean;
   readonly isInTransaction: boolean;
   /**
@@ -51,9 +51,9 @@ export interface FollowedDatabase {
    * code runs from here on.
    */
   enterRequest(request: object, response: object, next?: () => void): void;
-  /** Returns the cache key suffix derived from the request's headers, or undefined if no header is relevant. */
+  /** Returns the cache key suffix derived from a Node.js request's headers, or undefined if none is relevant. */
   headerVariant(request: object, route: RouteOptions): string | undefined;
-  /** Whether a low hit rate has paused caching for a route, or for keys with the same prefix as a `wrap()` key. */
+  /** Whether a low hit rate has paused caching for a route, or for the collection of a `wrap()` key. */
   isPaused(route: RouteOptions | CacheKey): boolean;
   /**
    * A read barrier. It yields true once every commit from before the logical time `since` has been applied to the
@@ -78,7 +78,7 @@ export interface FollowedDatabase {
    * `tick` is the logical time at which the entry was known to be valid.
    */
   readEntry(entry: Entry<unknown>, tick: number): void;
-  /** Whether the entry depends on database tables, so that `barrier` must check for writes before it is served. */
+  /** Whether the entry depends on database tables, so that it may be served only after `barrier` returns true. */
   follows(entry: Entry<unknown>): boolean;
   explain(key: CacheKey, held: Entry<unknown> | undefined): DatabaseExplanation;
 }

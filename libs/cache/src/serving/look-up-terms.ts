@@ -22,7 +22,7 @@ export interface LookUp extends DatabaseTerms {
   readonly ignoresSignal?: boolean | undefined;
   /** The Node.js request that the load serves. Only the interceptor sets this. */
   readonly request?: object | undefined;
-  /** When the request arrived, on the logical clock that orders loads and invalidations. Set by the interceptor. */
+  /** When the request arrived, on the logical clock of loads and invalidations. Only the interceptor sets this. */
   readonly since?: number | undefined;
   /** The name of the route, as `Controller.method`. Only the interceptor sets this. */
   readonly route?: string | undefined;

@@ -111,7 +111,7 @@ interface Level {
   readonly isKeywordFunction: boolean;
 }
 
-/** The SQL scanner's state. `expects` is the next token: `target` is a table that a column list may follow. */
+/** The SQL scanner's state. `expects` is what comes next; `target` means a table with an optional column list. */
 interface Position {
   readonly levels: Level[];
   expects: 'relation' | 'target' | undefined;

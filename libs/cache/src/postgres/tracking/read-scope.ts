@@ -30,7 +30,7 @@ const never = (): boolean => false;
 
 /** Collects the database reads of a request, a cache load or background code, including those of nested scopes. */
 export class ReadScope {
-  /** The database reads that this request or load depends on. `borrowed` ones were made by another request or load. */
+  /** The database reads that this scope depends on. `borrowed` ones were made by code outside this scope. */
   readonly reads = new Map<Read, 'own' | 'borrowed'>();
   /** The open transactions in which this request, cache load or background task has run statements. */
   readonly transactions = new Set<Transaction>();
@@ -78,8 +78,8 @@ export class ReadScope {
   }
 
   /**
-   * Copies the database reads that `lender`, another request or load, has made since this scope's request arrived. This
-   * scope uses a result of `lender`, so it depends on those reads too.
+   * Copies the database reads that `lender` (a request, a load or background code) has made since this scope's request
+   * arrived. This scope may use a result of `lender`, so it depends on those reads too.
    *
    * @param workSince - The logical time at which `lender` began to compute that result. If that was before the request
    * arrived, the reads in between are copied too.

@@ -3,7 +3,7 @@ import { promiseHooks } from 'node:v8';
 
 import { ReadScope } from './read-scope.js';
 
-/** Records that a promise awaits one from another request or load (`lender`), and so depends on its SQL reads. */
+/** Records that a promise awaits one from another `ReadScope` (`lender`), and so depends on its SQL reads. */
 interface Loan {
   readonly lender: ReadScope;
   /** The logical time at which the awaited promise was created, or undefined if it had already settled. */
