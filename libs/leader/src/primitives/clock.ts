@@ -9,8 +9,8 @@ export interface Clock {
   /** Returns the monotonic time in ms. It never decreases, and changes of the wall clock do not affect it. */
   now(): number;
   /**
-   * Returns the wall-clock time in ms since 1970. It may jump, so it is used only for timestamps. If the timestamps in
-   * the replicated log deviate from it, they are corrected gradually, by at most one hour per day.
+   * Returns the wall-clock time in ms since 1970. It may jump, so it is used only as data, such as timestamps and due
+   * times. The time that is stamped on new log entries converges towards it by at most one hour per day.
    */
   epochMs(): number;
   /**

@@ -33,9 +33,9 @@ function isHoldingBackFor(raft: RaftState, request: PreVoteRequest): boolean {
 }
 
 /**
- * Stops delaying this replica's campaign in favour of a higher-priority candidate, because that candidate's log is
- * behind. Just after startup (`priorityWaitMs`), lagging does not mean that the candidate is unstable. It may then take
- * over leadership as soon as it has caught up, without the usual wait of `priorityTakeoverStableMs`.
+ * Stops waiting for a candidate that is ahead in priority order, because its log is behind. If this replica is still in
+ * its `priorityWaitMs` after a start, the candidate has only missed the end of the log before the group stopped. It may
+ * then take over as soon as it has caught up, without the usual wait of `priorityTakeoverStableMs`.
  */
 function campaignInsteadOf({ election, takeoverPatience, now }: RaftState, candidate: ReplicaId): void {
   if (election.isInStartWait(now)) takeoverPatience.waive(candidate, now);

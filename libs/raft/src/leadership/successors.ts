@@ -7,7 +7,7 @@ export function isInContact(raft: RaftState, follower: Follower): boolean {
   return follower.hasResponded && raft.now - follower.lastContactAt < raft.options.electionTimeoutMinMs;
 }
 
-/** Returns the voters that are in contact and have not lost their data. Leadership is transferred only to these. */
+/** Returns the voters that are in contact and have not lost their data. The leader picks successors from these. */
 export function possibleSuccessors(raft: RaftState, leadership: Leadership): Follower[] {
   return leadership.voters.filter((follower) => isInContact(raft, follower) && !follower.hasLostStore);
 }

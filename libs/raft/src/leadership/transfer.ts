@@ -78,7 +78,7 @@ export function abortTransfer(raft: RaftState, why: string): void {
   const { target } = leadership.transfer;
   leadership.transfer = undefined;
   const follower = leadership.followerOf(target);
-  // After a failed transfer, the target must again stay reachable for a while before it is offered leadership.
+  // After a failed transfer, the target must again stay reachable for a while before it can take over by priority.
   if (follower !== undefined) follower.steadySince = undefined;
   raft.takeoverPatience.leaderIs(raft.id, raft.now);
   raft.trace({ kind: 'transferAborted', term: raft.term, target, why });

@@ -71,7 +71,7 @@ export class Follower {
    * election.
    */
   lastWriteTookMs = Number.POSITIVE_INFINITY;
-  /** When the follower last acknowledged a write. `slowWriteAt` is the time of its last write that was slow. */
+  /** When the follower last acknowledged a write. `slowWriteAt` is that time for the last write sampled as slow. */
   lastWriteAt = Number.NEGATIVE_INFINITY;
   slowWriteAt = Number.NEGATIVE_INFINITY;
   /**

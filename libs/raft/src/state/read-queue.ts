@@ -5,8 +5,8 @@ interface ReadRound {
   /** The commit index when the leadership check for these reads began. It must be applied before they are served. */
   readonly index: LogIndex;
   /**
-   * The id of the leader's first request to a follower after these reads arrived. A response to an older request does
-   * not confirm leadership for the reads (etcd#20418).
+   * Requests to followers with this id or a higher one were sent after these reads arrived. A response to an older
+   * request does not confirm leadership for the reads (etcd#20418).
    */
   readonly firstRequestId: number;
 }

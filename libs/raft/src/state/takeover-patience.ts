@@ -1,9 +1,9 @@
 import type { ReplicaId } from '../ids.js';
 
 /**
- * How often failed leadership transfers can double the time that a follower must stay in contact before the next one. A
- * follower that can never take over then costs the group one election timeout every 32 × `stableMs` (5 min 20 s by
- * default). A follower that has been fixed waits no longer than that.
+ * The maximum number of times that failed leadership transfers double the time for which a follower must stay in
+ * contact before the next transfer. A follower that can never take over then costs the group one election timeout every
+ * 32 × `stableMs` (5 min 20 s by default). A follower that has been fixed waits no longer than that.
  */
 const doublingsMax = 5;
 

@@ -54,8 +54,8 @@ export class SimulatedDisk {
   }
 
   /**
-   * Returns the stored state for a starting process. If the log is corrupt, all of it is discarded, and the process
-   * starts with an empty log.
+   * Returns the stored state for a starting process. If the log is corrupt, all stored state is discarded, and the
+   * process starts with an empty log and a new `storeId`.
    */
   open(): StoredState {
     if (this.durable.isDamaged) this.replaceStore();

@@ -29,7 +29,7 @@ export interface RunReport {
   readonly notFound: number;
   readonly failedQueries: number;
   readonly orders: {
-    /** How often a client decided to order after a product read, whether or not the order was then sent or placed. */
+    /** How often a client intended to order after a product read. Each case is also counted under its outcome. */
     readonly wanted: number;
     /** Intended orders that were not sent because the toy was sold out. */
     readonly soldOut: number;

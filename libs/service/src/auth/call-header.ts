@@ -10,7 +10,7 @@ export interface CallCredentials {
   readonly freshness: string;
   /** The signer's session id, which is generated each time its process starts. */
   readonly session: string;
-  /** The call's serial number, which starts at 1 each time the calling process starts. */
+  /** The call's serial number within `session`. It starts at 1, except in calls that request a challenge. */
   readonly serial: number;
 }
 

@@ -45,7 +45,7 @@ export interface HmacAuthenticatorOptions {
   readonly self: string;
   /** The cluster secret, at least 32 characters or bytes. */
   readonly secret: string | Uint8Array;
-  /** The maximum clock difference for timestamp-based (version 1) signatures, in ms. Default 5000. */
+  /** How far the timestamp of a version 1 signature may be from the local time, in ms. Default 5000. */
   readonly windowMs?: number;
   /** The wall clock in ms since the Unix epoch, used only for timestamp-based signatures. Default `Date.now`. */
   readonly clockMs?: () => number;

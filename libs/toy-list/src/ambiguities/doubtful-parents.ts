@@ -40,7 +40,7 @@ export function suspectedParents(columns: ToyColumns, selection: RowSelection): 
   return references.length > 0 ? references : totalsOfSimilarRows(columns, selection.sold);
 }
 
-/** Finds unused columns that may refer to parent products, i.e. to rows without own stock or not for sale. */
+/** Finds unused columns whose values all identify rows that may be parent products (no own stock, or not for sale). */
 function unusedReferences(columns: ToyColumns, { all, sold }: RowSelection): readonly ToyProblem[] {
   const { header, roles, dismissed, empty } = columns;
   if (roles.has('parent')) return [];
@@ -80,7 +80,7 @@ function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): 
       cellOf(row, columns, 'name') !== '' &&
       // A row with a value in a variant option column, such as colour, is not a parent product, whatever its stock is.
       knownOptions.every((offset) => !row.cells[offset]) &&
-      // Exempt this shop's own CSV export, which has three columns and never contains parent products.
+      // The store's own CSV export has three columns and no parent products, and must always be accepted.
       (header.cells.length > 3 || stockOf(row, columns) === undefined),
   );
   const toyName = (each: ProductRow): string => Object.values(toyNameOf(each, columns)).join('');
@@ -128,7 +128,7 @@ function summaryFinder(
     const emptyOnce = optionLike.filter((offset) => rows.filter(({ cells }) => !cells[offset]).length === 1);
     return candidates.find(({ row }) => {
       const stock = stockOf(row, columns);
-      // The only row without a colour or size is the parent product if its stock is zero, missing or the others' total.
+      // The only row without a colour or size is a likely parent if its stock is zero, missing or the others' total.
       if (emptyOnce.some((offset) => !row.cells[offset])) return !stock || stock * 2 === total;
       if (!hasOneName && options.some((offset) => row.cells[offset])) return false;
       return stock === undefined ? stockedCount >= 2 : stockedCount >= 3 && stock * 2 === total;

@@ -10,7 +10,8 @@ const depthMax = 8;
 
 /**
  * Finds the rows that are parents of product variants, although no type column says so. A row is a parent if another
- * row refers to it, or if it lacks the options (such as size) that its product's other rows have, in any row order.
+ * row refers to it, or if it lacks the options (such as size) that its product's other rows have. The order of the rows
+ * does not matter.
  *
  * @throws ToyListError if the references form a cycle
  */

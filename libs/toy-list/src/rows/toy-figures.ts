@@ -98,7 +98,10 @@ export class ToyFigures {
     return wrong(each, 'price', regular, 'a valid price after its discount and surcharge');
   }
 
-  /** Reads a discount or surcharge in cents, or in hundredths of a percent. A discount's minus sign is ignored. */
+  /**
+   * Reads a discount or surcharge in cents, or in hundredths of a percent. A discount is subtracted whether or not it
+   * has a minus sign.
+   */
   private change(each: ProductRow, role: 'discount' | 'surcharge'): Figure {
     const cell = this.inherited(each, role);
     if (isZero(cell)) return { value: 0 };

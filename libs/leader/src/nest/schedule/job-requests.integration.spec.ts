@@ -88,7 +88,7 @@ describe('job requests (schedule, pause, run) that are queued for the leader on 
     const { jobs } = await startApi({ limits: { deadlineMs: 200 } });
     const log = engine.open('main.requests');
     const { read } = log;
-    // Fail only the leader's reads of the job request queue. The leader reads several entries at a time, whereas an
+    // Fail only the leader's reads of the job request queue. The leader reads several records at a time, whereas an
     // instance that submits a request reads only one.
     log.read = (from, count) => (count > 1 ? Promise.reject(new Error('timed out')) : read(from, count));
     await jobs.schedule('mail', { id: 'user-1', at: nextWeek });

@@ -37,7 +37,7 @@ export class ScheduledJobs {
   private readonly intervals: LeaderIntervals;
   private readonly crons: readonly UnrecordedCronJob[];
 
-  /** @throws `InvalidOptionsError` if a job's name is already used by a job whose runs are recorded in the log. */
+  /** @throws `InvalidOptionsError` if the group already has a job with one of these names that records its runs. */
   constructor(
     methods: JobsOfGroup,
     private readonly host: JobHost,

@@ -63,7 +63,7 @@ describe('the option pauseJobs, which pauses all jobs at startup,', () => {
     expect(await pausedJobs()).toEqual(['remind', 'report']);
   });
 
-  it('stops interval jobs and jobs with record: false from running, and lists a new job that keeps a run history as paused', async () => {
+  it('stops interval and cron jobs that keep no run history from running, and lists a new job that keeps one as paused', async () => {
     const unrecorded = [LeaderInterval(1000), LeaderCron('* * * * * *', { record: false })];
 
     await start([everyTenSeconds(), ...unrecorded.map((decorator) => provider(decorator))], paused);

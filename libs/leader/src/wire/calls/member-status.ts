@@ -50,8 +50,8 @@ export interface MemberStatus {
    */
   readonly history: 'unknown' | 'none' | 'some';
   /**
-   * The `bootId` of each process that took part in the group's very first start, if this member was among them.
-   * Undefined if the member's release does not report them.
+   * The `bootId`s of the peers that were found to have no log at the group's very first start, if this member took part
+   * in that start. Undefined if the member's release does not report them.
    */
   readonly beganWith?: readonly string[] | undefined;
   /** The id of the member's group, or null while it has none. Undefined if its release does not have group ids. */

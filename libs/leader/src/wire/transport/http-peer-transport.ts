@@ -243,7 +243,7 @@ export class HttpPeerTransport implements PeerTransport {
       if (peer.data.isFull) this.drop(envelope, 'the limit of in-flight appends is reached');
       else this.post(peer, peer.data, envelope);
     } else if (message.kind === 'heartbeatRequest' && peer.control.inFlight >= heartbeatsInFlightMax) {
-      // Too many heartbeats are in flight, so queue this one. It replaces any older heartbeat in the queue.
+      // Too many control messages are in flight, so queue this heartbeat. It supersedes any older queued heartbeat.
       this.replaceParked(peer, envelope);
     } else if (peer.control.isFull) {
       this.drop(envelope, 'the limit of in-flight control messages is reached');

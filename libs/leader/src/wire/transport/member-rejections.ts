@@ -1,6 +1,6 @@
 import { parseJsonFields } from '../../primitives/parse-json.js';
 
-/** An HTTP error response from a Raft member's URL that suggests a misconfiguration, such as a wrong address. */
+/** An unexpected HTTP response from a member's URL. It suggests a misconfiguration, such as a wrong address. */
 export interface MemberRejection {
   readonly member: string;
   readonly url: string;
@@ -9,15 +9,15 @@ export interface MemberRejection {
   readonly response: string;
 }
 
-/** The interval at which a member that keeps responding with an HTTP error is reported again, in ms. */
+/** The interval at which a member whose URL keeps returning unexpected responses is reported again, in ms. */
 const reportAgainMs = 60_000;
 const membersMax = 64;
 /** A process responds with this status while it is shutting down, so it does not indicate a misconfiguration. */
 const unavailable = 503;
 
 /**
- * Tracks the Raft members that respond to calls with HTTP errors. Each is reported immediately, and then once a minute
- * while the problem lasts.
+ * Tracks the members whose URLs respond with an HTTP error or an unexpected body. Each is reported immediately, and
+ * then once a minute while the problem lasts.
  */
 export class MemberRejections {
   private readonly rejecting = new Map<string, { readonly status: number; readonly reportedAt: number }>();

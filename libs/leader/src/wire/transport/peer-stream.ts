@@ -13,7 +13,7 @@ import { bootHeader } from './peer-processes.js';
  */
 export interface Sender {
   readonly bootId: string;
-  /** The id of the sender's group (the `x-leader-group` header), or undefined if the group does not use ids. */
+  /** The `x-leader-group` value (the sender's group id and URL), or undefined if the group does not use ids. */
   readonly group: string | undefined;
 }
 

@@ -169,8 +169,8 @@ class FaultGenerator {
 
   /**
    * Produces many concurrent candidates, which crash and restart while votes are in flight. The leader is killed or
-   * isolated, all replicas forget it, and they start elections almost simultaneously, before their messages can reach
-   * each other.
+   * isolated, all replicas forget it, and they are asked to start elections almost simultaneously, before their
+   * messages can reach each other.
    */
   private addElectionStorm(): void {
     const { prng, limits } = this;

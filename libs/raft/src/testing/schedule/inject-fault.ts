@@ -103,8 +103,8 @@ export class FaultInjector {
 
   /**
    * Returns whether the group can survive the loss of one replica's disk. It must have at least three voters, no member
-   * that is still recovering, and no pending membership change. The check uses the leader's configuration, and fails if
-   * any replica has a higher term.
+   * that is still recovering, and no pending membership change. The check uses the leader's configuration, so it
+   * returns false if a replica has a higher term: that leader may have been replaced.
    */
   private canLoseOneStore(): boolean {
     const { leader, replicas } = this.cluster;
