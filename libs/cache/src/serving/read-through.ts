@@ -109,8 +109,8 @@ interface Forwarding {
 }
 
 /**
- * The verdicts on caching a loaded value that give no reason to think it stale. The value was either stored, or
- * rejected only because it is private or the cache has no room.
+ * The verdicts on caching a loaded value that give no reason to think it stale. The value was stored, or it was not
+ * stored because the load bypassed the cache (`private`) or the cache has no room.
  */
 const nonStaleVerdicts: ReadonlySet<StoreVerdict> = new Set(['stored', 'private', 'no-room']);
 
@@ -348,7 +348,7 @@ export class ReadThrough {
       if (mayBeStale && !(error instanceof UnshareableResponse || error instanceof FillTimeoutError))
         return await this.respond({ ...request, staleJoins: staleJoinsMax });
       const now = scheduler.now();
-      // If the database poll failed, even an unexpired entry may be stale, so serving it requires `staleIfErrorMs`.
+      // Without a successful database poll, even an unexpired entry may be stale, so it needs `staleIfErrorMs`.
       const isAllowed = request.isUnconfirmed !== true || (how.keep?.staleIfErrorMs ?? 0) > 0;
       const held = isAllowed && how.mayHide?.(error) === true ? serveOnError(state, key, now, how.minimum) : undefined;
       if (held === undefined) throw error;

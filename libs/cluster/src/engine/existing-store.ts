@@ -22,9 +22,9 @@ interface Traces {
 /**
  * Returns the database server that holds this process's log, or undefined if the log is on the local disk.
  *
- * Throws if the data folder was last used with a log other than the one that the settings select, because starting with
- * a new, empty log would reuse order numbers. A server is accepted if it already has a log for the group. Its address
- * is not compared, because a failover changes it.
+ * If the settings do not select the log that the data folder was used with, the process fails to start, here or when it
+ * opens the log. A new, empty log would reuse order numbers. The right server is recognized by having a log for the
+ * group, not by its address, which changes with a failover.
  */
 export async function engineOfMember(
   settings: StoreEngineSettings & { readonly dataDir: string; readonly isStoreNameSet: boolean },

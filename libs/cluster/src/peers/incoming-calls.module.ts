@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { IncomingCalls } from './incoming-calls.js';
 
-/** Lets the shop's other processes call this one's controllers over persistent connections, and traces those calls. */
+/** Accepts calls from the store's other processes on persistent connections, and traces these and HTTP calls. */
 @Module({ providers: [IncomingCalls] })
 export class IncomingCallsModule {}

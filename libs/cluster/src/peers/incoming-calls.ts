@@ -26,8 +26,8 @@ export class IncomingCalls implements OnModuleInit, BeforeApplicationShutdown {
     @Inject(SERVICE_SETTINGS) private readonly settings: ServiceSettings,
     beforeShutdown: BeforeShutdown,
   ) {
-    // Shutdown steps run in reverse order, and other providers add theirs later, so this step runs last. The peers'
-    // persistent connections thus stay open for the responses to pending orders until leadership has been transferred.
+    // Shutdown steps run in reverse order, and other providers add theirs later, so this step runs last. Pending orders
+    // thus still get their responses on the peers' persistent connections after leadership has been transferred.
     beforeShutdown.add('end the streams', () => this.drain());
   }
 

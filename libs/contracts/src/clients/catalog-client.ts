@@ -182,7 +182,7 @@ export class CatalogClient {
     return unavailableOrThrow(problem, target);
   }
 
-  /** Opens the session that a new leader of the order service needs for `sell`. A retry safely replaces it. */
+  /** Opens the session that an order leader needs for `sell`. A retry is safe: only the latest session is valid. */
   async openSession(term: number, options: CallOptions = {}): Promise<SessionResult> {
     const { response, target } = await this.sender.post(catalogRoutes.sessions, { term }, withAllFields(options));
     if (response.status === 200) {

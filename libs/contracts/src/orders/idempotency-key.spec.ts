@@ -40,10 +40,13 @@ describe('parseIdempotencyKey', () => {
 });
 
 describe('the error message for an empty idempotency key, as sent by a client with an unset variable', () => {
-  it.each(['', '""', '"', "''", ' ', '"   "', `"''"`, '"\\"\\""'])('is returned for the key %j', (key) => {
-    expect(parseIdempotencyKey(key)).toBeUndefined();
-    expect(describeKeyProblem(key)).toMatch(/is empty, so all clients that send it would share one order/);
-  });
+  it.each(['', '""', '"', "''", ' ', '"   "', `"''"`, '"\\"\\""'])(
+    'is returned for the key %j, which is rejected',
+    (key) => {
+      expect(parseIdempotencyKey(key)).toBeUndefined();
+      expect(describeKeyProblem(key)).toMatch(/is empty, so all clients that send it would share one order/);
+    },
+  );
 
   it.each(['a b', 'x'.repeat(256), '"", ""', '"a", "a"', undefined])(
     'is not returned for the key %j, which is invalid for another reason',

@@ -5,7 +5,7 @@ import { parseDto } from '../validation/parse-dto.js';
 import { contentOf, KeyedOrder, keyedOrderOf } from './order-content.js';
 import { OrderView } from './order-view.js';
 
-describe('an order’s content (product name and quantity)', () => {
+describe('an order’s content (product name, quantity and optional fields)', () => {
   it('is serialized for the log with a fixed set and order of fields (keyedOrderOf)', () => {
     const read = { outcome: 'sold', quantity: 3, name: 'tux', fingerprint: '0123456789abcdef', key: 'k' };
 

@@ -4,7 +4,7 @@ import { IntegerProperty, ListProperty, OneOfProperty } from '../validation/prop
 
 export const salesPerBatchMax = 1024;
 
-/** The most sales that the catalog remembers while the order service has not confirmed that it has logged them. */
+/** The most sales that the catalog's response to a new session can list as possibly missing from the order log. */
 export const openSalesMax = 8192;
 
 export const saleOutcomes = ['sold', 'insufficient_stock', 'unknown_product'] as const;
@@ -35,8 +35,8 @@ export class OpenSale extends OrderForSale {
 }
 
 /**
- * The catalog's response when the order service's leader connects: the session under which that leader sends orders
- * (`till` in messages and logs), and the earlier sales that may still be missing from the order log.
+ * The catalog's response when the order service's leader opens a session for sending orders (`till` in messages and
+ * logs). It includes the sales of earlier sessions that may still be missing from the order log.
  */
 export class SessionView {
   @IntegerProperty({ min: 1, description: 'the session number, which each sale of the session includes' })

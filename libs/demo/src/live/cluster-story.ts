@@ -22,7 +22,7 @@ export class ClusterStory {
   private readonly missed = new Map<string, number>();
   /** Restarted or reconnected replicas that have not yet caught up with the others. */
   private readonly behind = new Set<string>();
-  /** A number that changes when the catalog restarts. Remembered because polls omit it while the cache is offline. */
+  /** The catalog's last known epoch (leader term). Polls omit it while the frontend's cache is not subscribed. */
   private epoch: number | null = null;
 
   /** Compares the polled cluster status with the previous one, and returns the changes as events in display order. */

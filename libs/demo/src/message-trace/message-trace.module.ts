@@ -4,7 +4,7 @@ import { OBSERVER } from '@toystore/domain/observer';
 import { SERVICE_SETTINGS, type ServiceSettings } from '@toystore/service';
 import { MessageTracer } from './message-tracer.js';
 
-/** `GET /message-trace` (or `/talk`) returns this replica's last log entries, and its Raft messages after `since`. */
+/** `GET /message-trace` (or `/talk`) returns this replica's log tail and, if `since` is given, its Raft messages. */
 @Controller([messageTracePath, talkPath])
 export class MessageTraceController {
   constructor(@Inject(MessageTracer) private readonly tracer: MessageTracer) {}

@@ -5,7 +5,7 @@ import type { Player } from './player.js';
 
 /**
  * The most bytes to read from a recording file. A character takes at most three bytes, so a file that is truncated here
- * still has more than `lengthMax` characters, and `readRecording` rejects it as too long.
+ * still has more than `lengthMax` characters, and `readRecording` reports that it has skipped the rest.
  */
 const bytesMax = 3 * (recordingLimits.lengthMax + 1);
 

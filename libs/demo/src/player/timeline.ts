@@ -16,7 +16,7 @@ export interface Step {
   readonly events: readonly (PlayedEvent | undefined)[];
 }
 
-/** A message counts as delayed if it takes the median delay multiplied by `times`, and at least `msMin` ms. */
+/** A message counts as delayed if it takes longer than both `times` × the median delay and `msMin` ms. */
 const late = { times: 8, msMin: 10 };
 /** When two runs are aligned side by side, how many events to look ahead in one for a match with the other. */
 const matchDistanceMax = 20;

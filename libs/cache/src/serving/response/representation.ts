@@ -74,8 +74,8 @@ function isPlain({ status, headers }: CachedResponse): boolean {
 
 function etagOf(key: CacheKey, version: Version, contents: string | readonly (string | Uint8Array)[]): string {
   const hash = createHash('sha256');
-  // Remove the host, so that all instances compute the same ETag. Their cache keys differ, because each instance treats
-  // the first Host header that it sees as the default and omits it. An ETag is scoped to one URL anyway.
+  // Remove the host, so that all instances compute the same ETag. Their cache keys may differ, because each instance
+  // omits the first host name that it sees from its keys. An ETag is scoped to one URL anyway.
   const variant = variantIn(key).replace(/(^|\n)host=[^\n]*$/, '');
   if (typeof contents === 'string') hash.update(JSON.stringify([variant, contents]));
   else for (const chunk of [JSON.stringify([variant]), ...contents]) hash.update(chunk);

@@ -56,7 +56,7 @@ const clockDrift = 0.1;
  */
 const themes: readonly Partial<Scenario>[] = [
   {},
-  // Frontends restart during long partitions. Other faults that would delay orders are turned off.
+  // Frontends restart during long partitions. Pauses, slow messages and late duplicates, which delay orders, are off.
   {
     partitions: true,
     longCuts: true,
@@ -67,7 +67,7 @@ const themes: readonly Partial<Scenario>[] = [
     background: false,
   },
   {},
-  // Duplicated messages arrive so late that the cache's lease has ended or the data owner has restarted.
+  // Duplicated messages arrive so late that the cache's subscription has ended or the data owner has restarted.
   {
     partitions: true,
     longCuts: true,

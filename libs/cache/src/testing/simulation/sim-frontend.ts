@@ -114,7 +114,7 @@ export class SimFrontend {
     });
   }
 
-  /** Applies an invalidation, and returns the id of the cache's subscription, which the acknowledgement carries. */
+  /** Applies an invalidation and, in the same step, returns the cache's subscription id for the acknowledgement. */
   invalidate(key: CacheKey, version: Version): string {
     invalidate(this.state, key, version);
     this.world.checker.bounds(this.state);

@@ -28,7 +28,7 @@ export interface OwnerFlaws {
   readonly versionAtSend: boolean;
   /** The owner sends the invalidations (DELETE requests) to the caches before it commits the write. */
   readonly deleteBeforeCommit: boolean;
-  /** Planted bug: the data owner does not increase its epoch at a restart, so caches cannot detect the restart. */
+  /** Planted bug: the data owner keeps its epoch at a restart, so its runs' versions cannot be distinguished. */
   readonly noEpochs: boolean;
   /** Planted bug: after a restart, the data owner acknowledges writes before the earlier cache leases expire. */
   readonly noGrace: boolean;

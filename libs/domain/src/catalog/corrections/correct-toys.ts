@@ -15,7 +15,7 @@ export type CorrectionOutcome =
   | { readonly kind: 'key_reused' }
   /** The catalog replicas named in `blocker` may run a release that cannot edit or remove toys. Nothing changed. */
   | { readonly kind: 'unsupported'; readonly blocker: string }
-  /** The toy's update may be committed without the caches being invalidated. Retry with the same idempotency key. */
+  /** The toy's update may be committed, and the caches not invalidated yet. Retry with the same idempotency key. */
   | { readonly kind: 'outcome_unknown'; readonly error: unknown };
 
 /** Sets the stock or price of a toy, or removes it, once for each idempotency key. */
@@ -62,7 +62,7 @@ export class CorrectToys {
     }
   }
 
-  /** Logs the update or removal of a toy. Any upgrade of the log format is in the same entry, so it is never wasted. */
+  /** Proposes a toy's update or removal. The same entry upgrades the log format, so no upgrade happens without one. */
   private async propose(correction: Correction, key: string, deadline?: number): Promise<CorrectionOutcome> {
     const { result, replayed } = await this.log.propose(
       { kind: 'correct', correction, removedMax: removedProductsMax },

@@ -5,7 +5,7 @@ import { CatalogEpoch } from '../opening/catalog-epoch.js';
 import type { ProductFigures } from '../stock/product-stock.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
 
-/** The result of a read while the catalog is still replaying its log at startup, so its stock may be out of date. */
+/** The result of a read before the catalog has applied its log, when its local stock may be far out of date. */
 export interface CatalogStarting {
   readonly kind: 'starting';
 }

@@ -5,7 +5,7 @@ import { StockLedger } from './stock-ledger.js';
 
 const toy = (name: string, quantity = 10, priceCents = 100): InitialProduct => ({ name, quantity, priceCents });
 
-/** A test wrapper around a `StockLedger` that has loaded its products and is ready to accept sales. */
+/** A test wrapper around a `StockLedger` that has loaded its products and accepts sales in session (`till`) 2. */
 class Catalog {
   ledger = new StockLedger();
 

@@ -44,7 +44,7 @@ export class DebitMemory {
     return replyOf(record);
   }
 
-  /** Deletes the debit records with ids up to `watermark`. A lower watermark, from a delayed batch, has no effect. */
+  /** Raises the watermark and deletes the debit records up to that id. A delayed, lower watermark has no effect. */
   settleThrough(watermark: number): void {
     if (watermark <= this.watermark) return;
     this.watermark = watermark;

@@ -117,7 +117,7 @@ export type CorrectionVerdict =
       readonly before: InitialProduct;
       /** The product after the correction. Absent if the correction removed it. */
       readonly after?: InitialProduct;
-      /** True if the log contains no earlier manual correction of any product. */
+      /** True if no manual correction of any product has taken effect before this one. */
       readonly first: boolean;
     }
   /** Nothing changed: the product never existed, was removed earlier, or the limit on removed products is reached. */

@@ -38,7 +38,7 @@ describe('PendingOrders (the leader’s queue of orders that are not yet in its 
     expect(orders.unrecorded(9)).toMatchObject({ first: 3, items: [{ key: 'c' }] });
   });
 
-  it('on reconnecting to the catalog, adds the sales that the log lacks, and puts sent but unsold orders first in the queue', () => {
+  it('on opening a new session with the catalog, adds the sales that the log lacks, and puts sent but unsold orders first in the queue', () => {
     const orders = pending('a', 'b');
     orders.batch(2);
     orders.add(order('c'));

@@ -79,9 +79,9 @@ export class PendingOrders {
   }
 
   /**
-   * Adopts the sales that the catalog returned when this leader announced its term. They are all the earlier sales that
-   * may be missing from the order log, and they become pending here, whichever leader accepted them. An order that was
-   * sent but is not among them was not sold, and returns to the queue.
+   * Adopts the sales that the catalog returned when this leader opened a session with it. They are all the earlier
+   * sales that may be missing from the order log, and they become pending here, whichever leader accepted them. An
+   * order that was sent but is not among them was not sold, and returns to the queue.
    */
   takeOver({ first, items }: Numbered<RecordedSale>, recordedThrough: number): void {
     this.sold = items.slice(Math.max(0, recordedThrough + 1 - first));

@@ -96,7 +96,7 @@ export class SalesBatcher {
     return this.salesHold.isOn;
   }
 
-  /** Resumes sales after `hold()`. Returns false if the pause had already ended, for example by timing out. */
+  /** Resumes sales. Returns true if they were still suspended, so that nothing was sold since `hold` resolved. */
   release(): boolean {
     return this.salesHold.end();
   }

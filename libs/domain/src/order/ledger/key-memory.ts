@@ -14,7 +14,7 @@ export interface FinishedKey {
 /** The complete state of a `KeyMemory`, for snapshots. */
 export interface KeyContents<Block> {
   readonly count: number;
-  /** The offset in `blocks[0]` of the oldest unexpired idempotency key. */
+  /** The offset in `blocks[0]` of the oldest idempotency key that has not been removed yet. */
   readonly oldest: number;
   readonly blocks: readonly Block[];
 }

@@ -20,8 +20,8 @@ export interface OutcomesCommand {
   readonly kind: 'outcomes';
   readonly outcomes: readonly IntentOutcome[];
   /**
-   * The version of the catalog's data after these outcomes, as `<restart counter>;<write sequence number>`. It is
-   * absent in entries from earlier releases.
+   * The version of the catalog's data after these outcomes, as `<epoch>;<sequence>`: the term in which the catalog
+   * began to serve, and an index in its log. It is absent in entries from earlier releases.
    */
   readonly version?: string | undefined;
 }

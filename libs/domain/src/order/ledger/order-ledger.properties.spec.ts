@@ -79,7 +79,7 @@ describe('OrderLedger with any sequence of commands', () => {
     );
   });
 
-  it('never decreases settledThrough (the id up to which all order requests are finished) or moves it past a pending request', () => {
+  it('never decreases settledThrough (the id up to which all order requests are finished), and keeps it below every pending request', () => {
     fc.assert(
       fc.property(log, (commands) => {
         const ledger = new OrderLedger();
