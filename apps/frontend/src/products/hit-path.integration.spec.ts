@@ -143,7 +143,7 @@ describe('a request for a cached toy', () => {
       { statusCode: 403 },
     ],
   ])(
-    'is served through Nest instead of the fast path when the application has %s',
+    'is served through Nest if the application has request handling that the fast path would skip: %s',
     async (_what, configure, expected) => {
       await start({ configure });
 

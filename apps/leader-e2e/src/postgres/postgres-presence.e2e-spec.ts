@@ -54,7 +54,7 @@ import { postgres } from '@quorumkit/leader/postgres';
     return rows[0]?.pid ?? NaN;
   }
 
-  it('is held until the leader closes its log, and a follower that polls it is told of unread log entries first', async () => {
+  it('is seen by a polling follower as held until the leader closes its connection to the log', async () => {
     const [leader, follower] = [await open('closed'), await open('closed')];
     const { presence } = await hold(leader);
     expect(await follower.pollPresence?.(presence, 1)).toBe('held');

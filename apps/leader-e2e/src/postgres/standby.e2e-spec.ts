@@ -127,7 +127,7 @@ async function promote(standby: TestServer): Promise<void> {
 });
 
 (hasPostgres ? describe : describe.skip)('opening a log on a PostgreSQL standby', () => {
-  it('fails permanently while the standby follows a primary, but is retryable while it may be about to be promoted', async () => {
+  it('fails with a permanent error while the primary is up, but with a retryable one once it is down, because the standby may then be promoted', async () => {
     const { primary, standby } = await startPostgresPair();
     const log = postgres(standby.url).open('early');
     const tryOpen = (): Promise<unknown> =>

@@ -43,7 +43,7 @@ export function describeEqualInstances(orms: () => string): void {
     await expectThreeToShowEachChange(application, 'dist/instances.js');
   });
 
-  it('a write reaches all instances even if the leader’s advertised port is served by another process', async () => {
+  it('every instance returns the new value after a write, even if no connection reaches the leader because another process serves its port', async () => {
     const PORT = `${await freePort()}`;
     const sharing = await Shop.open(application, 'dist/instances.js');
     try {
@@ -131,7 +131,7 @@ export function describeEqualInstances(orms: () => string): void {
       await untilAllShow(14);
     });
 
-    it('every instance returns the new value after a NOTIFY whose payload is not a cache key', async () => {
+    it('every instance returns the new value after a PostgreSQL NOTIFY on the cache channel, even though the notification names no cache key', async () => {
       await threeThatCache();
 
       await shop.query('update toys set price = 12; notify cache');

@@ -103,7 +103,7 @@ if (!isPossible)
   );
 
   it.each(['members', 'postgres'])(
-    'gives a pod of %s.yaml enough time to wait for its running jobs',
+    'gives a pod of %s.yaml a termination grace period longer than the time that shutdown waits for running jobs',
     async (manifest) => {
       const jobs = await readFile(join(checkout, 'libs/leader/src/nest/schedule/scheduled-jobs.ts'), 'utf8');
       const jobsSeconds = Number(/const shutdownWaitMs = ([\d_]+);/.exec(jobs)?.[1]?.replaceAll('_', '')) / 1000;
@@ -132,7 +132,7 @@ if (!isPossible)
     }, 120_000);
 
     it.each(['order', 'catalog', 'app'])(
-      'in a rolling update of %s, waits longer than the DNS TTL between pods, even if minReadySeconds is ignored',
+      "replaces the pods of %s more than one DNS TTL apart in a rolling update, because DNS may still return a replaced pod's old address",
       async (name) => {
         await changeTemplate(name);
         await node.runUntilUpdated();
@@ -145,7 +145,7 @@ if (!isPossible)
       },
     );
 
-    it('rejects the eviction of a second pod until the DNS TTL has passed since the first pod was replaced', async () => {
+    it('rejects the eviction of a second pod while DNS may still return the old address of the first evicted pod', async () => {
       await evict('catalog-2');
       await node.advance(0);
       await node.advance(dnsSeconds);
@@ -153,7 +153,7 @@ if (!isPossible)
       await expect(evict('catalog-1')).rejects.toThrow('disruption budget');
     });
 
-    it("deletes a pod in a rolling update although another is down, which the manual's kubectl wait check would prevent", async () => {
+    it("fails the manual's pre-update check (kubectl wait) while a pod is down, because a rolling update would then take down a second pod", async () => {
       const check = `${/^kubectl wait .*(?= &&$)/m.exec(storeBlock('update'))?.[0]} --timeout=0`;
       await server.run(check);
       node.failing.add('order-0');

@@ -108,7 +108,7 @@ describe('cache hits in an application with Fastify hooks', () => {
     },
   );
 
-  it("are served by the interceptor if a preHandler hook was added after the fast path's own hook", async () => {
+  it("skip the fast path if a preHandler hook was added after the fast path's own hook, so that the later hook still runs", async () => {
     const { get } = await start({ providers: [LateHook] });
     await get('/products/tux');
 

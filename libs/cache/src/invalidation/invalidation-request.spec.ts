@@ -52,7 +52,7 @@ describe('an HTTP invalidation request (DELETE /cache/collection/name)', () => {
   it.each<{ key: CacheKey; path: string }>([
     { key: cacheKey('products', "a b/é'"), path: "/cache/products/a%20b%2F%C3%A9'?epoch=3&sequence=4" },
     { key: 'products/', path: '/cache/products?epoch=3&sequence=4' },
-  ])('is built for the key $key with the path $path', ({ key, path }) => {
+  ])('has the URL-encoded cache key in its path and the version in its query ($key gives $path)', ({ key, path }) => {
     expect(invalidationPath(key, { epoch: 3, sequence: 4 })).toBe(path);
   });
 });

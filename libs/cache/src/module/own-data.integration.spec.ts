@@ -108,17 +108,20 @@ describe('a cache of data that the application itself owns and writes', () => {
       key: wholeCollection('toys'),
       ended: ['/toys/tux', '/toys/tux?lang=de', '/toys', '/toys?page=2'],
     },
-  ])('invalidates $what by its key', async ({ key, ended }) => {
-    const { cache, get } = await start();
-    const urls = ['/toys/tux', '/toys/tux?lang=de', '/toys', '/toys?page=2'];
-    for (const url of urls) await get(url);
+  ])(
+    'drops only the responses that the key passed to invalidate() covers, when the key names $what',
+    async ({ key, ended }) => {
+      const { cache, get } = await start();
+      const urls = ['/toys/tux', '/toys/tux?lang=de', '/toys', '/toys?page=2'];
+      for (const url of urls) await get(url);
 
-    expect(cache.invalidate(key)).toBe('dropped');
+      expect(cache.invalidate(key)).toBe('dropped');
 
-    const missed: string[] = [];
-    for (const url of urls) if (!(await get(url)).how.includes('; hit;')) missed.push(url);
-    expect(missed).toEqual(ended);
-  });
+      const missed: string[] = [];
+      for (const url of urls) if (!(await get(url)).how.includes('; hit;')) missed.push(url);
+      expect(missed).toEqual(ended);
+    },
+  );
 
   it('invalidates even if the write fails, because part of it may have happened', async () => {
     const { cache, get } = await start();
@@ -183,7 +186,7 @@ describe('a cache of data that the application itself owns and writes', () => {
   });
 
   it.each([{ header: 'authorization' }, { header: 'cookie' }])(
-    'does not serve a shared cached response to a request with the $header header',
+    'bypasses the cache for a request that may identify a user through its $header header',
     async ({ header }) => {
       const { get } = await start();
       await get('/toys/tux');

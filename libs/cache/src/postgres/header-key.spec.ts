@@ -17,12 +17,12 @@ describe("the request headers that become part of a route's cache key", () => {
     'cf-ipcountry',
     'x-amzn-oidc-identity',
     'constructor',
-  ])('include %s', (name) => {
+  ])('include any header that is not known to be irrelevant to the response: %s', (name) => {
     expect(namesOf({ [name]: '' })).toEqual([`${name}=`]);
   });
 
   it.each(['accept-encoding', 'if-none-match', 'sec-ch-ua', 'x-forwarded-for', 'traceparent', ':path', 'x-mine'])(
-    'leave out %s',
+    'leave out a header that is known or declared to be irrelevant to the cached response: %s',
     (name) => {
       expect(namesOf({ [name]: 'a' })).toEqual([]);
     },
@@ -35,8 +35,11 @@ describe("the request headers that become part of a route's cache key", () => {
   it.each([
     ['forwarded', 'for=10.0.0.1;host=a.example', 'for="[::1]:80";host=a.example', 'for=10.0.0.1;host=b.example'],
     ['baggage', 'tenant=a,sentry-trace_id=1', 'tenant=a, sentry-trace_id=2', 'tenant=b,sentry-trace_id=1'],
-  ])('include only those parts of the %s header that can affect the response', (name, one, same, other) => {
-    expect(namesOf({ [name]: same })).toEqual(namesOf({ [name]: one }));
-    expect(namesOf({ [name]: other })).not.toEqual(namesOf({ [name]: one }));
-  });
+  ])(
+    'include the %s header without its client address or trace id, which do not affect the response',
+    (name, one, same, other) => {
+      expect(namesOf({ [name]: same })).toEqual(namesOf({ [name]: one }));
+      expect(namesOf({ [name]: other })).not.toEqual(namesOf({ [name]: one }));
+    },
+  );
 });

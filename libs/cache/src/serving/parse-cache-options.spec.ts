@@ -109,9 +109,12 @@ describe('options of CachePublisher', () => {
     },
     { options: { leaseMs: 1_000, renewGuardMs: 1_000 }, problem: /renewGuardMs \(1000\) must be below leaseMs/ },
     { options: { mode: 'never' as 'strict' }, problem: /mode must be one of strict, background/ },
-  ])('are rejected with the message $problem', ({ options, problem }) => {
-    expect(problemsOf(() => parsePublisherOptions({ auth: 'none', ...options }))).toEqual([
-      expect.stringMatching(problem),
-    ]);
-  });
+  ])(
+    'are rejected if a timing does not fit the lease duration or the mode is unknown: $problem',
+    ({ options, problem }) => {
+      expect(problemsOf(() => parsePublisherOptions({ auth: 'none', ...options }))).toEqual([
+        expect.stringMatching(problem),
+      ]);
+    },
+  );
 });

@@ -42,9 +42,12 @@ describe('readEnvironmentFile', () => {
     ['"a\r\n# b"', 'a\n# b'],
     ['$HOME', '$HOME'],
     [' # none', ''],
-  ])('parses the value %s in the systemd format', (written, value) => {
-    expect(read(`A=${written}\nB=2`)).toEqual({ A: value, B: '2' });
-  });
+  ])(
+    "in the systemd format, strips a value's quotes and comment but keeps characters such as ; and $ literal: %s",
+    (written, value) => {
+      expect(read(`A=${written}\nB=2`)).toEqual({ A: value, B: '2' });
+    },
+  );
 
   it.each([
     ['A=off#comment', 'off'],

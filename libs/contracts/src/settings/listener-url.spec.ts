@@ -9,7 +9,10 @@ describe('listenerUrl', () => {
     ['::1', 'http://[::1]:8080'],
     ['0.0.0.0', 'http://127.0.0.1:8080'],
     ['::', 'http://[::1]:8080'],
-  ])('converts the bind address %s to the URL %s', (host, url) => {
-    expect(listenerUrl(host, 8080)).toBe(url);
-  });
+  ])(
+    'builds a URL that a client can connect to, using loopback for a wildcard bind address (%s gives %s)',
+    (host, url) => {
+      expect(listenerUrl(host, 8080)).toBe(url);
+    },
+  );
 });

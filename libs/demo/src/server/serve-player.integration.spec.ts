@@ -16,14 +16,17 @@ describe('the HTTP server of the standalone replay player', () => {
     ['recording/read-recording.js', 'localhost', 200],
     ['player/..%2f..%2fpackage.json', 'localhost', 404],
     ['recorded', 'another.invalid', 403],
-  ])('responds to a request for the path %s with the Host header %s with status %d', async (path, host, status) => {
-    const responded = new Promise((resolve, reject) => {
-      get(new URL(path, player.url), { headers: { host } }, (response) => resolve(response.resume().statusCode)).on(
-        'error',
-        reject,
-      );
-    });
+  ])(
+    "serves only the player's own files, and only for a local Host header (path %s, Host %s: status %d)",
+    async (path, host, status) => {
+      const responded = new Promise((resolve, reject) => {
+        get(new URL(path, player.url), { headers: { host } }, (response) => resolve(response.resume().statusCode)).on(
+          'error',
+          reject,
+        );
+      });
 
-    expect(await responded).toBe(status);
-  });
+      expect(await responded).toBe(status);
+    },
+  );
 });

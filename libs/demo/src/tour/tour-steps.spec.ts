@@ -6,10 +6,13 @@ describe("the guided tour's step that makes the leader unresponsive, on a platfo
   it.each([
     [{ hasFaults: false, isOnServer: false }, /^This step was skipped\. Windows cannot pause .* --faults/],
     [{ hasFaults: true, isOnServer: true }, /^This step was skipped\. Windows cannot pause a process\.$/],
-  ])('is skipped with an explanation, given the deployment %j', async (traits, reason) => {
-    const { ok, found } = await tourStep('cut').run({ ...traits, canPause: false } as TouredStore);
+  ])(
+    'is skipped with a message that Windows cannot pause a process, which suggests --faults only if that would help (%j)',
+    async (traits, reason) => {
+      const { ok, found } = await tourStep('cut').run({ ...traits, canPause: false } as TouredStore);
 
-    expect(ok).toBe(true);
-    expect(found).toMatch(reason);
-  });
+      expect(ok).toBe(true);
+      expect(found).toMatch(reason);
+    },
+  );
 });

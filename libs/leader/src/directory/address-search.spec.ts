@@ -90,7 +90,7 @@ describe('a LeaderDirectory that is configured with one service address instead 
   it.each<[string, Instance]>([
     ['whose lease has expired', { role: 'leader', term: 3, names: 'b', leaseIsOver: true }],
     ['that itself follows another leader', { role: 'follower', term: 4, names: 'c' }],
-  ])('does not accept a reported leader %s', async (_, named) => {
+  ])("does not trust a follower's report of who leads if it names an instance %s", async (_, named) => {
     const { clock, calls, directory, leads } = setUp({ a: { role: 'follower', term: 3, names: 'b' }, b: named });
 
     await clock.advance(1000);
@@ -120,10 +120,13 @@ describe('a LeaderDirectory that is configured with one service address instead 
     [{ addresses: [] }, /must have 1–31 entries/],
     [{ addresses: ['service:3000'] }, /is not a valid http URL/],
     [{ addresses: [service], members: [{ id: 'a', url: urlOf('a'), priority: 1 }] }, /not both/],
-  ])('rejects the options %j', (options, problem) => {
-    const make = (): LeaderDirectory => new LeaderDirectory({ group: 'jobs', auth: 'none', ...options });
+  ])(
+    'rejects an address list that is empty, has an invalid URL or is combined with a member list: %j',
+    (options, problem) => {
+      const make = (): LeaderDirectory => new LeaderDirectory({ group: 'jobs', auth: 'none', ...options });
 
-    expect(make).toThrow(InvalidOptionsError);
-    expect(make).toThrow(problem);
-  });
+      expect(make).toThrow(InvalidOptionsError);
+      expect(make).toThrow(problem);
+    },
+  );
 });

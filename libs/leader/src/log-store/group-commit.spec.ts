@@ -48,7 +48,7 @@ describe('group commit in FileLogStore', () => {
     expect(groups).toEqual([1000]);
   });
 
-  it('batches callers that each await their previous append into one commit, not two alternating commits', async () => {
+  it('writes one commit per round for all concurrent callers when each caller appends in a loop and awaits every append', async () => {
     const { store, groups } = await openStore();
     let index = 0;
     const appender = async (): Promise<void> => {
@@ -63,7 +63,7 @@ describe('group commit in FileLogStore', () => {
     expect(groups).toEqual(Array.from({ length: 20 }, () => 32));
   });
 
-  it('merges two sets of writers that started at different times into one commit', async () => {
+  it('merges writers that start during an fsync with the earlier writers, so that all of them share each later commit', async () => {
     const { store, files, groups } = await openStore();
     let release: () => void = () => undefined;
     const held = new Promise<void>((resolve) => (release = resolve));

@@ -35,17 +35,20 @@ describe('when a private API of a dependency is missing', () => {
   it.each([
     ['no list of hooks', {}],
     ['a list of another type', { [Symbol('fastify.hooks')]: { onRequest: new Set() } }],
-  ])("request interception falls back to Fastify's public addHook: %s", async (_, internals) => {
-    const fastify = new FastifyAdapter().getInstance();
-    const visible = { ...internals, addHook: fastify.addHook.bind(fastify) };
+  ])(
+    "request interception falls back to the public addHook() if Fastify's internal hook list is unusable (%s)",
+    async (_, internals) => {
+      const fastify = new FastifyAdapter().getInstance();
+      const visible = { ...internals, addHook: fastify.addHook.bind(fastify) };
 
-    interceptRequests(adapterOf('fastify', visible), (_request, response, actions) => {
-      actions.take();
-      response.end('in front');
-    });
+      interceptRequests(adapterOf('fastify', visible), (_request, response, actions) => {
+        actions.take();
+        response.end('in front');
+      });
 
-    expect((await fastify.inject('/')).body).toBe('in front');
-  });
+      expect((await fastify.inject('/')).body).toBe('in front');
+    },
+  );
 
   it("startup fails if Nest's routes cannot be read", async () => {
     const { getMetadata } = Reflect;
@@ -80,7 +83,7 @@ describe('when a private API of a dependency is missing', () => {
   });
 
   it.each([[undefined], [new Set([3])], [[3]]])(
-    'reading a cron expression throws if the internal CronTime.hour is %p',
+    'reading a cron expression throws if the internal field CronTime.hour is absent or has an unexpected type: %p',
     (hour) => {
       const time = Object.assign(new CronTime('0 3 * * *'), { hour });
 

@@ -41,7 +41,7 @@ describe('a replica that has lost its log store', () => {
     expect(after.vote('a', { term: 7, last: [0, 0] })).toBe(false);
   });
 
-  it('does not campaign after a timeout, a request to start an election, a peerGone hint or TimeoutNow', () => {
+  it('never starts an election, even after an election timeout, an explicit request, a report that the leader is gone or TimeoutNow', () => {
     const b = new DrivenReplica({ voters: ['b', 'a', 'c'], storeId: 1 });
     b.heartbeat('a', { term: 3 });
 
@@ -62,7 +62,7 @@ describe('a replica that has lost its log store', () => {
     expect(b.heartbeat('a', { term: 1 })).toMatchObject({ storeId: 5 });
   });
 
-  it('causes one memberLostStore trace event on the leader, and no followerRegressed event', () => {
+  it('is traced once by the leader as a lost store (memberLostStore), not as a follower whose log became shorter (followerRegressed)', () => {
     const a = drivenLeader();
     a.propose('p');
     const { requestId, term } = a.latest('appendRequest', 'b');
@@ -101,7 +101,7 @@ describe('a replica that has lost its log store', () => {
     expect(b.vote('a', { term: 2, last: [1, 1] })).toBe(false);
   });
 
-  it('remains a non-voter if the log lists a store id other than its current id', () => {
+  it('remains a non-voter if the membership entry that makes it a voter names one of its previous log stores', () => {
     const returned = configurationEntry({ index: 1, term: 1 }, [member('a'), member('b', { storeId: 1 }), member('c')]);
 
     const b = new DrivenReplica({ voters: ['b', 'a', 'c'], storeId: 2, log: [returned] });
@@ -154,7 +154,7 @@ describe('when a replica has lost its log store', () => {
     expect(a.status).toMatchObject({ lastLogIndex: 3, commitIndex: 1 });
   });
 
-  it("that replica's acknowledgements neither commit the first entry of a term nor count for CheckQuorum", () => {
+  it('a new leader that only that replica acknowledges commits nothing, and steps down for lack of a quorum', () => {
     const a = electedLeader();
 
     a.confirmAppend('b', 1);
@@ -233,7 +233,7 @@ describe('when a replica has lost its log store', () => {
     expect(a.status.learners).toEqual(['b']);
   });
 
-  it("the leader identifies that replica's newest store by response order, because ids taken from a clock can decrease", () => {
+  it("the leader treats the store id in that replica's latest response as current even if it is lower, because ids come from a clock that can go back", () => {
     const a = leader();
     a.confirmHeartbeat('b', 7);
     a.confirmAppend('c');
@@ -247,7 +247,7 @@ describe('when a replica has lost its log store', () => {
     expect(a.status.members[1]).toMatchObject({ kind: 'returning', storeId: 3 });
   });
 
-  it('the leader ignores a new store id in a response to a request sent before the current id was first seen', () => {
+  it('the leader ignores a different store id in a late response to an old request, because that store may since have been replaced', () => {
     const a = leader();
     const early = a.latest('heartbeatRequest', 'b');
     a.confirmAppend('b');

@@ -71,7 +71,7 @@ describe('a process with fault injection', () => {
     await app.close();
   });
 
-  it('logs a last line and kills itself only on the nth pass through the code location that a kill fault names', async () => {
+  it("logs the fault and kills itself when it reaches a kill fault's code location for the configured number of times, and not earlier", async () => {
     await client.arm({ kind: 'kill', at: 'before-send', hit: 2 });
 
     board.pass('before-reply');

@@ -14,9 +14,12 @@ describe('plainTarget (normalizes an HTTP request target)', () => {
     ['/a%2F', '/a%2F'],
     ['/a%2F/', '/a%2F'],
     ['//', '/'],
-  ])('normalizes %s to %s', (target, path) => {
-    expect(plainTarget(target)).toEqual({ path });
-  });
+  ])(
+    'removes one trailing slash from any path but the root, and changes nothing else (%s gives %s)',
+    (target, path) => {
+      expect(plainTarget(target)).toEqual({ path });
+    },
+  );
 
   it.each([
     ['http://a/b/', '/b', 'a'],
@@ -28,7 +31,7 @@ describe('plainTarget (normalizes an HTTP request target)', () => {
   });
 
   it.each(['', '*', 'a', 'a:80', 'http:///a', 'http://', 'http://a@b/c', 'http://a b/', 'ftp://a/b', 'file:///a'])(
-    'rejects %j',
+    'returns undefined for a target that is neither an absolute path nor a valid HTTP URL without credentials: %j',
     (target) => {
       expect(plainTarget(target)).toBeUndefined();
     },

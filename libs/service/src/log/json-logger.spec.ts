@@ -12,7 +12,7 @@ function logging(level: LogLevel) {
 }
 
 describe('JsonLogger', () => {
-  it('writes one JSON object per line, with time and worker first', () => {
+  it('writes one JSON object per line, with the time, level and process name before the message', () => {
     const { sink, clock, logger } = logging('info');
 
     logger.write('info', 'elected', { term: 7, leader: 'order-1' });

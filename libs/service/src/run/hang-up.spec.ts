@@ -10,7 +10,10 @@ describe('hangUpOf (decides whether SIGHUP means that the terminal was closed)',
     ['under nohup or systemd on Linux', [], 'linux', 'detached'],
     ['under nohup on macOS', [0], 'darwin', 'detached'],
     ['on Windows, even with redirected streams', [], 'win32', 'terminal-closed'],
-  ])('classifies SIGHUP correctly for a process that runs %s', (_, terminals, platform, hangUp) => {
-    expect(hangUpOf(terminals, platform)).toBe(hangUp);
-  });
+  ])(
+    'assumes a closed terminal only on Windows or if the process was attached to a terminal (a process that runs %s)',
+    (_, terminals, platform, hangUp) => {
+      expect(hangUpOf(terminals, platform)).toBe(hangUp);
+    },
+  );
 });

@@ -232,7 +232,7 @@ describe('runService', () => {
     expect(waits).toEqual([100, 100, 50]);
   });
 
-  it('skips the shutdown delay after SIGINT', async () => {
+  it('skips the shutdown delay after SIGINT, so that a user who presses Ctrl+C does not have to wait', async () => {
     const waits: number[] = [];
     const { process } = await started({
       bootstrap: (service) => service.useShutdownDelay(60_000),
@@ -308,7 +308,7 @@ describe('runService', () => {
     await process.exited;
   });
 
-  it('stops gracefully and logs why when its terminal is closed, although SIGHUP arrives twice', async () => {
+  it('stops gracefully and logs the reason when its terminal is closed, even if the terminal sends SIGHUP twice', async () => {
     const { process, sink } = await started();
 
     process.hangUp('terminal-closed');

@@ -24,7 +24,7 @@ describe('compareReport, which compares benchmark results with a baseline', () =
     ['failover', 1201, false],
     ['failover', Number.NaN, false],
   ] as const)(
-    'checks the performance budget for %s with a value of %p against a baseline of 1000 (met: %p)',
+    "passes a metric only if its regression is within that metric's budget (%s: %p against a baseline of 1000, passes: %p)",
     (name, value, met) => {
       const [table] = compareReport(
         [{ name, current: [value], baseline: [1000], digits: 0, budget: budgets[name] }],

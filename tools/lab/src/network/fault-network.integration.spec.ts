@@ -64,7 +64,7 @@ describe('FaultNetwork', () => {
       { code: 'not-cut', exitCode: 1 },
     ],
     ['healing an unknown process', () => network.heal({ a: 'leader', b: 'order-3' }), { code: 'unknown-name' }],
-  ])('rejects %s', async (_, command, error) => {
+  ])('rejects an invalid command and keeps the existing partition: %s', async (_, command, error) => {
     await cut('order-1', 'order-2');
 
     await expect(command()).rejects.toMatchObject(error);

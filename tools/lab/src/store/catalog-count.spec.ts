@@ -14,7 +14,7 @@ describe('the number of catalog replicas of a store', () => {
     [undefined, []],
     [1, ['catalog', 'order-1']],
     [3, ['catalog', 'catalog-2', 'catalog-3']],
-  ])('is detected as %s from the data folders %j', (count, folders) => {
+  ])('is detected by counting the catalog data folders (%s for the folders %j)', (count, folders) => {
     store(...folders);
 
     expect(catalogsIn(folder)).toBe(count);

@@ -266,7 +266,7 @@ describe('a store with a process that cannot start', () => {
     expect(missing).toEqual([{ name: 'order-2', why: expect.stringContaining('The log is damaged.') }]);
   });
 
-  it('fails to start if no other process of the same service is running', async () => {
+  it("fails to start if every replica of that process's service has exited", async () => {
     const supervisor = supervise([...others(), fakeService('order-1', broken), fakeService('order-2', broken)]);
     supervisor.startAll();
 

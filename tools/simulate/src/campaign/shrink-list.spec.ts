@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { shrinkList } from './shrink-list.js';
 
-describe('shrinkList', () => {
+describe('shrinkList, which reduces a failing list of test inputs,', () => {
   const hundred = Array.from({ length: 100 }, (_, position) => position);
   const needing =
     (...needed: readonly number[]) =>

@@ -14,7 +14,7 @@ it.each([
   { host: 'module', group: calmGroup, way: 'an entry' },
   { host: 'module', group: forgetful, way: 'a snapshot' },
 ] as const)(
-  'an older-release replica stops when $way has an order field that it cannot read, and resumes once upgraded (host: $host)',
+  'a replica on an older release stops until it is upgraded if it receives $way with an order field that it cannot read (simulation host: $host)',
   async ({ host, group, way }) => {
     const random = new Prng(1);
 

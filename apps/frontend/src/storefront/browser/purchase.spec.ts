@@ -92,7 +92,7 @@ describe('a purchase that the page has stopped retrying', () => {
     { mayBePlaced: false, key: 'other' },
     { mayBePlaced: true, key: 'first' },
   ])(
-    'gives way to a new purchase on Buy, unless its order may already have been placed (mayBePlaced: $mayBePlaced)',
+    'is replaced by a new purchase when the shopper presses Buy, unless its order may already have been placed (mayBePlaced: $mayBePlaced)',
     ({ mayBePlaced, key }) => {
       const first = { name: 'tux', quantity: 1, key: 'first' };
 

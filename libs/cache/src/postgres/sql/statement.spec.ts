@@ -90,7 +90,7 @@ describe('the analysis of an SQL statement', () => {
     expect(statementOf(sql).leavesTransactionOpen).toBe(isOpen);
   });
 
-  it('finds function calls, operators, and column references that may be function calls', () => {
+  it('finds everything that may run a function: explicit calls, operators, and references such as t.h', () => {
     const { calls, attributes } = statementOf('select shop.f(1), "G" (2), t.h, (t).i from j() t where p <=> q');
 
     expect([[...calls], [...attributes]]).toEqual([

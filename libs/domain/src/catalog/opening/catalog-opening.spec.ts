@@ -31,7 +31,7 @@ function catalog({ hasStandBys }: { hasStandBys: boolean }) {
 const inTerm = (term: number) => [{ group: 'catalog', term }, new AbortController().signal] as const;
 
 describe('the epoch (cache generation number) of a catalog replica that becomes the leader again', () => {
-  it('changes if another catalog may have led, and the catalog waits for the old epoch’s leases to expire', async () => {
+  it('changes if another catalog replica may have been the leader in the meantime', async () => {
     const { epoch, leadership, opening, openings } = catalog({ hasStandBys: true });
     await opening.open(...inTerm(2));
 

@@ -113,9 +113,12 @@ describe('SubmitOrder (forwards an order from the frontend to the order leader)'
       outcome: 'outcome_unknown',
     },
     { circumstance: 'the leader responded with 500', attempts: [serverError, notLeader], outcome: 'outcome_unknown' },
-  ])('returns $outcome at the deadline when $circumstance', async ({ attempts, outcome }) => {
-    await expect(place(...attempts).settled).resolves.toMatchObject({ outcome: { kind: outcome } });
-  });
+  ])(
+    'reports at the deadline whether any attempt may have placed the order: $outcome when $circumstance',
+    async ({ attempts, outcome }) => {
+      await expect(place(...attempts).settled).resolves.toMatchObject({ outcome: { kind: outcome } });
+    },
+  );
 
   it('returns the leader’s "overloaded" response without retrying if no earlier attempt can have placed the order', async () => {
     await expect(place(notLeader, overloaded).settled).resolves.toMatchObject({ outcome: overloaded, attempts: 2 });
@@ -154,7 +157,7 @@ describe('SubmitOrder (forwards an order from the frontend to the order leader)'
     });
   });
 
-  it('retries after a 408, with which the replica closed an idle connection before the order arrived', async () => {
+  it('retries after a 408, which means that the replica closed an idle connection before the order arrived', async () => {
     const idle = new UnexpectedAnswerError(target, { status: 408, reason: 'The request did not arrive in time.' });
 
     await expect(place(idle, placed).settled).resolves.toMatchObject({ outcome: placed, attempts: 2 });

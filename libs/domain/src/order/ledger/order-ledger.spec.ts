@@ -257,7 +257,7 @@ describe('OrderLedger applying a batch of sales', () => {
     expect(longer.settled.map(({ key }) => key)).toEqual(['c']);
   });
 
-  it('switches to snapshot format 3, which stores sales; an empty batch leaves the state hash unchanged', () => {
+  it('moves from snapshot format 1 to format 3, so that a restored ledger knows which sales were already applied', () => {
     const { ledger, apply, intent, outcome } = ledgerWithLog();
     intent('old');
     outcome(1);

@@ -27,7 +27,7 @@ function command({ isFit = true, leader = 'web' } = {}) {
   return { clock, application, neighbour: new Neighbour(() => replica, calls) };
 }
 
-it("a CLI script configured with an application's member URL leads only after that application is down longer than a deployment", async () => {
+it("a CLI script that shares an application's member URL may lead only once the application has been down for 30 s, longer than a restart takes", async () => {
   const { clock, application, neighbour } = command();
 
   const mayLead = [await neighbour.run()];
@@ -46,7 +46,7 @@ it.each([
   ['is not fit to lead', { isFit: false }],
   ['belongs to another group with the same name', { leader: 'somebody else' }],
 ])(
-  "a CLI script that is configured with a running application's member URL may lead if that application %s",
+  'a CLI script, which normally leaves leadership to the running application at the same member URL, may lead if that application %s',
   async (_, circumstances) => {
     const { neighbour } = command(circumstances);
 

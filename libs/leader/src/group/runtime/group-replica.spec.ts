@@ -354,11 +354,14 @@ describe('propose()', () => {
     ['a command above the size limit', { note: 'x'.repeat(300) }, {}, 'tooLarge'],
     ['a deadline in the past', { note: 'a' }, { deadline: 1 }, 'deadlinePassed'],
   ];
-  it.each(unusable)('rejects %s', async (_, command, options, reason) => {
-    const { leader } = await setUp({ limits: { commandBytesMax: 200 } });
+  it.each(unusable)(
+    'rejects an invalid command or option with PROPOSAL_REJECTED and a reason, given %s',
+    async (_, command, options, reason) => {
+      const { leader } = await setUp({ limits: { commandBytesMax: 200 } });
 
-    await expect(leader.log.propose(command, options)).rejects.toMatchObject({ code: 'PROPOSAL_REJECTED', reason });
-  });
+      await expect(leader.log.propose(command, options)).rejects.toMatchObject({ code: 'PROPOSAL_REJECTED', reason });
+    },
+  );
 });
 
 describe('reading from the replicated log', () => {

@@ -12,7 +12,7 @@ const member = (id: string, context: string): Member => ({
 });
 
 describe('MemberList', () => {
-  it('prefers a member’s locally configured URL to the one in the replicated log, which it uses for unconfigured members', () => {
+  it('uses a member’s locally configured URL if there is one, and otherwise the URL in the replicated log', () => {
     const list = new MemberList([{ id: 'a', url: 'http://proxy-to-a', priority: 1 }]);
 
     const hasChanged = list.update([member('a', 'http://a-as-the-leader-sees-it'), member('d', 'http://d')]);

@@ -51,7 +51,7 @@ describe('an unusual Nest provider that LeaderModule encounters while scanning t
     ['a frozen object', () => Object.freeze(new Map())],
     ['a primitive', () => 7],
     ['null', () => null],
-  ])('does not keep jobs from running if it is %s', async (_what, useFactory) => {
+  ])('does not prevent the jobs of other providers from running when its value is %s', async (_what, useFactory) => {
     const providers = [
       { provide: 'singleton', useFactory },
       { provide: 'per request', useFactory, scope: Scope.REQUEST },
@@ -113,25 +113,31 @@ describe('an application shutdown', () => {
     ['the root module', (work) => [[Pool], [moduleOf([work], { global: true })]]],
   ];
 
-  it.each(places)('lets a job finish before it destroys a provider of %s', async (_place, arrange) => {
-    const [providers, modules] = arrange(Reports);
-    await start(providers, { modules });
-    await finished(jobs.run('report'));
-    await clock.until(() => calls.length > 0, 'the job has started');
+  it.each(places)(
+    'lets a running job finish before it destroys a provider, when that provider is in %s',
+    async (_place, arrange) => {
+      const [providers, modules] = arrange(Reports);
+      await start(providers, { modules });
+      await finished(jobs.run('report'));
+      await clock.until(() => calls.length > 0, 'the job has started');
 
-    await stop();
+      await stop();
 
-    expect(calls).toEqual(['job started', 'job ended', 'pool destroyed']);
-  });
+      expect(calls).toEqual(['job started', 'job ended', 'pool destroyed']);
+    },
+  );
 
-  it.each(places)('lets @OnDeposed finish before it destroys a provider of %s', async (_place, arrange) => {
-    const [providers, modules] = arrange(Subscriptions);
-    await start(providers, { modules });
+  it.each(places)(
+    'lets @OnDeposed finish before it destroys a provider, when that provider is in %s',
+    async (_place, arrange) => {
+      const [providers, modules] = arrange(Subscriptions);
+      await start(providers, { modules });
 
-    await stop();
+      await stop();
 
-    expect(calls).toEqual(['deposed', 'pool destroyed']);
-  });
+      expect(calls).toEqual(['deposed', 'pool destroyed']);
+    },
+  );
 });
 
 describe('the startup warnings', () => {
@@ -141,7 +147,7 @@ describe('the startup warnings', () => {
     [86_400_000, { record: true }, 0],
     [86_400_000, { record: false }, 0],
   ])(
-    'for a @LeaderInterval of %d ms with the options %j include %d warning(s) that the job may never run',
+    'flag a @LeaderInterval of an hour or more without the record option, because each new leader restarts its timer (%d ms, options %j: %d warnings)',
     async (intervalMs, options, count) => {
       await start([provider(LeaderInterval(intervalMs, options))]);
 
@@ -155,7 +161,7 @@ describe('the startup warnings', () => {
     ["the group's schema in ignoreSchema", { dbName: 'shop', schemaGenerator: { ignoreSchema: ['jobs'] } }, false],
     ['another database', { dbName: 'archive' }, false],
   ])(
-    "advise ignoreSchema only if MikroORM would manage the group's schema (MikroORM with %s)",
+    "recommend MikroORM's ignoreSchema option only if MikroORM would otherwise manage LeaderModule's database schema (MikroORM with %s)",
     (_what, options: Record<string, unknown>, warns) => {
       const config = { get: (name: string) => options[name], getDriver: fail, getNamingStrategy: fail };
 

@@ -50,7 +50,7 @@ describe('the scheduler for cron jobs whose runs are not recorded in the replica
     ['30 2 * * *', '01:10', []],
     ['30 * * * *', '00:00', ['00:30', '01:30', '02:30']],
   ])(
-    'runs "%s" at the expected times when daylight saving time ends, under a leader elected at %s UTC',
+    'runs an hourly job, but not a fixed-time job, again in the hour that repeats when daylight saving time ends ("%s", leader elected at %s UTC)',
     async (cron, elected, expected) => {
       jest.setSystemTime(new Date(`2025-10-26T${elected}Z`));
       const runs: string[] = [];

@@ -296,7 +296,7 @@ describe('HttpPeerTransport', () => {
       await a.close();
     });
 
-    it('reports the conflict if one process responds to requests and the other sends requests', async () => {
+    it('reports the duplicate id if it receives responses from one of the processes and requests from the other', async () => {
       const calls: unknown[] = [];
       const server = createServer((request, response) => {
         calls.push(request.headers[bootHeader]);

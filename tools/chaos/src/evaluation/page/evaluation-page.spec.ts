@@ -124,7 +124,7 @@ describe('the report of a performance evaluation that ran on a busy machine', ()
   });
 
   it.each([{ loadBefore: 7.5 }, { loadBefore: 0, cpuShareBefore: 0.98 }])(
-    'begins with a warning that the machine was busy, given the load %j',
+    'begins with a warning if the load average or the CPU usage was high before the run: %j',
     (load) => {
       const busy = { ...evaluation, machine: { ...evaluation.machine, ...load } };
 
