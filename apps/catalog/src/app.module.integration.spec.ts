@@ -213,7 +213,7 @@ describe('the catalog after a restart with a different cache lease duration', ()
     );
   });
 
-  it('records a longer lease duration in its log before it serves requests', async () => {
+  it('records the new duration in its log during startup if it is longer than the previous one', async () => {
     const first = await start({ leaseMs: 100 });
     expect(first.app.get(StockStateMachine).ledger.longestLeaseMs).toBe(100);
 
@@ -288,7 +288,7 @@ describe('the catalog’s /toys routes (CSV import and export)', () => {
     expect(await app.sendToys(body, 'apply=true')).toMatchObject({ body: { added: [], repriced: [], unchanged: 3 } });
   });
 
-  it('reject an import that adds a toy to a catalog of 10,000 toys with maximum-length names', async () => {
+  it('reject an import that would exceed the catalog’s limit of 10,000 toys', async () => {
     const longest = Array.from({ length: 10_000 }, (_, n) => `${'🐧'.repeat(59)}${10_000 + n},1,1\n`);
     await writeFile(join(folder, 'toys.csv'), `name,quantity,price\n${longest.join('')}`);
 

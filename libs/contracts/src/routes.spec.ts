@@ -11,11 +11,14 @@ describe('the route helpers', () => {
     ['0', 0],
     ['900', 900],
     ['999999999', 60_000],
-  ])('parseDeadlineMs parses %s ms, capped at 60 s', (raw, ms) => {
+  ])('parseDeadlineMs parses a whole number of milliseconds and caps it at 60 s: %s', (raw, ms) => {
     expect(parseDeadlineMs(raw)).toBe(ms);
   });
 
-  it.each(['', '-1', '1.5', '1e3', 'soon', undefined, ['1'], '9'.repeat(10)])('parseDeadlineMs rejects %j', (raw) => {
-    expect(parseDeadlineMs(raw)).toBeUndefined();
-  });
+  it.each(['', '-1', '1.5', '1e3', 'soon', undefined, ['1'], '9'.repeat(10)])(
+    'parseDeadlineMs returns undefined for anything but a string of one to nine digits: %j',
+    (raw) => {
+      expect(parseDeadlineMs(raw)).toBeUndefined();
+    },
+  );
 });

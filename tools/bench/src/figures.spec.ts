@@ -9,7 +9,7 @@ describe('quantile', () => {
     [0.99, 99],
     [1, 100],
     [0, 1],
-  ])('returns, for the samples 1..100 and q = %p, the value %p', (q, expected) => {
+  ])('returns the sample at the given fraction of the sorted samples: quantile %p of 1..100 is %p', (q, expected) => {
     expect(quantile(oneToHundred, q)).toBe(expected);
   });
 
@@ -22,7 +22,7 @@ describe('median', () => {
   it.each([
     [[3, 1, 2], 2],
     [[10, 1, 2, 3], 2.5],
-  ])('of %p is %p', (samples, expected) => {
+  ])('returns the middle sample, or the mean of the two middle samples: %p gives %p', (samples, expected) => {
     expect(median(samples)).toBe(expected);
   });
 });

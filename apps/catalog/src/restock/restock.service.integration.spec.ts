@@ -13,22 +13,25 @@ it.each([
   [{ RESTOCK_INTERVAL_MS: '20s' }, 3, ['restock']],
   [{ RESTOCK: 'off' }, 0, []],
   [{ RESTOCK: 'off', RESTOCK_INTERVAL_MS: '20s' }, 0, []],
-])('with the environment %j, RestockService runs %i times a minute as a scheduled job', async (env, rounds, jobs) => {
-  const round = jest.fn(async (_level: number) => ({ kind: 'skipped' }));
-  const application = await Test.createTestingModule({
-    imports: [ScheduleModule.forRoot()],
-    providers: [
-      RestockService,
-      { provide: Restock, useValue: { round } },
-      { provide: catalogConfig.KEY, useValue: readCatalogConfig(env) },
-    ],
-  }).compile();
-  await application.init();
-  expect(application.get(SchedulerRegistry).getIntervals()).toEqual(jobs);
+])(
+  'RestockService runs every RESTOCK_INTERVAL_MS (10 s by default) unless RESTOCK is off: the environment %j gives %i runs a minute',
+  async (env, rounds, jobs) => {
+    const round = jest.fn(async (_level: number) => ({ kind: 'skipped' }));
+    const application = await Test.createTestingModule({
+      imports: [ScheduleModule.forRoot()],
+      providers: [
+        RestockService,
+        { provide: Restock, useValue: { round } },
+        { provide: catalogConfig.KEY, useValue: readCatalogConfig(env) },
+      ],
+    }).compile();
+    await application.init();
+    expect(application.get(SchedulerRegistry).getIntervals()).toEqual(jobs);
 
-  jest.advanceTimersByTime(60_000);
-  await application.close();
-  jest.advanceTimersByTime(60_000);
+    jest.advanceTimersByTime(60_000);
+    await application.close();
+    jest.advanceTimersByTime(60_000);
 
-  expect(round.mock.calls).toEqual(Array(rounds).fill([100]));
-});
+    expect(round.mock.calls).toEqual(Array(rounds).fill([100]));
+  },
+);

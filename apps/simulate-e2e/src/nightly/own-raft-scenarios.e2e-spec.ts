@@ -72,7 +72,7 @@ const mistakes: [mistake: string, scenario: string, promise: string, ...changes:
 
 describe("the scripted scenarios that grade a student's Raft implementation", () => {
   it.each(mistakes)(
-    'catch a node that %s, first in the scenario %s, as a violation of %s',
+    'catch each deliberate bug: a node that %s (first failing scenario: %s; violated guarantee: %s)',
     (_mistake, name, promise, ...changes) => {
       expect(firstFailure(changes)).toMatchObject({ name, promise });
     },

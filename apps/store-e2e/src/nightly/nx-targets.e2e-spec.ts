@@ -34,9 +34,12 @@ describe('the task graph of Nx', () => {
     ['docs:integration', 'libs/leader/src/index.ts'],
     ['lab:test', 'docs/reference/settings.md'],
     ['simulate:test', '.ci/prove'],
-  ])('selects %s, which reads %s, for an edit of that file', async (task, file) => {
-    expect(await tasksOf(`affected -t test integration --files=${file}`)).toContain(task);
-  });
+  ])(
+    'treats a task as affected when a file that it reads outside its own project changes: task %s, file %s',
+    async (task, file) => {
+      expect(await tasksOf(`affected -t test integration --files=${file}`)).toContain(task);
+    },
+  );
 
   it('selects only the documentation checks for a Markdown edit', async () => {
     const tasks = await tasksOf(

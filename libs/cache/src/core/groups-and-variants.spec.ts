@@ -60,7 +60,7 @@ describe('a cache group (a tag for invalidating several entries together)', () =
     expect(cache.absences.size).toBe(0);
   });
 
-  it('when invalidated during a load, keeps the result out of the cache, even if the load declares the group only at its end', () => {
+  it("keeps a load's result out of the cache if the group was invalidated during the load, even if only the result names the group", () => {
     const ticket = load(tux);
     invalidate(cache, plush, at(2));
 
@@ -86,7 +86,7 @@ describe('a cache group (a tag for invalidating several entries together)', () =
     expect(isHit(tux)).toBe(true);
   });
 
-  it('still rejects a value older than its invalidation after the bounded list of recent invalidations has overflowed', () => {
+  it("keeps data that predates the group's invalidation out of the cache, even after the bounded list of recent invalidations has overflowed", () => {
     invalidate(cache, plush, at(7));
     for (const name of ['a', 'b', 'c', 'd']) invalidate(cache, `products/${name}`, at(8));
 
@@ -94,7 +94,7 @@ describe('a cache group (a tag for invalidating several entries together)', () =
     expect(complete(load(tux), 6, [plush])).toMatchObject({ kind: 'repeat' });
   });
 
-  it('can be invalidated without a version, and then no load in flight is stored', () => {
+  it('can be invalidated without a data version, which removes its entries and keeps the results of all loads in flight out of the cache', () => {
     put(tux, 1, [plush]);
     const ticket = load(fox);
 
@@ -133,7 +133,7 @@ describe('a variant of a cache key (such as one per user or language)', () => {
     expect(complete(ticket, 1)).toMatchObject(key === ann ? { verdict: 'stored' } : { kind: 'repeat' });
   });
 
-  it('is not stored if it is older than an invalidation of the base key that arrived before any variant existed', () => {
+  it('is not stored if its data predates an invalidation of the base key, even if no variant was cached at that time', () => {
     invalidate(cache, tux, at(5));
 
     expect(put(ann, 4)).toMatchObject({ kind: 'repeat' });

@@ -15,7 +15,7 @@ describe('a second cache lookup for a request whose first lookup missed', () => 
     expect(lookUp(cache.runtime.state, 'toys/tux', miss)?.kind).toBe('value');
   });
 
-  it('finds the entry if the key has changed since the first lookup, as when a hook rewrites the request', async () => {
+  it('does not reuse the first miss if the request now has a different cache key, and finds the entry for the new key', async () => {
     const cache = createTestingCache();
     await cache.fetch('toys/tux', load);
 

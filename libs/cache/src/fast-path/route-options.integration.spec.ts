@@ -302,21 +302,24 @@ describe('a route that varies by a header', () => {
       headers: { authorization: 'Bearer ann', 'accept-language': 'de' },
     },
     { circumstance: 'the request is a miss', headers: { 'accept-language': 'de' } },
-  ])('sends Vary and Cache-Control: no-cache when $circumstance', async ({ headers }) => {
-    for (const [fails, status] of [
-      [undefined, 200],
-      [new NotFoundException(), 404],
-    ] as const) {
-      owner.fails = fails;
-      const response = await get(status === 200 ? '/worded/tux' : '/worded/owl', headers);
+  ])(
+    'sends Vary and Cache-Control: no-cache even with a response that does not come from the cache, as when $circumstance',
+    async ({ headers }) => {
+      for (const [fails, status] of [
+        [undefined, 200],
+        [new NotFoundException(), 404],
+      ] as const) {
+        owner.fails = fails;
+        const response = await get(status === 200 ? '/worded/tux' : '/worded/owl', headers);
 
-      expect([response.statusCode, response.headers['vary'], response.headers['cache-control']]).toEqual([
-        status,
-        'accept-language',
-        'no-cache',
-      ]);
-    }
-  });
+        expect([response.statusCode, response.headers['vary'], response.headers['cache-control']]).toEqual([
+          status,
+          'accept-language',
+          'no-cache',
+        ]);
+      }
+    },
+  );
 });
 
 describe('cache groups (tags for invalidating several entries together)', () => {
@@ -344,7 +347,7 @@ describe('cache groups (tags for invalidating several entries together)', () => 
     },
   );
 
-  it('do not prevent routes with the same key from sharing an entry', async () => {
+  it('are not part of the cache key, so two routes with the same key share an entry even if only one declares a group', async () => {
     await get('/grouped/tux');
 
     expect(await statusOf('/same/tux')).toContain('; hit;');
@@ -365,7 +368,7 @@ describe('a request with a Min-Version header, which names the oldest data versi
     expect(cache.stats().belowMinimum).toBe(1);
   });
 
-  it('does not accept the result of a load in flight that is too old', async () => {
+  it('gets a newer result if the load that was already in flight returns a version below Min-Version', async () => {
     owner.gate = createGate();
     const early = get('/grouped/tux');
     while (owner.reads < 1) await settled();
@@ -400,7 +403,7 @@ describe('a request with a Min-Version header, which names the oldest data versi
     },
   );
 
-  it('shares a load that started after the request arrived, and accepts its result even if the version is lower', async () => {
+  it('accepts a lower version from a load that started after the request arrived, so that a version that does not exist cannot cause endless reloads', async () => {
     owner.gate = createGate();
     const early = get('/grouped/tux');
     while (owner.reads < 1) await settled();

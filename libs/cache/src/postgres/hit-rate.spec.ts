@@ -32,13 +32,16 @@ describe('HitRate, which pauses the caching of a route that rarely hits', () => 
     ['a test suite that writes before each of 150 reads', 150, { everyMs: 1000 }],
     ['a burst of writes that lasts 4 s', 4000, { everyMs: 1 }],
     ['two hits for every three misses', 50_000, { hits: 2 / 3 }],
-  ])('does not pause caching for %s', (_, loads, traffic) => {
-    const { state, run } = route();
+  ])(
+    'does not pause caching if the misses are temporary or at least a third of requests hit: %s',
+    (_, loads, traffic) => {
+      const { state, run } = route();
 
-    run(loads, traffic);
+      run(loads, traffic);
 
-    expect(state.losses).toEqual([]);
-  });
+      expect(state.losses).toEqual([]);
+    },
+  );
 
   it('reports the table whose writes caused the low hit rate', () => {
     const { state, run } = route();
@@ -51,14 +54,17 @@ describe('HitRate, which pauses the caching of a route that rarely hits', () => 
   it.each([
     ['blames a request header whose value never repeats for the low hit rate', 1e9, 'x-job'],
     ['does not blame a request header with only 50 distinct values', 50, undefined],
-  ])('%s', (_, values, expected) => {
-    const { state, run } = route();
-    let count = 0;
+  ])(
+    'names a request header as the cause only if its value differs in nearly every request: %s',
+    (_, values, expected) => {
+      const { state, run } = route();
+      let count = 0;
 
-    run(1000, { header: () => String(count++ % values) });
+      run(1000, { header: () => String(count++ % values) });
 
-    expect(state.losses).toMatchObject([{ header: expected, table: undefined }]);
-  });
+      expect(state.losses).toMatchObject([{ header: expected, table: undefined }]);
+    },
+  );
 
   it('pauses a route whose hit rate drops after a long period of hits', () => {
     const { state, hitRate, run } = route();

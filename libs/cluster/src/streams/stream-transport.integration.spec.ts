@@ -107,7 +107,7 @@ describe('StreamTransport', () => {
     await Promise.all([peer.stop(), byHttp.stop()]);
   });
 
-  it('sends the next call over HTTP and reconnects after a call on the stream has timed out', async () => {
+  it('stops using a stream on which a call timed out: the next call goes over HTTP, and later calls use a new stream', async () => {
     const byHttp = new LoopbackPeer(() => ({ kind: 'answer', status: 201 }));
     const peer = new StreamingPeer(({ path }) =>
       path === '/lost' ? { kind: 'stay_silent' } : { kind: 'answer', status: 200 },

@@ -58,7 +58,7 @@ describe('LeaderDirectory, the client that finds the Raft leader or requests an 
     ).toBe(1);
   });
 
-  it('finds the leader in one round of requests when only one configured member is left', async () => {
+  it('finds the leader without waiting to retry, even if only one of the members in its own configuration is still in the group', async () => {
     const group = await withGroup();
     await group.grow();
     await group.grow();

@@ -45,11 +45,14 @@ describe('the group members that a client (LeaderDirectory) tracks to find the l
     ['a joining replica that has no log yet', 0],
     ['a member that reports the same index', 20],
   ];
-  it.each(older)('ignore a membership report from %s', (_, asOfIndex) => {
-    const known = learn(first, 20, 'r3 r4 r5');
+  it.each(older)(
+    'are not changed by a membership report whose log index is no newer than the known one, such as a report from %s',
+    (_, asOfIndex) => {
+      const known = learn(first, 20, 'r3 r4 r5');
 
-    expect(learn(known, asOfIndex, 'r1 r2 r3')).toBe(known);
-  });
+      expect(learn(known, asOfIndex, 'r1 r2 r3')).toBe(known);
+    },
+  );
 
   it('stay as configured when a membership report comes from a member that has not committed any entry', () => {
     expect(learn(first, 0, 'r1 r9')).toBe(first);

@@ -506,20 +506,23 @@ describe('the routes of LeaderModule', () => {
     ],
     ['an array', '/leader/transfers', [], /must be a JSON object/],
   ];
-  it.each(bodies)('respond to %s with 400 and the reason', async (_, path, body, why) => {
-    const { url } = await startOne();
+  it.each(bodies)(
+    'respond with 400 and the reason to an invalid request body, such as %s',
+    async (_, path, body, why) => {
+      const { url } = await startOne();
 
-    const response = await fetch(url + path, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify(body),
-    });
+      const response = await fetch(url + path, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify(body),
+      });
 
-    expect([response.status, await response.json()]).toMatchObject([
-      400,
-      { status: 400, detail: expect.stringMatching(why) },
-    ]);
-  });
+      expect([response.status, await response.json()]).toMatchObject([
+        400,
+        { status: 400, detail: expect.stringMatching(why) },
+      ]);
+    },
+  );
 
   it('respond to peer messages for unknown groups with 404, and to malformed ones with 400', async () => {
     const { url } = await startOne();

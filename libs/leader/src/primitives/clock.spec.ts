@@ -27,7 +27,7 @@ describe('SystemClock', () => {
     expect([early, fired]).toEqual([[], ['60 days']]);
   });
 
-  it('reports how long the machine was suspended while the monotonic clock was stopped', () => {
+  it('measures how long the machine was suspended as the time by which the wall clock advanced more than the monotonic clock', () => {
     const clock = new SystemClock();
     const before = clock.now();
     jest.advanceTimersByTime(10);

@@ -54,7 +54,7 @@ describe("the leader's replication pipeline to a follower", () => {
     expect(progressOf(a.raft)[0]?.lastContactAt).toBeUndefined();
   });
 
-  it('keeps probing while a response is missing, even if there are no entries to send', () => {
+  it("keeps sending AppendEntries to find the follower's log position until the latest request gets a response, even without new entries", () => {
     const a = electedLeader({ raft: { electionTimeoutMinMs: 60_000, electionTimeoutMaxMs: 90_000 } });
     const first = a.latest('appendRequest', 'b');
     const requestCount = (): number => a.messages('appendRequest', 'b').length;
@@ -68,7 +68,7 @@ describe("the leader's replication pipeline to a follower", () => {
     expect(progressOf(a.raft)[0]).toMatchObject({ peer: 'b', matchIndex: 1, state: 'replicate' });
   });
 
-  it('resends only the request that arrived out of order, after the response to the earlier request', () => {
+  it('resends a request that was rejected for arriving out of order only after the follower has acknowledged the request before it', () => {
     const a = drivenLeader({ raft: { maxInflightBatches: 2 } });
     a.propose('p');
     const first = a.latest('appendRequest', 'b');
@@ -132,7 +132,7 @@ describe("the leader's replication pipeline to a follower", () => {
     expect(a.latest('appendRequest', 'b')).toMatchObject({ prevLogIndex: 0 });
   });
 
-  it("immediately sends an empty AppendEntries to learn which entries arrived when the follower's process exits", () => {
+  it("reacts to the follower's exit by immediately sending an empty AppendEntries, to learn whether the entries in flight arrived", () => {
     const a = drivenLeader();
     a.propose('p');
 
@@ -141,7 +141,7 @@ describe("the leader's replication pipeline to a follower", () => {
     expect(a.latest('appendRequest', 'b')).toMatchObject({ prevLogIndex: 2, entries: [] });
   });
 
-  it('waits for the retransmission timeout while the follower keeps refusing connections', () => {
+  it('does not resend after every refused connection, but waits for the retransmission timeout', () => {
     const a = drivenLeader();
     a.propose('p');
     a.give({ kind: 'peerGone', peer: toReplicaId('b') });
@@ -157,7 +157,7 @@ describe("the leader's replication pipeline to a follower", () => {
     expect(a.latest('appendRequest', 'b').requestId).toBeGreaterThan(a.sent[sent - 1]?.message.requestId ?? 0);
   });
 
-  it('still treats a follower as caught up if it exits with no request in flight', () => {
+  it("sends nothing and keeps the follower's matchIndex if the follower exits while no request is in flight", () => {
     const a = drivenLeader();
     const sent = a.sent.length;
 
@@ -170,7 +170,7 @@ describe("the leader's replication pipeline to a follower", () => {
   it.each([
     ['sends one probe and nothing more if the follower still has the entries that it acknowledged', undefined],
     ['detects a rolled-back disk even without new writes, and resends the log', 1],
-  ])('when the follower reconnects, %s', (_name, conflictIndex) => {
+  ])('checks the log of a reconnected follower with an empty AppendEntries (a probe): %s', (_name, conflictIndex) => {
     const a = drivenLeader();
     a.give({ kind: 'peerGone', peer: toReplicaId('b') });
     a.wait(50);
@@ -197,7 +197,7 @@ describe('the conflict hint in a rejected AppendEntries response', () => {
     ['skips to the end of a term that the leader also has', { index: 4, term: 4 }, 6],
     ['points to the first entry of an older term that the leader lacks', { index: 4, term: 2 }, 4],
     ['points to the first entry of a newer term that the leader lacks', { index: 8, term: 7 }, 8],
-  ])('%s', (_name, conflict, nextIndex) => {
+  ])('determines the index from which the leader resends its log: the hint %s', (_name, conflict, nextIndex) => {
     const a = electedLeader({ term: 7, log: leaderLog });
 
     conflictFrom(a, 'b', a.latest('appendRequest', 'b').requestId, conflict);

@@ -92,7 +92,7 @@ describe('simulate', () => {
     expect(report.faults).toBeGreaterThan(250);
   });
 
-  it('detects state that a snapshot omits', () => {
+  it('fails for a state machine whose snapshot omits part of its state', () => {
     const broken = () => simulate({ stateMachine: () => new ForgetfulBank(), operations });
 
     expect(broken).toThrow(/Same Result|State Machine Safety/);

@@ -89,16 +89,19 @@ describe('readConfig', () => {
     ['500ms', 500],
     ['2s', 2000],
     ['1m', 60_000],
-  ])('reads the duration %s', (raw, ms) => {
+  ])('converts a duration with an optional unit to milliseconds: %s', (raw, ms) => {
     expect(readConfig(schema, { ...env, LEASE_MS: raw }).leaseMs).toBe(ms);
   });
 
-  it.each(['1e3', '0x10', ' 1', '1.0', '+1', '--1', 'NaN', '١'])('rejects %j as a number', (raw) => {
-    expect(problemsOf(() => readConfig(schema, { ...env, PORT: raw }))).toHaveLength(1);
-  });
+  it.each(['1e3', '0x10', ' 1', '1.0', '+1', '--1', 'NaN', '١'])(
+    'rejects a number that is not written as a plain decimal integer: %j',
+    (raw) => {
+      expect(problemsOf(() => readConfig(schema, { ...env, PORT: raw }))).toHaveLength(1);
+    },
+  );
 
   it.each(['127.0.0.1:8082', 'http://x/path', 'http://x?y', 'ftp://x', 'http://user@x', 'http://'])(
-    'rejects %j as a base URL',
+    'rejects a base URL that is not a plain HTTP origin (scheme, host and optional port): %j',
     (raw) => {
       expect(problemsOf(() => readConfig(schema, { CATALOG_URL: raw }))).toHaveLength(1);
     },
@@ -138,7 +141,7 @@ describe('the MEMBERS setting', () => {
     'order-1=http://x;1,order-1=http://y;2',
     'order-1=http://x;1,order-2=http://x;2',
     Array.from({ length: 10 }, (_, n) => `o${n}=http://x${n};1`).join(),
-  ])('is rejected when it is %j', (MEMBERS) => {
+  ])('is rejected if it is malformed, repeats an id or URL, or lists too many members: %j', (MEMBERS) => {
     expect(problemsOf(() => readConfig(schema, { MEMBERS }))).toHaveLength(1);
   });
 });

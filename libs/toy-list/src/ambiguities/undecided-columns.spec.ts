@@ -26,7 +26,7 @@ describe('a CSV column that the toy import does not recognize', () => {
     ['Utrecht', '14|n/a', 'a second stock count'],
     ['', '14|3', 'a second stock count'],
   ])(
-    'stops the import as a possible status, price or stock column when it is named "%s" and has the values %s',
+    'stops the import if it looks like a status, a second price or a second stock count: header "%s", values %s',
     (header, values, likeness) => {
       const list = listWith(header, values);
 
@@ -56,9 +56,12 @@ describe('a CSV column that the toy import does not recognize', () => {
     ['Sale price', '0.00|'],
     ['Online price', '2|5'],
     ['Zichtbaar', 'ja|ja'],
-  ])('is ignored without stopping the import when it is named "%s" and has the values %s', (header, values) => {
-    expect(messageOf(listWith(header, values))).toBe('');
-  });
+  ])(
+    'is ignored if it does not appear to change a toy\'s status, price or stock: header "%s", values %s',
+    (header, values) => {
+      expect(messageOf(listWith(header, values))).toBe('');
+    },
+  );
 
   it.each([
     ['Compare to price', '3|6', ['--ignore "Compare to price"']],
@@ -77,7 +80,7 @@ describe('a CSV column that the toy import does not recognize', () => {
     ['Status', 'active|seasonal', []],
     ['Status', 'draft|draft', []],
   ])(
-    'gets a suggested command-line option only if its header (%s) and its values (%s) agree on what the column means',
+    'causes an error that suggests a command-line option for the column only if its meaning is unambiguous: header %s, values %s',
     (header, values, suggestions) => {
       const list = listWith(header, values);
 
@@ -86,7 +89,7 @@ describe('a CSV column that the toy import does not recognize', () => {
     },
   );
 
-  it('does not stop the import if it affects only rows that are skipped', () => {
+  it('does not stop the import if it has values only in rows that are skipped anyway, such as those of unpublished toys', () => {
     expect(toysOf('Name,Stock,Price,Sale price,Published\nTop,3,2,,1\nDrum,1,5,4,0\n')).toEqual(['Top 3 200']);
   });
 
@@ -102,8 +105,11 @@ describe('a CSV column that the toy import does not recognize', () => {
     ['Visible (1 = yes)', '1|0', '--only "Visible (1 = yes)=1"'],
     ['Status `id` $HOME', 'yes|no', '--only "#4=yes"'],
     ["Statut de l'article", 'actif|brouillon', '--only "#4=actif"'],
-  ])('gets a working, shell-safe option suggestion when its header is "%s"', (header, values, option) => {
-    expect(messageOf(listWith(header, values))).toContain(option);
-    expect(toysOf(listWith(header, values), option)).toEqual(['Top 3 200']);
-  });
+  ])(
+    'causes an error that suggests a working --only option, which is safe to paste into a shell even if the header has special characters: "%s"',
+    (header, values, option) => {
+      expect(messageOf(listWith(header, values))).toContain(option);
+      expect(toysOf(listWith(header, values), option)).toEqual(['Top 3 200']);
+    },
+  );
 });

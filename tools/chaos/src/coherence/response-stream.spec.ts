@@ -44,7 +44,7 @@ describe('ResponseStream, a minimal parser of HTTP responses,', () => {
     ['a chunked body', 'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n'],
     ['an interim response', 'HTTP/1.1 100 Continue\r\ncontent-length: 0\r\n\r\n'],
     ['headers that never end', 'x'.repeat(100_000)],
-  ])('rejects %s', (_, bytes) => {
+  ])('throws on input that it does not support, such as %s', (_, bytes) => {
     expect(() => new ResponseStream().push(Buffer.from(bytes))).toThrow(
       expect.objectContaining({ name: 'UnreadableAnswerError' }),
     );

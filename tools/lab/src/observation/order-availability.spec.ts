@@ -30,7 +30,7 @@ function respondingWith(status: number, response: unknown): (name: string) => Se
 const healthy = { order: ['leader', 'follower', 'follower'], catalog: ['leader'] } as const;
 const unfit = { fit: false, why: 'the catalog did not answer within 1000 ms' };
 
-describe('in the status report, a reason why no order can be placed', () => {
+describe("the status report's explanation of why the store cannot accept orders", () => {
   it.each<[string, Parameters<typeof store>[0], string]>([
     [
       'most order replicas are dead',
@@ -52,7 +52,7 @@ describe('in the status report, a reason why no order can be placed', () => {
       healthy,
       'order-1 leads the order replicas but cannot reach the catalog (the catalog did not answer within 1000 ms)',
     ],
-  ])('is reported when %s', async (_, roles, why) => {
+  ])('names the service that has no leader or cannot be reached when %s', async (_, roles, why) => {
     const { ordersRefused } = await withOrderAvailability(store(roles), respondingWith(200, unfit));
 
     expect(ordersRefused).toBe(why);
@@ -71,7 +71,7 @@ describe('in the status report, a reason why no order can be placed', () => {
   it.each([
     ['a leader that reaches the catalog', respondingWith(200, { fit: true, why: null })],
     ['a leader whose release cannot report whether it reaches the catalog', respondingWith(404, {})],
-  ])('is not reported for %s', async (_, peer) => {
+  ])('is omitted if the order leader reports no problem: %s', async (_, peer) => {
     expect(await withOrderAvailability(store(healthy), peer)).not.toHaveProperty('ordersRefused');
   });
 });

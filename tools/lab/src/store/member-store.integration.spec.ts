@@ -119,7 +119,7 @@ describe("cluster members that reject the CLI's credentials", () => {
     ]);
   });
 
-  it('do not stop status from reporting a healthy leader that accepts the secret, even if its clock is wrong', async () => {
+  it('do not include a leader that has the right secret but a wrong clock, which the status command reports as healthy', async () => {
     const settings = await settingsFor(await member('order-1', { secret, clockMs: () => 0 }));
 
     const report = (await runOnMembers(settings, { kind: 'status' })) as StatusReport;

@@ -35,7 +35,7 @@ describe('whyNotIdle, which lists why the order replicas are not yet idle enough
       /order-2 is the leader and has 2 uncommitted/,
     ],
     ['a replica behind the others', { appliedIndex: 4, commitIndex: 4 }, /order-1 5, order-2 4/],
-  ])('reports %s', (_, over, reason) => {
+  ])('reports unfinished work on a replica, such as %s', (_, over, reason) => {
     expect(whyNotIdle([audit('order-1'), audit('order-2', over)])).toEqual([expect.stringMatching(reason)]);
   });
 
@@ -55,9 +55,12 @@ describe('whyUnrecorded, which tells whether verification should wait for a lead
     ['nothing while there is a leader', [audit('order-1'), leader], 1, []],
     ['that a majority has no leader yet', [audit('order-1'), audit('order-2')], 1, ['no replica is the leader']],
     ['nothing if no leader can be elected', [audit('order-1')], 2, []],
-  ])('reports %s', (_, audits, notRunning, reasons) => {
-    expect(whyUnrecorded(audits, { notRunning })).toEqual(reasons);
-  });
+  ])(
+    'returns a reason to wait only if there is no leader but enough replicas are running to elect one: it reports %s',
+    (_, audits, notRunning, reasons) => {
+      expect(whyUnrecorded(audits, { notRunning })).toEqual(reasons);
+    },
+  );
 });
 
 describe("isUnchanged, which tells whether the replicas' orders are the same in two readings of their state", () => {
@@ -69,7 +72,10 @@ describe("isUnchanged, which tells whether the replicas' orders are the same in 
     ['a different state hash', [audit('order-1', { hash: 'ab' })], false],
     ['another replica', [audit('order-2')], false],
     ['a missing replica', [], false],
-  ])('returns whether the orders are unchanged when the second reading has %s', (_, after, unchanged) => {
-    expect(isUnchanged([audit('order-1')], after)).toBe(unchanged);
-  });
+  ])(
+    'is true only for the same replicas with the same orders and state hash, whatever their log indexes: the second reading has %s',
+    (_, after, unchanged) => {
+      expect(isUnchanged([audit('order-1')], after)).toBe(unchanged);
+    },
+  );
 });

@@ -51,7 +51,7 @@ describe('the published packages', () => {
   const published = [...packages.values()].filter((project) => project.manifest.private !== true);
 
   it.each(published.map(({ folder, manifest }) => [folder, manifest] as const))(
-    '%s: has the version of the root package and no repository URL of its own',
+    'have the version of the root package and no repository URL of their own: %s',
     (_, own) => {
       expect(own).toMatchObject({ version: manifest.version });
       expect(Object.keys(own).filter((key) => ['repository', 'homepage', 'bugs'].includes(key))).toEqual([]);
@@ -71,7 +71,7 @@ describe.each(['@quorumkit/leader', '@quorumkit/cache'])('the manifest of %s', (
     expect(subset(version, dependencies[peer] ?? '*')).toBe(true);
   });
 
-  it('can be installed alongside any version of an optional third-party peer', () => {
+  it('declares its optional third-party peer dependencies with the range *, so that no installed version conflicts', () => {
     const optional = Object.keys(peerDependenciesMeta).filter((peer) => !packages.has(peer));
 
     expect(optional.filter((peer) => peerDependencies[peer] !== '*')).toEqual([]);

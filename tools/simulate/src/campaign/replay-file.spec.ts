@@ -29,7 +29,7 @@ describe('a replay file of a simulation schedule', () => {
     ['of a later format', '{"version":2,"plan":{}}', /its format is 2/],
     ['of an unknown simulation', '{"version":1,"of":"order","plan":{}}', /Did you mean 'orders'/],
     ['with an incomplete plan', '{"version":1,"plan":{}}', /cannot be run/],
-  ])('is rejected if it is a file %s', async (_, text, message) => {
+  ])('is rejected with the reason if it cannot be replayed, such as a file %s', async (_, text, message) => {
     const path = join(folder, 'other.json');
     writeFileSync(path, text);
 

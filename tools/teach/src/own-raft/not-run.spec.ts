@@ -17,7 +17,7 @@ it.each([
   ['one scenario', after(scenarios.slice(0, 1), {}), '50 of the 51 scenarios, stage calm, stage elections, stage replication'],
   ['one stage', after([], { elections: 200 }), '51 of the 51 scenarios, stage calm, stage replication'],
   ['fewer schedules', after(scenarios, { calm: 20, elections: 200, replication: 30 }), '170 of the 200 schedules of stage replication'],
-])('the summary of the Raft exercise lists the skipped tests, and claims no guarantee, after running %s', (_case, notRun, missing) => {
+])('the summary of the Raft exercise lists the skipped tests and does not claim that the guarantees held after a partial run: %s', (_case, notRun, missing) => {
   expect(notRunText(notRun)).toBe(`Not run: ${missing}.`);
   expect(passedText(notRun)).not.toContain('guarantee');
 });

@@ -79,14 +79,14 @@ const ordersOf = (hasIntents: boolean) =>
 
 describe('concurrent orders under random crashes, leader changes and catalog faults', () => {
   it.each([true, false])(
-    'are placed exactly once and numbered without gaps, and replicas agree (an earlier release began the orders: %s)',
+    'are placed exactly once and numbered without gaps (the log starts with unfinished orders from an earlier release: %s)',
     async (hasIntents) => {
       await fc.assert(ordersOf(hasIntents), { numRuns: 60, endOnFailure: true });
     },
     120_000,
   );
 
-  it('are placed when elections overlap and an old term ends after a later term has begun', async () => {
+  it("are placed exactly once even if an old leader's term ends only after a later term has begun", async () => {
     await fc.assert(ordersOf(true), { seed: 7393692, path: '876', numRuns: 1, endOnFailure: true });
   }, 120_000);
 });

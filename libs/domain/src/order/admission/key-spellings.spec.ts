@@ -13,7 +13,7 @@ describe('an order whose idempotency key may be sent quoted or unquoted', () => 
     { keys: ['k', '"k"'], stored: ['k'] },
     { keys: ['k', '"my key"'], stored: ['k', '"my key"'] },
   ])(
-    'is logged under the keys $stored when requests with the keys $keys arrive concurrently',
+    'is logged once, with the spelling of the key that arrived first: concurrent requests with $keys are logged as $stored',
     async ({ keys, stored }) => {
       const group = new ScriptedGroup(new FakeCatalog({ tux: 9 }));
       await group.elect(group.addReplica('order-a'));
@@ -30,7 +30,7 @@ describe('an order whose idempotency key may be sent quoted or unquoted', () => 
     ['k', 0],
     ['"k"', 1],
   ])(
-    'is found by the exact key %s when an old log has the quoted and the unquoted key as two orders',
+    'is looked up by its exact spelling (%s) if an old log already stores the two spellings as separate orders',
     async (key, orderNumber) => {
       const group = new ScriptedGroup(new FakeCatalog({ tux: 9 }));
       const order = { fingerprint: hash64('1 tux'), name: 'tux', quantity: 1 };

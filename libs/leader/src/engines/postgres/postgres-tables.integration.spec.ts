@@ -65,7 +65,7 @@ import { postgres } from './index.js';
       },
     );
 
-    it("finds the same group when the URL has another tool's parameter, such as ?schema=prisma", async () => {
+    it("ignores another tool's URL parameter, such as ?schema=prisma, and so opens the same log with or without it", async () => {
       const [log, other] = ['', '?schema=prisma'].map((query) => postgres(`${server.url}${query}`).open('shared'));
       await log?.open();
       await log?.append(1, 'genesis', 's1', Buffer.from('x'));

@@ -98,7 +98,7 @@ describe('LeaderContact, with which a follower monitors the leader’s process',
     expect([contact.found, contact.gone()]).toEqual([['alive'], undefined]);
   });
 
-  it('does not take a refused connection as the leader’s exit if only a different process ever responded at that address', async () => {
+  it('does not treat a refused connection as the leader’s exit if the process seen earlier at that address was not the leader', async () => {
     const other = await listen('boot-2');
     const contact = contactWith(other.url);
     await contact.request();

@@ -139,35 +139,41 @@ describe('a one-off script that starts the module of an already running applicat
       'a follower',
       (servers: INestApplicationContext[], leads: INestApplicationContext) => servers.findIndex((app) => app !== leads),
     ],
-  ])('can read and propose commands, but runs no jobs or hooks, on the machine of %s', async (_, place) => {
-    const members = await membersOf('a', 'b');
-    const servers = await Promise.all(members.map((member) => serve(member, members)));
-    const leads = await leaderOf(servers);
-    await logOf(leads).propose({ add: 3 });
-    const { id } = members[place(servers, leads)] as MemberOptions;
+  ])(
+    'can read state and propose commands, but runs no jobs or hooks, when it is configured with the member id of %s',
+    async (_, place) => {
+      const members = await membersOf('a', 'b');
+      const servers = await Promise.all(members.map((member) => serve(member, members)));
+      const leads = await leaderOf(servers);
+      await logOf(leads).propose({ add: 3 });
+      const { id } = members[place(servers, leads)] as MemberOptions;
 
-    const app = await command(appModule(id, members));
-    const counter = app.get(Counter);
-    const log = logOf(app);
-    const atStart = counter.total;
-    const { result } = await log.propose({ add: 4 }, { key: 'seed' });
-    const again = await log.propose({ add: 4 }, { key: 'seed' });
+      const app = await command(appModule(id, members));
+      const counter = app.get(Counter);
+      const log = logOf(app);
+      const atStart = counter.total;
+      const { result } = await log.propose({ add: 4 }, { key: 'seed' });
+      const again = await log.propose({ add: 4 }, { key: 'seed' });
 
-    expect([atStart, result, again.replayed, counter.total]).toEqual([3, 7, true, 7]);
-    await expect(log.propose({ add: -1 })).rejects.toThrow(ApplyError);
-    await expect(log.propose({ add: -1 })).rejects.toMatchObject({ errorName: 'RangeError', errorMessage: 'only up' });
-    await logOf(leads).propose({ add: 1 });
-    expect(await log.read(() => counter.total, { consistency: 'linearizable' })).toBe(8);
-    expect(electionOf(app).state()).toMatchObject({
-      id: `${id}-observer`,
-      role: 'learner',
-      leader: electionOf(leads).state().id,
-    });
-    await expect(electionOf(app).verifyLeader()).rejects.toThrow(NotLeaderError);
-    await app.close();
-    expect(worked).toEqual(new Set([leads.get(Jobs)]));
-    expect(await logOf(leads).propose({ add: 1 })).toMatchObject({ result: 9 });
-  });
+      expect([atStart, result, again.replayed, counter.total]).toEqual([3, 7, true, 7]);
+      await expect(log.propose({ add: -1 })).rejects.toThrow(ApplyError);
+      await expect(log.propose({ add: -1 })).rejects.toMatchObject({
+        errorName: 'RangeError',
+        errorMessage: 'only up',
+      });
+      await logOf(leads).propose({ add: 1 });
+      expect(await log.read(() => counter.total, { consistency: 'linearizable' })).toBe(8);
+      expect(electionOf(app).state()).toMatchObject({
+        id: `${id}-observer`,
+        role: 'learner',
+        leader: electionOf(leads).state().id,
+      });
+      await expect(electionOf(app).verifyLeader()).rejects.toThrow(NotLeaderError);
+      await app.close();
+      expect(worked).toEqual(new Set([leads.get(Jobs)]));
+      expect(await logOf(leads).propose({ add: 1 })).toMatchObject({ result: 9 });
+    },
+  );
 
   it('switches to another member when the member it is connected to stops, and finds the next leader', async () => {
     const members = await membersOf('a', 'b', 'c');
@@ -218,7 +224,7 @@ describe('a process without an HTTP server', () => {
     expect(electionOf(app).state()).toMatchObject({ id: 'a', role: 'leader' });
   });
 
-  it('fails with NoLeaderError as an observer of a group that is not running', async () => {
+  it('fails to start with NoLeaderError if it is only an observer (observer: true) and no member of the group is running', async () => {
     const members = await membersOf('a');
 
     const started = command(appModule('a', members, { observer: true, limits: { deadlineMs: 200 } }));

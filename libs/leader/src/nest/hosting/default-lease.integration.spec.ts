@@ -64,17 +64,20 @@ it.each<[string, number, Setup]>([
   ['jobs and @LeaderOnly', 1000, { providers: [Job], controllers: [Guarded] }],
   ['jobs and @ForwardToLeader', 1000, { providers: [Job], controllers: [Forwarded] }],
   ['jobs and the streams of another package', 1000, { providers: [Job], hasStreams: true }],
-])('the leader lease on PostgreSQL, for an application with %s, lasts %d ms', async (_what, expected, setup) => {
-  const { providers = [], controllers = [], lead = true, leaseMs, hasStreams = false } = setup;
-  const engine = inMemory(postgres('postgres://user@127.0.0.1:1/unused', leaseMs === undefined ? {} : { leaseMs }));
-  const imports = [LeaderModule.forRoot({ engine, lead, auth: 'none', metrics: false })];
-  const app = (await Test.createTestingModule({ imports, providers, controllers }).compile()).createNestApplication();
-  const groups = app.get(LeaderGroups);
-  const group = groups.find() as HostedGroup;
-  if (hasStreams) groups.memberStreams.add(group, '/other', { secret: 'none' } as never);
+])(
+  'the leader lease on PostgreSQL defaults to 20 s if the application needs a leader for nothing but jobs, otherwise to 1 s: with %s, it is %d ms',
+  async (_what, expected, setup) => {
+    const { providers = [], controllers = [], lead = true, leaseMs, hasStreams = false } = setup;
+    const engine = inMemory(postgres('postgres://user@127.0.0.1:1/unused', leaseMs === undefined ? {} : { leaseMs }));
+    const imports = [LeaderModule.forRoot({ engine, lead, auth: 'none', metrics: false })];
+    const app = (await Test.createTestingModule({ imports, providers, controllers }).compile()).createNestApplication();
+    const groups = app.get(LeaderGroups);
+    const group = groups.find() as HostedGroup;
+    if (hasStreams) groups.memberStreams.add(group, '/other', { secret: 'none' } as never);
 
-  await app.init();
-  await app.close();
+    await app.init();
+    await app.close();
 
-  expect(group.config.sharedLog?.leaseMs).toBe(expected);
-});
+    expect(group.config.sharedLog?.leaseMs).toBe(expected);
+  },
+);

@@ -89,7 +89,7 @@ describe('forwardToLeader', () => {
     expect(await (await fetch(url)).text()).toBe('here');
   });
 
-  it('responds with 421 when another member forwards to a follower', async () => {
+  it('does not forward a request twice: a follower responds with 421 to a request that another member forwarded to it', async () => {
     const second = await memberIn(following('http://127.0.0.1:1', 'c'));
 
     const response = await fetch(await memberIn(following(second), { timeoutMs: 30_000 }));
@@ -99,7 +99,7 @@ describe('forwardToLeader', () => {
   });
 
   it.each(['a', 'b'])(
-    "responds with 503 when the leader's address reaches the forwarding follower itself (member id %s)",
+    "responds with 503 instead of looping when the leader's address points back to the forwarding follower (member id %s)",
     async (id) => {
       const state$ = following(undefined, id);
       const url = await memberIn(state$, { timeoutMs: 30_000 });
@@ -129,9 +129,12 @@ describe('forwardToLeader', () => {
   it.each([
     ['certainly did not arrive', async () => 'http://127.0.0.1:1', 503, true],
     ['may have arrived', () => listen(() => undefined), 504, false],
-  ])('reports, when forwarding fails, that the request %s', async (_, leader, status, definite) => {
-    const response = await fetch(await follower(await leader()), { method: 'POST', body: 'x' });
+  ])(
+    'responds to a forwarding failure with 503 if the leader cannot have received the request, otherwise with 504: the request %s',
+    async (_, leader, status, definite) => {
+      const response = await fetch(await follower(await leader()), { method: 'POST', body: 'x' });
 
-    expect([response.status, await response.json()]).toMatchObject([status, { status, definite }]);
-  });
+      expect([response.status, await response.json()]).toMatchObject([status, { status, definite }]);
+    },
+  );
 });

@@ -39,7 +39,7 @@ describe('a job run that is still in progress when its process loses leadership'
     ['completes on the first attempt if it never uses its AbortSignal', {}, () => sleep(5000), 'done #1'],
     ['is aborted and retried if it uses its AbortSignal', {}, steps(5), 'done #2'],
     ['completes on the first attempt if it finishes within graceMs', { graceMs: 8000 }, steps(5), 'done #1'],
-  ])('%s (with retries enabled)', async (_, options, method, outcome) => {
+  ])('is retried only if the abort actually stops it: the run %s', async (_, options, method, outcome) => {
     await start([everyTenSeconds({ retries: 3, ...options }, method)]);
     await clock.advance(10_500);
 
@@ -69,7 +69,7 @@ describe('a job run that is still in progress when its process loses leadership'
     expect(await history()).toEqual(['00:00:10 failed #1']);
   });
 
-  it('ends before @OnDeposed runs if it reacts to its AbortSignal', async () => {
+  it('ends before the @OnDeposed hooks are called, provided that the job stops when its AbortSignal fires', async () => {
     class Connection {
       @OnDeposed()
       close() {
@@ -92,7 +92,7 @@ describe('an application shutdown', () => {
     ['waits at most 25 s for a running job by default', undefined, () => new Promise(nothing), 25, 'interrupted #1'],
     ['waits for a running job for up to the graceMs of the module', 60_000, steps(40), 40, 'done #1'],
     ['aborts the signal of a running job after graceMs', 3000, steps(40), 4, 'interrupted #1'],
-  ])('%s', async (_, graceMs, method, seconds, outcome) => {
+  ])('gives running jobs a limited time (graceMs) to finish: %s', async (_, graceMs, method, seconds, outcome) => {
     await start([everyTenSeconds({}, method)], { settings: { graceMs } });
     await clock.advance(10_100);
 
@@ -144,7 +144,7 @@ describe('LeaderJobs.cancel', () => {
 describe('catching up on missed job runs', () => {
   const cron = (expression: string) => provider(LeaderCron(expression, { name: 'report', utcOffset: 0 }));
 
-  it('still runs a missed run if a leader in the meantime did not have the job in its code', async () => {
+  it('runs a missed job even if, in between, a version of the application without that job was the leader', async () => {
     await start([everyTenSeconds()]);
     await stop();
     clock.jump(12_000);

@@ -38,9 +38,12 @@ describe('classifyFailure', () => {
     ['an unknown error', new Error('x'), 'final'],
     ['something that is not an error', 'x', 'final'],
   ];
-  it.each(cases)('returns the expected failure category for %s', (_, error, kind) => {
-    expect(classifyFailure(error)).toBe(kind);
-  });
+  it.each(cases)(
+    'classifies a failed call as notLeader, unreachable, indeterminate (outcome unknown) or final: %s',
+    (_, error, kind) => {
+      expect(classifyFailure(error)).toBe(kind);
+    },
+  );
 
   it('terminates when the cause chain of an error is circular', () => {
     const ring: { cause?: unknown } = {};

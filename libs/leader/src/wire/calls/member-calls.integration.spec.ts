@@ -52,7 +52,7 @@ describe('HttpMemberCalls, the HTTP client that queries the members of a group',
     ],
     [{}, { commitIndex: undefined, appliedIndex: undefined, storage: undefined }],
   ])(
-    'passes on commitIndex, appliedIndex and storage only if they are valid, for a status response with %j',
+    'keeps commitIndex, appliedIndex and storage from a status response only if they are valid: %j',
     async (logged, expected) => {
       const url = await startMember({ ...status, ...logged });
 
@@ -92,23 +92,29 @@ describe('HttpMemberCalls, the HTTP client that queries the members of a group',
     ['is fit to lead', 200, { id: 'a', fit: true }, true],
     ['is not fit to lead', 200, { id: 'a', fit: false, why: 'no catalog' }, false],
     ['is fit if it runs an older release that responds with 404', 404, { statusCode: 404 }, true],
-  ])('isFit() reports that a member %s', async (_what, statusCode, response, expected) => {
-    const url = await startMember(response, statusCode);
+  ])(
+    'isFit() returns whether a member considers itself fit to lead: the member %s',
+    async (_what, statusCode, response, expected) => {
+      const url = await startMember(response, statusCode);
 
-    expect(await newCalls().isFit({ id: 'a', url, priority: 1 }, 5000)).toBe(expected);
-  });
+      expect(await newCalls().isFit({ id: 'a', url, priority: 1 }, 5000)).toBe(expected);
+    },
+  );
 
   it.each([
     ['from another member', 200, { id: 'b', fit: true }],
     ['without a result', 200, { id: 'a' }],
     ['with status 500', 500, { id: 'a', fit: true }],
-  ])('isFit() rejects a response %s', async (_what, statusCode, response) => {
-    const url = await startMember(response, statusCode);
+  ])(
+    'isFit(), which asks a member whether it is fit to lead, rejects an invalid response, such as one %s',
+    async (_what, statusCode, response) => {
+      const url = await startMember(response, statusCode);
 
-    await expect(newCalls().isFit({ id: 'a', url, priority: 1 }, 5000)).rejects.toThrow(
-      `it responded with ${statusCode} and a body that is not the fitness of a`,
-    );
-  });
+      await expect(newCalls().isFit({ id: 'a', url, priority: 1 }, 5000)).rejects.toThrow(
+        `it responded with ${statusCode} and a body that is not the fitness of a`,
+      );
+    },
+  );
 
   it('treats a member as unresponsive if the status returned at its URL has another member’s id', async () => {
     const url = await startMember(status);

@@ -93,7 +93,7 @@ describe('a fault plan that ends with a permanent outage of some replicas', () =
   };
 
   it.each(outages)(
-    'passes the liveness check, but fails it if replication is rigged to need every replica: %j',
+    'lets the liveness check catch an injected bug that needs every replica instead of a majority, while correct Raft passes: %j',
     (outage) => {
       const failures = [
         runPlan({ ...plan, outage }),
