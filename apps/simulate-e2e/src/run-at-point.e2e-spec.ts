@@ -35,7 +35,7 @@ describe('runAtPoint, which simulates one fault at a named step of the order pro
   const strikes = (sequence: readonly string[]) => sequence.filter((line) => line.includes('kill it at '));
 
   it.each(['bare', 'module'] as const)(
-    'produces the same result twice for the same run (Raft groups with or without a Nest module: %s)',
+    'is deterministic: the same input produces the same result twice (host option: %s)',
     async (host) => {
       const first = await runAtPoint({ ...run, host }, { record: true });
       const second = await runAtPoint({ ...run, host }, { record: true });

@@ -35,7 +35,7 @@ import { type OrderService, plainService } from './order-services.js';
       ['for an unknown toy', 'new', { name: 'unicorn', quantity: 1 }, 404],
       ['with the idempotency key of a different order', 'once', { name: 'fox', quantity: 3 }, 422],
       ['for zero items', 'none', { name: 'tux', quantity: 0 }, 400],
-    ])('rejects an order %s', async (_, key, body, status) => {
+    ])('rejects an invalid order with a 4xx status: an order %s', async (_, key, body, status) => {
       expect(await order(key, body)).toEqual({ status, number: undefined });
     });
   },

@@ -63,11 +63,14 @@ describe('checkHistory with a simulated store', () => {
 
   const busy = { clients: 5, visits: 60, toys: 3, stock: 60, level: 60, restock: 'periodically' } as const;
 
-  it.each(seeds(5))('passes every requirement except recovery for a correct store that sells out (seed %i)', (seed) => {
-    const results = checkHistory(simulateHistory({ ...busy, seed }), soldOut);
+  it.each(seeds(5))(
+    'passes a correct store that sells out on every requirement except recovery, which needs an outage to be checked (seed %i)',
+    (seed) => {
+      const results = checkHistory(simulateHistory({ ...busy, seed }), soldOut);
 
-    expect(results.filter(({ status }) => status !== 'passed').map(({ id }) => id)).toEqual(['recovery']);
-  });
+      expect(results.filter(({ status }) => status !== 'passed').map(({ id }) => id)).toEqual(['recovery']);
+    },
+  );
 
   it.each<[PlantedBug, RequirementId, RestockRule, Partial<ModelOptions>]>([
     ['cache-never-invalidated', 'fresh-stock', soldOut, {}],
@@ -86,7 +89,7 @@ describe('checkHistory with a simulated store', () => {
     ['number-reused', 'unique-order-numbers', soldOut, {}],
     ['order-lost', 'durable-orders', soldOut, {}],
   ])(
-    'reports the injected bug %s as a violation of %s only, with the restock rule %j and the options %j',
+    'fails only the requirement that an injected bug violates (bug %s, requirement %s, restock rule %j, options %j)',
     (bug, id, rule, more) => {
       const failed = seeds(4).map((seed) =>
         failures(checkHistory(simulateHistory({ ...busy, ...more, seed, bug }), rule)).map((result) => result.id),
@@ -138,7 +141,7 @@ describe("checkHistory, which checks a history of reads and orders against the t
     ['another shopper also placed an order', history(stale, [sale(2, 3, 20)], { otherOrders: [{ number: 1 }] })],
     ['a single restock could explain the unchanged stock', history([read(20, 10), read(20, 30)], [sale(1, 3, 20)])],
     ['only one read follows an order', history([read(20, 10), read(17, 30)], [sale(1, 3, 20)])],
-  ])('marks the no-stale-reads requirement as not checked when %s', (_, observed) => {
+  ])('marks the no-stale-reads requirement as not checked when the history is inconclusive: %s', (_, observed) => {
     expect(statusOf(observed, 'fresh-stock')).toBe('not-checked');
   });
 
@@ -149,7 +152,7 @@ describe("checkHistory, which checks a history of reads and orders against the t
     ['passed', { kind: 'sold-out', level: 2 }],
     ['not-checked', { kind: 'any' }],
   ])(
-    'marks the no-overselling requirement as %s when 5 items are sold from a stock of 3 with the restock rule %j',
+    'reports sales beyond the observed stock as overselling only if no restock can explain them (status "%s" with the restock rule %j)',
     (status, rule) => {
       const observed = history([read(3, 10), read(0, 40)], [sale(1, 3, 20), sale(2, 2, 20)]);
 
@@ -163,7 +166,7 @@ describe("checkHistory, which checks a history of reads and orders against the t
     ['not-checked', 1, [{ number: 0 }]],
     ['not-checked', 8, []],
   ])(
-    'marks no-overselling as %s when two sales exceed the stock (first order number: %i, orders of other shoppers: %j)',
+    'reports overselling only if orders from outside the run cannot explain the excess sales (status "%s", first order number %i, outside orders %j)',
     (status, first, otherOrders) => {
       const orders = [sale(first, 3, 20), sale(first + 1, 3, 20)];
       const observed = history([read(3, 10), read(0, 40)], [], { orders, otherOrders });
@@ -172,7 +175,7 @@ describe("checkHistory, which checks a history of reads and orders against the t
     },
   );
 
-  it('marks the no-overselling requirement as not checked when an order is rejected despite enough stock', () => {
+  it('marks the no-overselling requirement as not checked when no toy ran out of stock, even if an order was rejected', () => {
     const rejected = sale(0, 1, 40, { outcome: { kind: 'rejected' } });
 
     expect(statusOf(history([read(20, 10), read(17, 30)], [sale(1, 3, 20), rejected]), 'no-overselling')).toBe(
@@ -180,7 +183,7 @@ describe("checkHistory, which checks a history of reads and orders against the t
     );
   });
 
-  it('does not count an order as lost when the store was unavailable', () => {
+  it('does not count an order as lost if it could not be read back because the store was unavailable', () => {
     const mismatches = [{ client: 'client-1', number: 0, detail: 'no response', unavailable: true }];
 
     expect(statusOf(history([], [], { mismatches }), 'durable-orders')).toBe('not-checked');
@@ -190,7 +193,7 @@ describe("checkHistory, which checks a history of reads and orders against the t
     ['passed', [unknown(1, 10), sale(1, 1, 20)]],
     ['not-checked', [sale(1, 1, 10), unknown(1, 20)]],
   ])(
-    'marks the recovery requirement as %s, depending on whether an order succeeds after the outage',
+    'passes the recovery requirement only if an order succeeds after the outage (expected status: %s)',
     (status, orders) => {
       expect(statusOf(history([], orders), 'recovery')).toBe(status);
     },
@@ -210,11 +213,14 @@ describe("checkHistory, which checks a history of reads and orders against the t
     ['passed', 'another shopper bought the stock', [read(9, 10), read(0, 30)], [rejected(3)]],
     ['passed', 'an earlier run sent the rejected order', [read(9, 10)], [rejected(3, -Infinity)]],
     ['passed', 'an interruption aborted the order', [read(9, 10)], [{ ...unknown(1, 20), isAborted: true }]],
-  ])('marks the valid-responses requirement as %s when no order was placed and %s', (status, _, reads, orders) => {
-    expect(statusOf(history(reads, [], { orders }), 'valid-responses')).toBe(status);
-  });
+  ])(
+    'fails the valid-responses requirement if no order succeeds although one should have (status "%s" when %s)',
+    (status, _, reads, orders) => {
+      expect(statusOf(history(reads, [], { orders }), 'valid-responses')).toBe(status);
+    },
+  );
 
-  it('does not report overselling for sales after the history has reached its limit of recorded reads', () => {
+  it('does not check sales for overselling once the history is full and no longer records reads of the stock', () => {
     const log = new HistoryLog(0, 1);
     log.read(read(3, 10));
     log.read(read(100, 20));

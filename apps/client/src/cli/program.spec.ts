@@ -74,9 +74,12 @@ describe('client command line', () => {
     [[], undefined],
     [['--idempotency-keys'], true],
     [['--no-idempotency-keys'], false],
-  ])('parses the arguments %j to idempotencyKeys = %s', async (args, expected) => {
-    expect((await parse(...args))?.idempotencyKeys).toBe(expected);
-  });
+  ])(
+    'sets idempotencyKeys only if --idempotency-keys or --no-idempotency-keys is given (arguments %j, value %s)',
+    async (args, expected) => {
+      expect((await parse(...args))?.idempotencyKeys).toBe(expected);
+    },
+  );
 
   it.each([
     ['--toys', 'Tux,'],

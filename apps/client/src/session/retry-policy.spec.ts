@@ -12,7 +12,7 @@ describe('decideAfterAttempt (the client’s retry policy for orders)', () => {
     ['placed', { kind: 'placed', orderNumber: 7 }],
     ['refused', { kind: 'refused', reason: 'insufficient_stock', detail: 'only 1 left' }],
     ['wrong', { kind: 'wrong', detail: 'status 400' }],
-  ])('does not retry when the result of the attempt is "%s"', (_, attempt) => {
+  ])('does not retry an order that was placed, was rejected or got an invalid response (result "%s")', (_, attempt) => {
     expect(decideAfterAttempt(attempt, fresh, retryPolicyDefault)).toEqual({ kind: 'done', outcome: attempt });
   });
 

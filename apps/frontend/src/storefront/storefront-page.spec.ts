@@ -15,7 +15,7 @@ describe('the storefront', () => {
     expect((await open({ isObserved: false })).body).not.toContain('href="lab"');
   });
 
-  it('is sent again despite If-None-Match when the store’s currency has changed', async () => {
+  it('responds with a new page instead of 304 Not Modified when the store’s currency has changed', async () => {
     const cached = await open({ currency: 'USD' });
 
     const response = await open({ currency: 'EUR', headers: { 'if-none-match': cached.headers.etag } });

@@ -89,7 +89,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
       ['test', 'quorumkit'],
       ['app', 'public'],
     ])(
-      'as the role "%s", creates its tables in the schema "%s", inaccessible to others despite default privileges',
+      'creates tables that other roles cannot access, even if default privileges would grant access (role "%s", schema "%s")',
       async (role, schema) => {
         await admin.query(`ALTER DEFAULT PRIVILEGES FOR ROLE ${role} GRANT ALL ON TABLES TO anon;
         ALTER DEFAULT PRIVILEGES FOR ROLE ${role} GRANT ALL ON SCHEMAS TO anon;
@@ -118,7 +118,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
       expect(await column('SELECT name FROM quorumkit.quorumkit_log')).toEqual(['jobs']);
     });
 
-    it('does not fall back to the schema public if the group may exist in tables that the role cannot read', async () => {
+    it('fails if its role cannot read existing tables that may contain its log, instead of creating new tables in the schema public', async () => {
       await opened();
 
       await expect(opened('jobs', engineOf({}, 'app'))).rejects.toThrow(
@@ -129,7 +129,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
   });
 
   describe('alongside the previous release, which uses the schema public', () => {
-    it('finds its existing log in public, and stores its auxiliary logs and the logs of other groups in the same tables', async () => {
+    it('keeps using the tables that already exist in public, both for its existing log and for new logs', async () => {
       await startAsPreviousRelease();
 
       const log = await opened();
@@ -140,7 +140,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
       expect(log.advice).toEqual([expect.stringContaining('a migration tool may drop them')]);
     });
 
-    it('warns about existing tables that default privileges have exposed', async () => {
+    it("warns when another role can write to the group's existing tables, and suggests SQL that fixes this", async () => {
       await startAsPreviousRelease();
       await admin.query(`ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON TABLES TO anon;
         GRANT ALL ON ALL TABLES IN SCHEMA public TO anon, app`);
@@ -192,16 +192,19 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
     it.each([
       ['one table', 'DROP TABLE quorumkit.quorumkit_snapshots'],
       ['its schema', 'DROP SCHEMA quorumkit CASCADE'],
-    ])('starts again after %s was dropped only once the operator has confirmed the data loss', async (_what, drop) => {
-      await appendFirst(await opened());
-      await admin.query(drop);
+    ])(
+      'refuses to start until the operator confirms the data loss by running the SQL in the error message (dropped: %s)',
+      async (_what, drop) => {
+        await appendFirst(await opened());
+        await admin.query(drop);
 
-      const message = await opened().then(String, (error: Error) => error.message);
+        const message = await opened().then(String, (error: Error) => error.message);
 
-      expect(message).toMatch(/^DATA LOSS/);
-      await admin.query(remedyIn(message));
-      expect(await (await opened()).read(1, 1)).toEqual([]);
-    });
+        expect(message).toMatch(/^DATA LOSS/);
+        await admin.query(remedyIn(message));
+        expect(await (await opened()).read(1, 1)).toEqual([]);
+      },
+    );
 
     it('reports data loss instead of creating an empty log if the tables that the previous release created are gone', async () => {
       await startAsPreviousRelease();
@@ -211,7 +214,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
       await expect(opened()).rejects.toThrow(/DATA LOSS.*"public"/);
     });
 
-    it('reports data loss instead of recreating the tables when it opens an auxiliary log, even if all schemas were dropped', async () => {
+    it('reports data loss instead of recreating the tables when the running instance opens an additional log after all schemas were dropped', async () => {
       const engine = engineOf();
       await opened('jobs', engine);
       await admin.query('DROP SCHEMA quorumkit, public CASCADE');
@@ -220,7 +223,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
     });
   });
 
-  it('keeps running but warns and sets a metric when an asynchronous standby is added; a new group is rejected', async () => {
+  it('keeps running but warns of possible data loss when an asynchronous standby is added, whereas a new group cannot start', async () => {
     const running = await opened('orders');
     await opened('jobs');
     expect(await running.inspect?.()).toEqual({ risksLoss: false, warnings: [] });

@@ -70,7 +70,7 @@ describe("the simulate maelstrom command, which tests a program that speaks Mael
     expect(JSON.parse(json.output).notRun.faults).toEqual(['partition', 'pause', 'network', 'duplicate', 'kill']);
   });
 
-  it('lets a node call lin-tso before init_ok, only warns of a wrong in_reply_to, and saves stderr and the history', async () => {
+  it('still passes a program that calls the timestamp service lin-tso during init and sends a wrong in_reply_to, and saves its logs', async () => {
     const logs = join(folder, 'logs');
     const onInit = `console.error('starting', body.node_id);
       reply({ type: 'error', in_reply_to: 7 });
@@ -108,7 +108,7 @@ describe("the simulate maelstrom command, which tests a program that speaks Mael
     ['Protocol', /neither \w+_ok nor an error/, "reply({ type: 'ok' })", ''],
     ['Protocol', /with the src ""/, "send({ src: '', dest: src, body })", ''],
     ['Protocol', /sent to "n9"/, "send({ src, dest: 'n9', body })", ''],
-  ])('reports a violation of %s (output matches %s), and still runs the next schedule', async (promise, detail, code, flags) => {
+  ])('reports which guarantee a faulty program violates, and continues with the next seed (guarantee %s, message %s)', async (promise, detail, code, flags) => {
     const { exitCode, output } = await judge(`--nodes 1 --faults none --schedules 2 ${flags}`, ...nodeThat(code));
 
     expect(output).toContain(`seed 2  FAILED: ${promise}`);

@@ -29,13 +29,16 @@ describe('the write-your-own-Raft exercise (simulate own-raft)', () => {
     );
   });
 
-  it.each([1, 2])("names the next violated Raft rule after %i of the solution's fixes are applied", async (done) => {
-    const directed = await judge(solutions.slice(0, done), '--stage', 'scenarios');
-    const random = await judge(solutions.slice(0, done), '--stage', 'replication', '--schedules', '20');
+  it.each([1, 2])(
+    'names the Raft rule that a partly completed solution still violates (fixes applied: %i)',
+    async (done) => {
+      const directed = await judge(solutions.slice(0, done), '--stage', 'scenarios');
+      const random = await judge(solutions.slice(0, done), '--stage', 'replication', '--schedules', '20');
 
-    for (const { output } of [directed, random]) expect(output).toContain(`Your Raft broke "${verdicts[done]}"`);
-    for (const { output } of [directed, random]) expect(output).toMatch(/r\d → r\d: \w+ \{ term: \d+, \w+: /);
-  });
+      for (const { output } of [directed, random]) expect(output).toContain(`Your Raft broke "${verdicts[done]}"`);
+      for (const { output } of [directed, random]) expect(output).toMatch(/r\d → r\d: \w+ \{ term: \d+, \w+: /);
+    },
+  );
 
   it('passes the complete solution, even if it is split into several files', async () => {
     writeFileSync(join(folder, 'limits.ts'), 'export enum Limit { Entries = 32 }');

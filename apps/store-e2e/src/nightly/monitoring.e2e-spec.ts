@@ -78,7 +78,7 @@ describe('the runbook', () => {
   });
 
   it.each(alertsThatLinkedToOldPage)(
-    'is linked from the section for %s in docs/alerts.md, the page that alert rules of earlier releases point to',
+    'stays reachable from the alert rules of earlier releases: their link target, docs/alerts.md, links to it (alert %s)',
     async (name) => {
       const section = (await read('../alerts.md')).split(/^## /m).find((text) => text.startsWith(`${name}\n`));
 

@@ -270,7 +270,7 @@ describe('cache hits on routes with guards, served by the Fastify fast path', ()
     expect(intercepted).toHaveBeenCalledTimes(1);
   });
 
-  it('include an entry that was stored after the first lookup missed, while an asynchronous guard was running', async () => {
+  it('also occur when the value is cached while the request is still waiting for an asynchronous guard', async () => {
     const { get, cache } = await start([GuardedController]);
     const pending = get('/guarded/tux/slow', 'ann');
     await pace.reached.passed;
@@ -281,7 +281,7 @@ describe('cache hits on routes with guards, served by the Fastify fast path', ()
     expect((await pending).headers['cache-status']).toBe('frontend; hit; ttl=60');
   });
 
-  it('do not make a miss cost an extra lookup: its key is looked up once to serve and once to store', async () => {
+  it('add no extra lookup to a cache miss: the key is looked up once for the request, and once when the value is stored', async () => {
     const { get, cache } = await start([GuardedController]);
     const lookUps = jest.spyOn(cache.runtime.state.values, 'peek');
 
@@ -301,15 +301,18 @@ describe('cache hits on routes with guards, served by the Fastify fast path', ()
       url: '/declared/tux/word',
     },
     { why: 'a handler that two controllers inherit', controllers: [LeftController, RightController], url: '/left/tux' },
-  ])('are served by the interceptor instead in the case of $why', async ({ controllers, url }) => {
-    const { get } = await start(controllers);
-    await get(url, 'ann');
+  ])(
+    'fall back to the cache interceptor in a case that the fast path does not handle: $why',
+    async ({ controllers, url }) => {
+      const { get } = await start(controllers);
+      await get(url, 'ann');
 
-    const hit = await get(url, 'ann');
+      const hit = await get(url, 'ann');
 
-    expect(hit.headers['cache-status']).toContain('; hit;');
-    expect(intercepted).toHaveBeenCalledTimes(2);
-  });
+      expect(hit.headers['cache-status']).toContain('; hit;');
+      expect(intercepted).toHaveBeenCalledTimes(2);
+    },
+  );
 
   it('are served by the interceptor instead if a global guard or interceptor is request-scoped', async () => {
     const guard = { provide: APP_GUARD, useClass: PerRequestGuard, scope: Scope.REQUEST };

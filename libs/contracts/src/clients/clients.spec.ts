@@ -61,9 +61,12 @@ describe('CatalogClient', () => {
       problem('unavailable', { headers: { 'retry-after': '2' } }),
       { kind: 'unavailable', detail: 'why', retryAfterMs: 2000 },
     ],
-  ])('maps a product response with %s to the matching result', async (_label, response, expected) => {
-    await expect(new CatalogClient(playing(response)).getProduct('tux')).resolves.toEqual(expected);
-  });
+  ])(
+    'converts the HTTP response to getProduct() into a typed result (response with %s)',
+    async (_label, response, expected) => {
+      await expect(new CatalogClient(playing(response)).getProduct('tux')).resolves.toEqual(expected);
+    },
+  );
 
   it.each<[string, PeerAnswer, object]>([
     [
@@ -74,9 +77,12 @@ describe('CatalogClient', () => {
     ['a rejected term', problem('stale-fence', { extensions: { term: 9 } }), { kind: 'stale_term', term: 9 }],
     ['a rejected term without the newer term', problem('stale-fence'), { kind: 'stale_term', term: 8 }],
     ['a 503', problem('unavailable'), { kind: 'unavailable', detail: 'why', retryAfterMs: undefined }],
-  ])('maps the response to a stock debit with %s to the matching result', async (_label, response, expected) => {
-    await expect(new CatalogClient(playing(response)).debit(batch)).resolves.toEqual(expected);
-  });
+  ])(
+    'converts the HTTP response to a stock debit into a typed result (response with %s)',
+    async (_label, response, expected) => {
+      await expect(new CatalogClient(playing(response)).debit(batch)).resolves.toEqual(expected);
+    },
+  );
 
   it.each<[string, PeerAnswer]>([
     ['too few results', json({ results: [] })],
@@ -84,7 +90,7 @@ describe('CatalogClient', () => {
     ['an unknown outcome', json({ results: [{ intent: 3, outcome: 'eaten', costCents: 5 }] })],
     ['no JSON', { kind: 'answer', status: 200, body: Buffer.from('<html>') }],
     ['a 500', problem('internal')],
-  ])('throws an unknown-outcome error for a debit response with %s', async (_label, response) => {
+  ])('throws an unknown-outcome error when the response to a stock debit is unusable: %s', async (_label, response) => {
     await expect(new CatalogClient(playing(response)).debit(batch)).rejects.toMatchObject({
       code: 'UNEXPECTED_ANSWER',
       definite: false,
@@ -98,7 +104,7 @@ describe('CatalogClient', () => {
     });
   });
 
-  it('throws an unknown-outcome error when the catalog rejects the call as a replay', async () => {
+  it('throws an unknown-outcome error when the catalog rejects a call as a duplicate, because the original may have been executed', async () => {
     const response = problem('unauthenticated', { extensions: { reason: 'replayed' } });
 
     await expect(new CatalogClient(playing(response)).debit(batch)).rejects.toMatchObject({
@@ -181,9 +187,12 @@ describe('OrderClient', () => {
       { kind: 'overloaded', detail: 'why', retryAfterMs: undefined },
     ],
     ['an unknown outcome', problem('outcome-unknown'), { kind: 'outcome_unknown', detail: 'why' }],
-  ])('maps the response to an order to the matching result for %s', async (_label, response, expected) => {
-    await expect(new OrderClient(playing(response)).placeOrder(order)).resolves.toEqual(expected);
-  });
+  ])(
+    'converts the HTTP response to placeOrder() into a typed result (case: %s)',
+    async (_label, response, expected) => {
+      await expect(new OrderClient(playing(response)).placeOrder(order)).resolves.toEqual(expected);
+    },
+  );
 
   it('throws an unknown-outcome error when the connection breaks during an order', async () => {
     await expect(new OrderClient(playing({ kind: 'break_connection' })).placeOrder(order)).rejects.toMatchObject({
@@ -203,7 +212,7 @@ describe('OrderClient', () => {
       problem('not-leader', { extensions: { leader: 'order-2', term: 1 } }),
       { kind: 'not_leader', detail: 'why', leader: 'order-2', term: 1 },
     ],
-  ])('maps the response to an order lookup to the matching result for %s', async (_label, response, expected) => {
+  ])('converts the HTTP response to getOrder() into a typed result (case: %s)', async (_label, response, expected) => {
     await expect(new OrderClient(playing(response)).getOrder(0)).resolves.toEqual(expected);
   });
 
@@ -261,16 +270,19 @@ describe('StoreClient', () => {
       { kind: 'unavailable', detail: 'why', retryAfterMs: 1000 },
     ],
     ['an unknown outcome', problem('outcome-unknown'), { kind: 'outcome_unknown', detail: 'why' }],
-  ])('maps the frontend’s response to an order to the matching result for %s', async (_label, response, expected) => {
-    const result = await new StoreClient(playing(response)).placeOrder({
-      name: 'tux',
-      quantity: 1,
-      key: 'k',
-      deadlineMs: 10_000,
-    });
+  ])(
+    'converts the frontend’s HTTP response to placeOrder() into a typed result (case: %s)',
+    async (_label, response, expected) => {
+      const result = await new StoreClient(playing(response)).placeOrder({
+        name: 'tux',
+        quantity: 1,
+        key: 'k',
+        deadlineMs: 10_000,
+      });
 
-    expect(result).toEqual(expected);
-  });
+      expect(result).toEqual(expected);
+    },
+  );
 
   it('reads all pages of products, and follows no link to another origin', async () => {
     const productOf = (path: string) => ({ name: path, price: 1, quantity: 1 });

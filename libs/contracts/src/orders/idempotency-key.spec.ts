@@ -13,7 +13,7 @@ describe('parseIdempotencyKey', () => {
     'x'.repeat(255),
     `"${'x'.repeat(255)}"`,
     '!~',
-  ])('accepts %j unchanged', (key) => {
+  ])('returns a valid key unchanged, whether or not it is quoted: %j', (key) => {
     expect(parseIdempotencyKey(key)).toBe(key);
   });
 
@@ -34,14 +34,17 @@ describe('parseIdempotencyKey', () => {
     undefined,
     7,
     ['a'],
-  ])('rejects %j', (key) => {
-    expect(parseIdempotencyKey(key)).toBeUndefined();
-  });
+  ])(
+    'returns undefined for a value that is not a valid key, such as one that is too long or not printable ASCII: %j',
+    (key) => {
+      expect(parseIdempotencyKey(key)).toBeUndefined();
+    },
+  );
 });
 
 describe('the error message for an empty idempotency key, as sent by a client with an unset variable', () => {
   it.each(['', '""', '"', "''", ' ', '"   "', `"''"`, '"\\"\\""'])(
-    'is returned for the key %j, which is rejected',
+    'is returned for a key that contains nothing but spaces, quotes or backslashes: %j',
     (key) => {
       expect(parseIdempotencyKey(key)).toBeUndefined();
       expect(describeKeyProblem(key)).toMatch(/is empty, so all clients that send it would share one order/);

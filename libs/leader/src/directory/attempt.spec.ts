@@ -12,7 +12,7 @@ describe('runAttempt, when its call to the leader gets no response,', () => {
     ['before lateAfterMs has passed', 50],
     ['after lateAfterMs has passed', 150],
   ])(
-    'rejects with a timeout and stops watching for leader changes once a new leader is known (%s)',
+    'rejects with AttemptTimeoutError ahead of its deadline once a new leader is known (the leader changes %s)',
     async (_, successionAt) => {
       const clock = new ManualClock(0);
       const leader$ = new BehaviorSubject<Leader | undefined>(queried);

@@ -68,7 +68,7 @@ const statusOf = async (url: string): Promise<ReplicaStatus> =>
   (await (await fetch(`${url}/leader/status`)).json()) as ReplicaStatus;
 
 describe('LeaderDirectory over HTTP, when the members of its group change,', () => {
-  it('reaches a group in which the only member that it was configured with has been replaced by three others', async () => {
+  it("still reaches the group after the only member in the directory's configuration has been replaced by three new members", async () => {
     const dataDir = await temporaryFolder('following-members-');
     const [first, ...newcomers] = (await addressesOf(['n1', 'n2', 'n3', 'n4'])) as [MemberOptions, ...MemberOptions[]];
     const apps = new Map([[first.id, await start(first, [first], dataDir)]]);

@@ -186,7 +186,7 @@ describe('a full disk under a FileLogStore', () => {
     expect(await recovered()).toContain('snapshot 4:1');
   });
 
-  it('causes a permanent failure without retries if it makes an fsync fail', async () => {
+  it('makes the store fail permanently, without a retry, if it is an fsync that reports ENOSPC', async () => {
     const { files, store, conditions, failures } = await setUp();
     files.plan = ({ operation }) => (operation === 'syncData' ? { kind: 'fail', code: 'ENOSPC' } : undefined);
 

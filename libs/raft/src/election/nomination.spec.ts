@@ -27,7 +27,7 @@ describe("the forgetLeader input (a client's report that the leader has failed)"
     });
   });
 
-  it('is accepted after two heartbeat intervals, and pre-votes are then granted immediately', () => {
+  it('is accepted once the leader has been silent for two heartbeat intervals, so the follower grants pre-votes immediately', () => {
     const a = follower();
     a.wait(believed + 1);
     expect(a.preVote('c', { term: 4, last: [0, 0] })).toBe(false);
@@ -87,7 +87,7 @@ describe("the nominate input (a client's request that a replica start an electio
     expect(a.status.role).toBe('follower');
   });
 
-  it('makes a replica whose earlier pre-vote was rejected retry immediately', () => {
+  it('makes a replica that is already in the pre-vote phase resend its PreVote requests immediately', () => {
     const a = follower();
     a.wait(2000);
     for (let round = 0; round < 12; round += 1) a.tick();
@@ -153,7 +153,7 @@ describe("the nominate input (a client's request that a replica start an electio
     expect(leader.status).toMatchObject({ role: 'leader', term });
   });
 
-  it('neither prevents nor multiplies elections after the leader has died, even when sent in a flood', () => {
+  it('does not stop a new leader from being elected within three terms, even if clients send it every millisecond after the leader dies', () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       const cluster = new SimulatedCluster({ seed, priorities: [1, 1, 1, 1, 1] });
       const leader = cluster.elect();
@@ -200,7 +200,7 @@ describe('the peerGone input (a hint that the process of a peer has exited)', ()
     expect(delays[2]).toBeLessThanOrEqual(130);
   });
 
-  it('makes a replica start its election early if it voted for that peer, and has no further effect when repeated', () => {
+  it('makes a replica that voted for the exited peer start an election early; a repeated hint does not reset its timer', () => {
     const a = new DrivenReplica({ term: 3 });
     a.vote('c', { term: 4, last: [0, 0] });
     a.give({ kind: 'peerGone', peer: toReplicaId('c') });
@@ -300,7 +300,7 @@ describe('clients that send conflicting requests to start an election', () => {
     expect(cluster.leader?.status).toMatchObject({ id, term });
   });
 
-  it('do not change the term by reporting future terms while the leader is running', () => {
+  it('cannot raise the term by claiming to have seen a higher one while the leader is running', () => {
     const cluster = new SimulatedCluster({ seed: 7 });
     const { id } = cluster.elect();
 

@@ -11,12 +11,15 @@ describe('the HTTP error response for a rejected order', () => {
     [{ kind: 'overloaded', detail: 'd', retryAfterMs: 2500 }, 429, 2500],
     [{ kind: 'no_leader', detail: 'd', retryAfterMs: undefined }, 503, 1000],
     [{ kind: 'outcome_unknown', detail: 'd' }, 504, undefined],
-  ])('for the rejection %j has status %i and a retry delay of %s ms', (rejection, status, retryAfterMs) => {
-    const problem = ProblemError.of(writeRefusal(rejection), { headers: { 'idempotency-key': 'k' } });
+  ])(
+    'has the status and retry delay that belong to the reason for the rejection (%j: status %i, delay %s ms)',
+    (rejection, status, retryAfterMs) => {
+      const problem = ProblemError.of(writeRefusal(rejection), { headers: { 'idempotency-key': 'k' } });
 
-    expect(problem.status).toBe(status);
-    expect(problem.message).toBe('d');
-    expect(problem.extra.retryAfterMs).toBe(retryAfterMs);
-    expect(problem.extra.headers).toEqual({ 'idempotency-key': 'k' });
-  });
+      expect(problem.status).toBe(status);
+      expect(problem.message).toBe('d');
+      expect(problem.extra.retryAfterMs).toBe(retryAfterMs);
+      expect(problem.extra.headers).toEqual({ 'idempotency-key': 'k' });
+    },
+  );
 });

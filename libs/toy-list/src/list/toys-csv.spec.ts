@@ -52,7 +52,7 @@ describe('parseToys', () => {
     ['Swiss amounts', "name;quantity;price\ntux;100;CHF 25.99\ntoy car;5;CHF 1'000.–\n"],
     ['no-break spaces between thousands', 'name;quantity;price\ntux;100;25,99 €\ntoy car;5;1\u202f000,00\u00a0€\n'],
     ['decimals and exponents', 'name,quantity,price\ntux,100.0,2.599E+01\ntoy car,5.000,1000.00\n'],
-  ])('reads the same toys from a file with %s', (_what, list) => {
+  ])('reads the same toys regardless of how the CSV file is formatted: %s', (_what, list) => {
     expect(toysOf(list)).toEqual(cleanToys);
   });
 
@@ -62,9 +62,12 @@ describe('parseToys', () => {
     ['25.99', '"1,000"', '1000'],
     ['"25,99"', '"1,000"', '1'],
     ['25', '1.000.000', '1000000'],
-  ])('infers the decimal mark from the price %s and uses it to parse the quantity %s', (price, quantity, read) => {
-    expect(toysOf(`name,quantity,price\ntux,${quantity},${price}\n`)[0]).toMatch(new RegExp(`^tux ${read} `));
-  });
+  ])(
+    "parses a quantity with the decimal mark that the file's prices use (price %s, quantity %s)",
+    (price, quantity, read) => {
+      expect(toysOf(`name,quantity,price\ntux,${quantity},${price}\n`)[0]).toMatch(new RegExp(`^tux ${read} `));
+    },
+  );
 
   it('rejects a number whose separator may be a decimal mark or a thousands separator', () => {
     expect(problemsOf('name,quantity,price\ntux,1.000,25\n')).toEqual([
@@ -78,7 +81,7 @@ describe('parseToys', () => {
     ['windows-1250', 'żółta kolejka', '\xbf\xf3\xb3ta kolejka'],
     ['macintosh', 'Teddybär', 'Teddyb\x8ar'],
   ])(
-    'reads a file in %s without an explicit encoding when every plausible code page decodes the name as %s',
+    'detects a legacy encoding automatically when only one decoding of the text is plausible (file in %s, toy name %s)',
     (_page, name, bytes) => {
       expect(toysOf(latin(`name,quantity,price\n${bytes},1,1\n`))).toEqual([`${name} 1 100`]);
     },
@@ -112,7 +115,7 @@ describe('parseToys', () => {
     ['Polish', latin('name,quantity,price\nmi\x9c,1,1\n')],
     ['Chinese', latin('name,quantity,price\n\xb8\xb1\xb3\xab\xba\xc2\xbb\xdc,1,1\n')],
     ['UTF-8 with one byte of another encoding', latin('name,quantity,price\nTu\xeb b\xc3\xa4r,1,1\n')],
-  ])('requires UTF-8 instead of guessing the encoding when the file’s text is %s', (_language, list) => {
+  ])('asks for a UTF-8 file instead of guessing when it cannot detect the encoding (text: %s)', (_language, list) => {
     expect(problemsOf(list).join()).toMatch(/^line [23].*must be in UTF-8/);
   });
 
@@ -168,7 +171,7 @@ describe('parseToys', () => {
     ['a decimal comma without quotes', 'name,quantity,price\ntux,100,25,99\n', /line 2: 4 cells under 3 columns/],
     ['a binary spreadsheet file', latin('PK\x03\x04\x14'), /a spreadsheet .* must be a CSV file/],
     ['too many toys', `name,quantity,price\n${'a,1,1\n'.repeat(10_001)}`, /more than 10000 products must be/],
-  ])('rejects %s', (_what, list, problem) => {
+  ])('rejects input that is not a valid toy list, and names the problem: %s', (_what, list, problem) => {
     expect(problemsOf(list).join('\n')).toMatch(problem);
   });
 

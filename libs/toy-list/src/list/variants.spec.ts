@@ -36,9 +36,12 @@ describe('a CSV row for a parent product with variant rows, when no type column 
     ['is referenced by its SKU', 'sku,Parent SKU,name,price,qty,colour / K,K,Kite,2,, / A,K,,,4,red / B,k,,,5,blue'],
     ['is referenced by its name', 'name,variant of,price,qty / Kite,,2,9 / Kite (red),Kite,2,4 / Kite (blue),Kite,2,5'],
     ['has a parent itself', 'id,parent,name,price,qty,colour / a,,Kite,2,9, / b,a,,,9, / c,b,,,4,red / d,b,,,5,blue'],
-  ])('is not imported as a toy, whichever suggested option is used, if it %s', (_how, rows) => {
-    expect(outcomesOf(csv(rows))).toEqual(['Kite (red) 4 200, Kite (blue) 5 200']);
-  });
+  ])(
+    'is left out and its variants are imported, even after retrying with any CLI option that an import error suggests: the row %s',
+    (_how, rows) => {
+      expect(outcomesOf(csv(rows))).toEqual(['Kite (red) 4 200, Kite (blue) 5 200']);
+    },
+  );
 
   it('is not imported as a toy if it is the subtotal of one colour over all sizes', () => {
     const list = csv('name,price,qty,colour,size / Kite,2,9,, / Kite,2,9,red, / Kite,2,4,red,S / Kite,2,5,red,L');
@@ -61,7 +64,7 @@ describe('a CSV row for a parent product with variant rows, when no type column 
       'a parent SKU in a file with product types',
       'sku,type,parent sku,active,qty,name,price / T,simple,,1,3,Top,2 / R,simple,K,1,4,Red,2 / K,configurable,,0,,Kite,',
     ],
-  ])('excludes its variants from the import when it is disabled and they are linked to it by %s', (_how, rows) => {
+  ])('excludes its variants from the import if the row is marked as disabled (variants linked by %s)', (_how, rows) => {
     expect(outcomesOf(csv(rows))).toEqual(['Top 3 200']);
   });
 
@@ -88,11 +91,14 @@ describe('a CSV row for a parent product with variant rows, when no type column 
     ['is related only by a SKU prefix', 'sku,name,price,qty / K,Kite,2,9 / K-1,Red,2,4 / K-2,Blue,2,5'],
     ['only shares an id', 'id,name,price,qty / 7,Kite,2,9 / 7,Red,2,4 / 7,Blue,2,5'],
     ['is referenced in an unknown column', 'id,ylätuote,name,price,qty / 7,,Kite,2,9 / 8,7,Red,2,4 / 9,7,Blue,2,5'],
-  ])('stops the import with an error that names the related lines if it %s', (_how, rows) => {
-    expect(outcomesOf(csv(rows))).toEqual([expect.stringMatching(/^line 2: "Kite" .* lines 3, 4/)]);
-  });
+  ])(
+    'stops the import with an error that names the related lines when it is unclear whether it is a parent: the row %s',
+    (_how, rows) => {
+      expect(outcomesOf(csv(rows))).toEqual([expect.stringMatching(/^line 2: "Kite" .* lines 3, 4/)]);
+    },
+  );
 
-  it('still stops the import with a “looks like the parent” error when --column option=sku makes the rows distinct', () => {
+  it('stops the import as a suspected parent, even if --column option=sku distinguishes rows of the same name by their SKU', () => {
     const list = csv('sku,name,price,qty / K,Kite,2,9 / A,Kite,2,4 / B,Kite,2,5');
 
     expect(suggestionsFor(list)).toEqual([]);
@@ -112,7 +118,7 @@ describe('a CSV row for a parent product with variant rows, when no type column 
   });
 
   it.each(['--skip id=1', '--skip name=Kite', '--skip parent='])(
-    'does not exclude its variants from the import when it is skipped with %s',
+    'can be skipped with --skip while its variants are still imported (%s)',
     (options) => {
       expect(toysOf(csv('id,parent,name,price,qty / 1,,Kite,2,8 / 2,1,Red,2,4'), options)).toEqual(['Red 4 200']);
     },

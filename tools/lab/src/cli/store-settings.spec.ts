@@ -43,7 +43,7 @@ describe('an environment variable that is set for npm start', () => {
   );
 
   it.each(documented.filter(({ withStart }) => !['Passed on', 'Rejected'].includes(withStart)))(
-    'determines the variables that the documentation derives from it, such as $variable of the $process process',
+    'determines the host or port of each process as documented: $variable of the $process process',
     ({ process, variable, withStart }) => {
       const [, source = '', distance = '0'] = /^`(\w+)`(?: \+ (\d+))?$/.exec(withStart) ?? [];
       const given = source === 'PORT' ? basePort : '::1';

@@ -44,7 +44,7 @@ describe("the import and export of the catalog's toy list", () => {
     expect(await run(command, [lost, deposed, 'no_leader', unavailable, reply])).toEqual(expected);
   });
 
-  it('reports that an attempt whose response was lost may have been applied, if the retry finds nothing to change', async () => {
+  it('reports that an earlier attempt may have made the changes when an import is retried after a lost response and changes nothing', async () => {
     const report = await run(applying, [lost, { kind: 'report', report: unchanged }]);
 
     expect(importLines(report as ToyImportReport)).toContain('earlier attempt may have made the changes');

@@ -8,9 +8,12 @@ describe('the stock conservation check for a toy whose stock was adjusted manual
     [{ adjusted: -7, current: 0, removed: true }, []],
     [{ adjusted: -2, current: 7 }, ['10 initial + 0 restocked − 2 adjusted − 3 sold = 5, but the stock is 7.']],
     [{ current: 7, removed: true }, ['It was removed, but the stock is 7.']],
-  ])('given the figures %j, reports the violations %j', (figures, details) => {
-    const verdict = checkProduct({ name: 'tux', initial: 10, restocked: 0, sold: 3, current: 7, ...figures });
+  ])(
+    'requires the stock to equal initial + restocked + adjusted − sold, and to be 0 after removal (figures %j, violations %j)',
+    (figures, details) => {
+      const verdict = checkProduct({ name: 'tux', initial: 10, restocked: 0, sold: 3, current: 7, ...figures });
 
-    expect(stockViolations([verdict]).map(({ detail }) => detail)).toEqual(details);
-  });
+      expect(stockViolations([verdict]).map(({ detail }) => detail)).toEqual(details);
+    },
+  );
 });

@@ -10,7 +10,7 @@ describe('the storefront’s order confirmation', () => {
     [1_077.9, 'Order 7 is placed: 3 × tux for $1,077.90.'],
     [0, 'Order 7 is placed: 3 × tux for $0.00.'],
     [undefined, 'Order 7 is placed: 3 × tux.'],
-  ])('for an order with the cost %s is the text "%s"', (cost, text) => {
+  ])('includes the cost of the order only if it is known (cost %s: "%s")', (cost, text) => {
     const placed = nextPurchase(sending, { kind: 'responded', result: { kind: 'placed', orderNumber: 7, cost } });
 
     expect(noticeFor(placed)?.text).toBe(text);
@@ -25,7 +25,7 @@ describe('formatPrice', () => {
     [25.9, 'JPY', '¥25.90'],
     [25.99, 'KWD', 'KWD\u00a025.990'],
     [9_999_899_999_000.01, 'KWD', 'KWD\u00a09,999,899,999,000.010'],
-  ])('formats %d %s as %s, without rounding', (price, currency, text) => {
+  ])('formats a price in its currency without rounding it: %d %s becomes %s', (price, currency, text) => {
     expect(formatPrice(price, currency)).toBe(text);
   });
 });

@@ -42,11 +42,14 @@ describe('connection options in the format of the pg driver', () => {
     [{ ssl: true }, { rejectUnauthorized: true }],
     [{ connectionString: 'postgres://db?sslmode=require', ssl: { ca: 'pem' } }, { ca: 'pem' }],
     [{ connectionString: 'postgres://db?sslmode=verify-full', ssl: false }, { rejectUnauthorized: true }],
-  ])('%j result in exactly one TLS mode, with no fallback, even under PGSSLMODE=prefer', (options, candidate) => {
-    expect(tlsCandidates(parseConnectionOptions(options, { PGSSLMODE: 'prefer' }).tls, 'db')).toEqual([candidate]);
-  });
+  ])(
+    'ignore PGSSLMODE=prefer and select a single TLS mode, with no fallback, when ssl or stream is set: %j',
+    (options, candidate) => {
+      expect(tlsCandidates(parseConnectionOptions(options, { PGSSLMODE: 'prefer' }).tls, 'db')).toEqual([candidate]);
+    },
+  );
 
-  it('keep the TLS private key of an ssl object that was already passed to a pg Client', () => {
+  it('keep the TLS private key ssl.key even after a pg Client has made that property non-enumerable', () => {
     const config = { ssl: { key: 'pem' } };
     new Client(config);
 

@@ -19,7 +19,7 @@ describe('a PostgreSQL address', () => {
     expect(hostsOf(url)).toEqual(hosts);
   });
 
-  it('contains the user, the password and session parameters, either percent-encoded or in the query', () => {
+  it('can specify the user and password either before the host or in the query, and PostgreSQL session settings in the query', () => {
     const { user, password, database, session } = parsePostgresAddress(
       'postgres://ada:p%2Fw%3F%23%40%25@db/toy%20shop?application_name=jobs&options=-c+geqo=off',
     );

@@ -3,7 +3,7 @@ import type { LogInput } from './member-effects.js';
 import { SharedLogMember } from './shared-log-member.js';
 
 describe('a member whose log server serves reads but rejects writes', () => {
-  it('keeps trying to claim leadership, and traces the start of the election only once', () => {
+  it('keeps trying to claim leadership, but emits the electionStarted trace event only once', () => {
     let ids = 0;
     const member = new SharedLogMember({
       self: { id: 'a', url: 'http://a', priority: 1, bootId: 'boot' },

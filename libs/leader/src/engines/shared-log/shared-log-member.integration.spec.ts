@@ -33,7 +33,7 @@ describe('a simulated leader-election group whose members share one log in a dat
     ['has followers that do not wait for the end of a lease', { impatient: true }],
     ['has a leader that keeps its lease after its liveness signal has ended', { outlivesPresence: true }],
     ['has a server that reports the leader as gone after a server restart', { hidesRestarts: true }],
-  ])('fails the safety checks when it deliberately %s', (_what, flaws) => {
+  ])('fails the safety checks when a bug is injected: the group %s', (_what, flaws) => {
     const caught = Array.from({ length: 200 }, (_, offset) => offset + 1).find(
       (seed) => play(seed, flaws).violations.length > 0,
     );

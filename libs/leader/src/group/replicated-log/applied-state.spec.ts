@@ -57,7 +57,7 @@ describe('AppliedState, which applies committed log entries to the state machine
     expect([state.appliedIndex, seen.length]).toEqual([1, 1]);
   });
 
-  it('continues from a version 1 snapshot, which does not record how long the leader had led', () => {
+  it('restores a snapshot in the older format version 1, and continues to apply and deduplicate commands', () => {
     const { state } = newState();
     state.apply(entry(1, 'k', minute));
     const { leadership: _, ...rest } = JSON.parse(state.snapshot().toString('utf8')) as Record<string, unknown>;

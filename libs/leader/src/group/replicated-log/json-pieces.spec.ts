@@ -47,7 +47,7 @@ describe('JSON that is serialized in chunks', () => {
     ],
     ['an object with many keys', Object.fromEntries(Array.from({ length: 100_000 }, (_, id) => [`key-${id}`, { id }]))],
     ['many long strings', Array.from({ length: 200 }, () => 'x'.repeat(20_000))],
-  ])('consists of many small chunks for %s', (_what, value) => {
+  ])('keeps every chunk small, even for a large value: %s', (_what, value) => {
     const lengths = [...jsonPieces(value)].map(({ length }) => length);
 
     expect(Math.max(...lengths)).toBeLessThan(150_000);

@@ -122,7 +122,7 @@ async function lead(member: Member): Promise<void> {
 }
 
 describe('the separately stored parts of a snapshot', () => {
-  it('are sent only to a member that lacks them, which reads them from its own disk after a restart', async () => {
+  it('are not sent again to a member that already has them on disk, even after that member restarts', async () => {
     const [leader, second, third] = (await membersOf(3)) as [Member, Member, Member];
     await Promise.all([leader, second, third].map((member) => member.start()));
     await lead(leader);

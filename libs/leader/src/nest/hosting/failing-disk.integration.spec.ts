@@ -29,7 +29,7 @@ async function run(
 
 describe('a real process whose disk fails an fsync of the log', () => {
   it.each(['EIO', 'ENOSPC'])(
-    'exits with code 1, logs the cause, acknowledges nothing more and never syncs again (%s)',
+    'exits with code 1 without acknowledging another write or retrying the fsync (error code %s)',
     async (code) => {
       const { exitCode, lines, log } = await run(code);
 

@@ -245,7 +245,7 @@ describe.each(['Express', 'Fastify'] as const)("a request that fails the group's
     expect(seen).toEqual(bodies);
   });
 
-  it("receives the authenticator's challenge, if there is one", async () => {
+  it("gets a 401 response whose WWW-Authenticate header contains the authenticator's challenge", async () => {
     const rejected: unknown[] = [];
     const asking: CallAuthenticator = {
       sign: ({ refusedWith = '' }) => ({ 'x-number': refusedWith }),
@@ -283,7 +283,7 @@ describe.each(['Express', 'Fastify'] as const)("a request that fails the group's
 });
 
 it.each(['Express', 'Fastify'] as const)(
-  "a cross-origin web page that sends the group's secret can read the response, on %s",
+  "the application's CORS settings also apply to a /leader/status request that is authenticated with the group's secret, on %s",
   async (kind) => {
     const [group] = (await groupOf(1, sharedSecret(secret))) as [GroupSettings];
     await start(kind, [group], { bind: (app) => app.enableCors({ origin: 'http://dashboard.test' }) });
@@ -314,7 +314,7 @@ it('each group of a process authenticates its members with its own secret', asyn
     await until(`a leader of ${name}`, () => members.some((app) => electionOf(app, name).state().serving));
 });
 
-describe('a group that cannot authenticate its members', () => {
+describe("a group with authentication between its members turned off (auth: 'none')", () => {
   it.each(['Express', 'Fastify'] as const)(
     'elects a leader although a global interceptor wraps every response body, on %s',
     async (kind) => {

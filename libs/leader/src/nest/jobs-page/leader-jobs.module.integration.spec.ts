@@ -58,9 +58,12 @@ it.each([
   [{ guards: [AdminGuard], public: true }, 'contradict'],
   [{ public: true, decorators: [undefined] }, 'decorators:'],
   [{ path: 'jobs/*', public: true }, 'path:'],
-])('LeaderJobsModule rejects the options %p', (options, problem) => {
-  expect(() => LeaderJobsModule.forRoot(options as never)).toThrow(problem);
-});
+])(
+  'LeaderJobsModule.forRoot throws unless its options are valid and set exactly one of guards and public: true (options %p)',
+  (options, problem) => {
+    expect(() => LeaderJobsModule.forRoot(options as never)).toThrow(problem);
+  },
+);
 
 it('LeaderJobsModule fails to start without LeaderModule', async () => {
   const started = NestFactory.createApplicationContext(LeaderJobsModule.forRoot({ public: true }), { logger: false });
@@ -102,16 +105,19 @@ describe('the jobs page in an application without a group secret', () => {
   it.each([
     [{ guards: [{ canActivate: () => false }] }, 409, 0],
     [{ public: true }, 200, 1],
-  ])('with the page options %p, responds to an anonymous request to run a job with %i', async (page, status, runs) => {
-    const response = await fetch(`${await serve(page)}/leader/job-requests`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify({ group: 'main', timeoutMs: 30_000, kind: 'run', job: 'report', key: 'k' }),
-    });
+  ])(
+    'lets an anonymous request run a job only if the page is configured with public: true (options %p, status %i)',
+    async (page, status, runs) => {
+      const response = await fetch(`${await serve(page)}/leader/job-requests`, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify({ group: 'main', timeoutMs: 30_000, kind: 'run', job: 'report', key: 'k' }),
+      });
 
-    expect([response.status, (await app.get(LeaderJobs).history('report')).length]).toEqual([status, runs]);
-    await expect(app.get(LeaderJobs).run('report')).resolves.toMatchObject({ replayed: false });
-  });
+      expect([response.status, (await app.get(LeaderJobs).history('report')).length]).toEqual([status, runs]);
+      await expect(app.get(LeaderJobs).run('report')).resolves.toMatchObject({ replayed: false });
+    },
+  );
 });
 
 describe.each([
@@ -174,7 +180,7 @@ describe.each([
     ['&hold=true', true],
     ['', undefined],
   ])(
-    'pauses a job with the query suffix %p, and reports whether its waiting runs are kept (held: %p)',
+    'pauses a job, and marks it as held (waiting runs are kept) only if the query has hold=true (query %p, held: %p)',
     async (query, held) => {
       const response = await json(`POST /pause?${report}${query}`);
       const [job] = await app.get(LeaderJobs).list({ group: 'mail' });
@@ -206,9 +212,12 @@ describe.each([
     ['GET /history?name=__proto__', 404],
     ['GET ?name=none', 404],
     [`GET /run?${report}`, 404],
-  ])('responds to %s with %i', async (route, status) => {
-    expect((await request(route)).status).toBe(status);
-  });
+  ])(
+    'responds with 400 to invalid parameters, and with 404 to an unknown job or route (%s: %i)',
+    async (route, status) => {
+      expect((await request(route)).status).toBe(status);
+    },
+  );
 
   it.each<Record<string, string>>([
     { 'sec-fetch-site': 'cross-site' },
@@ -216,7 +225,7 @@ describe.each([
     { origin: 'null' },
     { origin: 'http://other.test', 'x-forwarded-host': 'other.test' },
     { origin: 'http://other.test', cookie: 'leader-jobs-token=a', 'leader-jobs-token': 'b' },
-  ])('rejects job actions from another site whose request has the headers %j', async (headers) => {
+  ])('responds with 403 to a cross-site request to run, pause or resume a job (headers %j)', async (headers) => {
     const responses = await Promise.all(
       ['run', 'pause', 'resume'].map((action) => request(`POST /${action}?${report}`, headers)),
     );

@@ -84,7 +84,7 @@ describe('a job whose runs are recorded in the history', () => {
     [60_000, 'done #1'],
     [0, 'no leader'],
   ])(
-    'with catchUpMs %d, records the most recent run that was due while there was no leader as "%s"',
+    'catches up on the latest run missed without a leader only if it is at most catchUpMs late (catchUpMs %d, outcome "%s")',
     async (catchUpMs, outcome) => {
       await start([everyTenSeconds({ catchUpMs })]);
       await stop();
@@ -117,7 +117,7 @@ describe('a job whose runs are recorded in the history', () => {
     ['throws on its abort signal', (_, signal) => sleep(2000).then(() => signal.throwIfAborted()), 'done #2'],
     ['hangs', () => new Promise(nothing), 'done #2'],
   ])(
-    'that %s during a shutdown is retried after the restart only if it was interrupted',
+    'is retried after a restart only if the shutdown interrupted its run (case: the method %s)',
     async (_, method, outcome) => {
       await start([everyTenSeconds({ retries: 1 }, method)]);
       await clock.advance(10_500);
@@ -144,7 +144,7 @@ describe('a job whose runs are recorded in the history', () => {
     expect(await history()).toEqual(['00:30:00 done #1']);
   });
 
-  it('can be an interval with record: true, which then keeps its due times across leader changes', async () => {
+  it('keeps its due times across a restart of the leader when it is declared with @LeaderInterval and record: true', async () => {
     const providers = [provider(LeaderInterval(4000, { name: 'report', record: true })), provider(LeaderInterval(1e6))];
     await start(providers);
     await clock.advance(6000);
@@ -174,7 +174,7 @@ describe('a job whose runs are recorded in the history', () => {
     expect([calls, timeOf(cron.lastDate() as Date)]).toEqual([['callback', '00:00:14 #1'], '00:00:14']);
   });
 
-  it('has its history deleted once no leader has declared the job for 30 days', async () => {
+  it("is dropped from the job list 30 days after it was removed from the application's code", async () => {
     await start([everyTenSeconds()]);
     await stop();
     await start([]);
@@ -304,7 +304,7 @@ describe('job decorators', () => {
     expect(await names()).toEqual(['Reports.write: 0 3 * * *', 'Reports.write 2: 0 15 * * *']);
   });
 
-  it('work below another decorator that wraps the method, and so do the hook decorators', async () => {
+  it('still work when another decorator above them wraps the method, as does @OnElected', async () => {
     class Reports {
       @Wrapped
       @OnElected()
@@ -337,7 +337,7 @@ describe('job decorators', () => {
     expect(await names()).toEqual(['Reports.kept: 0 3 * * *']);
   });
 
-  it('fail application startup when two modules list the same provider', async () => {
+  it('fail application startup when two modules list the same provider, because its job would run twice', async () => {
     const providers = [provider(LeaderCron('0 3 * * *'))];
     const modules = [class MailModule {}, class BillingModule {}].map((module) => ({ module, providers }));
 
@@ -393,7 +393,7 @@ describe('LeaderJobs', () => {
     expect(calls).toHaveLength(1);
   });
 
-  it('reports to a repeated run() with the same idempotency key that a pause cancelled the queued run', async () => {
+  it('returns the outcome "missed" when run() repeats the idempotency key of a queued run that pause() cancelled', async () => {
     await start([everyTenSeconds({}, () => sleep(1000))]);
     await finished(jobs.run('report'));
     const queued = await finished(jobs.run('report', { key: 'k' }));

@@ -21,7 +21,7 @@ it.each<[string, (signal: AbortSignal) => unknown]>([
   expect([watched.isUsed, watched.signal.aborted, watched.signal instanceof AbortSignal]).toEqual([true, true, true]);
 });
 
-it('WatchedSignal does not count its own abort() call as a use of the signal by the job', () => {
+it('WatchedSignal, which records whether a job uses its AbortSignal, does not count aborting the signal as a use', () => {
   const watched = new WatchedSignal(true);
 
   watched.abort();

@@ -11,7 +11,7 @@ describe('PeerProcesses, which detects two processes that use the same member id
     ['restarts', 'PPPQQQRRRSSSTTT'],
     ['a late message from the old process that arrives after a restart', 'PPPPQPQQQQ'],
     ['late messages from the old process at each of many restarts', 'PPQPQQRQRRSRSSTSTT'],
-  ])('reports no duplicate for %s', (_, boots) => {
+  ])('does not mistake normal operation or a restart for a duplicate process: %s', (_, boots) => {
     expect(countConflicts(boots)).toBe(0);
   });
 
