@@ -122,7 +122,7 @@ function shopController({ scope = Scope.DEFAULT, interceptors = [] as NestInterc
     });
 
     it.each([Scope.DEFAULT, Scope.REQUEST])(
-      'gives each application its own cache when several share a controller class of injection scope %d',
+      'gives each Nest application its own cache, even if the applications share a controller class (injection scope %d)',
       async (scope) => {
         const controllers = [shopController({ scope })];
         const [first, second] = await Promise.all([start({ controllers }), start({ controllers })]);

@@ -9,6 +9,6 @@ it('the simulation of scheduled jobs finds no violation in 2,000 random fault sc
     expect(text).toContain(outcome);
 });
 
-it("the simulation still runs a scheduled job that has catch-up disabled after the leader's clock is set back by hours", async () => {
+it("setting the simulated leader's clock back by hours does not stop a scheduled job, even one that is configured to skip missed runs", async () => {
   expect(await runTool(['jobs', '--schedules', '1', '--seed', '44333'])).toMatchObject({ exitCode: 0 });
 });

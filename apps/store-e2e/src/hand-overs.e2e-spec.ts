@@ -71,7 +71,7 @@ describe('a store whose processes are stopped and restarted under load', () => {
     return found as ServiceStatus;
   }
 
-  it('returns leadership to the killed highest-priority replica after it has been back for TAKEOVER_STABLE_MS', async () => {
+  it('returns leadership to the highest-priority replica after a crash, but only once it has been running again for TAKEOVER_STABLE_MS', async () => {
     await leads(highestPriority);
 
     await shopping(async (shoppers) => {

@@ -29,7 +29,7 @@ describe('the report of the order throughput benchmark', () => {
     expect(throughput?.goals.map(({ met }) => met)).toEqual([true, false, true, true, false, false]);
   });
 
-  it('reports that the PostgreSQL baseline service was not measured, and omits the goals that depend on it', () => {
+  it('says so if the PostgreSQL baseline was not measured, and omits the performance goals that are relative to that baseline', () => {
     const [throughput] = ordersReport(store, '');
 
     expect(throughput?.conditions).toContain('PostgreSQL is not installed');

@@ -28,7 +28,7 @@ describe('the simulate() examples in the manual', () => {
     ]);
   });
 
-  it('run as printed for the faulty state machine and for the replay of its minimized fault plan', () => {
+  it('find the bug in the deliberately faulty state machine, and report the same failure when the run is replayed', () => {
     const [, ...lines] = run('simulate', 'replay');
 
     expect(lines).toHaveLength(2);

@@ -14,7 +14,7 @@ it('every mutant of the leader package names the spec files that must catch it, 
   expect(specs.filter(({ files, titles }) => !textOf(files).includes(titles))).toEqual([]);
 });
 
-it('the script npm run prove covers every simulation or test suite (campaign) that has mutants', () => {
+it('"npm run prove" runs the mutation tests of every simulation or test suite that defines mutants (deliberate bugs)', () => {
   const names = readFileSync(inWorkspace('.ci/prove'), 'utf8')
     .match(/(?<=(?:^|')mutants )[\w -]+/gm)
     ?.join(' ');

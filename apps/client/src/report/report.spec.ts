@@ -105,9 +105,12 @@ describe('isRunOk', () => {
     ['every order failed', { placed: 0, refused: 0, failed: 5 }, false],
     ['every product query failed', { placed: 0, refused: 0, unseen: 5, failedQueries: 20 }, false],
     ['an order was left unverified', { unverified: 1 }, false],
-  ])('returns the expected verdict for a load test run in which %s (case %#)', (_, over, ok) => {
-    expect(isRunOk(run(session(over)))).toBe(ok);
-  });
+  ])(
+    'passes a load test only if all orders are accounted for, all responses are valid and some client was served (%s, case %#)',
+    (_, over, ok) => {
+      expect(isRunOk(run(session(over)))).toBe(ok);
+    },
+  );
 });
 
 const report = (run: RunReport, over: Partial<FleetReport> = {}): FleetReport => ({
@@ -155,7 +158,7 @@ describe('reportText', () => {
       { ...none, unseen: 5, failedQueries: 20 },
       /5 could not read the toy\. But the store served no client\./,
     ],
-  ])('reports %s', (_, over, text) => {
+  ])('explains a load test that placed no order or was not fully successful: it reports %s', (_, over, text) => {
     expect(reportText(report(run(session(over))))).toMatch(text);
   });
 

@@ -77,7 +77,7 @@ async function openErrorOf(url: string, options: EtcdOptions = {}): Promise<stri
       secure = await new EtcdAdministrator(server).secure(authority);
     });
 
-    it('advises using TLS if the address has the scheme http', async () => {
+    it('suggests etcds:// in its error if the client connects without TLS to a server that requires it', async () => {
       expect(await openErrorOf(server.url)).toMatch(/requires TLS: if so, use etcds:\/\//);
     });
 
@@ -106,7 +106,7 @@ async function openErrorOf(url: string, options: EtcdOptions = {}): Promise<stri
       await log.close();
     });
 
-    it('reports that etcd serves only gRPC at the given address', async () => {
+    it('points to etcd’s --listen-client-http-urls flag in its error if the address serves only gRPC and not the HTTP API', async () => {
       const { certFile, keyFile } = authority.sign('grpc');
       const [cert, key] = [readFileSync(certFile), readFileSync(keyFile)];
       const servers = [

@@ -32,7 +32,7 @@ export function describeFollowingPostgres(installed: () => Installed): void {
       const stack: Stack = { store: 'pg', platform: 'Fastify', role: 'a superuser', ttlMs: 600_000 };
       const subject = useBlog(application, stack, { ignoreTables: ['authors'] });
 
-      it('is detected as stale both by the comparison with an uncached instance and by the check of concurrent reads', async () => {
+      it('fails both staleness checks of this suite, which shows that the checks can detect stale data', async () => {
         const { blog, comparison, writes, traffic } = subject();
         await blog.outside.query(
           "insert into authors select id, 'authors:' || id || ':0' from generate_series(1, 3) id",
@@ -85,7 +85,7 @@ export function describeOtherOrms(installed: () => Installed): void {
       },
     );
 
-    it('has a second copy of pg nested under MikroORM 7, as the tests with MikroORM 7 require', () => {
+    it('the test application has both its own pg package and a second copy under MikroORM 7, so that the tests cover duplicate drivers', () => {
       expect(has(application(), 'pg')).toBe(true);
       expect(has(application(), '@mikro-orm/postgresql/node_modules/pg')).toBe(true);
     });

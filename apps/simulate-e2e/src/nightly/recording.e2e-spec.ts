@@ -24,7 +24,7 @@ async function recorded(...args: readonly string[]): Promise<readonly RecordedEv
 
 describe('a simulation that runs with an event recorder', () => {
   it.each(campaigns.flatMap(({ name, simulation }) => (simulation ? [{ name, load: simulation }] : [])))(
-    '$name has the same outcome as without the recorder, and the recording contains its messages',
+    'has the same outcome as without the recorder, and its messages are recorded (simulation: $name)',
     async ({ load }) => {
       const simulation = await load();
       const plan = simulation.generate(3);

@@ -130,7 +130,7 @@ class Reports {
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
     });
 
-    it('warns of stale data after a lost response, and runs the job only once when Run now is pressed again', async () => {
+    it('runs a job only once if the user presses "Run now" again because the first response was lost', async () => {
       dropsResponses = true;
       await button('Run now: report').click();
       await shown('Not confirmed');

@@ -67,7 +67,7 @@ describe('the TTL of an entry', () => {
 describe('an expired entry', () => {
   const keep = { ttlMs: 100, staleWhileRevalidateMs: 500, staleIfErrorMs: 2_000 };
 
-  it('is served while one shared load refreshes it', () => {
+  it('is still served within staleWhileRevalidateMs, while a single background load refreshes it', () => {
     put(1, keep);
 
     const first = serve(cache, tux, 100);
@@ -140,7 +140,7 @@ describe('a cache read that requires a minimum version (read-your-writes)', () =
     expect(forecast(cache, tux, 1, at(6)).wouldServe).toBe('join');
   });
 
-  it('compares versions by epoch (the run of the data owner) first, and then by write sequence number', () => {
+  it('treats any version from a later run of the data owner (epoch) as newer, regardless of its write sequence number', () => {
     put(5);
 
     expect([serveHeld(cache, tux, 1, at(900, 0))?.kind, serveHeld(cache, tux, 1, at(0, 2))]).toEqual([
@@ -183,7 +183,7 @@ describe('detection of a data owner that returns an older version than it has al
     });
   });
 
-  it('reports no regression when a load that was invalidated in flight returns the newest version', () => {
+  it('raises no false alarm if a key is invalidated during a load and the load returns the newest version', () => {
     const ticket = load(0);
     invalidate(cache, tux, at(5));
     invalidate(cache, tux, at(6));

@@ -141,15 +141,18 @@ describe('CacheInterceptor on Fastify', () => {
     { ifNoneMatch: '*', status: 304 },
     { ifNoneMatch: '"3.10-yvS8OrNf2Z3o"', status: 200 },
     { ifNoneMatch: '3.1-yvS8OrNf2Z3o', status: 200 },
-  ])('responds to If-None-Match: $ifNoneMatch with $status', async ({ ifNoneMatch, status }) => {
-    await get('/products/tux');
+  ])(
+    'responds with 304 only if If-None-Match matches the cached ETag ($ifNoneMatch gives $status)',
+    async ({ ifNoneMatch, status }) => {
+      await get('/products/tux');
 
-    const response = await get('/products/tux', { 'if-none-match': ifNoneMatch });
+      const response = await get('/products/tux', { 'if-none-match': ifNoneMatch });
 
-    expect(response.statusCode).toBe(status);
-    expect(response.headers['etag']).toBe('"3.1-yvS8OrNf2Z3o"');
-    expect(response.rawPayload.length).toBe(status === 304 ? 0 : 37);
-  });
+      expect(response.statusCode).toBe(status);
+      expect(response.headers['etag']).toBe('"3.1-yvS8OrNf2Z3o"');
+      expect(response.rawPayload.length).toBe(status === 304 ? 0 : 37);
+    },
+  );
 
   it('responds to HEAD with the headers of GET and no body', async () => {
     await get('/products/tux');
@@ -209,7 +212,7 @@ describe('CacheInterceptor on Fastify', () => {
     expect(cache.stats().keys).toEqual(['c', 'd', 'e', 'f', 'g', 'a', 'h'].map((name) => `products/${name}`));
   });
 
-  it('serves 12 concurrent requests for different uncached keys without exceeding its capacity of seven', async () => {
+  it('never stores more entries than its capacity, even when more keys than that are loaded concurrently', async () => {
     const names = Array.from({ length: 12 }, (_, index) => `cold${index}`);
 
     const responses = await Promise.all(names.map((name) => get(`/products/${name}`)));
@@ -273,7 +276,7 @@ describe('CacheInterceptor on Fastify', () => {
     expect((await get('/products/owl')).statusCode).toBe(200);
   });
 
-  it("does not cache the handler's 404 for an invalid name, for which the route has no cache key", async () => {
+  it('bypasses the cache if no cache key can be built from the requested name, so the 404 response is not stored', async () => {
     expect((await get('/products/%00')).statusCode).toBe(404);
     expect((await get('/products/%00')).headers['cache-status']).toBe('frontend; fwd=bypass');
     expect(cache.stats()).toMatchObject({ negativeEntries: 0, keys: [] });
@@ -339,7 +342,7 @@ describe('CacheInterceptor on Fastify', () => {
     expect((await get('/products')).headers['cache-status']).toBeUndefined();
   });
 
-  it('serves no hits without a lease from the data owner, and no request then joins a load that began before it arrived', async () => {
+  it('serves each request only from a load that began after the request arrived, while the cache has no lease from the data owner', async () => {
     await get('/products/tux');
     cache.runtime.state.lease = { kind: 'none' };
     owner.gate = createGate();

@@ -24,7 +24,7 @@ async function start(others: DynamicModule[], options: InstanceOptions = {}, pro
 }
 
 describe('acrossInstances, which keeps the caches of several instances coherent through an elected leader', () => {
-  it('finds a LeaderModule that is not global, and reports the option serve: false as the reason why nothing is cached', async () => {
+  it('works with a non-global LeaderModule, and explain() reports when caching is turned off with serve: false', async () => {
     const { app, metrics } = await start([LeaderTestingModule.forGroups({ isGlobal: false })], { serve: false });
     const cache = app.get(CoherentCache);
 
@@ -37,7 +37,7 @@ describe('acrossInstances, which keeps the caches of several instances coherent 
     expect(text).toContain('cache_changes_total{cache="cache",outcome="acknowledged"} 1');
   });
 
-  it('lets a write in flight commit before a shutdown gives up leadership, even with an @OnDeposed hook', async () => {
+  it('lets a write in flight commit during a shutdown, before the leader steps down and its @OnDeposed hook runs', async () => {
     const events: string[] = [];
     @Injectable()
     class Hooks {

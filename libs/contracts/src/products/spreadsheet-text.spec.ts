@@ -14,10 +14,13 @@ describe('text in a spreadsheet cell', () => {
     ["'tux'", "'tux'"],
     ['yo-yo', 'yo-yo'],
     ['a=b', 'a=b'],
-  ])('%j is written as the cell %j, and is read back unchanged', (text, cell) => {
-    expect(toSpreadsheetText(text)).toBe(cell);
-    expect(fromSpreadsheetText(cell)).toBe(text);
-  });
+  ])(
+    'is escaped with an apostrophe only if it looks like a formula, and is read back unchanged (%j is written as %j)',
+    (text, cell) => {
+      expect(toSpreadsheetText(text)).toBe(cell);
+      expect(fromSpreadsheetText(cell)).toBe(text);
+    },
+  );
 
   it('reads an unescaped cell that looks like a formula as plain text', () => {
     expect(fromSpreadsheetText('=1+1')).toBe('=1+1');
@@ -39,7 +42,7 @@ describe('toSpreadsheetName', () => {
     },
   );
 
-  it('prefixes a name that looks like a formula with an apostrophe, and adds no tab', () => {
+  it('escapes a formula-like name such as -5 with only a leading apostrophe, although the name also looks like a number', () => {
     expect(toSpreadsheetName('-5')).toBe("'-5");
   });
 });

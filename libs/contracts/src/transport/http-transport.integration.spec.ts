@@ -92,7 +92,7 @@ describe.each(transports)('the HTTP transport %s', (_name, setup) => {
     });
   });
 
-  it('returns the 401 if a re-signed retry also gets 401, and does not retry if the signer offers no new signature', async () => {
+  it('retries a 401 at most once, and only if it can sign the request with a new signature', async () => {
     const outcome = '401 {"detail":"no"}';
 
     expect(await post(() => rejection)).toEqual({ outcome, signatures: [first, second] });
@@ -171,9 +171,12 @@ describe('AxiosTransport', () => {
     ],
     ['a host that became unreachable during a read', { code: 'EHOSTUNREACH', syscall: 'read' }, false],
     ['a network that became unreachable during a write', { code: 'ENETUNREACH', syscall: 'write' }, false],
-  ])('reports whether a failed call may have been sent, given %s', async (_label, cause, definite) => {
-    const failure = failing(cause).request({ method: 'POST', path: '/', deadlineMs: 60_000 });
+  ])(
+    'reports a failed call as definitely not sent only if it failed before a connection was established (%s)',
+    async (_label, cause, definite) => {
+      const failure = failing(cause).request({ method: 'POST', path: '/', deadlineMs: 60_000 });
 
-    await expect(failure).rejects.toMatchObject({ code: 'CONNECTION_FAILED', definite });
-  });
+      await expect(failure).rejects.toMatchObject({ code: 'CONNECTION_FAILED', definite });
+    },
+  );
 });

@@ -121,7 +121,7 @@ describe('ClusterWatch, which collects the cluster state for the demo page', () 
     expect(surveys()).toBe(2);
   });
 
-  it('lists only the entries that will be evicted last when the cache is large', async () => {
+  it("limits the list of a large cache's entries to the 28 that are furthest from eviction", async () => {
     const keys = Array.from({ length: 1000 }, (_, number) => `products/p${number}` as const);
     const { clusterWatch } = watch({ ...stats, keys });
 

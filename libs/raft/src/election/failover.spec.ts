@@ -45,7 +45,7 @@ describe('failover', () => {
     expect(times[Math.floor(runs / 2)]).toBeLessThan(40);
   });
 
-  it('a follower that notices the leader’s crash before its peer does retries its election within one election timeout', () => {
+  it('completes within 200 ms even if one follower learns of the leader’s crash 50 ms before the other', () => {
     const times = failovers({ noticesGoneProcesses: false }, (cluster, leader) => {
       cluster.replica(leader).crash();
       const [first, second] = cluster.replicas.filter((replica) => replica.id !== leader);
@@ -72,7 +72,7 @@ describe('failover', () => {
     },
   );
 
-  it('takes about one election timeout at p99 with equal priorities and detection by timeout only', () => {
+  it('takes about one election timeout at p99 when all replicas have the same priority and notice the crash only by missing heartbeats', () => {
     const times = failovers(
       { priorities: [1, 1, 1, 1, 1], noticesGoneProcesses: false, runs: 200 },
       (cluster, leader) => cluster.kill(leader),

@@ -48,7 +48,7 @@ describe('leadership transfer', () => {
     expect(a.status.transferringTo).toBeUndefined();
   });
 
-  it('rejects proposals, and accepts them again when it is aborted after an election timeout', () => {
+  it('makes the leader reject proposals, but only until the unfinished transfer is aborted after one election timeout', () => {
     const a = drivenLeader({ raft: { electionTimeoutMaxMs: 1000 } });
     a.give({ kind: 'transferLeadership', target: toReplicaId('c') });
     expect(a.propose('x').rejected).toEqual([{ id: 1, reason: 'transferring', leader: 'a', term: 1 }]);
@@ -85,7 +85,7 @@ describe('leadership transfer', () => {
     expect(a.messages('timeoutNowResponse', 'b')).toHaveLength(1);
   });
 
-  it('is not started by a TimeoutNow request from an older term, which only gets a response', () => {
+  it('is not triggered by a TimeoutNow request from an older term: the receiver stays a follower and responds with its own term', () => {
     const a = new DrivenReplica({ term: 4 });
 
     a.timeoutNow('b', 3);
@@ -145,7 +145,7 @@ describe('stepDown', () => {
     ['is committed', ['a', 'b', 'c']],
     ['is not committed', ['a', 'b', 'c', 'd', 'e']],
   ])(
-    'picks the follower with the longest log as successor, not the highest priority, when the last entry %s',
+    'prefers the follower with the longest log to a higher-priority follower as the next leader (the last entry %s)',
     (_, voters) => {
       const a = drivenLeader({ voters });
       a.propose('x');
@@ -193,7 +193,7 @@ describe('stepDown', () => {
 });
 
 describe('a leader whose own disk stalls', () => {
-  it('transfers leadership once its followers commit without it', () => {
+  it('transfers leadership if its followers have stored an entry that it still has not stored after storageStallMs', () => {
     const cluster = new SimulatedCluster({ seed: 12, raft: { storageStallMs: 1000, priorityTakeoverStableMs: 2000 } });
     const old = cluster.elect();
     old.disk.conditions = { syncMinMs: 60_000, syncMaxMs: 60_000 };
@@ -206,7 +206,7 @@ describe('a leader whose own disk stalls', () => {
     expect(cluster.leader?.id).not.toBe(old.id);
   });
 
-  it('remains the leader when all disks stall', () => {
+  it('remains the leader if the disks of all followers stall too', () => {
     const cluster = new SimulatedCluster({ seed: 12, raft: { storageStallMs: 1000 } });
     const old = cluster.elect();
     for (const replica of cluster.replicas) replica.disk.conditions = { syncMinMs: 5000, syncMaxMs: 5000 };

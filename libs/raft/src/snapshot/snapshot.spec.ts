@@ -68,11 +68,14 @@ describe('taking a snapshot', () => {
     { trailingBytes: 5, firstLogIndex: 3 },
     { trailingBytes: 6, firstLogIndex: 2 },
     { trailingBytes: 1000, firstLogIndex: 2 },
-  ])('keeps at most $trailingBytes bytes of trailing entries in memory', ({ trailingBytes, firstLogIndex }) => {
-    const a = compactedLeader({ raft: { trailingEntries: 3, trailingBytes } });
+  ])(
+    'keeps only as many already snapshotted entries in memory as fit in the byte limit (trailingBytes: $trailingBytes)',
+    ({ trailingBytes, firstLogIndex }) => {
+      const a = compactedLeader({ raft: { trailingEntries: 3, trailingBytes } });
 
-    expect(a.status.firstLogIndex).toBe(firstLogIndex);
-  });
+      expect(a.status.firstLogIndex).toBe(firstLogIndex);
+    },
+  );
 
   it('of uncommitted entries is rejected', () => {
     const a = new DrivenReplica({ log: [1, 1] });
@@ -246,7 +249,7 @@ describe('a follower that receives a snapshot', () => {
     expect(a.receive('b', chunkOf(0, 99))).toMatchObject({ term: 3, nextOffset: 0 });
   });
 
-  it('accepts an AppendEntries request for compacted entries without comparing them', () => {
+  it('then accepts an AppendEntries request that overlaps the snapshot, and skips the entries that the snapshot covers', () => {
     const a = new DrivenReplica({ term: 2 });
     a.receive('b', chunkOf(0, 99));
 
@@ -338,7 +341,7 @@ describe('a simulated Raft group', () => {
 });
 
 describe('crc32', () => {
-  it('returns the standard check value', () => {
+  it('returns the standard CRC-32 checksums of "123456789" and of empty input', () => {
     expect(crc32(bytesOf('123456789'))).toBe(0xcbf43926);
     expect(crc32(new Uint8Array(0))).toBe(0);
   });

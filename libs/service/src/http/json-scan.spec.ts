@@ -15,7 +15,7 @@ describe('scanJson', () => {
     ['{"__proto":1,"constructors":2}'],
     ['{"x":"__proto__"}'],
     ['["__proto__","constructor"]'],
-  ])('finds no problem in %s', (text) => {
+  ])('accepts JSON that has no duplicate key, forbidden key or excessive nesting: %s', (text) => {
     expect(scanJson(text, 3)).toBeUndefined();
   });
 

@@ -113,7 +113,7 @@ describe('createServiceApp', () => {
     expect(JSON.parse(reply?.body ?? '')).toMatchObject({ status: 421, leader: 'order-3', term: 7 });
   });
 
-  it('rounds Retry-After up to whole seconds and logs the fields that a handler added', async () => {
+  it('rounds Retry-After up to whole seconds, and includes a handler’s custom log fields in the request’s log line', async () => {
     const reply = await send('GET', '/busy?x=1', { 'session-id': 's-9' });
 
     expect(reply).toMatchObject({ status: 429, headers: { 'retry-after': '2' } });

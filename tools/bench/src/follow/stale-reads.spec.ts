@@ -6,15 +6,18 @@ describe('countStaleReads', () => {
     { source: 'reflects every write', isVisible: () => true, stale: 0 },
     { source: 'misses every second write', isVisible: (revision: number) => revision % 2 === 0, stale: 2 },
     { source: 'never changes', isVisible: () => false, stale: 4 },
-  ])('counts $stale of 4 reads as stale when the data source $source', async ({ isVisible, stale }) => {
-    let visible = 0;
+  ])(
+    'counts each read that misses the preceding write ($stale of 4 reads if the data source $source)',
+    async ({ isVisible, stale }) => {
+      let visible = 0;
 
-    const count = await countStaleReads({
-      read: async () => visible,
-      write: async (revision) => (visible = isVisible(revision) ? revision : visible),
-      revisions: [1, 2, 3, 4],
-    });
+      const count = await countStaleReads({
+        read: async () => visible,
+        write: async (revision) => (visible = isVisible(revision) ? revision : visible),
+        revisions: [1, 2, 3, 4],
+      });
 
-    expect(count).toBe(stale);
-  });
+      expect(count).toBe(stale);
+    },
+  );
 });

@@ -24,11 +24,14 @@ describe('isOlder, which compares catalog versions', () => {
     ['2.1', '1.9', false],
     ['2.1', '2.2', true],
     ['2.2', '2.2', false],
-  ])('returns whether version %s is older than version %s: %j', (one, other, older) => {
-    const [a, b] = [parseVersion(one), parseVersion(other)];
-    if (a === undefined || b === undefined) throw new TypeError('both are versions');
+  ])(
+    'orders versions by the number before the dot, and then by the number after it (%s is older than %s: %j)',
+    (one, other, older) => {
+      const [a, b] = [parseVersion(one), parseVersion(other)];
+      if (a === undefined || b === undefined) throw new TypeError('both are versions');
 
-    expect(isOlder(a, b)).toBe(older);
-    expect(versionText(a)).toBe(one);
-  });
+      expect(isOlder(a, b)).toBe(older);
+      expect(versionText(a)).toBe(one);
+    },
+  );
 });

@@ -47,7 +47,7 @@ describe('the CLI commands lab toys set and lab toys remove', () => {
     await expect(run(line)).rejects.toThrow(message);
   });
 
-  it('print the change, and warn that a stock of 0 will be refilled and that a rollback to 0.1.2 now needs a backup', async () => {
+  it('print the old and new stock, and warn of side effects: a stock of 0 will be refilled, and a downgrade to release 0.1.2 now needs a backup', async () => {
     const output = await run('set tux --quantity 0', {
       ...removed,
       after: { ...before, quantity: 0 },

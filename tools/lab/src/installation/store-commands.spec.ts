@@ -49,11 +49,14 @@ describe('the CLI commands suggested in a message', () => {
       { _npx: { packages: ['github:a/b', 'c'] } },
       'Start it: npx --package=github:a/b --package=c -- toystore start order-1. Or npx --package=github:a/b --package=c -- toystore up --faults, npx --package=github:a/b --package=c -- toystore up, npx --package=github:a/b --package=c -- toystore-client --clients 5',
     ],
-  ])('use the matching npx form for %s [needs a POSIX shell]', (_, manifest, expected) => {
-    writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest));
+  ])(
+    'are rewritten as npx commands that match how the package was installed (%s) [needs a POSIX shell]',
+    (_, manifest, expected) => {
+      writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest));
 
-    expect(asTypedHere(message, commandsIn(folder, {}))).toBe(expected);
-  });
+      expect(asTypedHere(message, commandsIn(folder, {}))).toBe(expected);
+    },
+  );
 
   it('repeat the --allow-git option that npm needs to install from git [needs a POSIX shell]', () => {
     writeFileSync(join(folder, 'package.json'), JSON.stringify({ _npx: { packages: ['git+file:///repo.git'] } }));

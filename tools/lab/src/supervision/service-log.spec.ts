@@ -5,7 +5,7 @@ import { temporaryFolder } from '../../test/temporary-folder.js';
 import { lastLogLines, openServiceLog, plainLine, rotateServiceLog } from './service-log.js';
 
 describe('the log file of a running process', () => {
-  it('is rotated when it is too long, and the process keeps writing to the same file', () => {
+  it('is copied to service.log.1 and emptied when it exceeds the size limit, so that the process can keep writing without reopening it', () => {
     const folder = temporaryFolder();
     const log = openServiceLog(folder);
     const read = (name: string) => readFileSync(join(folder, name), 'utf8');
@@ -32,7 +32,10 @@ describe('plainLine', () => {
     ['{"time":"now","level":"info","message":"listening","url":"http://127.0.0.1:8082"}', 'listening'],
     ['  TOYS_CSV=my.csv: it must be a file', '  TOYS_CSV=my.csv: it must be a file'],
     ['null', 'null'],
-  ])('formats the log line %s as the plain text %s', (line, plain) => {
-    expect(plainLine(line)).toBe(plain);
-  });
+  ])(
+    'reduces a JSON log record to its message and error, and leaves any other line unchanged (%s becomes %s)',
+    (line, plain) => {
+      expect(plainLine(line)).toBe(plain);
+    },
+  );
 });

@@ -5,7 +5,7 @@ import { firstImportFile } from '@toystore/contracts';
 import { temporaryFolder } from '../../test/temporary-folder.js';
 import { watchFirstImport } from './first-import.js';
 
-it("watchFirstImport finds the toy import report in any catalog replica's folder, but returns none after a restart", () => {
+it('watchFirstImport returns the toy import report of any catalog replica, but ignores a report that was written before watching began', () => {
   const dataDir = temporaryFolder();
   const report = { usable: true, text: 'Read 1 toy.' };
 

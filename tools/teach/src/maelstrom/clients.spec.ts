@@ -107,7 +107,7 @@ describe('the simulated Maelstrom clients', () => {
     ['seq-kv', 'Linearizability'],
     ['lww-kv', 'Linearizability'],
   ])(
-    'check a program that only forwards requests to Maelstrom’s %s service (expected violation: %s)',
+    'find a violation only if the key-value service behind the tested program is not linearizable (service: %s, violation: %s)',
     (service, promise) => {
       const verdicts = seeds.map((seed) => {
         const services = new Services(new Prng(seed));
@@ -142,13 +142,16 @@ describe('the liveness probe, which retries until a write, a read and a compare-
     }
   });
 
-  it.each(['write', 'read', 'cas'])('sees no success of %s when the program rejects it', (kind) => {
-    const { succeeded } = probe(({ body }, apply) => (body['type'] === kind ? unavailable : apply(body)));
+  it.each(['write', 'read', 'cas'])(
+    'does not count a %s operation as successful if the tested program rejects it',
+    (kind) => {
+      const { succeeded } = probe(({ body }, apply) => (body['type'] === kind ? unavailable : apply(body)));
 
-    expect([...succeeded]).not.toContain(kind);
-  });
+      expect([...succeeded]).not.toContain(kind);
+    },
+  );
 
-  it('reports a contradiction when a program treats the stored value 0 as a missing key', () => {
+  it('detects that a client cannot read its own write when the tested program mistakes the stored value 0 for a missing key', () => {
     const { isContradicted } = probe(({ body }, apply) => {
       const response = apply(body);
       return response['value'] === 0 ? { type: 'error', code: 20 } : response;

@@ -15,7 +15,7 @@ it.each<[string, Message[], string | undefined]>([
   ['not a follower that responds', [['n1', 'n2', { type: 'AppendEntries', Term: 2 }], ['n2', 'n1', { type: 'AppendEntriesResult', Term: 2 }]], 'n1'],
   ['the node to which the others forward', [['n1', 'n0', { type: 'read' }], ['n2', 'n0', { type: 'read' }]], 'n0'],
   ['the node that sends requests, not the one that responds', [['n0', 'n1', { type: 'accept_ok' }], ['n1', 'n0', { type: 'accept' }]], 'n1'],
-])("the leader that LeaderGuess infers from a Maelstrom program's messages is %s", (_what, messages, leader) => {
+])('LeaderGuess infers the leader from the messages between Maelstrom nodes: the leader is %s', (_what, messages, leader) => {
   const guess = new LeaderGuess();
 
   for (const [from, to, body] of messages) guess.observe(packetOf({ from, to }, body));

@@ -28,19 +28,25 @@ describe('a stale read in a Maelstrom history', () => {
     ['any completed write, if the read finds no key', [write(1, 0, 1), read(null, 2, 3)], 0, 0],
     ['a cas that overlaps the older write', [write(1, 0, 9), cas(1, 2, 1, 2), read(1, 3, 4)], 1, 1],
     ['a read of an unacknowledged write', [write(1, 0, 1), write(2, 2), read(2, 3, 4), read(1, 5, 6)], 1, 2],
-  ])('is reported if the evidence is %s', (_what, calls, newerWrite, witness) => {
-    expect(explain(calls)).toMatchObject({ newerWrite: calls[newerWrite], witness: calls[witness] });
-  });
+  ])(
+    'is reported if another operation proves that the result was already outdated when the read began (proof: %s)',
+    (_what, calls, newerWrite, witness) => {
+      expect(explain(calls)).toMatchObject({ newerWrite: calls[newerWrite], witness: calls[witness] });
+    },
+  );
 
   it.each<[string, Call[]]>([
     ['a write that overlaps the read', [write(1, 0, 1), write(2, 2, 4), read(1, 3, 5)]],
     ['a write that overlaps the older write', [write(1, 0, 2), write(2, 1, 3), read(1, 4, 5)]],
     ['a write without a response', [write(1, 0, 1), write(2, 2), read(1, 4, 5)]],
-  ])('is not reported if the only evidence is %s', (_what, calls) => {
-    expect(explain(calls)).toBeUndefined();
-  });
+  ])(
+    'is not reported unless the value was certainly overwritten before the read, which %s does not prove',
+    (_what, calls) => {
+      expect(explain(calls)).toBeUndefined();
+    },
+  );
 
-  it("is marked in the recording together with the newer write, even if the recorder had dropped that write's message", () => {
+  it('is labelled in the run’s event recording, and so is the write that it missed, even if that write’s message was not recorded', () => {
     const stale = explain([write(1, 0, 1), write(2, 2, 3), read(1, 4, 5)]) as StaleRead;
     const recorder = new Recorder();
     recorder.now = () => 5;

@@ -47,7 +47,7 @@ describe('the simulation of frontend caches, a data owner and an unreliable netw
     expect(simulate(7, theAlgorithm)).toEqual(simulate(7, theAlgorithm));
   });
 
-  it('exercises stale-while-revalidate hits, and reports no version regression for a correct data owner', () => {
+  it('covers stale-while-revalidate hits, and never falsely reports that the data owner returned an outdated version', () => {
     const reports = [...upTo(50)].map((seed) => simulate(seed, theAlgorithm));
 
     expect(reports.reduce((total, { staleHits }) => total + staleHits, 0)).toBeGreaterThan(100);

@@ -20,7 +20,7 @@ const orderOf = (key: string) => ({ key, name: 'tux', quantity: 1 });
 const noted = (key: string, note = 'for Ada') => ({ ...orderOf(key), note });
 
 describe('an order with a shopper’s note (an optional field that earlier releases do not support)', () => {
-  it('raises the log format version of the order service and the catalog once, unlike orders without a note', async () => {
+  it('makes the order service and the catalog upgrade their log format the first time that such an order is placed', async () => {
     await group.elect(one);
     await Promise.all([one.place(orderOf('a')), one.place(noted('empty', ''))]);
     expect([group.commandsNeeded, catalog.logVersion]).toEqual([2, 2]);
@@ -60,7 +60,7 @@ describe('an order with a shopper’s note (an optional field that earlier relea
     expect(await one.place(noted('b'))).toMatchObject({ kind: 'unavailable' });
   });
 
-  it('is accepted by the successor of a crashed leader that supported notes', async () => {
+  it('is accepted by a new leader even while the former leader, which also supported notes, is down', async () => {
     await group.elect(one);
     two.logVersion.onApplicationBootstrap();
     await one.place(orderOf('a'));
@@ -97,7 +97,7 @@ describe('an order with a shopper’s note (an optional field that earlier relea
     expect(results.map(({ kind }) => kind)).toEqual(['placed', 'key_reused', 'key_reused', 'key_reused']);
   });
 
-  it('keeps each log entry below 900 kB when 1,024 orders of the maximum size arrive concurrently', async () => {
+  it('is batched with others into log entries that stay below 900 kB, even when 1,024 maximum-size orders arrive concurrently', async () => {
     catalog.stock.set('🧸'.repeat(64), 1_024 * orderQuantityMax);
     catalog.prices.set('🧸'.repeat(64), priceCentsMax);
     await group.elect(one);

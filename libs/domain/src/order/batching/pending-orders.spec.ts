@@ -13,7 +13,7 @@ function pending(...keys: string[]): PendingOrders {
 }
 
 describe('PendingOrders (the leader’s queue of orders that are not yet in its log)', () => {
-  it('returns a batch that got no response again, with the same orders and sequence numbers', () => {
+  it('repeats the same batch, with the same orders and sequence numbers, until the catalog has responded to it', () => {
     const orders = pending('a', 'b', 'c');
 
     const sent = orders.batch(2);
@@ -27,7 +27,7 @@ describe('PendingOrders (the leader’s queue of orders that are not yet in its 
     expect(orders.unrecorded(9)).toMatchObject({ first: 1, items: [{ outcome: 'sold' }, { key: 'b' }] });
   });
 
-  it('lists a sold order as unrecorded until the log contains it', () => {
+  it('lists an order that the catalog has sold as still to be logged, until the log contains it', () => {
     const orders = pending('a', 'b', 'c');
     orders.batch(9);
     orders.responded([{ outcome: 'sold' }, { outcome: 'sold' }, { outcome: 'sold' }]);
@@ -38,7 +38,7 @@ describe('PendingOrders (the leader’s queue of orders that are not yet in its 
     expect(orders.unrecorded(9)).toMatchObject({ first: 3, items: [{ key: 'c' }] });
   });
 
-  it('on opening a new session with the catalog, adds the sales that the log lacks, and puts sent but unsold orders first in the queue', () => {
+  it('adopts the catalog’s list of sales on reconnecting: sales missing from the log are queued for logging, and unsold orders are sent again', () => {
     const orders = pending('a', 'b');
     orders.batch(2);
     orders.add(order('c'));

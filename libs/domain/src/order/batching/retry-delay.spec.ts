@@ -11,7 +11,10 @@ describe('retryDelayMs', () => {
     [3, 0.5, 120],
     [50, 0, 500],
     [5_000, 0.999, 1_000],
-  ])('after %i failures and with the random jitter value %d returns about %i ms', (failures, random, expected) => {
-    expect(retryDelayMs(failures, random, bounds)).toBeCloseTo(expected, -1);
-  });
+  ])(
+    'doubles the delay with each failure up to a maximum, and applies jitter (%i failures, random value %d: about %i ms)',
+    (failures, random, expected) => {
+      expect(retryDelayMs(failures, random, bounds)).toBeCloseTo(expected, -1);
+    },
+  );
 });

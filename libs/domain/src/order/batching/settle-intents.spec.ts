@@ -44,7 +44,7 @@ describe('orders that an earlier release has logged but not yet debited from the
     expect(catalog.stock.get('tux')).toBe(4_998);
   });
 
-  it('are sent to the catalog in batches, oldest first, with retries, and their deduplication records are then deleted', async () => {
+  it('are sent to the catalog for debiting in batches, oldest first, and a failed batch is sent again', async () => {
     const ids = Array.from({ length: 300 }, (_, offset) => offset + 1);
     for (const id of ids) group.leaveIntent(orderOf(`k${id}`));
     const calls = watchDebits('break');
@@ -68,7 +68,7 @@ describe('orders that an earlier release has logged but not yet debited from the
     expect(calls).toEqual([[1]]);
   });
 
-  it('stay unfinished if the catalog reports that it no longer stores their outcomes, and block no other order', async () => {
+  it('stay unfinished, without blocking other orders, if the catalog can no longer tell whether it debited them', async () => {
     const body = JSON.stringify({ term: 0, settledThrough: 1, debits: [] });
     await catalog.transport.request({ method: 'POST', path: '/debits', body, deadlineMs: 60_000 });
     for (const key of ['strange', 'old']) group.leaveIntent(orderOf(key));
@@ -100,7 +100,7 @@ describe('an order leader whose catalog runs a release that is too old for the c
 
 describe('the readiness check of an order replica', () => {
   it.each([0, 2, 3])(
-    'fails until a member that supports only the outdated log format version %d is stopped',
+    'fails while another running replica is too old, so that a rolling upgrade stops early (that replica supports log format %d)',
     async (version) => {
       await group.elect(one);
       await shop(group, orderOf('a'));

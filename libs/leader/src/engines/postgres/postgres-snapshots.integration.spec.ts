@@ -55,7 +55,7 @@ const stateOf = (letter: string, bytes = 700_001): Buffer => Buffer.alloc(bytes,
     expect(JSON.parse(String((await rows())[0]?.state)).version).toMatch(/^5 \(in pieces: this release is too old/);
   });
 
-  it('delete leftover chunks of other members when saved, but not the chunks of a newer snapshot', async () => {
+  it('are cleaned up on each save, which deletes the chunk rows left by an unfinished save but never those of a newer snapshot', async () => {
     await connection.use((client) =>
       client.query(
         `INSERT INTO ${table} VALUES ('orders/died/000000000000', 0, 0, 3, '', 'x'), ('orders-2', 1, 1, 1, '', 'x')`,

@@ -133,7 +133,7 @@ describe('a disk that fills up', () => {
   it.each([
     ['during segment rotation', {}],
     ['during snapshots', { limits: { snapshotEveryEntries: 5 }, tuning: { trailingEntries: 0 } }],
-  ])('corrupts no log when it happens repeatedly %s', async (_, options) => {
+  ])('repeatedly %s causes no member to lose an acknowledged write', async (_, options) => {
     const { clock, cluster, disk } = await onFiles(options);
     const acknowledged: string[] = [];
     for (let round = 0; round < 12; round++) {
@@ -294,7 +294,7 @@ describe('a slow disk', () => {
     expect(transfers.length).toBeLessThanOrEqual(5);
   });
 
-  it('that caused failed leadership transfers does not delay a later transfer to a higher-priority member', async () => {
+  it('that made leadership transfers fail leaves no retry delay once it recovers, so a higher-priority member takes over promptly', async () => {
     const { clock, cluster, syncMs, transfers, load } = await onSlowDisks({
       tuning: { priorityTakeoverStableMs: 5000 },
     });

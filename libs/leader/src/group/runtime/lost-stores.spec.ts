@@ -328,7 +328,7 @@ describe("decideFirstStart, which determines whether a member's empty log store 
     expect(await decide(...rounds)).toEqual(expected);
   });
 
-  it('records a self-vote in the term that other members report, because it may have voted before losing its store', async () => {
+  it('leads to a stored self-vote if a new group is already holding an election, so that the member cannot vote twice in that term', async () => {
     const store = new MemoryLogStore();
     const stored = await store.open();
 
@@ -344,7 +344,7 @@ describe("decideFirstStart, which determines whether a member's empty log store 
     expect(isEmptyStore(store.durableState())).toBe(false);
   });
 
-  it('assigns and persists a new store id if the previous store was lost', async () => {
+  it('leads to a new, persisted log store id after a lost disk, so that the group treats the member as a different server', async () => {
     const store = new MemoryLogStore({ newStoreId: () => 7 });
     const stored = await store.open();
 

@@ -192,7 +192,7 @@ describe('a multiplexed stream connection between two processes', () => {
     expect(most).toBeLessThan(6);
   });
 
-  it('releases a cancelled call on both the calling and the serving side', async () => {
+  it('stops counting a cancelled call as in flight, and ignores a late response to it', async () => {
     const { server, baseUrl } = await listen();
     const held: HostedCall[] = [];
     serveAt(server, (each) => (each.head === 'long' ? held.push(each) : echo(each)));

@@ -235,13 +235,16 @@ describe("the simulator's invariant checkers detect a violation of", () => {
     ['entries', { kind: 'appendResponse', matchIndex: 9, term: 3 }],
     ['a term', { kind: 'heartbeatRequest', term: 4 }],
     ['a snapshot of a later term', { kind: 'snapshotResponse', term: 4, nextOffset: 9 }],
-  ])('Persisted Before Sent: a message that reveals %s not yet on disk', (_what, message) => {
-    const checker = new PersistedBeforeSent(() => disk({ hardState: { term: 3, votedFor: 'c' }, lastIndex: 8 }));
-    checker.observeSent(sent('a', 'c', { kind: 'voteResponse', granted: true, term: 3 }));
-    checker.observeSent(sent('a', 'b', { kind: 'appendResponse', matchIndex: 8, term: 3 }));
+  ])(
+    'Persisted Before Sent: a replica sends a message that depends on state that is not yet on its disk (%s)',
+    (_what, message) => {
+      const checker = new PersistedBeforeSent(() => disk({ hardState: { term: 3, votedFor: 'c' }, lastIndex: 8 }));
+      checker.observeSent(sent('a', 'c', { kind: 'voteResponse', granted: true, term: 3 }));
+      checker.observeSent(sent('a', 'b', { kind: 'appendResponse', matchIndex: 8, term: 3 }));
 
-    expect(() => checker.observeSent(sent('a', 'b', message))).toThrow(/Persisted Before Sent/);
-  });
+      expect(() => checker.observeSent(sent('a', 'b', message))).toThrow(/Persisted Before Sent/);
+    },
+  );
 
   it('Leader Lease: a new leader while the lease of the previous leader is still valid', () => {
     const holder = { id: 'b', role: 'leader', status: { term: 3, leaseUntil: 200 } };
