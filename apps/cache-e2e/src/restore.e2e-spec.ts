@@ -51,7 +51,7 @@ async function run(program: string, ...parameters: string[]): Promise<void> {
       ['pg_restore', false],
       ['psql', true],
     ])(
-      'serves the restored data after %s has replaced the whole database, with install: %s',
+      'serves the restored data after %s has replaced the whole database (the cache may install its own schema: %s)',
       async (program, install) => {
         // The CHECK constraint slows the restore down, so that it spans two of the cache's periodic checks of the system
         // catalog.
@@ -83,7 +83,7 @@ async function run(program: string, ...parameters: string[]): Promise<void> {
       await expectToFollowAndTrim(instance);
     });
 
-    it("recovers from a restore of another database's data with disabled triggers", async () => {
+    it('serves the restored data after pg_restore --disable-triggers has loaded the rows of another database', async () => {
       const source = await TestBed.open(bed.build, server);
       bed.onClose(() => source.close());
       await source.sql(`${install} ${trim}`);
@@ -105,7 +105,7 @@ async function run(program: string, ...parameters: string[]): Promise<void> {
     });
 
     it.each([true, false])(
-      'repairs duplicate bookkeeping rows that a failed restore left behind, with install: %s',
+      "removes duplicate rows that a failed restore left in the cache's bookkeeping table (the cache may install its own schema: %s)",
       async (mayInstall) => {
         await bed.sql(`${install} ${trim}; alter table quorumkit_cache.last_trim drop constraint last_trim_pkey;
       insert into quorumkit_cache.last_trim select true, 7, snapshot, now(), server_started_at from quorumkit_cache.last_trim`);
@@ -118,7 +118,7 @@ async function run(program: string, ...parameters: string[]): Promise<void> {
       },
     );
 
-    it("keeps caching the local tables of a logical replication subscriber whose publication includes the cache's change log table", async () => {
+    it("keeps working on a logical replication subscriber, even if the cache's own change log table is replicated from the publisher too", async () => {
       const source = await TestBed.open(bed.build, server);
       bed.onClose(() => source.close());
       await source.sql(`drop table toys; ${install} ${trim}`);

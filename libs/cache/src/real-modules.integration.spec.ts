@@ -411,7 +411,7 @@ describe('a service that owns data (the owner) and frontends that cache it, as N
     expect((await frontend.get('tux')).cacheStatus).toContain('; hit;');
   });
 
-  it('a frontend responds to a late invalidation request with 204 and keeps the newer entry', async () => {
+  it('a frontend keeps an entry that is newer than a delayed invalidation request, and responds with 204', async () => {
     const frontend = await startFrontend(owner);
     for (let sale = 0; sale < 3; sale += 1) await sellTux(owner);
     await frontend.get('tux');
@@ -457,7 +457,7 @@ describe('a data owner that cannot reach a frontend cache', () => {
     expect(frontend.cache.stats().sessionVoids).toBe(0);
   });
 
-  it('acknowledges the write when the lease expires if the frontend is gone', async () => {
+  it("completes a write only after the unreachable frontend's lease has expired", async () => {
     const owner = await startOwner(new Stock(), { leaseMs: 1_000, renewGuardMs: 100, deliveryTimeoutMs: 50 });
     owner.publisher.open(1, { graceMs: 0 });
     const session = `${'0'.repeat(32)}.1`;

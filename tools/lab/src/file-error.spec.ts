@@ -34,7 +34,7 @@ describe('a data folder that cannot be used', () => {
     });
   });
 
-  it('is not blamed for an error that does not come from the file system', () => {
+  it('is not reported as the cause of an error from outside the file system: asFileError returns that error unchanged', () => {
     const error = new TypeError('a mistake');
 
     expect(asFileError(error)).toBe(error);

@@ -31,7 +31,7 @@ describe('readCatalogConfig', () => {
   it.each([
     [undefined, false],
     ['1', true],
-  ])('with FAULT_INJECTION=%s sets faultInjection to %s', (value, faultInjection) => {
+  ])('enables fault injection only on request: FAULT_INJECTION=%s gives %s', (value, faultInjection) => {
     expect(readCatalogConfig(value === undefined ? {} : { FAULT_INJECTION: value })).toMatchObject({ faultInjection });
   });
 

@@ -77,7 +77,7 @@ describe('POST /toys/corrections (sets a toy’s stock or price, or removes the 
     expect(invalidated).toEqual([['products/tux'], ['products/tux'], ['products/'], ['products/'], ['products/']]);
   });
 
-  it('invalidates the caches, as an import does, even if the commit takes longer than the default deadline', async () => {
+  it('succeeds and invalidates the caches even if its commit outlasts the default proposal timeout, and so does a toy import', async () => {
     const invalidated = watchInvalidations();
     const append = store.append.bind(store);
     let release = (): void => undefined;

@@ -97,7 +97,7 @@ describe('runFleet (the load-testing client)', () => {
     }
   });
 
-  it('resolves in a second run the orders that the first run left without an outcome', async () => {
+  it('retries an order whose outcome the previous run left unknown, and places it only once', async () => {
     store.fake.faults.push({ kind: 'break_connection' }, problem(503, 'no-leader'));
     const retry = { retriesMax: 1, retryDelayMs: 1 };
 

@@ -156,7 +156,7 @@ describe('GET /products/:name', () => {
     '/products/%3Ccript%3E',
     '/products/..%2Ftux',
     '/products/-tux',
-  ])('responds with 404 for %s', async (url) => {
+  ])('responds with 404 if no toy has exactly that name: %s', async (url) => {
     const response = await application.inject(url);
 
     expect(response.statusCode).toBe(404);
@@ -209,7 +209,7 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
     expect((await get('%74ux?a=1')).headers['cache-status']).toContain('hit');
   });
 
-  it('caches the seven most recently requested toys, and requests for unknown names evict none of them', async () => {
+  it('evicts the least recently requested toy when the cache is full (7 entries), but evicts no toy for an unknown name', async () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
     for (const name of names) catalog.set(name, { priceCents: 100, quantity: 1 });
     for (const name of names) await get(name);
@@ -236,7 +236,7 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
     expect((await get('fox', { 'min-catalog-seq': own })).headers['cache-status']).toContain('; hit;');
   });
 
-  it('caches a "did you mean" suggestion without evicting a toy, until all products are invalidated', async () => {
+  it('caches the "did you mean" response to a misspelled name until all products are invalidated, and evicts no toy for it', async () => {
     const cache = application.get(CoherentCache);
     const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
     for (const name of names) catalog.set(name, { priceCents: 100, quantity: 1 });

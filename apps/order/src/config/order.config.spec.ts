@@ -54,7 +54,7 @@ describe('readOrderConfig', () => {
     [undefined, false],
     ['0', false],
     ['1', true],
-  ])('with FAULT_INJECTION=%s sets faultInjection to %s', (value, faultInjection) => {
+  ])('enables fault injection only on request: FAULT_INJECTION=%s gives %s', (value, faultInjection) => {
     expect(readOrderConfig(value === undefined ? {} : { FAULT_INJECTION: value })).toMatchObject({ faultInjection });
   });
 

@@ -36,7 +36,7 @@ describe("Nest's CACHE_MANAGER backed by a CoherentCache of another service's da
 
   const load = (name: string, sequence = 1) =>
     cache.fetch(`products/${name}`, async () => ({ value: { name }, ...at(sequence) }));
-  it("stores values in the separate per-user storage with scope 'private', so they evict no shared entry", async () => {
+  it("stores values apart from shared entries when its scope is 'private', so that they evict no shared entry", async () => {
     const small = createTestingCache({ capacity: 1 });
     const keyv = createCoherentKeyv(small, { scope: 'private' });
     await small.fetch('products/tux', async () => ({ value: 1, ...at(1) }));
@@ -77,7 +77,7 @@ describe("Nest's CACHE_MANAGER backed by a CoherentCache of another service's da
     expect(await list()).toEqual([]);
   });
 
-  it('deletes an entry, and prevents a load in flight from storing its result', async () => {
+  it('removes a cached entry on del(), and prevents a load in flight for a deleted key from storing its result', async () => {
     await load('tux');
     expect(await manager.del('products/tux')).toBe(true);
     const gate = createGate();

@@ -131,7 +131,7 @@ describe.each([
     },
   );
 
-  it('does not store a background refresh that began before a write, even if a request after the write shares that refresh', async () => {
+  it('does not store the result of a background refresh that began before a write, even if a later request joins that refresh', async () => {
     const { time, reader, write, wrap } = await shop(caches);
     const refresh = createGate();
     await wrap();
@@ -165,7 +165,7 @@ describe.each([
     },
   );
 
-  it('does not store a value read before a write, even if the request has read more than 10,000 keys', async () => {
+  it('does not store a value that was read before a write, even if the request exceeds the limit of 10,000 tracked reads', async () => {
     const { reader, manager, write } = await shop(caches);
 
     await request(async () => {
@@ -207,7 +207,7 @@ describe.each([
     },
   );
 
-  it('replaces the cached value, and leaves no old copy, when a request calls set() after a hit of wrap()', async () => {
+  it('lets set() replace a value that the same request has just read from the cache with wrap(), and no instance keeps the old value', async () => {
     const { reader, writer, manager, wrap } = await shop(caches);
     await wrap();
     await writer.wrap(key, () => 10);
@@ -234,7 +234,7 @@ it("CACHE_MANAGER across instances does not store a slow load's stale value even
   expect(reader.get(key)).toBeUndefined();
 });
 
-it('CACHE_MANAGER in one process stores the value when one request calls get (a miss), del and then set', async () => {
+it('CACHE_MANAGER in one process does not treat a set() as stale when the same request deleted the key after its cache miss', async () => {
   const { reader, manager } = await shop(inOneProcess);
 
   await request(async () => {

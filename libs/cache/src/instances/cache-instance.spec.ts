@@ -62,7 +62,7 @@ describe('a cache instance that cannot reach the leader, which coordinates inval
     expect(writer.explain('toys/tux').because).toContain('the cable is cut');
   });
 
-  it('fails with an error that says the write was made if the leader becomes unreachable after the commit', async () => {
+  it('rejects mutate() with an error that says the write was committed, if contact was lost only after the commit', async () => {
     const { time, link, writer } = await twoInstances();
 
     const change = caught(
@@ -106,7 +106,7 @@ describe('a cache instance that cannot reach the leader, which coordinates inval
     [false, 12],
     [true, expect.objectContaining({ code: 'cache_change_refused' })],
   ])(
-    'rejects writes if the leader was started without acrossInstances(), unless its own caching is off (serve: %s)',
+    'may write under a leader that does not use acrossInstances() only if the instance itself does not cache (caching enabled: %s)',
     async (serve, outcome) => {
       const { time, link, writer } = await twoInstances({ serve });
       link.failure = new LeaderTakesNoPartError('404');
@@ -134,7 +134,7 @@ describe('mutate() on a cache that runs on several instances', () => {
     [1_000, 10],
     [1_001, undefined],
   ])(
-    'clears unrelated entries only above 1,000 keys: after a write of %i keys, an unrelated entry is %s',
+    'clears unrelated entries too if one write names more than 1,000 keys (%i keys: the unrelated cached value is %s)',
     async (count, held) => {
       const { writer, reader } = await twoInstances();
 
@@ -144,7 +144,7 @@ describe('mutate() on a cache that runs on several instances', () => {
     },
   );
 
-  it('is rejected while writes to 10,000 keys are already in flight', async () => {
+  it('is rejected once the limit of 10,000 keys with writes in flight is reached', async () => {
     const { writer } = await twoInstances();
     for (let count = 0; count < 10; count += 1) void writer.mutate(keys(1_000), () => new Promise(() => undefined));
 
@@ -199,7 +199,7 @@ describe('a cached value that is computed from another cached entry', () => {
   });
 });
 
-describe('a write that is expected to be fast (2 ms), so that other instances can invalidate its keys before it commits', () => {
+describe('the fast path for short writes, in which other instances briefly stop caching a key instead of being notified after the commit,', () => {
   async function afterOneChange(options?: InstanceOptions, tookMs = 2) {
     const two = await twoInstances(options);
     const { time, writer, link } = two;
@@ -216,17 +216,20 @@ describe('a write that is expected to be fast (2 ms), so that other instances ca
     ['also names a group', 2, ['toys/tux', 'groups/birds'], {}, ['note', 'tell']],
     ['also names another collection', 2, ['toys/tux', 'shelves/1'], {}, ['note', 'tell']],
     ['runs with overlap: false', 2, ['toys/tux'], { overlap: false }, ['note', 'tell']],
-  ])('makes only the necessary calls to the leader when the write %s', async (_, ms, keys, options, calls) => {
-    const { time, link, reader, begin } = await afterOneChange(options);
+  ])(
+    'calls the leader once for an eligible write that ends in time, and twice otherwise: the write %s',
+    async (_, ms, keys, options, calls) => {
+      const { time, link, reader, begin } = await afterOneChange(options);
 
-    await Promise.all([begin(ms, keys), time.advance(30)]);
+      await Promise.all([begin(ms, keys), time.advance(30)]);
 
-    expect(link.calls).toEqual(calls);
-    expect(reader.get('toys/tux')).toBeUndefined();
-  });
+      expect(link.calls).toEqual(calls);
+      expect(reader.get('toys/tux')).toBeUndefined();
+    },
+  );
 
   it.each(['toys/tux', variantOf('toys/tux', '/toys/tux')] as const)(
-    'stops other instances from caching %j for 4 ms, and explain() reports why',
+    'stops other instances from caching %j for 4 ms when the write is expected to take 2 ms, and explain() reports why',
     async (key) => {
       const { time, reader, begin } = await afterOneChange();
       await Promise.all([begin(2), time.advance(3)]);
@@ -249,7 +252,7 @@ describe('a write that is expected to be fast (2 ms), so that other instances ca
     [3, true],
     [25, false],
   ])(
-    'falls back to calling the leader both before and after the write if the last one took %i ms (starts immediately: %s)',
+    'is not used if the previous write was too slow (%i ms), so the leader is called twice (the write starts without waiting: %s)',
     async (tookMs, isImmediate) => {
       const { link, writer } = await afterOneChange({}, tookMs);
       let hasWritten = false;
@@ -262,7 +265,7 @@ describe('a write that is expected to be fast (2 ms), so that other instances ca
     },
   );
 
-  it('prevents CACHE_MANAGER from storing a load that began before the commit', async () => {
+  it('prevents CACHE_MANAGER on another instance from storing the result of a load that began before the commit', async () => {
     const { time, reader, begin } = await afterOneChange();
     void begin(2);
     await time.advance(1);
@@ -272,7 +275,7 @@ describe('a write that is expected to be fast (2 ms), so that other instances ca
     expect(reader.get('toys/tux')).toBeUndefined();
   });
 
-  it('prevents CACHE_MANAGER from storing a value that is set before the commit', async () => {
+  it('prevents CACHE_MANAGER on another instance from storing a value that is set before the commit', async () => {
     const { time, reader, begin } = await afterOneChange();
     void begin(2);
     await time.advance(1);
@@ -288,7 +291,7 @@ describe('a write that is expected to be fast (2 ms), so that other instances ca
     [600, true, 'cache_change_refused'],
     [0, false, 'cache_change_refused'],
   ])(
-    'fails if it starts %i ms after the leader became unreachable (may run before the leader responds: %s), with the code %s',
+    'does not let a write succeed without the leader: after %i ms without contact (fast path enabled: %s), the error code is %s',
     async (ms, overlap, code) => {
       const { time, link, begin } = await afterOneChange({ overlap });
       link.failure = new Error('the cable is cut');
@@ -307,7 +310,7 @@ describe('a write that is expected to be fast (2 ms), so that other instances ca
     ['crashes', 0, false, true, undefined],
     ['crashes a minute later', 61_000, false, true, 12],
   ])(
-    "makes other instances drop its key's whole collection only if the writer crashes soon afterwards (the writer %s)",
+    "invalidates the key's whole collection only if the writer crashes soon after the write (the writer %s)",
     async (_, ms, leaves, ends, held) => {
       const { time, link, reader, follower, begin } = await afterOneChange();
       await Promise.all([begin(2), time.advance(30 + ms)]);

@@ -98,7 +98,7 @@ describe.each([
     await implementation.invalidate(app);
   };
 
-  it(`after a sale lowers the stock from 10 to 9 during a load, the next reader gets ${afterRaceA}`, async () => {
+  it(`when a sale invalidates the entry during a load, the next reader gets a stock of ${afterRaceA} (10 is stale, 9 is current)`, async () => {
     const gate = createGate();
     stock.gates = [gate];
     const early = quantity();
@@ -110,7 +110,7 @@ describe.each([
     expect(await quantity()).toBe(afterRaceA);
   });
 
-  it(`when a load from before a sale (stock 10) ends after a newer load (stock 9), the next reader gets ${afterRaceA}`, async () => {
+  it(`when a load from before a sale finishes after a newer load, the next reader gets a stock of ${afterRaceA} (10 is stale, 9 is current)`, async () => {
     const [old, young] = [createGate(), createGate()];
     stock.gates = [old, young];
     const early = quantity();

@@ -150,13 +150,13 @@ describe('cache instances behind a proxy that does not forward HTTP Upgrade requ
     expect(leader.get('toys/tux')).toBeUndefined();
   });
 
-  it('let a non-caching follower (serve: false) write if the leader confirms that it runs without acrossInstances()', async () => {
+  it('allow a write when there is nothing to invalidate: the follower does not cache, and the leader confirms that it does not use acrossInstances()', async () => {
     const { follower } = await twoMembers({ leaderUsesInstances: false, follower: { serve: false } });
 
     expect(await follower.mutate('toys/tux', () => 12)).toBe(12);
   });
 
-  it("reject a non-caching follower's write if the proxy falsely responds that the leader runs without acrossInstances()", async () => {
+  it("reject a follower's write instead of trusting an unsigned response which claims that the leader needs no invalidations", async () => {
     const content = JSON.stringify({ kind: 'absent', leadsIn: 1 });
     const intercept = (response: ServerResponse) => void response.end(JSON.stringify({ content, proof: '' }));
     const { leader, follower } = await twoMembers({

@@ -96,7 +96,7 @@ describe('a service that grants leases to caches and persists the longest lease 
     expect(record.read()).toBe(2_000);
   });
 
-  it('waits the full time for earlier leases to expire again if the previous process stopped during that wait', async () => {
+  it('starts the wait for earlier leases to expire from the beginning if the service restarts during that wait', async () => {
     const record = new InMemoryLeaseRecord(10_000);
     const second = await start(record, 2_000, 2);
     await second.opened;
@@ -137,7 +137,7 @@ describe('a service that grants leases to caches and persists the longest lease 
     expect(publisher.epoch).toBeUndefined();
   });
 
-  it('keeps the same deadline for earlier leases to expire when its cache publisher is reopened while waiting for them', async () => {
+  it('neither restarts nor shortens the wait for earlier leases to expire when publisher.open() is called again', async () => {
     const { publisher, opened, time, waitOfSale } = await start(new InMemoryLeaseRecord(10_000), 2_000, 2);
     await opened;
     await time.advance(1_000);

@@ -26,7 +26,7 @@ describe('PastRequests, the per-key request history that explain() shows', () =>
     past = new PastRequests();
   });
 
-  it('counts the requests for a key by the reason for their outcome, most recent first', () => {
+  it('counts the requests for a key per hit or bypass reason, and lists the most recent reason first', () => {
     past.note('products/tux', 'authorization', 10);
     for (let at = 20; at < 10_020; at += 1) past.note('products/tux', 'fresh', at);
     past.note('products/fox', 'no-lease', 10_030);
@@ -120,7 +120,7 @@ describe('the request history in CoherentCache.explain()', () => {
     ]);
   });
 
-  it('records loads that were invalidated on every attempt', async () => {
+  it('records a miss with the reason "overtaken" when the key is invalidated during every attempt to load it', async () => {
     let sequence = 1;
     await cache.fetch('products/tux', async () => {
       const seen = sequence;
@@ -150,7 +150,7 @@ describe('the request history in CoherentCache.explain()', () => {
     ]);
   });
 
-  it('records requests that bypassed the cache without a valid lease, even after the cache was emptied', async () => {
+  it("records a request as a bypass once the cache's lease has expired, and keeps the key's earlier history", async () => {
     await cache.fetch('products/tux', value);
     await scheduler.advance(10_000);
 

@@ -48,7 +48,10 @@ describe('engineOfMember (chooses where a replica stores its log)', () => {
     ['orders from a server without ENGINE', orders, undefined, /ENGINE is not set.*unchanged/],
     ['a store name without ENGINE', labName, undefined, /Set ENGINE and STORE_NAME=store-1/],
     ['a store name without STORE_NAME', { ...orders, ...labName }, server, /Set STORE_NAME=store-1/],
-  ])('throws when the data folder has %s', async (_, files, engine, message) => {
-    await expect(engineIn(files, engine)).rejects.toThrow(message);
-  });
+  ])(
+    'throws if the environment variables do not match the existing data folder: %s',
+    async (_, files, engine, message) => {
+      await expect(engineIn(files, engine)).rejects.toThrow(message);
+    },
+  );
 });

@@ -39,7 +39,7 @@ describe('parseProductName', () => {
     '👨‍👩‍👧 family',
     '🏴\u{e0067}\u{e0062}\u{e0065}\u{e006e}\u{e0067}\u{e007f} flag',
     'خانه\u200cهای',
-  ])('accepts %j unchanged', (name) => {
+  ])('returns the valid name %j unchanged', (name) => {
     expect(parseProductName(name)).toBe(name);
   });
 

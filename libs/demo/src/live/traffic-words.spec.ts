@@ -7,7 +7,7 @@ describe("the labels of the demo page's traffic chart", () => {
     [{ silentMs: 40, isSilent: false }, ''],
     [{ silentMs: 143, isSilent: false }, '0.14 s'],
     [{ silentMs: 12_300, isSilent: true }, '12 s …'],
-  ])('show how long no order was acknowledged, given the outage %j', (mark, text) => {
+  ])('show the duration of an outage in seconds, and omit a very short one: %j', (mark, text) => {
     expect(describeOutage(mark)).toBe(text);
   });
 

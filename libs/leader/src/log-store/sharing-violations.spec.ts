@@ -17,7 +17,10 @@ describe('retrySharingViolations', () => {
   it.each([
     ['ENOENT', 'win32'],
     ['EPERM', 'linux'],
-  ] as const)('does not retry after the error %s on the platform %s', async (code, platform) => {
-    await expect(retrySharingViolations(failingWith(code), platform)).rejects.toThrow(code);
-  });
+  ] as const)(
+    'does not retry an error that is not a Windows file sharing violation: %s on %s',
+    async (code, platform) => {
+      await expect(retrySharingViolations(failingWith(code), platform)).rejects.toThrow(code);
+    },
+  );
 });

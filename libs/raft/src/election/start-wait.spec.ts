@@ -46,22 +46,25 @@ describe('replicas that wait at startup for higher-priority replicas (priorityWa
     expect(cluster.runUntil(() => cluster.leader !== undefined, { withinMs: waitMs })).toBeLessThan(200);
   });
 
-  it.each(seeds.slice(0, 10))('skip the wait if only a restarted replica has the whole log (seed %i)', (seed) => {
-    const cluster = clusterOf(seed);
-    cluster.elect();
-    settleAndKill(cluster, 'r3');
-    cluster.propose('r1');
-    settleAndKill(cluster, 'r1', 'r2');
+  it.each(seeds.slice(0, 10))(
+    'elect a restarted lower-priority replica without that wait if no other running replica has the whole log (seed %i)',
+    (seed) => {
+      const cluster = clusterOf(seed);
+      cluster.elect();
+      settleAndKill(cluster, 'r3');
+      cluster.propose('r1');
+      settleAndKill(cluster, 'r1', 'r2');
 
-    cluster.replica('r3').start();
-    cluster.runFor(2 * waitMs);
-    cluster.replica('r2').start();
+      cluster.replica('r3').start();
+      cluster.runFor(2 * waitMs);
+      cluster.replica('r2').start();
 
-    expect(cluster.runUntil(() => cluster.leader?.id === 'r2', { withinMs: waitMs })).toBeLessThan(1500);
-  });
+      expect(cluster.runUntil(() => cluster.leader?.id === 'r2', { withinMs: waitMs })).toBeLessThan(1500);
+    },
+  );
 
   it.each(seeds.slice(0, 10))(
-    'soon transfer leadership to a highest-priority replica that started without some entries (seed %i)',
+    'make the highest-priority replica the leader soon after a restart of the whole group, even if its log was behind (seed %i)',
     (seed) => {
       const cluster = clusterOf(seed);
       cluster.elect();

@@ -49,7 +49,7 @@ describe('automatic leadership transfer to a higher-priority replica', () => {
     expect(proposed.filter((id) => !cluster.committed.has(`c${id}`))).toEqual([]);
   });
 
-  it('also happens when the code that drives the Raft core starts the transfers itself', () => {
+  it('also happens with driverHandsOver: true, where the host code starts the transfer instead of the Raft core', () => {
     const cluster = afterRecovery({ driverHandsOver: true });
 
     cluster.runFor(stableMs - 200);

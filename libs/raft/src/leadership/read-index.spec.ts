@@ -28,7 +28,7 @@ describe('a ReadIndex request', () => {
     expect(a.give({ kind: 'readIndex', id: 1 }).reads).toEqual([{ id: 1, index: 1, term: 1 }]);
   });
 
-  it('returns no index on a follower', () => {
+  it('fails (returns no index) on a follower', () => {
     const a = new DrivenReplica();
 
     expect(a.give({ kind: 'readIndex', id: 1 }).reads).toEqual([{ id: 1, index: undefined, term: 0 }]);
@@ -62,7 +62,7 @@ describe('a ReadIndex request', () => {
     expect(a.trace.at(-1)).toMatchObject({ kind: 'messageDropped', messageKind: 'heartbeatResponse' });
   });
 
-  it('counts a duplicated heartbeat response only for the round that the response belongs to', () => {
+  it('is not confirmed by a duplicate of the heartbeat response that confirmed an earlier read', () => {
     const a = leader();
     a.give({ kind: 'readIndex', id: 1 });
     const { requestId } = a.latest('heartbeatRequest', 'b');
@@ -106,7 +106,7 @@ describe('a ReadIndex request', () => {
     expect(a.last?.reads).toHaveLength(1);
   });
 
-  it('returns no index if leadership ends while it is pending', () => {
+  it('fails (returns no index) if leadership ends while it is pending', () => {
     const a = leader();
     a.give({ kind: 'readIndex', id: 1 });
     a.give({ kind: 'readIndex', id: 2 });
@@ -120,7 +120,7 @@ describe('a ReadIndex request', () => {
     ]);
   });
 
-  it('immediately returns no index if too many reads are pending', () => {
+  it('fails immediately (returns no index) once the maxPendingReads limit is reached', () => {
     const a = leader({ raft: { maxPendingReads: 2 } });
     a.give({ kind: 'readIndex', id: 1 });
     a.give({ kind: 'readIndex', id: 2 });
@@ -184,7 +184,7 @@ describe('the leader lease', () => {
     expect(leader({ voters: ['a'] }).status.leaseUntil).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it('prevents another replica from being elected by timeout until it expires', () => {
+  it('must expire before an election timeout can make another replica the leader', () => {
     for (let seed = 1; seed <= 30; seed += 1) {
       const cluster = new SimulatedCluster({ seed, noticesGoneProcesses: false });
       const old = cluster.elect();

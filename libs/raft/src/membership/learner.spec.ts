@@ -143,7 +143,7 @@ describe('a learner', () => {
    * Replicas a, b and c promote the learner d to voter, but d has not received that entry yet. Then a dies. An election
    * now needs three of the four voters: b, c, and d, which still considers itself a learner.
    */
-  it('votes for a candidate whose configuration lists it as a voter', () => {
+  it('grants its vote if a candidate treats it as a voter and requests it, but only once per term', () => {
     const d = new DrivenReplica({ voters: ['d', 'a', 'b', 'c'], joining: true, log: [group('d')] });
 
     expect(d.status.role).toBe('learner');

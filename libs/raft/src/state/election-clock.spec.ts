@@ -34,7 +34,7 @@ describe('ElectionClock', () => {
     ['high', 0, 125],
     ['low', 250, 375],
   ])(
-    'with campaignsAtStart, the replica "%s" first campaigns after %i to %i ms, unless a leader contacts it',
+    'with campaignsAtStart, shortens the first election timeout unless a leader makes contact: the %s-priority replica waits %i to %i ms',
     (id, min, max) => {
       const clock = startClock(
         parseRaftOptions({ id: toReplicaId(id), voters, seed: 1, campaignsAtStart: true }),
@@ -56,16 +56,13 @@ describe('ElectionClock', () => {
     ['middle', 700, 800],
     ['low', 800, 900],
     ['last', 1900, 2000],
-  ])(
-    'gives the replica "%s" a timeout of %i to %i ms: each priority rank has its own range, and priority 0 is last',
-    (id, min, max) => {
-      const timeouts = Array.from({ length: 200 }, (_unused, seed) => clockOf(id, seed).campaignAt);
+  ])('gives higher-priority replicas shorter election timeouts: the replica "%s" waits %i to %i ms', (id, min, max) => {
+    const timeouts = Array.from({ length: 200 }, (_unused, seed) => clockOf(id, seed).campaignAt);
 
-      expect(Math.min(...timeouts)).toBeGreaterThanOrEqual(min);
-      expect(Math.max(...timeouts)).toBeLessThanOrEqual(max);
-      expect(Math.max(...timeouts) - Math.min(...timeouts)).toBeGreaterThan(80);
-    },
-  );
+    expect(Math.min(...timeouts)).toBeGreaterThanOrEqual(min);
+    expect(Math.max(...timeouts)).toBeLessThanOrEqual(max);
+    expect(Math.max(...timeouts) - Math.min(...timeouts)).toBeGreaterThan(80);
+  });
 
   it('times out immediately in a single-voter group', () => {
     const options = parseRaftOptions({
@@ -110,7 +107,7 @@ describe('ElectionClock', () => {
     expect(clock.campaignAt).toBe(5);
   });
 
-  it('considers an exited peer dead for one heartbeat interval, except when a message from it has a later term', () => {
+  it('assumes for one heartbeat interval after a peer exits that its messages were sent before the exit, unless they have a later term', () => {
     const clock = clockOf('low');
     const peer = toReplicaId('high');
     clock.peerGone(0, { peer, term: toTerm(3) });
@@ -121,7 +118,7 @@ describe('ElectionClock', () => {
     expect(clock.isGone(100, { peer, term: toTerm(3) })).toBe(false);
   });
 
-  it('limits the retry delay to about one election timeout, however many retries fail', () => {
+  it('waits at most about one election timeout before retrying an election, however many attempts have failed', () => {
     const clock = clockOf('low');
 
     for (let attempt = 0; attempt < 3000; attempt += 1) clock.retrySoon(0);

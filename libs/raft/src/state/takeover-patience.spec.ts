@@ -21,7 +21,7 @@ describe('the time for which a higher-priority follower must be stable before it
     expect(patience.neededMs(c, 6)).toBe(stableMs);
   });
 
-  it('is reset when the follower becomes the leader, whether by a leadership transfer or an ordinary election', () => {
+  it('returns to the configured duration once that follower becomes the leader, whether by a transfer or by an election', () => {
     const patience = new TakeoverPatience(stableMs);
     patience.refused(b, 0);
     patience.refused(c, 0);

@@ -31,7 +31,7 @@ describe('loadClusterSecret', () => {
     expect(await readdir(folder)).toEqual(['cluster-secret']);
   });
 
-  it('strips a UTF-8 byte-order mark, and warns about a UTF-16 secret file but still decodes it as UTF-8', async () => {
+  it('strips a UTF-8 byte-order mark, but only warns about a UTF-16 file, because converting it would change the secret during an upgrade', async () => {
     const [utf8, utf16] = [join(folder, 'utf8'), join(folder, 'utf16')];
     const secret = 's'.repeat(32);
     await writeFile(utf8, `\uFEFF${secret}\r\n`, { mode: 0o600 });

@@ -227,13 +227,16 @@ describe('a public HTTP app that receives raw requests', () => {
     sink.lines.length = 0;
   });
 
-  it.each(inputs)('responds with the expected status to case %s: %s', async (_row, _label, bytes, status) => {
-    const { responses } = await exchangeRaw(port, bytes);
+  it.each(inputs)(
+    'serves a valid request, and rejects an invalid one with the matching error status (case %s: %s)',
+    async (_row, _label, bytes, status) => {
+      const { responses } = await exchangeRaw(port, bytes);
 
-    expect(responses.map((response) => response.status)).toEqual([status]);
-    expect(tinyState.orders).toBe(status === 200 && bytes.includes('POST') ? 1 : 0);
-    if (status >= 400) expectProblem(responses[0]);
-  });
+      expect(responses.map((response) => response.status)).toEqual([status]);
+      expect(tinyState.orders).toBe(status === 200 && bytes.includes('POST') ? 1 : 0);
+      if (status >= 400) expectProblem(responses[0]);
+    },
+  );
 
   it.each([
     ['/products/tux', 'GET, HEAD'],

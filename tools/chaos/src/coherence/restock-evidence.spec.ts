@@ -36,7 +36,7 @@ describe('RestockEvidence, which infers from polled product lists which restocks
     expect(note(14, { tux: 4, fox: 4 })).toEqual([]);
   });
 
-  it("infers nothing from a second product's restock if a gap in the polls means that both restocks may have been simultaneous", () => {
+  it('infers nothing from the restock of a product that the previous poll omitted, because it may belong to the same batch as the previous restock', () => {
     const note = evidence();
 
     note(10, { tux: 3, fox: 3 });

@@ -10,7 +10,7 @@ describe('decideAction, which validates a start, kill, pause or resume against t
     ['kill', 'paused', 'dead'],
     ['pause', 'running', 'paused'],
     ['resume', 'paused', 'running'],
-  ])('allows the action %s on a %s process, which is then %s', (action, state, next) => {
+  ])('returns the next state for a valid action: %s on a %s process makes it %s', (action, state, next) => {
     expect(decideAction(action, supervised(state))).toBe(next);
   });
 
@@ -22,7 +22,7 @@ describe('decideAction, which validates a start, kill, pause or resume against t
     ['pause', 'paused', 'already-paused', /lab -- resume order-2/],
     ['resume', 'dead', 'already-dead', /cannot be resumed/],
     ['resume', 'running', 'not-paused', /not paused \(pid 4711\)/],
-  ])('rejects the action %s on a %s process with the code %s', (action, state, code, message) => {
+  ])('rejects an action that does not fit the state: %s on a %s process throws %s', (action, state, code, message) => {
     expect(() => decideAction(action, supervised(state))).toThrow(
       expect.objectContaining({ code, message: expect.stringMatching(message) }),
     );

@@ -27,15 +27,18 @@ describe('storeTopology', () => {
   it.each([
     ['', 'bundle'],
     ['--import ./tracing.mjs', 'dist'],
-  ])("with NODE_OPTIONS=%p, runs a service's main.js from the build folder %s", (NODE_OPTIONS, folder) => {
-    const repoRoot = temporaryFolder();
-    mkdirSync(join(repoRoot, 'apps/catalog/bundle'), { recursive: true });
-    writeFileSync(join(repoRoot, 'apps/catalog/bundle/main.js'), '');
+  ])(
+    'chooses the bundled or the unbundled build of a service according to NODE_OPTIONS: %p selects the folder %s',
+    (NODE_OPTIONS, folder) => {
+      const repoRoot = temporaryFolder();
+      mkdirSync(join(repoRoot, 'apps/catalog/bundle'), { recursive: true });
+      writeFileSync(join(repoRoot, 'apps/catalog/bundle/main.js'), '');
 
-    const [catalog] = storeTopology({ basePort: 9000, dataDir: '/var/store', repoRoot, env: { NODE_OPTIONS } });
+      const [catalog] = storeTopology({ basePort: 9000, dataDir: '/var/store', repoRoot, env: { NODE_OPTIONS } });
 
-    expect(catalog?.entry).toBe(join(repoRoot, 'apps/catalog', folder, 'main.js'));
-  });
+      expect(catalog?.entry).toBe(join(repoRoot, 'apps/catalog', folder, 'main.js'));
+    },
+  );
 
   it('gives every replica and the frontend the same member list, in which the last replica has the highest priority', () => {
     const members = 'order-1=http://127.0.0.1:9011;1,order-2=http://127.0.0.1:9012;2,order-3=http://127.0.0.1:9013;3';
@@ -140,11 +143,14 @@ describe('storeTopology', () => {
 });
 
 describe('portBlock, which derives all ports of a store from its base port', () => {
-  it.each([0, -1, 1.5, 65_523, Number.NaN])('rejects base port %p', (basePort) => {
-    expect(() => portBlock(basePort)).toThrow(/--port must be a whole number from 1 to 65522/);
-  });
+  it.each([0, -1, 1.5, 65_523, Number.NaN])(
+    'rejects a base port that is not a whole number from 1 to 65522: %p',
+    (basePort) => {
+      expect(() => portBlock(basePort)).toThrow(/--port must be a whole number from 1 to 65522/);
+    },
+  );
 
-  it.each([0, 6, 1.5])('rejects %p as the number of frontends', (frontends) => {
+  it.each([0, 6, 1.5])('rejects a number of frontends that is not a whole number from 1 to 5: %p', (frontends) => {
     expect(() => portBlock(9000, { frontends })).toThrow(/--frontends must be a whole number from 1 to 5/);
   });
 

@@ -35,7 +35,7 @@ describe('TakeSales (the catalog debits stock for batches of orders from the ord
     expect(catalog.machine.ledger.find('tux')).toMatchObject({ sold: 4, current: 1 });
   });
 
-  it('hands the sales that are not yet in the order log to the next leader, and rejects the previous leader', async () => {
+  it('gives a new order leader the sales that are not yet in the order log, and rejects further batches from the old leader', async () => {
     const catalog = newCatalog();
     const { sell } = await openSession(catalog);
     await sell(1, [order('a'), order('b', 'fox')]);
@@ -56,7 +56,7 @@ describe('TakeSales (the catalog debits stock for batches of orders from the ord
     expect(keys).toEqual([[], ['products/tux', 'products/fox'], [], ['products/fox']]);
   });
 
-  it('rejects a batch from a leader’s earlier session once that leader has opened a new session with the catalog', async () => {
+  it('rejects a batch that was sent in an old sales session, because the leader closed that session by opening a new one', async () => {
     const catalog = newCatalog();
     const { sell } = await openSession(catalog);
     await openSession(catalog);
@@ -78,7 +78,7 @@ describe('TakeSales (the catalog debits stock for batches of orders from the ord
     expect(catalog.machine.ledger.find('fox')?.sold).toBe(0);
   });
 
-  it('keeps sales that are not yet in the order log across a snapshot, which then has format version 2', async () => {
+  it('restores the sales that are not yet in the order log from a catalog snapshot', async () => {
     const catalog = newCatalog();
     const { sell } = await openSession(catalog);
     await sell(1, [order('a')]);

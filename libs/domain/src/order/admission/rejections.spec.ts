@@ -12,7 +12,7 @@ describe('the error message for a rejected order', () => {
     [unavailable('the catalog does not answer'), 'The order was not placed: the catalog does not answer.'],
     [overloaded('4096 orders wait'), 'The order was not placed: 4096 orders wait.'],
     [outcomeUnknown('it was late'), 'The outcome is unknown: it was late. Retry with the same Idempotency-Key.'],
-  ])('has the expected wording for %j', ({ detail }, message) => {
+  ])('tells the client the reason: %j', ({ detail }, message) => {
     expect(detail).toBe(message);
   });
 });

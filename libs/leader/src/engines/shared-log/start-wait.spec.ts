@@ -52,7 +52,7 @@ describe('a member that starts while another has a higher priority', () => {
     }
   });
 
-  it('replaces a failed leader after the usual lease, without an extra wait', () => {
+  it("does not wait for the higher-priority member when a failed leader's lease expires", () => {
     expect(firstClaimAt([[0, 'claim']])).toBeLessThan(1500);
     expect(firstClaimAt([[500, 'claim']])).toBeLessThan(2000);
   });

@@ -63,7 +63,7 @@ it.each<[ListOptions, string]>([
   [{ offset: 6 }, ''],
   [{ only: 'failing' }, 'a, a / 2'],
   [{ search: 'x', limit: 1 }, 'b / X'],
-])('listJobs with the options %j returns the jobs and schedules %p', (options, titles) => {
+])('listJobs filters and pages jobs and their schedules: the options %j return %p', (options, titles) => {
   expect(listJobs(groups, options).map(titleOf).join(', ')).toBe(titles);
 });
 

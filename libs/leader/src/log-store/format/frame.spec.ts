@@ -16,14 +16,14 @@ describe('a checksummed frame in a log segment file', () => {
     expect(frameEndAt(file, place.offset, place.salt)).toBe(file.length);
   });
 
-  it('from another segment is invalid even at the right offset, where an old file’s bytes may remain', () => {
+  it('is invalid if it was written for another segment, so leftover bytes of an old file are not read as log entries', () => {
     const file = frameAt(place.offset, 8);
 
     expect(frameEndAt(file, place.offset, place.salt)).toBeUndefined();
     expect(scanFrames(file, place.offset, place.salt)).toMatchObject({ frames: [], rest: { kind: 'torn' } });
   });
 
-  it('from another offset in the same segment is invalid', () => {
+  it('is invalid if it was written for a different offset in the same segment', () => {
     expect(frameEndAt(frameAt(place.offset + 16, place.salt), place.offset, place.salt)).toBeUndefined();
   });
 

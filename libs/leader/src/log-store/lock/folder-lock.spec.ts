@@ -197,7 +197,7 @@ describe('takeFolderLock, which locks a data directory for one process,', () => 
     await machine.take(12);
   });
 
-  it('rejects a process that found the holder dead but then stalled while others acquired and released the lock', async () => {
+  it('rejects a process that found the holder dead but then stalled, because another process has acquired the lock in the meantime', async () => {
     const machine = new Machine();
     await machine.take(11);
     machine.dead.add(11);

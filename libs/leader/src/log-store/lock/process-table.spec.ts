@@ -35,7 +35,7 @@ describe('systemProcessTable', () => {
     expect(systemProcessTable.look(2 ** 30)).toEqual({ kind: 'gone' });
   });
 
-  it('finds the current process among all processes of the machine, or reports that it cannot see them all', () => {
+  it('finds the current process with search(), unless a machine-wide search is unavailable', () => {
     const self = systemProcessTable.self();
     const found = systemProcessTable.search?.(self);
 

@@ -64,34 +64,37 @@ describe('an idle group in an application with OpenTelemetry instrumentation', (
     ['Raft over POST', { auth: 'none' }, 'served POST'],
     ['Raft over streams', { auth: sharedSecret('a-secret-for-tests') }, 'connect'],
     ['a log server', { auth: 'none', engine: memoryEngine(() => instrument('query')) }, 'query'],
-  ])('creates no spans when it uses %s, and its hooks start their own root traces', async (_, settings, typical) => {
-    const members = await Promise.all(['a', 'b'].map(async (id) => ({ id, url: await freeUrl() })));
-    for (const [name, listener] of Object.entries(channels)) subscribe(name, listener);
+  ])(
+    'creates no spans for its background traffic (%s), while a span in an application hook starts a new trace',
+    async (_, settings, typical) => {
+      const members = await Promise.all(['a', 'b'].map(async (id) => ({ id, url: await freeUrl() })));
+      for (const [name, listener] of Object.entries(channels)) subscribe(name, listener);
 
-    for (const { id, url } of members) {
-      const imports = [
-        LeaderModule.forRoot({ ...settings, nodeId: id, members, dataDir: join(folder, id), metrics: false }),
-      ];
-      const app = await NestFactory.create(
-        { module: class AppModule {}, imports, providers: [Hooks] },
-        { logger: false, forceCloseConnections: true },
-      );
-      apps.push(app);
-      (app.getHttpServer() as Server).on('request', ({ method, headers }: IncomingMessage) =>
-        instrument(`served ${method}`, propagation.extract(ROOT_CONTEXT, headers)),
-      );
-      await tracer.startActiveSpan('start', () => app.listen(new URL(url).port, '127.0.0.1'));
-    }
-    while (!['hook', 'request', 'connect', 'served GET', typical].every((name) => seen.has(name))) await sleep(2);
-    await provider.forceFlush();
+      for (const { id, url } of members) {
+        const imports = [
+          LeaderModule.forRoot({ ...settings, nodeId: id, members, dataDir: join(folder, id), metrics: false }),
+        ];
+        const app = await NestFactory.create(
+          { module: class AppModule {}, imports, providers: [Hooks] },
+          { logger: false, forceCloseConnections: true },
+        );
+        apps.push(app);
+        (app.getHttpServer() as Server).on('request', ({ method, headers }: IncomingMessage) =>
+          instrument(`served ${method}`, propagation.extract(ROOT_CONTEXT, headers)),
+        );
+        await tracer.startActiveSpan('start', () => app.listen(new URL(url).port, '127.0.0.1'));
+      }
+      while (!['hook', 'request', 'connect', 'served GET', typical].every((name) => seen.has(name))) await sleep(2);
+      await provider.forceFlush();
 
-    const spans = exporter.getFinishedSpans().map(({ name, parentSpanContext }) => [name, parentSpanContext]);
-    expect(new Set(spans.map(String))).toEqual(new Set([String(['hook', undefined])]));
-  });
+      const spans = exporter.getFinishedSpans().map(({ name, parentSpanContext }) => [name, parentSpanContext]);
+      expect(new Set(spans.map(String))).toEqual(new Set([String(['hook', undefined])]));
+    },
+  );
 });
 
 describe('the trace headers that are stored in the replicated log', () => {
-  it('exclude the OpenTelemetry baggage that a member on version 0.1.2 sends', () => {
+  it('exclude OpenTelemetry baggage, even if a member on an older release (0.1.2) sends it with a job request', () => {
     const trace = { 'uber-trace-id': '1:2:0:1', 'uberctx-user': 'ann', 'ot-baggage-user': 'ann', baggage: 'user=ann' };
 
     const call = parseJobCall({ kind: 'run', job: 'report', key: 'once', timeoutMs: 1, trace });

@@ -103,7 +103,7 @@ it('job metrics restore the last success time and the failing and paused gauges 
   });
 });
 
-it('job metrics count a failing job whose code was deleted only as "unassigned", until LeaderJobs.remove() is called', async () => {
+it('job metrics count a stored job that no longer has a handler as "unassigned" instead of failing, until LeaderJobs.remove() deletes the job', async () => {
   await run({ failures: 2 });
 
   await app.close();

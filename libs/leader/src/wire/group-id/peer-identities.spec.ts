@@ -37,7 +37,7 @@ describe('a member that knows the unique id of its Raft group', () => {
     expect(peerIdentities.called('n2', header, peerUrl) === undefined).toBe(isAccepted);
   });
 
-  it('accepts responses from members that have no group id yet, at any address, but not from another group', () => {
+  it('rejects a response from another group, but accepts one from a peer that has no group id yet, whatever its address', () => {
     const { peerIdentities } = member('a');
 
     expect(peerIdentities.responded('n2', `- ${otherUrl}`, peerUrl, false)).toBeUndefined();
@@ -62,7 +62,7 @@ describe('a member that knows the unique id of its Raft group', () => {
     );
   });
 
-  it('reports a caller without a group id at an unexpected address only after a grace period of 10 s', () => {
+  it('waits 10 s before reporting a peer that has no group id and calls from an unexpected address', () => {
     const { peerIdentities, reported, pass } = member('a');
 
     peerIdentities.called('n2', `- ${otherUrl}`, peerUrl);
@@ -88,7 +88,7 @@ describe('a member that does not know the unique id of its Raft group yet', () =
     expect([peerIdentities.knowsIds('n2'), peerIdentities.knowsIds('n3')]).toEqual([true, false]);
   });
 
-  it("detects a rejection that comes from another group, and does not record that group's id for the peer", () => {
+  it("reports a group mismatch when a peer of another group rejects its request, and does not remember that peer's group id", () => {
     const { peerIdentities } = member(undefined);
 
     expect(peerIdentities.responded('n2', `b ${otherUrl}`, otherUrl, true)).toMatchObject({ theirs: 'b' });
