@@ -18,107 +18,104 @@ async function requestUntilPaused({ advanceClock }: Instance, request: (count: n
   return count;
 }
 
-(hasPostgres ? describe : describe.skip)(
-  'the overhead of a cache that is invalidated by PostgreSQL writes (followPostgres)',
-  () => {
-    let server: TestServer;
-    let bed: TestBed;
+(hasPostgres ? describe : describe.skip)('a cache that is invalidated by PostgreSQL writes (followPostgres)', () => {
+  let server: TestServer;
+  let bed: TestBed;
 
-    beforeAll(async () => {
-      server = await startPostgres({ settings: ['fsync=off'] });
-    });
-    beforeEach(async () => {
-      bed = await TestBed.open({ ...cache, ...postgres }, server);
-    });
-    afterEach(() => bed.close());
-    afterAll(() => server?.dispose());
+  beforeAll(async () => {
+    server = await startPostgres({ settings: ['fsync=off'] });
+  });
+  beforeEach(async () => {
+    bed = await TestBed.open({ ...cache, ...postgres }, server);
+  });
+  afterEach(() => bed.close());
+  afterAll(() => server?.dispose());
 
-    describe.each(['express', 'fastify'] as const)('on %s', (platform) => {
-      it('caches the first response after a write to a table that a guard reads', async () => {
-        const { get } = await bed.start({ platform, guard: () => bed.read(price) });
+  describe.each(['express', 'fastify'] as const)('on %s', (platform) => {
+    it('caches the very first response after a write, even if a guard reads the written table before the handler runs', async () => {
+      const { get } = await bed.start({ platform, guard: () => bed.read(price) });
 
-        for (let write = 0; write < 5; write++) {
-          await bed.read('update toys set price = price + 1');
-          expect((await get('price')).cacheStatus).toBe('cache; fwd=uri-miss; stored');
-        }
-      });
-
-      it('pauses the caching of a route whose table is written before every read, and resumes it later', async () => {
-        const instance = await bed.start({ platform });
-
-        const requests = await requestUntilPaused(instance, async () => {
-          await bed.read('update toys set price = price + 1');
-          return (await instance.get('price')).cacheStatus;
-        });
-
-        expect(await instance.get('price')).toMatchObject({
-          value: 10 + requests,
-          cacheStatus: 'cache; fwd=bypass; detail=paused',
-        });
-        expect(bed.logged(/not cached/)).toEqual([
-          expect.stringMatching(/^Shop.price .* only 0 % of its requests were hits: public.toys is written too often/),
-        ]);
-        expect(instance.cache.explain('price/index').because).toContain('public.toys is written too often');
-        instance.advanceClock(10_000);
-        await instance.get('price');
-        expect((await instance.get('price')).isHit).toBe(true);
-      });
-    });
-
-    it('logs the request header that prevents hits, and ignores headers listed in ignoreHeaders', async () => {
-      const routes = { price: { handler: price, ttlMs: 1000 }, lenient: { handler: price, ignoreHeaders: ['X-Job'] } };
-      const instance = await bed.start({ routes, ignoreHeaders: ['X-Span'] });
-      const get = (route: string, count: number) => instance.get(route, { 'x-job': `${count}`, 'x-span': `${count}` });
-      await get('lenient', 1);
-      expect((await get('lenient', 2)).isHit).toBe(true);
-
-      await requestUntilPaused(instance, async (count) => (await get('price', count)).cacheStatus);
-
-      expect(bed.logged(/not cached/)).toEqual([expect.stringContaining('the header x-job differs')]);
-    });
-
-    it('pauses the caching of wrap() results that never get a hit, but a write still invalidates a cached route that uses them', async () => {
-      const wrap = () => instance.cache.wrap('toys/1', () => bed.sql(price), { tables: ['toys'] });
-      const instance = await bed.start({ routes: { menu: async () => [await bed.read('table users'), await wrap()] } });
-
-      await requestUntilPaused(instance, async () => {
+      for (let write = 0; write < 5; write++) {
         await bed.read('update toys set price = price + 1');
-        await instance.cache.wrap('toys/2', () => bed.read(price));
-        return instance.cache
-          .explain('toys/2')
-          .pastRequests.map(({ reason }) => reason)
-          .join();
+        expect((await get('price')).cacheStatus).toBe('cache; fwd=uri-miss; stored');
+      }
+    });
+
+    it('temporarily stops caching a route that gets no hits because its table is written before every read', async () => {
+      const instance = await bed.start({ platform });
+
+      const requests = await requestUntilPaused(instance, async () => {
+        await bed.read('update toys set price = price + 1');
+        return (await instance.get('price')).cacheStatus;
       });
-      await instance.warm('menu');
-      await bed.sql('update toys set price = 0');
 
-      expect(bed.logged(/not cached/)).toEqual([expect.stringMatching(/^wrap\(toys\) is not cached for now/)]);
-      expect((await instance.get('menu')).value).toEqual([1, 0]);
-    });
-
-    it('does not reload an entry in the background to check it for staleness if its route sets ttlMs', async () => {
-      let loads = 0;
-      const { get, warm, advanceClock } = await bed.start({
-        routes: { count: { handler: () => ++loads, ttlMs: 60_000 } },
+      expect(await instance.get('price')).toMatchObject({
+        value: 10 + requests,
+        cacheStatus: 'cache; fwd=bypass; detail=paused',
       });
-      await warm('count');
-
-      advanceClock(30_000);
-
-      expect([(await get('count')).isHit, loads]).toEqual([true, 1]);
+      expect(bed.logged(/not cached/)).toEqual([
+        expect.stringMatching(/^Shop.price .* only 0 % of its requests were hits: public.toys is written too often/),
+      ]);
+      expect(instance.cache.explain('price/index').because).toContain('public.toys is written too often');
+      instance.advanceClock(10_000);
+      await instance.get('price');
+      expect((await instance.get('price')).isHit).toBe(true);
     });
+  });
 
-    it("queries the PostgreSQL server's identity only once per connection, even if the pool's connect handler has queued a SET", async () => {
-      const pool = bed.newPool({ max: 1 });
-      pool.on('connect', (client) => void client.query(`set application_name = 'shop'`));
-      const { get } = await bed.start({ routes: { price: () => bed.read(price, pool) } });
-      const lastQuery = () => bed.sql(`select query from pg_stat_activity where application_name = 'shop'`);
+  it('logs a request header whose changing value prevents cache hits, and serves hits once that header is listed in ignoreHeaders', async () => {
+    const routes = { price: { handler: price, ttlMs: 1000 }, lenient: { handler: price, ignoreHeaders: ['X-Job'] } };
+    const instance = await bed.start({ routes, ignoreHeaders: ['X-Span'] });
+    const get = (route: string, count: number) => instance.get(route, { 'x-job': `${count}`, 'x-span': `${count}` });
+    await get('lenient', 1);
+    expect((await get('lenient', 2)).isHit).toBe(true);
 
-      const first = [(await get('price')).cacheStatus, await lastQuery()];
-      await get('price?again');
+    await requestUntilPaused(instance, async (count) => (await get('price', count)).cacheStatus);
 
-      expect(first).toEqual([expect.stringContaining('stored'), expect.stringContaining('pg_postmaster_start_time')]);
-      expect(await lastQuery()).toBe(price);
+    expect(bed.logged(/not cached/)).toEqual([expect.stringContaining('the header x-job differs')]);
+  });
+
+  it('still invalidates a cached route that uses a wrap() result while the caching of that result is paused for lack of hits', async () => {
+    const wrap = () => instance.cache.wrap('toys/1', () => bed.sql(price), { tables: ['toys'] });
+    const instance = await bed.start({ routes: { menu: async () => [await bed.read('table users'), await wrap()] } });
+
+    await requestUntilPaused(instance, async () => {
+      await bed.read('update toys set price = price + 1');
+      await instance.cache.wrap('toys/2', () => bed.read(price));
+      return instance.cache
+        .explain('toys/2')
+        .pastRequests.map(({ reason }) => reason)
+        .join();
     });
-  },
-);
+    await instance.warm('menu');
+    await bed.sql('update toys set price = 0');
+
+    expect(bed.logged(/not cached/)).toEqual([expect.stringMatching(/^wrap\(toys\) is not cached for now/)]);
+    expect((await instance.get('menu')).value).toEqual([1, 0]);
+  });
+
+  it('does not reload an entry in the background to check it for staleness if its route sets ttlMs', async () => {
+    let loads = 0;
+    const { get, warm, advanceClock } = await bed.start({
+      routes: { count: { handler: () => ++loads, ttlMs: 60_000 } },
+    });
+    await warm('count');
+
+    advanceClock(30_000);
+
+    expect([(await get('count')).isHit, loads]).toEqual([true, 1]);
+  });
+
+  it('checks only once per connection which PostgreSQL server it is connected to, even if the application runs its own SQL on connect', async () => {
+    const pool = bed.newPool({ max: 1 });
+    pool.on('connect', (client) => void client.query(`set application_name = 'shop'`));
+    const { get } = await bed.start({ routes: { price: () => bed.read(price, pool) } });
+    const lastQuery = () => bed.sql(`select query from pg_stat_activity where application_name = 'shop'`);
+
+    const first = [(await get('price')).cacheStatus, await lastQuery()];
+    await get('price?again');
+
+    expect(first).toEqual([expect.stringContaining('stored'), expect.stringContaining('pg_postmaster_start_time')]);
+    expect(await lastQuery()).toBe(price);
+  });
+});

@@ -137,7 +137,7 @@ describe('a running toy store', () => {
     expect(await sut.shop.placeOrder({ ...order, key: 'with-it' })).toMatchObject({ kind: 'unknown_product' });
   }, 240_000);
 
-  it('serves no stale toy or name suggestion from the cache after `lab toys set` and `lab toys remove`', async () => {
+  it('serves no stale toy or "did you mean" suggestion from the cache after `lab toys set` and `lab toys remove`', async () => {
     const toys = (...args: string[]): Promise<Ended> => run([labMain, 'toys', ...args, '--data-dir', sut.dataDir]);
     const read = async (name: string): Promise<string> => JSON.stringify(await sut.shop.product(name));
     expect(await read('Fox')).toContain('did you mean');

@@ -151,7 +151,7 @@ describe('Raft §5.2, leader election', () => {
     [5, [true, true], 'leader'],
     [5, [false, false, true, true], 'leader'],
   ] as const)(
-    'with %i voters, the RequestVote results %j (true means granted) leave the candidate as a %s',
+    'a candidate becomes the leader only with a majority, including its own vote (%i voters, votes of peers: %j, resulting role: %s)',
     (size, responses, role) => {
       const names = ['a', 'b', 'c', 'd', 'e'].slice(0, size);
       const a = new DrivenReplica({ voters: names });
@@ -223,16 +223,19 @@ describe('Raft §5.2, leader election', () => {
     expect(a.messages('voteResponse', 'b')).toMatchObject([{ granted: true, term: 1 }]);
   });
 
-  it.each([3, 4])('a candidate of term 3 becomes a follower on AppendEntries from a leader of term %i', (term) => {
-    const a = drivenCandidate({ term: 2 });
-    expect(a.status).toMatchObject({ role: 'candidate', term: 3 });
+  it.each([3, 4])(
+    "a candidate becomes a follower on AppendEntries from a leader of the same or a newer term (own term 3, leader's term %i)",
+    (term) => {
+      const a = drivenCandidate({ term: 2 });
+      expect(a.status).toMatchObject({ role: 'candidate', term: 3 });
 
-    a.append('c', { term, prev: [0, 0] });
+      a.append('c', { term, prev: [0, 0] });
 
-    expect(a.status).toMatchObject({ role: 'follower', leader: 'c', term });
-  });
+      expect(a.status).toMatchObject({ role: 'follower', leader: 'c', term });
+    },
+  );
 
-  it('two leaders in one term violate an invariant', () => {
+  it('a leader throws an invariant violation when it receives AppendEntries from another leader of the same term', () => {
     const a = electedLeader();
 
     expect(() => a.append('b', { term: 1, prev: [0, 0] })).toThrow(/a term must have only one leader/);
@@ -372,14 +375,17 @@ describe('Raft §5.3, log replication', () => {
       [3, 4],
       { index: 2, term: 2 },
     ],
-  ] as const)('the AppendEntries consistency check %s', (_name, prev, conflict) => {
-    const a = new DrivenReplica({ log: [1, 2, 2] });
+  ] as const)(
+    "the check that a follower's log contains the entry preceding those in AppendEntries %s",
+    (_name, prev, conflict) => {
+      const a = new DrivenReplica({ log: [1, 2, 2] });
 
-    const response = a.append('b', { term: 5, prev });
+      const response = a.append('b', { term: 5, prev });
 
-    expect(response.conflict).toEqual(conflict);
-    expect(response.matchIndex).toBe(conflict === undefined ? prev[0] : undefined);
-  });
+      expect(response.conflict).toEqual(conflict);
+      expect(response.matchIndex).toBe(conflict === undefined ? prev[0] : undefined);
+    },
+  );
 
   it.each([
     ['appends after the end', [3, 3], [4], [1, 2, 3, 4]],
@@ -389,7 +395,7 @@ describe('Raft §5.3, log replication', () => {
     ['keeps later entries when an older request arrives late', [1, 1], [2], [1, 2, 3]],
     ['replaces everything', [0, 0], [4, 4], [4, 4]],
   ] as const)(
-    'on AppendEntries, a follower whose log has entries of terms 1, 2 and 3 %s',
+    "AppendEntries removes a follower's entries only if they conflict with the request: the follower %s",
     (_name, prev, entries, expected) => {
       const a = new DrivenReplica({ log: [1, 2, 3] });
 
@@ -488,11 +494,14 @@ describe('Raft §5.4, safety', () => {
     ['a shorter log of a newer term', [1, 3], true],
     ['a longer log of an older term', [9, 1], false],
     ['an empty log', [0, 0], false],
-  ] as const)('§5.4.1: the election restriction decides the vote for a candidate with %s', (_name, last, granted) => {
-    const a = new DrivenReplica({ log: [1, 1, 2], term: 3 });
+  ] as const)(
+    '§5.4.1: a replica votes only for a candidate whose log is at least as up to date as its own (the candidate has %s)',
+    (_name, last, granted) => {
+      const a = new DrivenReplica({ log: [1, 1, 2], term: 3 });
 
-    expect(a.vote('b', { term: 4, last })).toBe(granted);
-  });
+      expect(a.vote('b', { term: 4, last })).toBe(granted);
+    },
+  );
 
   it('§5.4.2, figure 8: an entry of an earlier term is not committed by counting replicas', () => {
     // Figure 8(c): replica a leads again, in term 4, and has replicated its entry 2 of term 2 to a majority. As in
@@ -524,7 +533,7 @@ describe('Raft §5.4, safety', () => {
 });
 
 describe('Raft §5.5, lost and duplicated messages', () => {
-  it("an AppendEntries request without a response is followed by a check of the follower's log, and is resent if it was lost", () => {
+  it("a leader that gets no response to AppendEntries probes the follower's log, and resends the entries if they are missing", () => {
     const a = electedLeader({ raft: { retransmitAfterMs: 250 } });
     const lost = a.latest('appendRequest', 'b');
 

@@ -44,7 +44,7 @@ describe('a toy list (CSV) with an ambiguous column that may be a second stock c
     expect(await app.quantityOf('Top')).toBe(7);
   });
 
-  it('does not fail the restart of a catalog that has loaded its toys, even with invalid TOYS_CSV_OPTIONS', async () => {
+  it('is ignored on a restart once the catalog has loaded its toys, so even invalid TOYS_CSV_OPTIONS do not fail that restart', async () => {
     await start(bothStocks);
 
     const app = await start({ TOYS_CSV_OPTIONS: '--unknown' });

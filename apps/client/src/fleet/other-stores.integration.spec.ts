@@ -93,7 +93,7 @@ describe('runFleet (the load-testing client) against a third-party implementatio
     expect(fleetPage(report)).toContain('FAILED: Nothing is sold beyond the stock.');
   });
 
-  it('reports no violation when another shopper causes a restock after the last order', async () => {
+  it("reports no violation when the final stock is higher than expected because another client's order triggered a restock", async () => {
     store.afterOrder = () => {
       if (store.orders.length < 3) return;
       store.orders.push({ name: 'Tux', quantity: store.stock });
@@ -240,7 +240,7 @@ describe('runFleet (the load-testing client) against a store whose requests fail
   });
 
   it.each([500, 400])(
-    'lists a single response with status %i in the report without failing the run',
+    'does not fail the run because of one failed order (status %i), but lists that failure in the report',
     async (status) => {
       let orders = 0;
       respond = (call) => (call.method === 'POST' && (orders += 1) === 2 ? error(status) : store.respond(call));
@@ -270,7 +270,7 @@ describe('runFleet (the load-testing client) against a store whose requests fail
     ['no order is planned', 40, { probs: [0] }],
     ['the toy is sold out', 0, {}],
     ['concurrent shoppers buy the last items', 12, { clients: 5 }],
-  ])('reports no failure when %s', async (_, stock, options) => {
+  ])('does not mistake unplaced orders for failed requests when %s', async (_, stock, options) => {
     store.stock = stock;
 
     expect(await shop(options)).toMatchObject({ ok: true, failedRequests: [] });

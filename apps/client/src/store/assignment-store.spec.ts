@@ -25,9 +25,12 @@ describe('AssignmentStore (client for third-party implementations of the store A
     [503, { error: { code: 503, message: 'no leader' } }, { kind: 'outcome_unknown' }],
     [408, undefined, { kind: 'outcome_unknown' }],
     [429, undefined, { kind: 'overloaded' }],
-  ])('maps status %i with the body %j to the expected order result', async (status, body, expected) => {
-    expect(await storeResponding(json(status, body)).store.placeOrder(order)).toMatchObject(expected);
-  });
+  ])(
+    'interprets differently shaped order responses as placed, out of stock, overloaded or of unknown outcome (status %i, body %j)',
+    async (status, body, expected) => {
+      expect(await storeResponding(json(status, body)).store.placeOrder(order)).toMatchObject(expected);
+    },
+  );
 
   it.each<[number, unknown, object]>([
     [200, { data: { name: 'Tux', price: 1.5, quantity: 20 } }, { product: { quantity: 20 } }],
@@ -35,9 +38,12 @@ describe('AssignmentStore (client for third-party implementations of the store A
     [200, { data: { stock: -3 } }, { product: { quantity: -3 } }],
     [200, { error: { code: 404, message: 'not found' } }, { kind: 'absent' }],
     [500, undefined, { kind: 'unavailable' }],
-  ])('maps status %i with the body %j to the expected product result', async (status, body, expected) => {
-    expect(await storeResponding(json(status, body)).store.product('Tux')).toMatchObject(expected);
-  });
+  ])(
+    'interprets differently shaped product responses as found, absent or unavailable (status %i, body %j)',
+    async (status, body, expected) => {
+      expect(await storeResponding(json(status, body)).store.product('Tux')).toMatchObject(expected);
+    },
+  );
 
   it('throws an error that names the missing field and quotes the response when order_number is missing', async () => {
     const { store } = storeResponding(json(200, { data: { ok: true } }));

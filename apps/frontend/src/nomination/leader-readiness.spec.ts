@@ -10,7 +10,10 @@ describe('leaderReadiness', () => {
     ['has just started', { hasFoundLeader: false, hasHeartbeatStarted: false }, { ready: false }],
     ['found no leader within its first heartbeat', { hasFoundLeader: false, hasHeartbeatStarted: true }, lacksLeader],
     ['has lost the leader', { hasFoundLeader: true, hasHeartbeatStarted: false }, lacksLeader],
-  ])('returns the expected readiness result for a frontend that %s', (_, found, expected) => {
-    expect(leaderReadiness({ leader: undefined, ...found })).toMatchObject(expected);
-  });
+  ])(
+    "reports a frontend as not ready only during its initial search for the order service's leader (case: the frontend %s)",
+    (_, found, expected) => {
+      expect(leaderReadiness({ leader: undefined, ...found })).toMatchObject(expected);
+    },
+  );
 });

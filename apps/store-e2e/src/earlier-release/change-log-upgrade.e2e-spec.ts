@@ -91,7 +91,7 @@ const run = promisify(execFile);
       return (results[1]?.rows[0] as { readonly count: string }).count === '1';
     };
 
-    it('is upgraded only by a current instance with install: true, and both releases keep seeing writes', async () => {
+    it('gets the current schema only when a current instance starts with install: true, and keeps reporting writes to both releases', async () => {
       const readers = [await start(earlier), await start(current, { install: false })];
       await expectToFollow(readers, 2);
       expect(await logsWriteOfNoRows()).toBe(true);
@@ -104,7 +104,7 @@ const run = promisify(execFile);
       expect([await logsWriteOfNoRows(), await valueOf(definitions)]).toEqual([false, upgraded]);
     }, 60_000);
 
-    it('keeps invalidating entries, and is upgraded again, after the earlier release’s install SQL has run', async () => {
+    it('keeps invalidating entries when the earlier release’s install SQL reverts its schema, and is then upgraded again automatically', async () => {
       const readers = [await start(current), await start(earlier)];
 
       await pool.query(earlier.installSql({ tables: 'all' }));

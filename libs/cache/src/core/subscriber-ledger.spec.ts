@@ -74,7 +74,7 @@ describe("the data owner's ledger of subscribed caches, their leases and unackno
     expect(released()).toEqual([]);
   });
 
-  it("does not revive a cache's dropped session when a late duplicate of its subscribe request arrives", () => {
+  it("keeps rejecting the heartbeats of a cache that it has dropped, even after a late duplicate of that cache's subscribe request", () => {
     const first = subscribe(ledger, facts('a', 'a'), now);
     const grant = first.kind === 'granted' ? first.grant : 0;
     const confirm = () => heartbeat(ledger, { subscriberId: 'a', session: a1, epoch: 5, grant, acknowledged: [] }, now);
@@ -241,7 +241,7 @@ describe("the data owner's ledger of subscribed caches, their leases and unackno
     expect(beat()).toMatchObject({ kind: 'known', leaseMs: 2_000 });
   });
 
-  it('drops a subscriber that misses a write after its lease has expired, without delaying the write', () => {
+  it('drops a subscriber whose lease has already expired when a write arrives, instead of making the write wait for it', () => {
     join(facts('a', 'a'));
     now += 5_000;
     mutate(1);
@@ -281,7 +281,7 @@ describe("the data owner's ledger of subscribed caches, their leases and unackno
     { answered: formatSession({ instance: instanceOf('c'), ordinal: 9 }), ends: false, who: 'another process' },
     { answered: 'none', ends: false, who: 'a cache without a session' },
   ])(
-    "drops a cache's session only if a newer session of that process responds to its invalidation (from $who, dropped: $ends)",
+    'stops waiting for a subscription if the response to its invalidation shows that the same process has resubscribed (from $who, stops: $ends)',
     ({ answered, ends }) => {
       join(facts('a', 'a'));
       mutate(1);
@@ -304,11 +304,14 @@ describe("the data owner's ledger of subscribed caches, their leases and unackno
   it.each([
     { what: 'another epoch', session: a1, epoch: 4 },
     { what: 'an unknown session', session: `${instanceOf('f')}.1`, epoch: 5 },
-  ])('reports the session as invalid in response to a heartbeat with $what', ({ session, epoch }) => {
-    join(facts('a', 'a'));
+  ])(
+    'rejects a heartbeat that does not belong to a current subscription, because it names $what',
+    ({ session, epoch }) => {
+      join(facts('a', 'a'));
 
-    expect(beat(session, [], epoch)).toEqual({ kind: 'void' });
-  });
+      expect(beat(session, [], epoch)).toEqual({ kind: 'void' });
+    },
+  );
 
   it('reports the session as invalid if a heartbeat names the session of another subscriber', () => {
     subscribe(ledger, facts('b', 'a'), now);
@@ -332,7 +335,7 @@ describe("the data owner's ledger of subscribed caches, their leases and unackno
     expect(released()).toEqual([1]);
   });
 
-  it('stores a bounded number of sessions, and replaces those whose lease has expired', () => {
+  it("rejects a new subscriber when it is full, until an existing subscriber's lease expires and frees a place", () => {
     for (const digit of ['a', 'b', 'c']) join(facts(digit, digit));
     expect(subscribe(ledger, facts('d', 'd'), now)).toEqual({ kind: 'full' });
 

@@ -55,9 +55,12 @@ describe('the Cache-Status miss reason for a key that has no entry', () => {
       cache: cacheOf([english, entry('private')]),
       key: german,
     },
-  ])('is $because when $circumstance', ({ because, cache, key }) => {
-    expect(classifyMiss(cache, key)).toBe(because);
-  });
+  ])(
+    'is vary-miss only if a variant is requested and another shared variant is cached ($because when $circumstance)',
+    ({ because, cache, key }) => {
+      expect(classifyMiss(cache, key)).toBe(because);
+    },
+  );
 
   it('is "miss", not "uri-miss" or "vary-miss", when too many entries are cached to search for variants of the key', () => {
     const others = Array.from(

@@ -180,7 +180,7 @@ describe.each([
     ['middleware', 'middleware/'],
     ['grouped', cacheGroup('prices')],
   ])(
-    'does not cache data that was read before the interceptor ran (route /%s) if a write happened in between',
+    'does not cache a response if its data changed after a guard or middleware read it and before the cache interceptor ran (route /%s)',
     async (route, key) => {
       const middleware = (request: Request, __: unknown, next: () => void) =>
         void readEarly(request).then(() => next());
@@ -221,7 +221,7 @@ describe.each([
     expect(await round()).toEqual(['a.test 12 false', 'b.test 12 false', 'c.test 12 false']);
   });
 
-  it('is bypassed when a guard has set request.user', async () => {
+  it("is bypassed for an authenticated request (a guard has set request.user), so that users never get each other's responses", async () => {
     await start();
     await get('/mine');
 
@@ -254,7 +254,7 @@ describe.each([
     expect((await get('/nested')).body).toBe('{"price":12}');
   });
 
-  it('accepts any string as an invalidation group, and serves a response with over 1,000 such groups without caching it', async () => {
+  it('accepts any string as the name of an invalidation group (a tag), but does not cache a response with more than 1,000 groups', async () => {
     await start();
     for (const count of [33, 1001]) await get(`/list/${count}`);
 
@@ -268,14 +268,17 @@ describe.each([
   it.each([
     ['caches its JSON if there is no other interceptor', [], true],
     ['does not cache it if another interceptor needs the object', [serializer], false],
-  ])('given an ORM entity with accessors, which cannot be copied, %s', async (__, others, isHit) => {
-    const outer = others.map(() => ({ intercept: (___: unknown, next: CallHandler) => next.handle() }));
-    await start({}, () => app.useGlobalInterceptors(...outer));
-    await get('/entity');
+  ])(
+    'can store an ORM entity with getters only as JSON, not as a copy of the object, so it %s',
+    async (__, others, isHit) => {
+      const outer = others.map(() => ({ intercept: (___: unknown, next: CallHandler) => next.handle() }));
+      await start({}, () => app.useGlobalInterceptors(...outer));
+      await get('/entity');
 
-    expect(await get('/entity')).toMatchObject({ body: '{"price":10}', isHit });
-    expect(logged.filter((line) => line.includes('Entity has the accessor price'))).toHaveLength(isHit ? 0 : 1);
-  });
+      expect(await get('/entity')).toMatchObject({ body: '{"price":10}', isHit });
+      expect(logged.filter((line) => line.includes('Entity has the accessor price'))).toHaveLength(isHit ? 0 : 1);
+    },
+  );
 
   it.each([
     ['/gone', 410],
@@ -305,7 +308,7 @@ describe.each([
     expect(logged).toContainEqual(expect.stringContaining('"tenant/index" differs from a fresh load at price'));
   });
 
-  it('starts even if a provider and an interceptor throw when their prototype or properties are read', async () => {
+  it("does not fail the application's startup when a provider or an interceptor throws on inspection of its prototype or properties", async () => {
     const fail = (): never => {
       throw new Error('there is no request');
     };
@@ -317,7 +320,7 @@ describe.each([
     expect((await get('/tenant')).code).toBe(200);
   });
 
-  it('warns about @Cached on a service method, and once about mutate() on a collection that nothing caches', async () => {
+  it('warns about usage that has no effect: @Cached on a service method, and mutate() with a key prefix under which nothing is cached', async () => {
     await start();
 
     for (const key of ['tenant/index', 'tenants/1', 'tenants/2', cacheGroup('any')])

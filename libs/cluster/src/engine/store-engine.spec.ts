@@ -22,9 +22,12 @@ describe('etcdArgumentsOf', () => {
     ['etcd://ada:100%@db', {}, { username: 'ada', password: '100%' }],
     ['etcd://ada:old@db', { enginePassword: 'new' }, { username: 'ada', password: 'new' }],
     ['etcd://db', { engineUser: 'ada', enginePassword: 'p/w' }, { username: 'ada', password: 'p/w' }],
-  ])('given the URL %s and the settings %j, returns the credentials %j', (address, access, credentials) => {
-    expect(etcdArgumentsOf(address, access)).toEqual(['etcd://db', { tls: {}, ...(credentials && { credentials }) }]);
-  });
+  ])(
+    'takes the credentials from the settings if they are set, and otherwise from the URL (URL %s, settings %j, result %j)',
+    (address, access, credentials) => {
+      expect(etcdArgumentsOf(address, access)).toEqual(['etcd://db', { tls: {}, ...(credentials && { credentials }) }]);
+    },
+  );
 
   it('passes on the paths of the certificates and the password file, not their contents, so that the password can be rotated', () => {
     const files = { engineCaFile: 'ca.pem', engineCertFile: 'app.pem', engineKeyFile: 'app.key' };

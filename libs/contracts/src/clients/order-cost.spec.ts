@@ -56,7 +56,7 @@ describe('the cost of an order', () => {
   });
 
   it.each([undefined, '3'])(
-    'is omitted from the catalog’s response to an older order leader that sends Log-Version %s',
+    'is omitted from the catalog’s response to an order service leader that is too old to store costs (Log-Version header: %s)',
     (header) => {
       expect(internalSaleViews([sale], header)).toStrictEqual([{ ...keyed, outcome: 'sold' }]);
     },

@@ -29,7 +29,7 @@ describe('readRecording (parses a recorded simulation run)', () => {
   it.each([
     ['"text":"Vote?"', '"text":"Vote?","label":7', '"label" is 7'],
     ['"kind":"vote"', '"kind":"entries","index":1,"terms":[1],"values":"x=1"', '"values" is "x=1"'],
-  ])('reports the malformed optional field when %s is changed to %s', (from, to, problem) => {
+  ])('reports an optional field that has the wrong type (%s changed to %s)', (from, to, problem) => {
     expect(readRecording(text.replace(from, to)).problems.join()).toContain(problem);
   });
 
@@ -55,7 +55,7 @@ describe('readRecording (parses a recorded simulation run)', () => {
     ['"nodes"', '"lanes"', 4, 'Line 1: "nodes" is missing'],
     [/^.*\n/, '', 4, 'Line 1 is not the header'],
   ])(
-    'returns, for a file in which %s is replaced with %s, %i events and a description of the problem',
+    'returns the valid events of an edited or damaged file, and describes the problem (%s replaced with %s leaves %i events)',
     (from, to, count, problem) => {
       const read = readRecording(text.replace(from, to));
 
@@ -66,7 +66,7 @@ describe('readRecording (parses a recorded simulation run)', () => {
   );
 
   it.each(['', 'name,price\ntux,3', '[]', '{"seed":1}'])(
-    'returns no recording and a hint about --record for the file content %j',
+    'returns only a hint to use --record if the file is not a recording (content: %j)',
     (file) => {
       expect(readRecording(file)).toEqual({ recording: undefined, problems: [expect.stringContaining('--record')] });
     },

@@ -226,7 +226,7 @@ describe('LeaderDirectory.survey (queries the status of all members)', () => {
     expect(calls.statuses - before).toBe(2 * cluster.ids.length);
   });
 
-  it('does not share its status requests with a leader search that starts later, after a failure was reported', async () => {
+  it('does not share its in-flight status requests with a leader search triggered by a later failure, which needs fresh responses', async () => {
     const { clock, cluster, calls, directory, leader } = await withLeader();
     for (const id of cluster.ids) calls.hanging.add(id);
     const before = calls.statuses;
@@ -276,7 +276,7 @@ describe('LeaderDirectory.call (sends a client’s request to the current leader
       Object.assign(new TypeError('fetch failed'), { cause: Object.assign(new Error('x'), { code: 'ECONNREFUSED' }) }),
     ],
   ];
-  it.each(retried)('retries after %s', async (_, failure) => {
+  it.each(retried)('retries after a failure that shows that the request was not executed: %s', async (_, failure) => {
     const { clock, directory } = await withLeader();
 
     const result = await outcome(
@@ -292,20 +292,23 @@ describe('LeaderDirectory.call (sends a client’s request to the current leader
     ['a reset connection, which may have had an effect', Object.assign(new Error('reset'), { code: 'ECONNRESET' })],
     ['an IndeterminateError', new IndeterminateError(5, 1, 'leadershipLost')],
   ];
-  it.each(rethrown)('does not retry, and rethrows %s', async (_, failure) => {
-    const { clock, directory } = await withLeader();
-    let attempts = 0;
-    const reject = (): Promise<never> => {
-      attempts++;
-      return Promise.reject(failure);
-    };
+  it.each(rethrown)(
+    'rethrows an error without retrying if the request may have been executed: %s',
+    async (_, failure) => {
+      const { clock, directory } = await withLeader();
+      let attempts = 0;
+      const reject = (): Promise<never> => {
+        attempts++;
+        return Promise.reject(failure);
+      };
 
-    await expect(outcome(clock, directory.call(reject))).rejects.toBe(failure);
+      await expect(outcome(clock, directory.call(reject))).rejects.toBe(failure);
 
-    expect(attempts).toBe(1);
-  });
+      expect(attempts).toBe(1);
+    },
+  );
 
-  it('retries a failure with an unknown outcome if retryIndeterminate is set, and flags this to the next attempt', async () => {
+  it('retries an attempt whose outcome is unknown if retryIndeterminate is set, and passes indeterminateBefore: true to the retry', async () => {
     const { clock, directory } = await withLeader();
     const attempts: boolean[] = [];
 
@@ -379,7 +382,7 @@ describe('LeaderDirectory.call (sends a client’s request to the current leader
     expect(events.filter(({ kind }) => kind === 'doubted')).toHaveLength(1);
   });
 
-  it('resends a lost call to a healthy leader before the deadline', async () => {
+  it('with retryIndeterminate resends a call that gets no response from a healthy leader, instead of waiting until the deadline', async () => {
     const { clock, directory } = await withLeader();
 
     const result = await outcome(

@@ -10,7 +10,7 @@ describe("the group id that a client outside the group (LeaderDirectory) picks f
     ['unknown when no member reports one', {}, undefined],
     ['unknown when only a non-member reports an id', { z: 'a' }, undefined],
   ];
-  it.each(cases)('is %s', (_, named, groupId) => {
+  it.each(cases)('is decided by counting the ids that members report, so it is %s', (_, named, groupId) => {
     expect(groupNamedByMost(members, new Map(Object.entries(named)))).toBe(groupId);
   });
 });

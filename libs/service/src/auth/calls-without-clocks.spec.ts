@@ -245,7 +245,7 @@ describe('a process of an older release that supports only timestamp-based (vers
     expect(rejectionBy(catalog.auth, call)?.reason).toBe('replayed');
   });
 
-  it('is still accepted by a current process, using an Authorization header recorded from the old release', () => {
+  it('can still authenticate to a current process (tested with an Authorization header captured from the old release)', () => {
     const catalog = new Machine('catalog', { wallMs: 1_700_000_000_000 });
 
     const sender = catalog.auth.verify({

@@ -48,7 +48,7 @@ describe('generateFaults', () => {
     }
   });
 
-  it('picks crash points that the target’s role can reach, and plans only plain kills for frontends and the database server', () => {
+  it('picks only crash points (such as before a disk sync) that the target can reach, and none for frontends and the database server', () => {
     const faults = first(4000, 4, { victims, pauseShare: 0, cutShare: 0, sufferShare: 1 });
     const processFaults = faults.flatMap((fault) => (fault.kind === 'suffer' ? [fault] : []));
 
@@ -67,7 +67,7 @@ describe('generateFaults', () => {
     expect(pointsOf(false)).toEqual(new Set(['before-sync']));
   });
 
-  it('partitions a process only from processes that it talks to, and refuses connections only in two-way partitions', () => {
+  it('never partitions the catalog or the frontends from their own service, and simulates refused connections only in two-way partitions', () => {
     const cuts = first(4000, 3, { victims, cutShare: 0.75 }).flatMap((fault) => (fault.kind === 'cut' ? [fault] : []));
 
     expect(cuts.filter(({ victim, from }) => victim === 'catalog' && from === 'catalog')).toEqual([]);

@@ -45,9 +45,12 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
   it.each([
     [{ state: 'rejected', rejection: 'wrong-secret' }, 1],
     [{ state: 'silent' }, 0],
-  ])('exits from the status command, given a service in the state %j, with code %d', async (service, code) => {
-    expect((await run(['status', '--env', '/a', '--json'], { services: [service] })).exitCode).toBe(code);
-  });
+  ])(
+    'fails the status command if a service rejects the secret, but not if a service is only unresponsive (%j, exit code %d)',
+    async (service, code) => {
+      expect((await run(['status', '--env', '/a', '--json'], { services: [service] })).exitCode).toBe(code);
+    },
+  );
 
   it('warns, after it restores a toy store from an export file, that order numbers issued since the export will be reused', async () => {
     expect((await run(['import', '/a'])).out.join()).toMatch(/next order gets number 3\..*issued again.*idempotency/);
@@ -161,7 +164,7 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
     expect(out[0]).toContain('  tux: 25.99 → 19.99\n');
   });
 
-  it('sends "toys import" with CSV options to the lab as import-toys-with-options, and prints the ignored columns', async () => {
+  it('forwards the CSV options of "toys import" (--only, --ignore-others) to the lab, and prints the ignored columns', async () => {
     const columns = { columnsUsed: [], columnsIgnored: [{ number: 4, name: 'SKU' }] };
     const reading = { ...columns, skipped: [], skippedCount: 0, adjusted: [], adjustedCount: 0 };
     const options = ['--only', 'A=1', '--ignore-others', '--only', 'A=2'];
@@ -260,7 +263,7 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
     [2, 'Rollback is possible to 0.1.2 or 0.1.1, but not to older releases. A rollback discards order costs'],
     [0, 'Rollback is possible to every earlier release.'],
   ])(
-    'reports in status which releases an upgraded store can roll back to, but not for a new store (log version %s)',
+    'shows the rollback options in the status output only for a store that was upgraded from an earlier release (log version %s)',
     async (logVersion, line) => {
       const services = [{ logVersion: null }, { logVersion }].map((known) => ({
         ...unobserved,
@@ -356,7 +359,7 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
     [['up', '--faults'], { faults: true, frontends: 1 }],
     [['up', '--currency', 'EUR', '--no-restock'], { currency: 'EUR', restock: false }],
     [['up', '--frontends', '3'], { faults: false, frontends: 3 }],
-  ])('given the arguments %j, starts the store with the options %j', async (args, extent) => {
+  ])("translates the flags of the up command into the store's start options (%j becomes %j)", async (args, extent) => {
     const { started } = await run(args);
 
     expect(started).toMatchObject([{ port: 8080, ...extent }]);
@@ -376,7 +379,7 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
     }
   });
 
-  it('rejects heal with only one process name, with exit code 2', async () => {
+  it('exits with code 2 if heal, which ends a partition between two processes, is given only one process name', async () => {
     await expect(run(['heal', 'order-1'])).rejects.toMatchObject({
       code: 'invalid-command',
       exitCode: 2,

@@ -44,7 +44,7 @@ describe('cacheWaitsOf, which reports how long sales waited for caches to acknow
     ['is paused', 'paused', responding(metrics)],
     ['does not respond', 'running', () => ({ kind: 'stay_silent' })],
     ['responds with 503', 'running', () => ({ kind: 'answer', status: 503, json: {} })],
-  ])('returns undefined for a catalog that %s', async (_, state, response) => {
+  ])('returns undefined if the metrics cannot be fetched because the catalog %s', async (_, state, response) => {
     expect(await cacheWaitsOf(...catalog(state, response))).toBeUndefined();
   });
 

@@ -13,9 +13,12 @@ describe("servedStore, which configures the store's processes for nx serve", () 
   it.each([
     [{}, ['8082', '8091', '8092', '8093', '8080']],
     [{ PORT: '9000' }, ['9002', '9011', '9012', '9013', '9000']],
-  ])('derives the ports of all processes from the environment %j', (env, ports) => {
-    expect(servedStore(checkout, env).map((spec) => spec.env['PORT'])).toEqual(ports);
-  });
+  ])(
+    'gives each process a port at a fixed offset from PORT, which defaults to 8080 (environment: %j)',
+    (env, ports) => {
+      expect(servedStore(checkout, env).map((spec) => spec.env['PORT'])).toEqual(ports);
+    },
+  );
 
   it.each(['http', '0', '65535'])('rejects the invalid port PORT=%s', (PORT) => {
     expect(() => servedStore(checkout, { PORT })).toThrow(/^PORT must be a whole number/);
@@ -28,7 +31,7 @@ describe("servedStore, which configures the store's processes for nx serve", () 
     expect(servedStore(checkout, {}).filter(({ kind }) => kind === 'catalog')).toHaveLength(3);
   });
 
-  it('gives a store on etcd or PostgreSQL the same STORE_NAME as npm start, and throws if a later start lacks ENGINE', () => {
+  it('uses the same STORE_NAME as npm start for a store on etcd, and throws rather than create an empty store if ENGINE is later unset', () => {
     const names = servedStore(checkout, { ENGINE: 'etcd://127.0.0.1:1' }).map(({ env }) => env['STORE_NAME']);
 
     expect(new Set(names)).toEqual(new Set([storeNameOf(join(checkout, 'data/var'))]));

@@ -8,7 +8,7 @@ function pausedProcess() {
   return { world, process, ran: [] as string[] };
 }
 
-it('a simulated process fires its overdue timers when it is resumed early, even if a second pause had extended the first', async () => {
+it('resume() immediately fires the overdue timers of a paused simulated process, even if the process was paused twice', async () => {
   const { world, process, ran } = pausedProcess();
   process.pause(100);
   process.after(10, () => ran.push(`timer at ${world.now}`));

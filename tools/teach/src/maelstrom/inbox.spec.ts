@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { Inbox } from './inbox.js';
 
-it('a starting Maelstrom node receives messages from peers and services once it runs, and from clients after init_ok', () => {
+it('Inbox delays peer and service messages until a starting Maelstrom node is running, and client messages until the node sends init_ok', () => {
   const written: string[] = [];
   const inbox = new Inbox((line) => written.push(line));
   const add = (src: string): void => inbox.add({ from: src, src, to: 'n0', body: {}, line: src });

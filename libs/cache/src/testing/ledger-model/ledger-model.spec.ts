@@ -32,7 +32,7 @@ describe('SubscriberLedger (tracks which caches a write must wait for), model-ch
     { rule: 'what an acknowledgement covers', change: { covers: () => true } },
     { rule: 'ending a session that missed an invalidation', change: { forgetsWhoMissed: () => false } },
     { rule: 'renewGuardMs', change: { mayRenew: () => true } },
-  ])('violates a guarantee when the rule for $rule is disabled', ({ change }) => {
+  ])('fails the model check when one of its safety rules is deliberately disabled: $rule', ({ change }) => {
     const seeds = Array.from({ length: 400 }, (_, index) => index + 1);
 
     expect(seeds.some((seed) => walkLedger(seed, { ...ownerRules, ...change }) !== undefined)).toBe(true);

@@ -20,7 +20,7 @@ afterEach(() => group.end());
 const orderOf = (key: string) => ({ key, name: 'tux', quantity: 1 });
 
 describe('SalesBatcher, with which the order service’s leader sends orders to the catalog in batches', () => {
-  it('writes one log entry for the store’s first session with the catalog, and one more for a single order', async () => {
+  it('writes one empty log entry when a new store first connects to the catalog, and then only one entry for an order', async () => {
     await shop(group, orderOf('a'));
 
     expect(group.entries.map(({ command }) => command)).toMatchObject([

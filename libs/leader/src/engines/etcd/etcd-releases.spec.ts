@@ -22,7 +22,7 @@ describe('an etcd release', () => {
   });
 
   it.each(['3.4.38', '3.5.23', '3.6.5', '3.7.0', '3.10.1', '4.0.0', '', 'unknown'])(
-    'is accepted without advice if it has no known problems: %j',
+    'is accepted without a recommendation to upgrade if it has no known problems (version %j)',
     (version) => {
       expect(classifyRelease(version)).toEqual({});
     },

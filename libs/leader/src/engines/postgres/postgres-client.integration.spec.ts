@@ -49,16 +49,19 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
       'sslmode=require',
       'sslmode=verify-full&sslrootcert=ROOT',
       'channel_binding=require',
-    ])('connects, as psql does, with the query string "?%s"', async (query) => {
+    ])('connects if the URL\'s parameters permit TLS, and interprets them as psql does ("?%s")', async (query) => {
       expect(await opened(query)).toBe('opened');
     });
 
     it.each([
       ['sslmode=disable', /pg_hba.conf rejects/],
       ['sslmode=verify-full', /certificate/],
-    ])('fails to connect with the query string "?%s"', async (query, reason) => {
-      expect(await opened(query)).toMatch(reason);
-    });
+    ])(
+      'fails to connect if the URL disables TLS or requires verification of an untrusted certificate ("?%s")',
+      async (query, reason) => {
+        expect(await opened(query)).toMatch(reason);
+      },
+    );
 
     it('explains how to percent-encode a password that the server rejected, without revealing the password', async () => {
       const message = await opened('', 'wrong');

@@ -17,7 +17,7 @@ describe('ServerHealth, which tracks failed calls to the PostgreSQL or etcd serv
     expect(reported).toEqual(['no route', undefined]);
   });
 
-  it('does not clear a write problem after a successful read', () => {
+  it('does not report a recovery from failing writes just because a read succeeds', () => {
     const { server, told: reported } = health();
 
     server.responded('write', 'full', 0);
@@ -28,7 +28,7 @@ describe('ServerHealth, which tracks failed calls to the PostgreSQL or etcd serv
     expect(reported).toEqual(['full', undefined]);
   });
 
-  it('clears a write problem when it reads a new log entry that another member wrote', () => {
+  it('reports a recovery from failing writes when it sees a new log entry, which shows that another member was able to write', () => {
     const { server, told: reported } = health();
 
     server.saw(7, 0);

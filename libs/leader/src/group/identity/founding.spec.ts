@@ -37,7 +37,7 @@ describe('the leader of a group that has no group id yet', () => {
     expect(founding.consider(status, 500)).toBeUndefined();
   });
 
-  it('generates no group id while a member runs a release without group ids, or has never made contact', () => {
+  it('generates no group id until every member has made contact and runs a release that supports group ids', () => {
     const { founding, status } = leaderOf({ n2: '- http://n2.invalid', n3: undefined });
 
     expect(founding.consider(status, 0)).toBeUndefined();

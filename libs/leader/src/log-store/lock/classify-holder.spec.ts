@@ -42,19 +42,22 @@ describe('classifyHolder, which classifies the holder of a lock file as alive, d
     ['a lock file of an earlier version with another host name', { pidSpace: undefined, host: 'x' }, gone, 'elsewhere'],
     ['another host name on a system without boot ids', { boot: undefined, host: 'x' }, gone, 'elsewhere'],
     ['a Windows process, seen from WSL', onWindows, gone, 'elsewhere'],
-  ])('returns the expected result for %s', (_, ...[holder, lookup, verdict, evidence]) => {
-    const table = { self: () => self, look: () => lookup };
+  ])(
+    'decides by host name, boot id, pid, process start time and kernel lock (case: %s)',
+    (_, ...[holder, lookup, verdict, evidence]) => {
+      const table = { self: () => self, look: () => lookup };
 
-    const classified = classifyHolder(
-      { pid: 7, host: 'h', started: '7', boot: 'b', pidSpace: 'p', ...holder },
-      table,
-      evidence,
-    );
+      const classified = classifyHolder(
+        { pid: 7, host: 'h', started: '7', boot: 'b', pidSpace: 'p', ...holder },
+        table,
+        evidence,
+      );
 
-    expect(classified).toBe(verdict);
-  });
+      expect(classified).toBe(verdict);
+    },
+  );
 
-  it('does not look up the pid of a WSL process on Windows', () => {
+  it('treats a holder in WSL as being on another host when it checks from Windows, instead of as dead because Windows lacks that pid', () => {
     const table = { self: () => ({ ...self, ...onWindows }), look: () => gone };
 
     expect(classifyHolder(self, table)).toBe('elsewhere');

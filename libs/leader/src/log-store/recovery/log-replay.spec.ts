@@ -35,7 +35,7 @@ describe('LogReplay, which rebuilds a log from its segment files,', () => {
       { ...begin, hardState: { ...begin.hardState, votedFor: 'b' as ReplicaId }, lastIndex: 2 },
     ],
     ['the log of another store', { ...begin, lastIndex: 2, storeId: 9 }],
-  ])('rejects a segment whose header does not match the log replayed so far, but describes %s', (_, mark) => {
+  ])('rejects a segment that does not continue the log replayed so far: its header describes %s', (_, mark) => {
     expect(() => twoEntries().checkMark(mark)).toThrow(/it follows a log that ends at index/);
   });
 
@@ -51,7 +51,7 @@ describe('LogReplay, which rebuilds a log from its segment files,', () => {
       (replay) => replay.truncate(4 as LogIndex),
       /truncates the log from entry 4/,
     ],
-  ])('rejects %s', (_, replayed, why) => {
+  ])('rejects a record that is inconsistent with the log replayed so far: %s', (_, replayed, why) => {
     expect(() => replayed(twoEntries())).toThrow(why);
   });
 });

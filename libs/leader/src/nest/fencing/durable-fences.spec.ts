@@ -45,7 +45,7 @@ describe('DurableFences, which persists the highest fencing token (term) seen,',
     await expect(after.admit(fence(8))).rejects.toThrow(StaleFenceError);
   });
 
-  it('accepts a jump of up to termJumpMax, which must be at least 1', async () => {
+  it('accepts a term that exceeds the highest one by at most the option termJumpMax, and rejects termJumpMax: 0 as invalid', async () => {
     const fences = await DurableFences.open('/data', { files: new SimulatedDisk(), termJumpMax: 2_000_000_000_000 });
 
     await fences.admit(fence(1_900_000_000_000));
@@ -87,7 +87,7 @@ describe('DurableFences, which persists the highest fencing token (term) seen,',
   });
 
   it.each(['EIO', 'ENOSPC'])(
-    'rejects the call if its term cannot be written (%s), and retries the write with the next call',
+    'rejects a token whose term cannot be written to disk (%s), and retries the write when the token is presented again',
     async (code) => {
       const disk = new SimulatedDisk();
       const files = new FaultyFileOps(disk, ({ operation }) =>

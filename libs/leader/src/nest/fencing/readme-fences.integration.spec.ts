@@ -273,13 +273,16 @@ describe('@RequireFence and authentication', () => {
     ['below @RequireFence on the handler', '/below', false],
     ['on the controller', '/controller', false],
     ['on the application', '/application', true],
-  ])('stores no term from an unauthenticated caller when the authentication guard is %s', async (_, path, isGlobal) => {
-    const app = await setUp({ isGlobal });
+  ])(
+    'stores no term from an unauthenticated caller if the authentication guard runs first, because it is declared %s',
+    async (_, path, isGlobal) => {
+      const app = await setUp({ isGlobal });
 
-    expect(await app.get(path, 'orders;900000', {})).toBe(401);
-    expect(await app.get(path, 'orders;1', proof)).toBe(200);
-    await app.close();
-  });
+      expect(await app.get(path, 'orders;900000', {})).toBe(401);
+      expect(await app.get(path, 'orders;1', proof)).toBe(200);
+      await app.close();
+    },
+  );
 
   it("stores an unauthenticated caller's term if the authentication guard is written above @RequireFence (the wrong order)", async () => {
     const app = await setUp({ isGlobal: false });

@@ -144,7 +144,7 @@ describe('leadership during application startup and shutdown', () => {
   });
 
   it.each(['serveFrom', 'takeOffice'])(
-    'leadership hooks run without an HTTP listener if the option %s is "bootstrap"',
+    'leadership hooks run in an application that never calls listen() if it is configured to lead from bootstrap (%s: "bootstrap")',
     async (option) => {
       const clock = new ManualClock();
       const started = await newApplication(clock, { [option]: 'bootstrap' });

@@ -13,7 +13,7 @@ describe('readBody', () => {
     expect(await readBody(request as unknown as { body?: unknown })).toEqual(Buffer.from('abc'));
   });
 
-  it('returns undefined if a parser discarded the bytes', async () => {
+  it('returns undefined if a body parser has consumed the request without keeping the raw bytes', async () => {
     expect(await readBody({ body: { parsed: true } })).toBeUndefined();
   });
 });

@@ -70,7 +70,7 @@ async function startApi(options: SoleGroupOptions = {}) {
 
 const requestSlots = async () => (await engine.open('main.requests').read(1, Infinity)).length;
 
-describe('job requests (schedule, pause, run) that are queued for the leader on the database server', () => {
+describe('job requests (schedule, pause, run) that instances send to the leader through a queue in the database', () => {
   it('reach a leader that has no HTTP listener, in order and batched into few database writes', async () => {
     await startWorker();
     const { jobs } = await startApi();
@@ -126,7 +126,7 @@ describe('job requests (schedule, pause, run) that are queued for the leader on 
     expect(warnings.filter((text) => text.includes('was rejected'))).toHaveLength(4);
   });
 
-  it('do not resume a job if they were queued before a worker started with the pauseJobs option', async () => {
+  it('cannot undo the startup option pauseJobs: a resume request that was queued before that startup leaves the job paused', async () => {
     const worker = await startWorker();
     const { jobs } = await startApi();
     await worker.stop();
@@ -182,7 +182,7 @@ describe('job requests (schedule, pause, run) that are queued for the leader on 
     expect(await requestSlots()).toBe(1);
   });
 
-  it('are rejected when the queue is full, and a queued request that the leader later rejects is logged', async () => {
+  it('are rejected immediately if the queue is full; if the leader rejects one that is already queued, a warning is logged', async () => {
     const worker = await startWorker();
     const { jobs } = await startApi();
     await worker.stop();
@@ -203,7 +203,7 @@ describe('job requests (schedule, pause, run) that are queued for the leader on 
     await expect(script.jobs.pause('mail')).rejects.toThrow(/another secret.*Nothing was changed/);
   });
 
-  it('never reach production when staging sends them on a copy of its database, whichever release wrote that database', async () => {
+  it("never reach the production leader from a staging instance, even though staging's copy of the database contains that leader's address", async () => {
     const production = await startWorker({}, await freePort());
     await production.jobs.schedule('mail', { id: 'acme', at: nextWeek });
     const slots = await engine.open('main').read(0, Infinity);

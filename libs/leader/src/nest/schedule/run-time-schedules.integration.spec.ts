@@ -108,7 +108,7 @@ describe('a job schedule that is created at run time', () => {
     ]);
   });
 
-  it('stays stored indefinitely while no code declares its handler, until the handler is explicitly removed', async () => {
+  it('stays stored after its handler is deleted from the code, until jobs.remove() is called for that job', async () => {
     await start([handler()]);
     await schedule({ id: 'a', ...tenSeconds });
     await expect(finished(jobs.remove('report'))).rejects.toMatchObject({ reason: 'declared' });
@@ -133,17 +133,20 @@ describe('a one-off job run', () => {
   it.each<[LeaderJobOptions, string]>([
     [{}, 'done #1'],
     [{ catchUpMs: 60_000 }, 'no leader'],
-  ])('with the handler options %p is recorded as "%s" after a day of downtime', async (options, outcome) => {
-    await start([handler(options)]);
-    await schedule({ id: 'a', at: at(5000) });
-    await stop();
-    clock.jump(86_400_000);
+  ])(
+    'still runs after a day of downtime unless catchUpMs limits how late it may start (options: %p, recorded outcome: "%s")',
+    async (options, outcome) => {
+      await start([handler(options)]);
+      await schedule({ id: 'a', at: at(5000) });
+      await stop();
+      clock.jump(86_400_000);
 
-    await start([handler(options)]);
-    await clock.advance(100);
+      await start([handler(options)]);
+      await clock.advance(100);
 
-    expect(await history('a')).toEqual([`00:00:05 ${outcome}`]);
-  });
+      expect(await history('a')).toEqual([`00:00:05 ${outcome}`]);
+    },
+  );
 
   it('runs immediately if its time has passed, and only once however often it is scheduled', async () => {
     await start([handler()]);
@@ -173,7 +176,7 @@ describe('a one-off job run', () => {
     expect(await history('a')).toEqual(['00:00:01 done #1', '00:00:02 done #1', '00:00:03 done #1']);
   });
 
-  it('does not count towards schedulesMax once it has run, and the history of the oldest finished runs is evicted', async () => {
+  it('no longer counts towards the limit on stored schedules (schedulesMax) once it has run, and only the newest finished runs stay listed', async () => {
     await start([handler()], { settings: { schedulesMax: 2 } });
 
     for (const id of 'abcd') {
@@ -250,7 +253,7 @@ describe('replacing a job schedule', () => {
     ['one-off', { at: at(2000) }],
     ['recurring', { cron: '2 0 * * * *', timeZone: 'UTC' }],
   ])(
-    'from inside a run that then fails keeps the retries of that run, even if the new %s schedule is due earlier',
+    "from within its own run does not cancel that run's retries, even if the new %s schedule is due before them",
     async (_, timing) => {
       const step: JobMethod = async (fence, signal, run) => {
         if (run.data === 'second') return;
@@ -301,7 +304,7 @@ describe('a job run that waits for a concurrency slot', () => {
     expect(warnings).toEqual([expect.stringMatching(/1 run\(s\) of job "report" wait for a slot.*id "slow"/)]);
   });
 
-  it('gets the slot of a timed-out attempt, while the retry of that attempt waits for the hung call to return', async () => {
+  it("starts when the run that occupies the slot times out, even though that run's handler has not returned", async () => {
     await start([handler({ concurrency: 1, timeoutMs: 500, retries: 1 }, hanging)]);
     for (const id of ['hung', 'healthy']) await schedule({ id, at: at(1) });
 
@@ -311,7 +314,7 @@ describe('a job run that waits for a concurrency slot', () => {
     expect(warnings).toEqual([expect.stringMatching(/wait for their own previous call.*id "hung"/)]);
   });
 
-  it('keeps waiting while more than 100 handler calls have timed out and not returned', async () => {
+  it('keeps waiting if too many timed-out handler calls are still running, because at most 100 such calls give up their slots', async () => {
     await start([handler({ concurrency: 20, timeoutMs: 100 }, hanging)]);
     const all = Array.from({ length: 130 }, (_, id) => jobs.schedule('report', { id: `${id}`, at: at(1) }));
     await finished(Promise.all(all));
@@ -327,7 +330,7 @@ describe('a job run that waits for a concurrency slot', () => {
 
 describe('pausing a job', () => {
   it.each([undefined, 'a'])(
-    'with hold: true and the id %p defers a pending retry and a due one-off run until the job is resumed',
+    'with hold: true defers a pending retry and a due one-off run until resume(), instead of discarding them (paused schedule id: %p)',
     async (id) => {
       const failsFirst: JobMethod = (_, __, { attempt, dueAt }) => {
         if (attempt === 1 && dueAt < at(2000)) throw new Error('declined');
@@ -351,7 +354,7 @@ describe('pausing a job', () => {
     },
   );
 
-  it('with hold: true defers the pending retry of a cron job, but skips the runs that are due during the pause', async () => {
+  it("with hold: true (keep pending runs) defers a cron job's pending retry, but still skips cron runs that become due during the pause", async () => {
     const failsFirst: JobMethod = (_, __, { attempt }) => (attempt === 1 ? Promise.reject(new Error('no')) : undefined);
     await start([everyTenSeconds({ retries: 1, retryDelayMs: 3000 }, failsFirst)]);
     await clock.advance(11_000);
@@ -364,7 +367,7 @@ describe('pausing a job', () => {
     expect(await history()).toEqual(['00:00:10 done #2', '00:00:20 paused']);
   });
 
-  it('without the hold option drops pending runs and logs them in one line, and they can be scheduled again', async () => {
+  it('discards its waiting runs by default, logs one warning about them, and allows them to be scheduled again', async () => {
     await start([handler({ concurrency: 1 }, () => sleep(1000))]);
     const scheduleAll = () =>
       finished(Promise.all([...'abcd'].map((id) => jobs.schedule('report', { id, at: at(1) }))));
@@ -414,12 +417,15 @@ describe('an invalid job schedule', () => {
   it.each([
     ['not declared', []],
     ['a decorated job', [everyTenSeconds()]],
-  ])('is rejected if its handler is %s', async (_, providers) => {
-    await start(providers);
+  ])(
+    'is rejected if it names a handler that is not declared with @LeaderJob (the handler is %s)',
+    async (_, providers) => {
+      await start(providers);
 
-    await expect(schedule({ id: 'a', ...tenSeconds })).rejects.toThrow('Declare it with @LeaderJob("report")');
-    expect(await ids()).not.toContain('a');
-  });
+      await expect(schedule({ id: 'a', ...tenSeconds })).rejects.toThrow('Declare it with @LeaderJob("report")');
+      expect(await ids()).not.toContain('a');
+    },
+  );
 });
 
 describe('LeaderJobs.run', () => {

@@ -51,7 +51,7 @@ describe('the option pauseJobs, which pauses all jobs at startup,', () => {
     expect(warnings).toContainEqual(expect.stringMatching(/pausing these jobs.*report, remind/));
   });
 
-  it('also pauses a job that only an earlier deployment declared, which stays paused after a restart without the option', async () => {
+  it('also pauses a stored job that the running code does not declare, so the job is still paused when a later deployment declares it', async () => {
     await leaveOverdueRun();
 
     await start([everyTenSeconds()], paused);
@@ -63,7 +63,7 @@ describe('the option pauseJobs, which pauses all jobs at startup,', () => {
     expect(await pausedJobs()).toEqual(['remind', 'report']);
   });
 
-  it('stops interval and cron jobs that keep no run history from running, and lists a new job that keeps one as paused', async () => {
+  it('also prevents the runs of newly declared jobs, and of interval and cron jobs that keep no run history', async () => {
     const unrecorded = [LeaderInterval(1000), LeaderCron('* * * * * *', { record: false })];
 
     await start([everyTenSeconds(), ...unrecorded.map((decorator) => provider(decorator))], paused);
@@ -81,17 +81,20 @@ describe('the option pauseJobs, which pauses all jobs at startup,', () => {
       [{ group: { pauseJobs: true, auth: sharedSecret('the-secret-of-staging') } }],
       ['remind', 'report'],
     ],
-  ])('after a job was manually resumed, %s', async (_title, setups, expected) => {
-    await start([reminders, everyTenSeconds()], paused);
-    await finished(jobs.resume('report'));
+  ])(
+    "does not undo a manual resume of a job while the deployment's configuration stays the same: the option %s",
+    async (_title, setups, expected) => {
+      await start([reminders, everyTenSeconds()], paused);
+      await finished(jobs.resume('report'));
 
-    for (const setup of setups) {
-      await stop();
-      await start([reminders, everyTenSeconds()], setup);
-    }
+      for (const setup of setups) {
+        await stop();
+        await start([reminders, everyTenSeconds()], setup);
+      }
 
-    expect(await pausedJobs()).toEqual(expected);
-  });
+      expect(await pausedJobs()).toEqual(expected);
+    },
+  );
 
   it('can be set by the environment variable LEADER_PAUSE_JOBS', () => {
     const group = completeGroup({ name: 'main', members: 'a=http://a.invalid' }, { LEADER_PAUSE_JOBS: 'true' });
