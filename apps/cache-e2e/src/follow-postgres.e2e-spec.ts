@@ -109,7 +109,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
   });
 
   it.each(['module', 'route'])(
-    'caches a route whose guard writes to a table that the %s lists in ignoreTables',
+    'still caches a route whose guard writes to a table, provided that the ignoreTables option of the %s lists that table',
     async (where) => {
       const ignoreTables = ['sessions'];
       const { get, warm } = await bed.start({
@@ -126,7 +126,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     },
   );
 
-  it("makes a per-user route that returns a row loaded by its guard depend only on that row's table", async () => {
+  it("tracks the table that a per-user route's guard reads, and keeps the cached response when another table is written", async () => {
     const me: Route = { handler: ({ row }) => row, scope: 'private', user: () => 1 };
     const guard = async (request: Request) => (request.row = await bed.read('select name from users'));
     const { cache, get, warm } = await bed.start({ guard, routes: { me } });
@@ -148,7 +148,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect((await get('seen')).isHit).toBe(true);
   });
 
-  it("also invalidates on mutate(), and does not expose cached query results through CACHE_MANAGER's get and has", async () => {
+  it("hides a route's cached response from get() and has() of the Keyv adapter, but lets mutate() invalidate it", async () => {
     const { cache, get, warm } = await bed.start();
     const manager = createCoherentKeyv(cache);
     await manager.set('codes/1', 'abc');
@@ -171,7 +171,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect((await polls()) - before).toBeLessThan(20);
   });
 
-  describe('installing the triggers that log writes to a table', () => {
+  describe('installing the write-logging triggers', () => {
     it('does not happen with install: false, and caching starts once a migration has run installSql', async () => {
       const { get, warm } = await bed.start({ install: false, tables: ['toys'] });
       const before = [await get('price'), await get('price')].map(({ cacheStatus }) => cacheStatus);
@@ -184,7 +184,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       expect([await warm('price'), await bed.sql(triggers)]).toEqual([10, 'toys']);
     });
 
-    it('as one database role lets an unprivileged role read the logged writes, but not delete them', async () => {
+    it('lets a cache that connects as another, unprivileged database role read the logged writes, but not delete them', async () => {
       await bed.sql(postgres.installSql({ tables: 'all' }));
       const { get, warm } = await bed.start({ url: bed.urlOf('writer'), install: false });
       await warm('price');
@@ -220,7 +220,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
       expect([await bed.sql(triggers), bed.logged(/Could not/)]).toEqual(['sessions toys users', []]);
     });
 
-    it('skips a locked table after a timeout, caches the other tables, and adds the missing trigger later', async () => {
+    it('skips a table that stays locked and retries later; meanwhile, only routes that read other tables are cached', async () => {
       const writer = await bed.session();
       await writer.query('begin; update toys set price = 11');
 
@@ -258,7 +258,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     });
 
     it.each(['module', 'route'])(
-      'supports whole schemas and inherited tables in the ignoreTables option of the %s',
+      'lets the ignoreTables option of the %s exclude a whole schema, or a table with all tables that inherit from it',
       async (where) => {
         await bed.sql(`create schema auth; create table auth.users (); create table events ();
         create table clicks () inherits (events); create table double_clicks () inherits (clicks)`);
@@ -312,7 +312,7 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     });
   });
 
-  it('keeps its entries when temporary tables are created or a materialized view is refreshed', async () => {
+  it('keeps a cached response when a temporary table is created or a materialized view that the response does not read is refreshed', async () => {
     await bed.sql('create materialized view totals as select sum(price) from toys');
     const { get, warm } = await bed.start();
     await warm('price');

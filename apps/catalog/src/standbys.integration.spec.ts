@@ -86,7 +86,7 @@ describe('a group of three catalog replicas', () => {
     expect((await standBy.get('/audit/copy')).body).toMatchObject({ epoch: 0, soldDebits: 1 });
   });
 
-  it('raises the epoch of its stock versions after a leader change, and delays sales until the old cache leases expire', async () => {
+  it("makes a new leader use higher stock versions than the old leader, and delay sales until the old leader's cache leases expire", async () => {
     const first = await servingLeader();
     await first.catalog.debit([sale]);
     const epoch = epochOf(first.catalog) as number;

@@ -169,12 +169,15 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
 });
 
 describe('a server address for the PostgreSQL or etcd engine', () => {
-  it.each([undefined, '', 'db:5432', 'mysql://root@db/shop'])('%j is not a valid PostgreSQL address', (url) => {
-    expect(() => postgres(url)).toThrow(/must have the form postgres:\/\//);
-  });
+  it.each([undefined, '', 'db:5432', 'mysql://root@db/shop'])(
+    'is rejected by postgres() unless it is a postgres:// URL: %j',
+    (url) => {
+      expect(() => postgres(url)).toThrow(/must have the form postgres:\/\//);
+    },
+  );
 
   it.each([undefined, '', 'etcd://', 'ftp://db:2379', 'etcd://user:secret@db'])(
-    '%j is not a valid etcd address',
+    'is rejected by etcd() if it lacks a host, has an unsupported scheme or contains credentials: %j',
     (url) => {
       expect(() => etcd(url)).toThrow(/must have the form etcd:\/\//);
     },

@@ -121,7 +121,7 @@ describe('a store during a network partition', () => {
     ['is partitioned from', {}],
     ['has its connections refused by', { refuse: true }],
   ])(
-    'switches to another order leader when the leader %s the catalog, and back after the partition heals',
+    'replaces an order leader that %s the catalog, and returns leadership to that highest-priority replica after the partition heals',
     async (_, how) => {
       acknowledged = [];
       sut = started = await startStoreUnderTest({

@@ -112,9 +112,12 @@ describe('the public API', () => {
     ['DELETE', '/cache/products/tux', 404],
     ['GET', '/leader/status', 404],
     ['PUT', '/orders', 405],
-  ])('%s %s responds with %i', async (method, path, status) => {
-    await expectProblem(await fetch(`${url}${path}`, { method }), status);
-  });
+  ])(
+    'returns a problem+json error for an unknown resource or an unsupported method: %s %s gets %i',
+    async (method, path, status) => {
+      await expectProblem(await fetch(`${url}${path}`, { method }), status);
+    },
+  );
 
   it('distinguishes insufficient stock from an invalid body by the problem type', async () => {
     const short = await expectProblem(await order('{"name":"fox","quantity":101}'), 400);

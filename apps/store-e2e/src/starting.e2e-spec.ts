@@ -45,7 +45,7 @@ describe('a store whose settings are in .env.local [needs symbolic links]', () =
   });
 
   it(
-    'applies the settings of a UTF-16 file to the lab CLI, the services and the client alike',
+    'applies them to the lab CLI, the services and the client, even if the file is encoded as UTF-16',
     async () => {
       await writeSettings(`CLUSTER_SECRET=${'s'.repeat(40)}`, 'CURRENCY=EUR');
       let output = '';
@@ -66,7 +66,7 @@ describe('a store whose settings are in .env.local [needs symbolic links]', () =
   );
 
   it(
-    'fails to start, instead of starting empty, when ENGINE is added to a store whose log is on local disk',
+    'fails to start, instead of starting empty, if the ENGINE setting points to etcd but the existing log is on local disk',
     async () => {
       await writeSettings(`ENGINE=etcd://127.0.0.1:${port}`);
 
@@ -81,7 +81,7 @@ describe('a store whose settings are in .env.local [needs symbolic links]', () =
   );
 
   it(
-    'elects order-2 after a delay while the preferred order-3 is down, and elects only order-3 after a clean restart',
+    'waits at startup for the highest-priority order replica to lead, and elects the next replica only if that one stays down',
     async () => {
       let store: LocalStore | undefined;
       const startedAt = performance.now();

@@ -198,14 +198,14 @@ describe('a data owner and a frontend cache under network faults', () => {
     expect(await read()).toBe(9);
   });
 
-  it('if the frontend stays unreachable, all writes together wait at most one lease plus the acknowledgement deadline', async () => {
+  it('an unreachable frontend delays a series of writes, in total, by at most one lease plus the timeout for acknowledging an invalidation', async () => {
     toOwner.responses = 'lost';
     toFrontend.requests = 'lost';
 
     expect(await waitsOfSales(20)).toBeLessThanOrEqual(2_000 + 250 + 10);
   });
 
-  it('if the frontend is unreachable from its start, no write waits, however often the frontend asks for a lease', async () => {
+  it('a frontend that has never been reachable from the owner delays no write, even though its lease requests keep arriving', async () => {
     await frontend.lease.stop();
     startFrontend();
     toOwner.responses = 'lost';
@@ -219,7 +219,7 @@ describe('a data owner and a frontend cache under network faults', () => {
     expect(frontend.cache.stats()).toMatchObject({ leaseInForce: true });
   });
 
-  it('a duplicate subscribe request does not revive a subscription that ended in a partition, so the frontend drops its entries', async () => {
+  it('a frontend whose lease expired in a partition drops its stale entries, even if the network redelivers its old subscribe request', async () => {
     toFrontend.requests = 'lost';
     toOwner.requests = 'lost';
     await waitOf(owner.sell());
@@ -234,7 +234,7 @@ describe('a data owner and a frontend cache under network faults', () => {
     expect(frontend.cache.stats()).toMatchObject({ leaseInForce: true, sessionVoids: 1 });
   });
 
-  it('if only heartbeats are lost, writes complete immediately and the frontend stops using its cache', async () => {
+  it("if only the frontend's heartbeats are lost, it stops serving hits when its lease expires, and writes are not delayed", async () => {
     toOwner.requests = 'lost';
     expect(await waitOf(owner.sell())).toBe(0);
     await advance(2_000);

@@ -108,7 +108,7 @@ it("the quick start application injects the Election into a feature module's con
 });
 
 (hasPostgres ? it : it.skip)(
-  'the quick start application also lists its job when it uses PostgreSQL [needs a POSIX shell]',
+  'the quick start application lists its scheduled job at /jobs/list when its log is stored in PostgreSQL [needs a POSIX shell]',
   async () => {
     const server = await startPostgres();
     Object.assign(process.env, { DATABASE_URL: server.url, LEADER_MEMBERS: '' });

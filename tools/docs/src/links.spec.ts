@@ -32,7 +32,7 @@ describe('the documentation', () => {
     expect(links.filter((link) => !leadsSomewhere(join(workspace, page), link))).toEqual([]);
   });
 
-  it.each(pages)('mentions only source paths that exist in %s', (page) => {
+  it.each(pages)('mentions no source path that is missing from the repository (page: %s)', (page) => {
     const text = readFileSync(join(workspace, page), 'utf8');
     const paths = [...text.matchAll(sourcePath)].map(([, path = '']) => path);
 

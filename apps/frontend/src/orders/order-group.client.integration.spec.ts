@@ -90,7 +90,7 @@ describe('OrderGroupClient', () => {
     expect([group.urlOf('order-4'), group.urlOf('order-1')]).toEqual(['http://order-4', undefined]);
   });
 
-  it('closes the connection to the least recently used replica after many other replicas were called', async () => {
+  it('limits how many replicas it stays connected to, by closing the connection to the least recently used replica', async () => {
     const { directory, group } = setUp();
     const first = await startReplica('first');
     directory.leader = { id: 'order-1', url: first.url, term: 1 };

@@ -129,7 +129,7 @@ describe('OrdersProjection (writes orders.csv)', () => {
     expect(await readFile(path, 'utf8')).toBe('\ufeffnumber,name,quantity\n0,tux,1\n');
   });
 
-  it('checks only the end of a long file after a restart, and rewrites the whole file if it differs from the log', async () => {
+  it('compares only the last rows of a long file with the log after a restart, and rewrites the whole file if those rows differ', async () => {
     const count = 12_000;
     const first = replica();
     for (let number = 0; number < count; number++) first.order(`toy ${number % 3}`);

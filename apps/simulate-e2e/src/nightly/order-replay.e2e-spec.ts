@@ -73,7 +73,7 @@ describe('a replay file of a failed simulation schedule', () => {
 });
 
 describe('simulate order-points, which injects a fault at a named step of the order protocol', () => {
-  it('fails if the step is not reached often enough for the fault to be injected', async () => {
+  it('fails if the fault was never injected because the step ran fewer times than --visits specifies', async () => {
     const never = ['--point', 'restock logged', '--fault', 'kill it', '--visits', '3'];
 
     const { exitCode, text } = await runTool(['order-points', ...never]);

@@ -57,7 +57,7 @@ describe("the grader's verdict on a student's Raft with a typical mistake", () =
     ['treats any success reply as acknowledging its whole log', 'Durable Majority', 'replication', 'follower.matchIndex = Math.max(follower.matchIndex, reply.matchIndex)', 'follower.matchIndex = this.log.length'],
     ['compares logs by length alone', 'Leader Completeness', 'replication', 'request.lastLogTerm === lastTerm', 'true'],
     ['never lowers nextIndex', 'Liveness', 'replication', 'follower.nextIndex =', 'if (reply.success) follower.nextIndex ='],
-  ])('says that a node that %s violates %s', (_mistake, promise, stage, find, replace) => {
+  ])('names the rule that the mistake breaks: a node that %s violates %s', (_mistake, promise, stage, find, replace) => {
     expect(firstBreach([[find, replace]], stage)).toMatchObject({ promise, detail: expect.stringMatching(/\d/) });
   });
 
@@ -82,7 +82,7 @@ describe("the grader's verdict on a student's Raft with a typical mistake", () =
     ['Interface', /has role 'Candidate'/, ["this.role = 'candidate'", "this.role = 'Candidate'"]],
     ['Interface', /RequestVote of r\d has lastLogTerm undefined/, ['?.term ?? 0', '?.term']],
     ['Interface', /log of length 1; host.saved has term 0 and length 0/, ['[...host.saved.log]', '[{ term: 0 }]']],
-  ])('reports code that does not load, crashes or misuses the API as a violation of %s, matching %s', (promise, detail, change) => {
+  ])('names the broken rule and the cause for code that does not load, crashes or misuses the API (rule: %s, message: %s)', (promise, detail, change) => {
     expect(firstBreach([change], 'calm', 1)).toMatchObject({ promise, detail: expect.stringMatching(detail) });
   });
 });

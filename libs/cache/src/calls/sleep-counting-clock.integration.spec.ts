@@ -37,7 +37,7 @@ describe('sleepCountingClock', () => {
     expect([pass(100, -3_600_000) - before, pass(0, 3_000) - before]).toEqual([100, 3_100]);
   });
 
-  it('does not drift ahead because the wall clock rounds to whole milliseconds', () => {
+  it("does not mistake the wall clock's rounding to whole milliseconds for time in which the machine was suspended", () => {
     const { now, pass } = setUp();
     const before = now();
 
@@ -47,7 +47,7 @@ describe('sleepCountingClock', () => {
   });
 });
 
-it("a machine suspension longer than the lease expires the lease at the cache, but not on the data owner's clock", async () => {
+it('a cache counts time in which its machine is suspended towards lease expiry, whereas the clock that data owners use does not', async () => {
   const module = await Test.createTestingModule({
     imports: [
       CoherentCacheModule.forRoot({

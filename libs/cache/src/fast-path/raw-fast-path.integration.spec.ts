@@ -74,7 +74,7 @@ describe('the raw fast path, which serves cache hits on the Node HTTP server bef
     { what: 'another path', path: '/orders/1', init: {} },
     { what: 'another method', path: '/products/tux%20%C3%A9', init: { method: 'DELETE' } },
     { what: 'credentials', path: '/products/tux%20%C3%A9', init: { headers: { authorization: 'Bearer x' } } },
-  ])('passes a request on to the framework in the case of $what', async ({ path, init }) => {
+  ])('leaves every request that is not a plain cache hit to the framework: $what', async ({ path, init }) => {
     expect((await fetch(url + path, init)).status).toBe(418);
     expect(log).toEqual([]);
   });

@@ -24,7 +24,7 @@ function ownCache(options: OwnDataCacheOptions = {}): CoherentCache {
 }
 
 describe('a write through mutate() or invalidate()', () => {
-  it('makes a later wrap() call load the value itself if the load that was running when a cache group was invalidated fails', async () => {
+  it('keeps the error of a load that began before the invalidation from reaching a later wrap() caller, which runs its own loader instead', async () => {
     const cache = ownCache();
     const mayFail = createGate();
     const early = cache.wrap('toys/tux', () => mayFail.passed.then(() => Promise.reject(new Error('not found'))));
@@ -41,7 +41,7 @@ describe('a write through mutate() or invalidate()', () => {
     ['invalidate', (cache) => cache.invalidate('toys/tux')],
     ['clear', (cache) => cache.clear()],
   ])(
-    'repeats a nested call of %s when the outer mutate() finishes, so that no value from before the commit stays cached',
+    'repeats the invalidation of a nested %s() call when the outer mutate() finishes, so that values loaded in between do not stay cached',
     async (_, inner) => {
       const cache = ownCache();
       const [done, commit] = [createGate(), createGate()];
@@ -81,7 +81,7 @@ describe('a write through mutate() or invalidate()', () => {
 });
 
 describe('a load started by wrap()', () => {
-  it('is shared and stored even if an unrelated group is invalidated meanwhile', async () => {
+  it('is still shared between callers and cached if an unrelated group of cache entries is invalidated while it runs', async () => {
     const cache = ownCache();
     const gate = createGate();
     const load = jest.fn(() => (cache.dependsOn('reports'), gate.passed.then(() => 'report')));
@@ -112,7 +112,7 @@ describe('a load started by wrap()', () => {
     expect(cache.get('toys/tux')).toBe('read after it');
   });
 
-  it('is not shared with later callers while the cache has no lease: they share one new load, with the last caller’s function', async () => {
+  it('is not joined by later callers while the cache has no lease; those callers share a second load, which runs the last caller’s loader', async () => {
     const cache = ownCache();
     const gate = createGate();
     cache.runtime.state.lease = noLease;

@@ -25,7 +25,7 @@ describe('problemDetails', () => {
 });
 
 describe('problemCodeOf', () => {
-  it.each(Object.keys(problemTypes) as ProblemCode[])('finds the code %s from its URI', (code) => {
+  it.each(Object.keys(problemTypes) as ProblemCode[])('maps a problem type URI back to its error code: %s', (code) => {
     expect(problemCodeOf(problemTypeUri(code))).toBe(code);
   });
 

@@ -77,7 +77,7 @@ describe('parseDto', () => {
     ['null', null],
     ['an object', {}],
     ['100001', 100_001],
-  ])('rejects a quantity of %s', (_label, quantity) => {
+  ])('rejects an order quantity that is not a whole number from 1 to 100,000: %s', (_label, quantity) => {
     const parsed = parseDto(PlaceOrderBody, { name: 'tux', quantity });
 
     expect(parsed).toEqual({
@@ -86,11 +86,14 @@ describe('parseDto', () => {
     });
   });
 
-  it.each([['1.0'], ['1e0'], ['10e-1'], ['1']])('accepts the JSON number %s as the quantity 1', (text) => {
-    const parsed = parseDto(PlaceOrderBody, JSON.parse(`{"name":"tux","quantity":${text}}`));
+  it.each([['1.0'], ['1e0'], ['10e-1'], ['1']])(
+    'accepts a whole-number quantity in any JSON notation: %s is parsed as 1',
+    (text) => {
+      const parsed = parseDto(PlaceOrderBody, JSON.parse(`{"name":"tux","quantity":${text}}`));
 
-    expect(parsed).toEqual({ ok: true, value: { name: 'tux', quantity: 1 } });
-  });
+      expect(parsed).toEqual({ ok: true, value: { name: 'tux', quantity: 1 } });
+    },
+  );
 
   it('lists every problem, including unknown and missing properties', () => {
     const parsed = parseDto(PlaceOrderBody, { name: ' tux', 'a/b~c': 1 });
@@ -127,24 +130,27 @@ describe('parseDto', () => {
     expect(parsed).toEqual({ ok: false, problems: [{ pointer: '', detail: 'must be a JSON object' }] });
   });
 
-  it.each([['__proto__'], ['constructor'], ['prototype']])('rejects a property named %s at any depth', (name) => {
-    const flat = parseDto(PlaceOrderBody, JSON.parse(`{"name":"tux","quantity":1,"${name}":{"quantity":2}}`));
-    const nested = parseDto(DebitBatch, JSON.parse(`{"term":1,"settledThrough":0,"debits":[{"${name}":1}]}`));
+  it.each([['__proto__'], ['constructor'], ['prototype']])(
+    'rejects, at any depth, a property name that could cause prototype pollution: %s',
+    (name) => {
+      const flat = parseDto(PlaceOrderBody, JSON.parse(`{"name":"tux","quantity":1,"${name}":{"quantity":2}}`));
+      const nested = parseDto(DebitBatch, JSON.parse(`{"term":1,"settledThrough":0,"debits":[{"${name}":1}]}`));
 
-    expect(flat).toEqual({
-      ok: false,
-      problems: [{ pointer: `/${name}`, detail: 'is a forbidden property name' }],
-    });
-    expect(nested).toEqual({
-      ok: false,
-      problems: [{ pointer: `/debits/0/${name}`, detail: 'is a forbidden property name' }],
-    });
-  });
+      expect(flat).toEqual({
+        ok: false,
+        problems: [{ pointer: `/${name}`, detail: 'is a forbidden property name' }],
+      });
+      expect(nested).toEqual({
+        ok: false,
+        problems: [{ pointer: `/debits/0/${name}`, detail: 'is a forbidden property name' }],
+      });
+    },
+  );
 
   it.each([
     ['lists', '['.repeat(100_000) + ']'.repeat(100_000)],
     ['objects', '{"a":'.repeat(100_000) + '1' + '}'.repeat(100_000)],
-  ])('rejects %s that are nested 100,000 levels deep without overflowing the stack', (_label, text) => {
+  ])('enforces its nesting limit without a stack overflow, even for %s nested 100,000 levels deep', (_label, text) => {
     const parsed = parseDto(PlaceOrderBody, { name: 'tux', quantity: JSON.parse(text) as unknown });
 
     expect(parsed).toEqual({

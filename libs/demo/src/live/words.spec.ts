@@ -11,7 +11,7 @@ describe('the status texts of the demo page', () => {
     [member({ role: 'witness' }), { badge: 'witness', tone: 'campaigns' }],
     [unresponsive('order-1', 'gone'), { badge: 'down', tone: 'dead' }],
     [unresponsive('order-1', 'silent'), { badge: 'no response', tone: 'dead' }],
-  ])('show the matching role badge for the cluster member %j', (subject, expected) => {
+  ])('label a cluster member with its Raft role, or with the reason why it is unavailable: %j', (subject, expected) => {
     expect(badgeOf(subject)).toEqual(expected);
   });
 
@@ -69,7 +69,7 @@ describe('the status texts of the demo page', () => {
     [8_400, '8 s'],
     [120_000, '2 min'],
     [7_200_000, '2 h'],
-  ])('format %d ms as %s', (ms, text) => {
+  ])('round an elapsed time to seconds, minutes or hours: %d ms is shown as %s', (ms, text) => {
     expect(ago(ms)).toBe(text);
   });
 });

@@ -10,7 +10,7 @@ function after(...events: Happening[]): RunState {
 const node = 'a';
 
 describe("a node's state in the playback of a recorded simulation", () => {
-  it('has its log overwritten from the index at which recorded entries start, even if that leaves a gap', () => {
+  it("applies a log append event by replacing all entries from the event's index on, and allows a gap before that index", () => {
     const state = after(
       { kind: 'entries', node, index: 1, terms: [1, 1, 1] },
       { kind: 'entries', node, index: 2, terms: [2] },

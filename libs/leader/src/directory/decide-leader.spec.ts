@@ -127,7 +127,7 @@ describe("decideLeader, which finds a group's leader from its members' status re
     ],
   ];
   it.each(nominated)(
-    'picks the electable members as election candidates, in priority order, when %s',
+    'nominates the members that could win an election, highest priority first, if there is no working leader: %s',
     (_, replies, candidates) => {
       expect(decide(replies)).toMatchObject({ kind: 'nominate', candidates });
     },
@@ -186,7 +186,7 @@ describe("decideLeader, which finds a group's leader from its members' status re
         five.filter(({ id }) => ids.includes(id)),
       );
 
-    it('when a non-voter responds with the highest priority and the longest log', () => {
+    it('and does not nominate a non-voter for election, even if it has the highest priority and the longest log', () => {
       const replies = { r1: 'follower 4 9', r2: 'follower 4 9', r5: 'follower 6 12 logTerm=6' };
 
       expect(decideFor(['r1', 'r2', 'r3'], replies)).toEqual({
@@ -197,7 +197,7 @@ describe("decideLeader, which finds a group's leader from its members' status re
       });
     });
 
-    it('when a non-voter claims to be the leader, and other former members follow it', () => {
+    it('and does not accept a non-voter that claims to be the leader, even if former members follow it', () => {
       const replies = {
         r1: 'leader 4 9',
         r2: 'follower 4 9 follows=r1',
@@ -244,7 +244,7 @@ describe("decideLeader, which finds a group's leader from its members' status re
       });
     });
 
-    it('asks the only responding member to campaign, but not while another member is in contact with a leader', () => {
+    it('nominates a sole surviving member for election without a majority, but nominates none while any member is in contact with a leader', () => {
       const left = 'follower 4 9 server';
 
       expect(decide({ r1: gone, r2: gone, r3: left })).toMatchObject({ kind: 'nominate', candidates: ['r3'] });
@@ -316,7 +316,10 @@ describe('parseMemberStatus', () => {
     ['a string', 'status'],
     ['a null response', null],
   ];
-  it.each(unusable)('rejects %s', (_, json) => {
-    expect(parseMemberStatus('r1', json)).toBeUndefined();
-  });
+  it.each(unusable)(
+    'returns undefined for a response that is not a valid status of the queried member: %s',
+    (_, json) => {
+      expect(parseMemberStatus('r1', json)).toBeUndefined();
+    },
+  );
 });

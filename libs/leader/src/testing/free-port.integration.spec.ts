@@ -14,7 +14,7 @@ describe('a port returned by freePort()', () => {
     expect(port).toBeLessThan(32_768);
   });
 
-  it('is not returned by a second copy of the module, even before a server listens on the port', async () => {
+  it('is reserved even before a server listens on it, so that a separately loaded copy of freePort() cannot return it too', async () => {
     const port = await freePort();
     jest.resetModules();
     const other = await import('./free-port.js');

@@ -74,7 +74,7 @@ describe('a proposal', () => {
     expect(a.status.commitIndex).toBe(2);
   });
 
-  it('needs no election timeout in a single-voter group: the voter leads after one tick and one disk write', () => {
+  it('does not have to wait for an election timeout in a single-voter group, because the voter becomes leader on its first tick', () => {
     const a = new DrivenReplica({ voters: ['a'] });
 
     a.tick();

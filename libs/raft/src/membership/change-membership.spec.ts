@@ -61,7 +61,7 @@ describe('a membership change', () => {
     expect(a.status.commitIndex).toBe(2);
   });
 
-  it("takes effect on a follower as soon as it is appended, including in the follower's own elections", () => {
+  it('takes effect on a follower before it is committed, so that the follower needs a majority of the new voters to win an election', () => {
     const a = new DrivenReplica({ voters: ['a', 'b', 'c'], log: [1] });
     a.append('b', {
       term: 1,
@@ -157,7 +157,7 @@ describe('a membership change that removes a voter', () => {
    * 2. r1 restarts without the entry and needs r2's vote, but r2's log is longer. r2 has the entry, according to which
    *    it is not a voter.
    */
-  it('is completed by the removed replica if no other has the entry: that replica is elected, commits it and steps down', () => {
+  it('still completes if only the removed voter has the log entry of the change after the leader crashes', () => {
     const cluster = new SimulatedCluster({ seed: 1, priorities: [2, 1] });
     cluster.elect();
     cluster.runFor(50);
@@ -420,7 +420,7 @@ describe('the membership configuration in a snapshot', () => {
     ]);
   });
 
-  it('is absent until the first membership change, so that the configured voters still apply', () => {
+  it('is absent until the first membership change, so that the voters given in the startup options still apply', () => {
     const a = drivenLeader();
 
     const effects = a.give({ kind: 'snapshotTaken', index: a.status.commitIndex, data: new Uint8Array(1) });

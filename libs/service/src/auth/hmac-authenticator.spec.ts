@@ -80,7 +80,7 @@ describe('HmacAuthenticator', () => {
     ['with another query', (call) => ({ ...call, path: '/orders?x=2' }), 'bad_signature'],
     ['with another percent-encoding of the path', (call) => ({ ...call, path: '/%6frders?x=1' }), 'bad_signature'],
     ['with another letter case of the path', (call) => ({ ...call, path: '/Orders?x=1' }), 'bad_signature'],
-  ])('rejects a call %s', (_label, change, reason) => {
+  ])('rejects a call that was altered after signing, such as a call %s', (_label, change, reason) => {
     const { receiver, call } = pair();
 
     expect(reasonOf(() => receiver.verify(change(call())))).toBe(reason);
@@ -145,7 +145,7 @@ describe('HmacAuthenticator', () => {
     [5001, 'stale'],
     [3_600_000, 'stale'],
     [-5001, 'stale'],
-  ])('treats a signature that is %d ms old as %s', (ageMs, expected) => {
+  ])('accepts a signature only within 5 s of its timestamp: one that is %d ms old is %s', (ageMs, expected) => {
     const { clock, receiver, call } = pair();
     clock.nowMs += 10_000_000;
     const signed = call();

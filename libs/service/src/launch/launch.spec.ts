@@ -25,7 +25,7 @@ describe('a service’s prebuilt bundle', () => {
     ['is not used when a module has changed', () => writeFileSync(input(), 'two'), false],
     ['is not used when a module was deleted', () => rmSync(input()), false],
     ['is not used when its build did not finish', () => rmSync(join(project(), bundleFiles.inputs)), false],
-  ])('%s', (_, change, isRun) => {
+  ])('is checked against the modules that it was built from, and %s', (_, change, isRun) => {
     change();
 
     expect(areInputsUnchanged(project())).toBe(isRun);
@@ -41,7 +41,10 @@ describe('areModulesWanted (whether to run the unbundled modules instead of the 
     [['--enable-source-maps'], {}, true],
     [['--inspect-brk'], {}, true],
     [[], { WATCH_REPORT_DEPENDENCIES: '1' }, true],
-  ])('for the Node.js flags %j and the environment %j returns %s', (execArgv, env, areWanted) => {
-    expect(areModulesWanted({ execArgv, env })).toBe(areWanted);
-  });
+  ])(
+    'is true when a debugger, source maps, watch mode or a tracing hook needs the modules (flags %j, environment %j: %s)',
+    (execArgv, env, areWanted) => {
+      expect(areModulesWanted({ execArgv, env })).toBe(areWanted);
+    },
+  );
 });

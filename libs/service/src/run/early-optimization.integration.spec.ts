@@ -15,6 +15,9 @@ it.each([
   ['11.8.172.17-node.20', false],
   ['14.6.202.34-node.34', true],
   ['15.0.1', false],
-])('flagFor returns an optimization flag only for tested V8 versions (version %s: %s)', (version, getsOne) => {
-  expect(flagFor(version) !== undefined).toBe(getsOne);
-});
+])(
+  'flagFor returns a V8 optimization flag only for tested V8 versions (version %s gets a flag: %s)',
+  (version, getsOne) => {
+    expect(flagFor(version) !== undefined).toBe(getsOne);
+  },
+);

@@ -90,7 +90,7 @@ describe('the import of product CSV files exported by shop systems', () => {
     expect(toysOf(list)).toEqual(['Top 3 200']);
   });
 
-  it('understands Published values that were saved as decimal numbers, such as 1.0', () => {
+  it('imports only published products, even if the Published column holds decimals such as 1.0 and 0.0', () => {
     expect(toysOf('Name,Published,Stock,Price\nTop,1.0,3,2\nA,-1.0,1,1\nB,0.0,1,1\nC,−1,1,1\n')).toEqual(['Top 3 200']);
   });
 
@@ -106,7 +106,7 @@ describe('the import of product CSV files exported by shop systems', () => {
     expect(adjusted).toEqual([{ line: 2, name: 'Drum - big', reason: expect.stringContaining('not in the list') }]);
   });
 
-  it('skips the variants of a draft product, wherever they are and whatever the parent column is called', () => {
+  it('skips the variants of an unpublished product, even if they do not directly follow it and the column headers are in German', () => {
     const list =
       'ID,Typ,Artikelnummer,Name,Veröffentlicht,Lager,Regulärer Preis,Übergeordnet\n' +
       '7.0,variable,,Drum,-1,,,\n8,variable,F,Flute,1,,,\n9,variation,,Drum - big,1,2,5,id:7\n10,variation,,Flute - alto,1,4,6,F\n';
@@ -123,9 +123,12 @@ describe('the import of product CSV files exported by shop systems', () => {
       'BigCommerce',
       'Item,Name,Options,Current Stock,Price\nProduct,Top,,0,2\nVariant,,Type=Swatch|Name=Wood|Value=oakType=Radio|Name=Size|Value=big,3,\n',
     ],
-  ])('puts each option value into a variant’s name only once for an export of %s', (_shop, list) => {
-    expect(toysOf(list)).toEqual(['Top (oak, big) 3 200']);
-  });
+  ])(
+    'names a variant after its product and its attributes, such as size, without repeating any: an export of %s',
+    (_shop, list) => {
+      expect(toysOf(list)).toEqual(['Top (oak, big) 3 200']);
+    },
+  );
 
   it("decodes HTML entities in an export, but not in the store's own format", () => {
     const row = 'Tom&#39;s R&amp;D caf&eacute; &copy,2,3\n';
@@ -181,7 +184,7 @@ describe('the import of product CSV files exported by shop systems', () => {
       '--column "quantity=Current Quantity Mall" --column "quantity=Current Quantity Pier"',
     ],
   ])(
-    'stops at ambiguous price or stock columns in an export of %s, and succeeds with the suggested options',
+    'rejects ambiguous price or stock columns, and succeeds with the --column options that its error message suggests: %s',
     (_shop, list, options) => {
       expect(messageOf(list)).toContain(`      ${options}   (`);
       expect(toysOf(list, options)).toEqual(['Top 3 150', 'Drum 1 500']);

@@ -7,7 +7,7 @@ describe('shellWord', () => {
     ['/tmp/my store', `'/tmp/my store'`],
     [`/tmp/o'toole`, `'/tmp/o'\\''toole'`],
     ['http://[::1]:8080', `'http://[::1]:8080'`],
-  ])('quotes %s as %s', (word, written) => {
+  ])('quotes a POSIX shell argument only if it has special characters: %s is written as %s', (word, written) => {
     expect(shellWord(word, 'linux')).toBe(written);
   });
 
@@ -18,7 +18,7 @@ describe('shellWord', () => {
     ['D:\\', '"D:\\."'],
     ['http://a:1,http://b:2', '"http://a:1,http://b:2"'],
     [`C:\\o'toole\\$toys`, `'C:\\o''toole\\$toys'`],
-  ])('quotes %s as %s on Windows', (word, written) => {
+  ])('quotes a Windows shell argument only if it has special characters: %s is written as %s', (word, written) => {
     expect(shellWord(word, 'win32')).toBe(written);
   });
 });

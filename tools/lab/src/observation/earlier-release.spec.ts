@@ -32,7 +32,10 @@ describe('findEarlierRelease, which detects orders from releases before 0.2.0 by
     ['has the cost of its first order, even if it is 0', { a: { orders: [{ cost: 0 }] }, b: { isDown: true } }, false],
     ['lacks that cost on one replica', { a: { orders: [{ cost: 5 }] }, b: { orders: [{}] } }, true],
     ['has no responding order replica', { catalog: {}, a: { isDown: true } }, undefined],
-  ])('returns true, false or undefined (unknown) for a store that %s', async (_, members, expected) => {
-    expect(await find(members)).toBe(expected);
-  });
+  ])(
+    'reports whether the first order lacks a cost on any replica, or undefined if none responds: a store that %s',
+    async (_, members, expected) => {
+      expect(await find(members)).toBe(expected);
+    },
+  );
 });

@@ -155,7 +155,7 @@ describe('LocalStore, which controls the processes of a local toy store cluster'
     });
   });
 
-  it('starts only the dead processes', async () => {
+  it('restarts every dead process, and no other, when startDead() is called', async () => {
     await store.kill('order-1');
     await store.kill('catalog');
 
@@ -171,7 +171,7 @@ describe('LocalStore, which controls the processes of a local toy store cluster'
     expect(services.find(({ name }) => name === 'order-2')).toMatchObject({ state: 'running', role: null, term: null });
   });
 
-  it('stops all processes once, releases the data folder and rejects later starts', async () => {
+  it('releases the data folder only once when stop() is called twice, leaves no process running, and rejects a later start()', async () => {
     await Promise.all([store.stop(), store.stop()]);
     await store.stopped;
 
@@ -230,7 +230,7 @@ describe('runCommand', () => {
   });
 
   it.each([{ kind: 'start', name: 'order-1' }, { kind: 'start' }, { kind: 'mend' }] as const)(
-    "fails the command %j with the process's log output if the started process exits immediately",
+    'fails with the log output of a process that exits immediately after being started (command: %j)',
     async (command) => {
       await store.kill('order-1');
       writeFileSync(join(folder, 'service.mjs'), `console.error('The log is damaged.'); process.exit(1);`);

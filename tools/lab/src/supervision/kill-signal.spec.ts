@@ -6,7 +6,7 @@ describe('parseSignal', () => {
     ['KILL', 'SIGKILL'],
     ['SIGTERM', 'SIGTERM'],
     ['abrt', 'SIGABRT'],
-  ])('parses %s as %s', (text, signal) => {
+  ])('accepts a signal name in either letter case, with or without the SIG prefix: %s is %s', (text, signal) => {
     expect(parseSignal(text)).toBe(signal);
   });
 

@@ -182,7 +182,7 @@ describe('judgeStore, which checks the consistency of orders and stock', () => {
       'order-2',
       /At position 2 it lists nothing/,
     ],
-  ])('detects %s', (_, snapshot, invariant, subject, detail) => {
+  ])('names the violated invariant when it finds %s', (_, snapshot, invariant, subject, detail) => {
     const report = judgeStore(snapshot);
 
     expect(report.ok).toBe(false);
@@ -210,27 +210,34 @@ describe('judgeStore, which checks the consistency of orders and stock', () => {
     expect(judgeStore(sound, records(['2,tux,2,k2', '2,tux,2,k2'])).ok).toBe(true);
   });
 
-  it("reports a repeated order number as a violation when the client's order file has no idempotency keys", () => {
+  it('reports an order number that a client recorded twice as a violation if no idempotency key shows that it is the same order', () => {
     expect(judgeStore(sound, records(['2,tux,2', '2,tux,2'], 'number,name,quantity')).ok).toBe(false);
   });
 
-  it.each(['dead', 'paused'] as const)('does not report success when a replica is %s', (state) => {
-    const partly: RestingStore = { ...sound, replicas: [replica('order-1')], unchecked: [{ name: 'order-2', state }] };
+  it.each(['dead', 'paused'] as const)(
+    'fails by default if a replica could not be checked because it is %s',
+    (state) => {
+      const partly: RestingStore = {
+        ...sound,
+        replicas: [replica('order-1')],
+        unchecked: [{ name: 'order-2', state }],
+      };
 
-    const report = judgeStore(partly);
+      const report = judgeStore(partly);
 
-    expect(report).toMatchObject({
-      ok: false,
-      replicas: [{ name: 'order-1' }],
-      unchecked: [{ name: 'order-2', state }],
-    });
-    expect(report.violations).toEqual([
-      { invariant: 'all-checked', subject: 'order-2', detail: expect.stringContaining(`It is ${state}`) },
-    ]);
-    expect(judgeStore(partly, [], { allowUnchecked: true })).toMatchObject({ ok: true, unchecked: [{ state }] });
-  });
+      expect(report).toMatchObject({
+        ok: false,
+        replicas: [{ name: 'order-1' }],
+        unchecked: [{ name: 'order-2', state }],
+      });
+      expect(report.violations).toEqual([
+        { invariant: 'all-checked', subject: 'order-2', detail: expect.stringContaining(`It is ${state}`) },
+      ]);
+      expect(judgeStore(partly, [], { allowUnchecked: true })).toMatchObject({ ok: true, unchecked: [{ state }] });
+    },
+  );
 
-  it('checks only the stock figures while orders are in progress, and reports why the store is busy', () => {
+  it('reports that a store with orders in progress is too busy for a full check, but still checks that its stock adds up', () => {
     const report = judgeStore({
       kind: 'at-work',
       reasons: ['order-1 has 1 open intent'],
@@ -261,20 +268,26 @@ describe('the order costs that judgeStore checks', () => {
     [[77.97, undefined, 77.97], []],
     [[77.97, 77.97, 0], ['Its order 0 has a cost of 0.00, but order-1 lists 77.97.']],
     [[undefined, 77.97, 77.98], ['Its order 0 has a cost of 77.98, but order-2 lists 77.97.']],
-  ])('must be equal on all replicas that record a cost, given the costs %j', (costs, details) => {
-    expect(judgeStore(withCosts(costs)).violations.map(({ detail }) => detail)).toEqual(details);
-  });
+  ])(
+    'are reported as a violation only if two replicas record different costs for one order (cost per replica: %j)',
+    (costs, details) => {
+      expect(judgeStore(withCosts(costs)).violations.map(({ detail }) => detail)).toEqual(details);
+    },
+  );
 
   it.each([
     ['number,name,quantity,key,cost', '0,tux,3,k,77.97', []],
     ['number,name,quantity,key,cost', '0,tux,3,k,', []],
     ['number,name,quantity,key,cost', '0,tux,3,k,77.98', ['order-1', 'order-3']],
     ['number,name,quantity,note,cost', '0,tux,3,,0.00', ['order-1', 'order-3']],
-  ])("must match the client's order file where both record a cost (header %s, row %s)", (header, row, subjects) => {
-    const { violations } = judgeStore(withCosts([77.97, undefined, 77.97]), records([row], header));
+  ])(
+    "are reported as a violation only if a replica and the client's order file record different costs (CSV header %s, row %s)",
+    (header, row, subjects) => {
+      const { violations } = judgeStore(withCosts([77.97, undefined, 77.97]), records([row], header));
 
-    expect(violations.map(({ subject }) => subject)).toEqual(subjects);
-  });
+      expect(violations.map(({ subject }) => subject)).toEqual(subjects);
+    },
+  );
 
   it("must be numeric in a client's order file", () => {
     expect(() => records(['0,tux,3,k,free'], 'number,name,quantity,key,cost')).toThrow('line 2 is not a valid order');

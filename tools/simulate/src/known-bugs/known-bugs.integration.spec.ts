@@ -32,7 +32,7 @@ describe('the list of known bugs of other systems that this project is tested ag
   });
 
   it.each(tests)(
-    'cites the test $title, which exists in $file and is the only match of its name pattern there',
+    'cites only tests that exist and that a name pattern selects uniquely: $title in $file',
     ({ file, title }) => {
       const pattern = new RegExp(titlePattern(title), 'i');
       const titles = file.startsWith(scenarioFolder) ? scenarios.map(({ name }) => name) : titlesIn(file);
@@ -42,9 +42,12 @@ describe('the list of known bugs of other systems that this project is tested ag
     },
   );
 
-  it.each(mutants)('cites the mutant $mutant, which exists in the simulation $campaign', ({ campaign, mutant }) => {
-    expect(campaignCalled(campaign).mutants.map(({ name }) => name)).toContain(mutant);
-  });
+  it.each(mutants)(
+    'cites only mutants (deliberately injected bugs) that exist: $mutant in the simulation $campaign',
+    ({ campaign, mutant }) => {
+      expect(campaignCalled(campaign).mutants.map(({ name }) => name)).toContain(mutant);
+    },
+  );
 
   it('gives a correctly quoted shell command to rerun each test or mutant', () => {
     const spec = 'apps/store-e2e/src/pages.e2e-spec.ts';

@@ -6,7 +6,7 @@ import { admissionOptionsDefault } from './admission-options.js';
 import { KeyBudget } from './key-budget.js';
 
 describe('KeyBudget (limits the memory used for idempotency keys)', () => {
-  it('accepts every order below the memory limit, and one order per second once the limit is reached', () => {
+  it('accepts every order below the memory limit, and still one per second at the limit, because old keys expire only when the log advances', () => {
     const ledger = { keyBytes: 99 };
     const budget = new KeyBudget(ledger, 100);
 

@@ -56,7 +56,7 @@ describe('order costs in OrderLedger', () => {
     expect(priced.recomputeHash()).toBe(plain.hash);
   });
 
-  it('are discarded when a snapshot of an earlier release is installed', () => {
+  it('are discarded when the ledger is restored from a snapshot without costs, such as one from an earlier release', () => {
     const ledger = record([['tux', 1, 10]]);
 
     ledger.restore(
@@ -81,7 +81,7 @@ describe('order costs in OrderLedger', () => {
     expect(JSON.stringify(costsOf(record([['tux', quantity, quantity * priceCentsMax]])))).toBe('[9999899999000.01]');
   });
 
-  it('are omitted instead of rounded when the cost in cents is not a multiple of the quantity', () => {
+  it('are omitted instead of rounded if the unit price would not be a whole number of cents', () => {
     expect(costsOf(record([['tux', 3, 100]]))).toEqual([undefined]);
   });
 });

@@ -15,7 +15,7 @@ describe('an etcd address', () => {
       ['http://db1:2379', 'http://db2:2379'],
       ['http://db1:2379', 'http://db2:2379'],
     ],
-  ])('%j is parsed as %j', (urls, expected) => {
+  ])('is expanded to one HTTP(S) URL per host, with 2379 as the default port: %j becomes %j', (urls, expected) => {
     expect(parseEtcdAddress(urls).endpoints.map(({ origin, path }) => `${origin}${path}`)).toEqual(expected);
   });
 
@@ -24,7 +24,7 @@ describe('an etcd address', () => {
   });
 
   it.each([[[]], [['etcd://db', '']], ['etcd://db:port'], ['etcd://:secret@db'], ['etcd://a b']])(
-    '%j is invalid',
+    'is rejected, with an error that shows the expected form, if it is empty, malformed or contains credentials: %j',
     (urls) => {
       expect(() => parseEtcdAddress(urls)).toThrow(/must have the form etcd:\/\//);
     },

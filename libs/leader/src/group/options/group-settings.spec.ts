@@ -66,7 +66,7 @@ describe('completeGroup, which fills in the omitted options of a leader election
       /^members: must be a comma-separated list of ID=URL, got "a"/,
     ],
   ];
-  it.each(rejected)('rejects %s', (_, settings, why) => {
+  it.each(rejected)('reports what is wrong with invalid options: %s', (_, settings, why) => {
     let problems: readonly string[] = [];
 
     try {

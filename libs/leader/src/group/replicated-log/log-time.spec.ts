@@ -52,7 +52,7 @@ function run(steps: readonly Step[]): { readonly time: LogTime; readonly measure
 }
 
 describe('log time (the clock that replicas derive from the timestamps of log entries)', () => {
-  it("advances between any two entries by the leaders' elapsed monotonic time, give or take 1/24, whatever the wall clocks show", () => {
+  it("deviates by at most one hour per day from the elapsed time that the leaders' monotonic clocks measure, whatever the wall clocks show", () => {
     fc.assert(
       fc.property(fc.array(anyStep, { minLength: 2, maxLength: 30 }), fc.nat(), fc.nat(), (steps, one, other) => {
         const times = run(steps);
@@ -108,7 +108,7 @@ describe('log time (the clock that replicas derive from the timestamps of log en
     expect(Math.round(time.ms)).toBe(wallMs(25 * day));
   });
 
-  it('advances by only 23 hours per day after a wall clock that was ahead is corrected', () => {
+  it("runs slower by one hour per day, instead of jumping back, while it is ahead of the leader's wall clock", () => {
     const ahead: LogTime = { ms: noon + 25 * hour, term: 1, leadingMs: 0 };
 
     const time = advanceLogTime(ahead, { wallMs: noon + day, term: 1, leadingMs: day }, 1);
@@ -116,7 +116,7 @@ describe('log time (the clock that replicas derive from the timestamps of log en
     expect(Math.round(time.ms)).toBe(noon + 25 * hour + 23 * hour);
   });
 
-  it('does not advance for an entry that was timestamped in one term and appended in a later term', () => {
+  it("ignores a timestamp taken in an earlier term than its entry's, because the timestamp counts from the start of the wrong term", () => {
     const before: LogTime = { ms: noon, term: 4, leadingMs: 50 };
 
     expect(advanceLogTime(before, { wallMs: noon + 30 * day, term: 4, leadingMs: 30 * day }, 5)).toBe(before);

@@ -19,7 +19,7 @@ it.each([
   ['a server', ['itself', 'another'], false],
   ['a server', ['itself', 'refused'], true],
 ])(
-  'with the log on %s, if status requests to the remote process that runs a job yield %j, OwnerProbe.hasEnded() returns %p',
+  "OwnerProbe reports a job's remote process as ended only if status requests to its URL prove it (log on %s, results %j, ended: %p)",
   async (engine, kinds, hasEnded) => {
     const left = [...kinds];
     const status = () => Promise.resolve(replies[left.shift() as string] as MemberReply);

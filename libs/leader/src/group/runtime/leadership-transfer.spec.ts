@@ -54,14 +54,17 @@ describe('a leader with a follower of higher priority', () => {
   it.each([
     ['never receives the TimeoutNow request', 'timeoutNowRequest'],
     ['campaigns and cannot win', 'voteResponse'],
-  ])('backs off exponentially between leadership transfers if that follower %s', async (_, lost) => {
-    const { clock, cluster, happened } = await setUp();
-    cluster.network.filter = ({ to, message }) =>
-      to !== 'r3' || (message.kind !== lost && message.kind !== 'preVoteResponse');
+  ])(
+    'retries the leadership transfer with exponential backoff if it fails because that follower %s',
+    async (_, lost) => {
+      const { clock, cluster, happened } = await setUp();
+      cluster.network.filter = ({ to, message }) =>
+        to !== 'r3' || (message.kind !== lost && message.kind !== 'preVoteResponse');
 
-    await clock.advance(60_000);
+      await clock.advance(60_000);
 
-    // With the backoff, the four transfers start after 2, 4, 8 and 16 s of stable contact with r3.
-    expect(happened.filter((what) => what === 'offered')).toHaveLength(4);
-  });
+      // With the backoff, the four transfers start after 2, 4, 8 and 16 s of stable contact with r3.
+      expect(happened.filter((what) => what === 'offered')).toHaveLength(4);
+    },
+  );
 });

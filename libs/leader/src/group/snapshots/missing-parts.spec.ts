@@ -80,7 +80,7 @@ describe('a snapshot that refers to separately stored blobs (parts) that the fol
     expect(new Set(saved)).toEqual(new Set([partNameOf(page)]));
   });
 
-  it('is resent from the start if another snapshot came in between, and is never restored without its parts', async () => {
+  it('must be resent from its first chunk if the follower receives a chunk of another snapshot during the transfer', async () => {
     const { receive, restored } = follower([new Error('busy'), page]);
     const [first, last] = chunksOf(10, 2) as [SnapshotRequest, SnapshotRequest];
     const [other] = chunksOf(12, 1) as [SnapshotRequest];

@@ -51,14 +51,17 @@ describe('SnapshotSchedule', () => {
   it.each([
     ['entries', { snapshotEveryEntries: 100, snapshotEveryBytes: off }],
     ['bytes', { snapshotEveryEntries: off, snapshotEveryBytes: kibibyte }],
-  ])('with a threshold in %s, writes at most twice as many snapshot bytes as log bytes', (_, limits) => {
-    const stateBytes = 200 * kibibyte;
+  ])(
+    'spaces out the snapshots of a large state so that they write at most twice as many bytes as the log (snapshot threshold in %s)',
+    (_, limits) => {
+      const stateBytes = 200 * kibibyte;
 
-    const taken = positions('a', limits, { entries: 5000, entryBytes: kibibyte, stateBytes });
+      const taken = positions('a', limits, { entries: 5000, entryBytes: kibibyte, stateBytes });
 
-    expect(taken.length * stateBytes).toBeLessThanOrEqual(2 * 5000 * kibibyte + stateBytes);
-    expect(taken.length).toBeGreaterThan(20);
-  });
+      expect(taken.length * stateBytes).toBeLessThanOrEqual(2 * 5000 * kibibyte + stateBytes);
+      expect(taken.length).toBeGreaterThan(20);
+    },
+  );
 
   it('takes no snapshot if both thresholds are disabled', () => {
     expect(
@@ -105,7 +108,7 @@ describe('SnapshotSchedule', () => {
     expect(index).toBe(second);
   });
 
-  it('takes the next snapshot early after restoring one, however large, that has all its data inline and not in SnapshotParts', () => {
+  it('takes the next snapshot early after restoring one that was not split into parts, because a single blob is costly to load at each start', () => {
     const schedule = new SnapshotSchedule({ snapshotEveryEntries: 100, snapshotEveryBytes: off }, 'a');
     const snapshot = { index: 5 as LogIndex, term: 1 as Term, data: new Uint8Array(kibibyte) };
     const entry = { index: 6 as LogIndex, term: 1 as Term, kind: 'command', data: new Uint8Array(1) } satisfies Entry;

@@ -52,7 +52,7 @@ describe('FaultDisk, which injects disk faults into a running process,', () => {
     expect(bytesOnDisk()).toBeGreaterThan(before);
   });
 
-  it('does not count files that are never synced in unsyncedBytes', async () => {
+  it("counts a file's writes in its unsyncedBytes statistic only after that file has been synced at least once", async () => {
     faults.loseUnsynced();
     const file = await faults.wrap(disk).create('/log/note');
 

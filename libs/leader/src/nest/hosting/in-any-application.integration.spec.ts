@@ -159,7 +159,7 @@ describe('a group in applications with a global prefix and versions in URIs, on 
       body: type === 'application/json' ? JSON.stringify({ add }) : `add=${String(add)}`,
     });
 
-  it("elects a leader, and its followers respond with 421 and the leader's address", async () => {
+  it("responds with 421 and the leader's URL, including the prefix, when a request proposes a command on a follower", async () => {
     const { id, leaderUrl } = leads.state();
 
     const responses = await Promise.all(followers().map(({ url }) => post(url, 'here', 1)));

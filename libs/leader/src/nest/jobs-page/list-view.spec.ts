@@ -30,14 +30,17 @@ it.each([
   [{ page: 'x', show: 'nonsense' }, 100],
   [{ show: 'paused' }, 7],
   [{ search: 'JOB-24' }, 11],
-])('the jobs page with 250 jobs and the query %j lists %i jobs', (selection, count) => {
-  const lists = listsWith(
-    many('job-', 250, (offset) => ({ paused: offset < 7 })),
-    now,
-  );
+])(
+  'the jobs page filters jobs and shows at most 100 per page: the query %j lists %i of 250 jobs',
+  (selection, count) => {
+    const lists = listsWith(
+      many('job-', 250, (offset) => ({ paused: offset < 7 })),
+      now,
+    );
 
-  expect(titlesIn(render(lists, selection))).toHaveLength(count);
-});
+    expect(titlesIn(render(lists, selection))).toHaveLength(count);
+  },
+);
 
 const tenants = listsWith(
   {
@@ -48,7 +51,7 @@ const tenants = listsWith(
   now,
 );
 
-it('the jobs page shows the schedules of a @LeaderJob as one row after the other jobs, not marked done while any schedule fails', () => {
+it('the jobs page collapses all schedules of a @LeaderJob handler into one row, which shows how many of them are failing', () => {
   const page = render(tenants, {});
 
   expect(titlesIn(page)).toEqual(['zip', 'sync']);
@@ -63,7 +66,7 @@ it.each<[Selection, number, string | undefined]>([
   [{ search: 'T77' }, 11, 'sync / t77'],
   [{ search: 'T77', open: '' }, 0, undefined],
 ])(
-  'the jobs page with the query %j lists %i schedules of a @LeaderJob handler, starting with %p',
+  "the jobs page filters and paginates a @LeaderJob handler's schedules, failing ones first: the query %j lists %i, starting with %p",
   (selection, count, first) => {
     const schedules = titlesIn(render(tenants, selection)).filter((title) => title.includes('/'));
 
@@ -79,7 +82,7 @@ it.each<[string, Record<string, StoredJob>, boolean?]>([
   ['because the leader does not have this handler', { sync: { isHandler: true, absentSince: now } }],
   ['because there is no leader', {}, false],
 ])(
-  'the jobs page shows that a run is waiting, on the rows of both its @LeaderJob handler and its schedule: %s',
+  'the jobs page shows why a run is waiting, on the rows of both its @LeaderJob handler and its schedule: %s',
   (reason, records, ...[hasLeader]) => {
     const lists = listsWith({ sync: { isHandler: true, concurrency: 2 }, 'sync/a': queued, ...records }, now);
 

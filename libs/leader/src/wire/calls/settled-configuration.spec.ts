@@ -57,7 +57,7 @@ describe('parseSettledConfiguration, which validates a committed member list,', 
     7,
     undefined,
   ];
-  it.each(urls)('rejects the address %p', (url) => {
+  it.each(urls)('rejects a member address that is too long or is not a plain HTTP(S) URL: %p', (url) => {
     expect(parseSettledConfiguration({ asOfIndex: 1, members: [{ ...a, url }] })).toEqual({
       problem: expect.stringContaining('members[0].url: must be an http(s) URL without a query'),
     });
@@ -86,7 +86,7 @@ describe('parseSettledConfiguration, which validates a committed member list,', 
     ['an invalid member', { asOfIndex: 1, members: ['a'] }, /members\[0\]\.id/],
     ['learners only', { asOfIndex: 1, members: [d] }, /at least one must be a voter/],
   ];
-  it.each(rejected)('rejects %s', (_, value, problem) => {
+  it.each(rejected)('reports what is wrong with invalid input: %s', (_, value, problem) => {
     expect(parseSettledConfiguration(value)).toEqual({ problem: expect.stringMatching(problem) });
   });
 });

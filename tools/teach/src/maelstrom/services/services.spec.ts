@@ -107,7 +107,7 @@ describe('the sequentially consistent Maelstrom service seq-kv', () => {
 });
 
 describe('the last-write-wins Maelstrom service lww-kv', () => {
-  it('may not show a node its own write', () => {
+  it('does not guarantee that a node reads its own write', () => {
     const values = resultsOf('lww-kv', (request) => {
       request('n0', write(1));
       return request('n0', read)['value'];
