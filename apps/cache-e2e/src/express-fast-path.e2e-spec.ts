@@ -224,15 +224,18 @@ const setups: Record<string, Setup> = {
     ['inner', 0],
     ['scoped', 0],
     ['opted-out', 1],
-  ])('for the route /%s serializes the cached value %d times', async (path, count) => {
-    const url = `${await start({})}/${path}`;
-    await fetch(url);
-    serializations = 0;
+  ])(
+    'does not serialize the cached value again unless the route opts out of the fast path (route: /%s, serializations: %d)',
+    async (path, count) => {
+      const url = `${await start({})}/${path}`;
+      await fetch(url);
+      serializations = 0;
 
-    const hit = await fetch(url);
+      const hit = await fetch(url);
 
-    expect([hit.headers.get('cache-status'), serializations]).toEqual([expect.stringContaining('; hit'), count]);
-  });
+      expect([hit.headers.get('cache-status'), serializations]).toEqual([expect.stringContaining('; hit'), count]);
+    },
+  );
 
   it.each(Object.entries(setups))(
     'gives the same response with and without the fast path that reuses serialized JSON, given %s',

@@ -84,7 +84,7 @@ for (const [engine, isInstalled, startServer] of engines) {
       expect(fleet.events).toContainEqual(expect.stringContaining(`job "long" on ${owner.id} was interrupted`));
     });
 
-    it('move leadership to an instance that defines the job methods, and log a warning if no instance defines them all', async () => {
+    it('move leadership to an instance that has the job handlers, and log a warning if no single instance has the handlers of all jobs', async () => {
       const [api, , first] = (await start({ has: [] }, { has: [], lead: false }, { has: ['polling'] })) as [
         JobProcess,
         JobProcess,
@@ -121,7 +121,7 @@ for (const [engine, isInstalled, startServer] of engines) {
 
     if (startServer === undefined) return;
 
-    it('apply schedule changes once and in order when the API process cannot reach the worker process and both restart', async () => {
+    it('apply each schedule change once and in order, even if the requesting process cannot connect to the worker and both are restarted', async () => {
       const env = { LEADER_URL: `http://127.0.0.1:${await freePort()}` };
       const setups = { a: { has: [], lead: false, env }, b: { isWorker: true, env } };
       let [api, worker] = (await start(setups.a, setups.b)) as [JobProcess, JobProcess];
@@ -184,7 +184,7 @@ for (const [engine, isInstalled, startServer] of engines) {
     });
 
     if (engine === 'PostgreSQL')
-      it('resume on another process long before the lease expires when a worker without HTTP is killed', async () => {
+      it("resume on another process without waiting for the leader's lease to expire when the leader, a worker with no HTTP server, is killed", async () => {
         const worker: ProcessSetup = { isWorker: true, has: ['polling'], env: { LEADER_URL: '' } };
         const all = await start(worker, worker);
         const leader = await fleet.leaderAmong(all);

@@ -3,7 +3,7 @@ import { runTool } from '@toystore/simulate/testing/run-tool';
 
 describe('the simulation of caches on several instances of one application', () => {
   it.each(['instances', 'instances --interleaved'])(
-    'simulate %s finds no violation of a guarantee in 200 random fault schedules',
+    'finds no violation of a guarantee in 200 random fault schedules (command: simulate %s)',
     async (command) => {
       expect(await runTool(`${command} --seed 1 --schedules 200`.split(' '))).toMatchObject({ exitCode: 0 });
     },

@@ -53,7 +53,7 @@ describe('parseRaftOptions', () => {
     ['an election timeout range too narrow to randomize', { electionTimeoutMaxMs: 500 }, /1.2 ×/],
     ['a fractional number of entries', { maxBatchEntries: 1.5 }, /maxBatchEntries must be an integer/],
     ['no seed', { seed: Number.NaN }, /seed must be an integer/],
-  ])('rejects %s', (_name, change, problem) => {
+  ])('rejects invalid options and names the problem: %s', (_name, change, problem) => {
     expect(problemsOf(change).join('; ')).toMatch(problem);
   });
 

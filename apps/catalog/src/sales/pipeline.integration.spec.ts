@@ -63,7 +63,7 @@ describe.each([
   ['over a persistent stream', byStream],
 ])('a sale request sent to the catalog %s', (_transport, send) => {
   it.each(['/sales', '/debits'] as const)(
-    'passes the global middleware and the global and controller-level guards, interceptors and pipes at %s',
+    'runs through the global middleware and through the global and controller-level guards, interceptors and pipes (route: %s)',
     async (url) => {
       const response = await send(url, bodies[url]);
 
@@ -75,7 +75,7 @@ describe.each([
   );
 
   it.each(['/sales', '/debits'] as const)(
-    'sells nothing and gets the exception filter’s response when a guard denies it at %s',
+    'sells nothing and gets the exception filter’s response when a guard denies it (route: %s)',
     async (url) => {
       probe.denies = true;
       const response = await send(url, bodies[url]);

@@ -82,7 +82,7 @@ describe('FileOrderRecords', () => {
     await records.close();
   });
 
-  it('treats an order in the CSV as acknowledged even if the journal file still lists it as pending', async () => {
+  it('treats an order in the CSV of acknowledged orders as acknowledged, even if a crash left it in the journal of pending orders', async () => {
     const crashed = await openFiles();
     await crashed.intend(first);
     await crashed.close();
@@ -95,7 +95,7 @@ describe('FileOrderRecords', () => {
     await records.close();
   });
 
-  it('adds a byte-order mark once, and quotes semicolons in existing and appended rows', async () => {
+  it('writes exactly one byte-order mark to the CSV file, and quotes names that contain a semicolon in both existing and new rows', async () => {
     writeFileSync(join(folder, 'client-1.csv'), 'number,name,quantity,key,cost\n0,Bär; groß,1,k0,2.50\n');
     const upgraded = await openFiles();
     await upgraded.acknowledge({ ...first, name: 'a;b', number: 1 });

@@ -82,7 +82,7 @@ describe('runSession (one simulated shopper)', () => {
     [undefined, []],
     [77.98, ['order 0 was acknowledged with a cost of 77.97, but the store reports 77.98']],
   ])(
-    'records the acknowledged cost of an order, and checks it against the cost %s that is read back',
+    'reports a cost mismatch only if an order is read back with a cost other than the acknowledged 77.97 (cost read back: %s)',
     async (stored, details) => {
       const store = new FakeStore();
       store.priceCents = 2_599;
@@ -224,7 +224,7 @@ describe('runSession (one simulated shopper)', () => {
     );
   });
 
-  it('reports a 422 key-reused response to a new order as an invalid response', async () => {
+  it("reports a 422 key-reused response as invalid if the order's idempotency key has never been used before", async () => {
     const store = new FakeStore();
     store.faults.push(problem(422, 'key-reused'));
 
@@ -246,7 +246,7 @@ describe('runSession (one simulated shopper)', () => {
     expect(store.orders).toHaveLength(1);
   });
 
-  it('leaves the order in flight pending and reports unverified orders when the giveUp signal aborts its requests', async () => {
+  it('does not retry once the giveUp signal aborts its requests: the order in flight stays pending, and placed orders are reported as unverified', async () => {
     const [stop, giveUp] = [new AbortController(), new AbortController()];
     const store = new FakeStore();
     const respond: FakeStore['respond'] = (call) => {

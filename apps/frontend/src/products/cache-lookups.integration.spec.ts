@@ -38,7 +38,7 @@ async function query(name: string) {
 }
 
 describe('a product request', () => {
-  it('looks up the product once and a name suggestion once in the cache when the product is not cached', async () => {
+  it('makes no redundant cache lookups on a miss: one for the product, one for a similar-name suggestion and one when storing the response', async () => {
     expect(await query('tux')).toEqual({
       lookUps: 1,
       whenStoring: 1,

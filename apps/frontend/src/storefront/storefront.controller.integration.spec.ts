@@ -87,7 +87,7 @@ describe('the frontend’s public port', () => {
     ['POST', '/raft/orders/messages'],
     ['GET', '/audit'],
     ['GET', '/cache/explain/products/fox'],
-  ] as const)('responds with 404 to the internal route %s %s', async (method, url) => {
+  ] as const)('does not expose internal routes: %s %s gets 404', async (method, url) => {
     expect((await application.inject({ method, url })).statusCode).toBe(404);
   });
 });

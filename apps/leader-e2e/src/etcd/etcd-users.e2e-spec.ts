@@ -122,7 +122,7 @@ class Nothing {
     expect(await write()).toBe('appended');
   });
 
-  it('is notified of appends although its token expired while it was only watching', async () => {
+  it("still notifies a follower of new log entries after the follower's auth token has become invalid, although it only watches the log", async () => {
     await signTokens('1h');
     await administrator.enable();
     const [log, follower] = [logWith({ credentials }), logWith({ credentials })];
@@ -157,7 +157,7 @@ class Nothing {
     expect(await write()).toBe('appended');
   });
 
-  it('can use a client certificate with its password, unless the certificate has a common name', async () => {
+  it("can combine a password with a client certificate only if the certificate has no common name, because etcd's JSON gateway rejects one", async () => {
     await administrator.enable();
     const authority = new TestAuthority(server.folder);
     const { caFile } = authority;
@@ -212,7 +212,7 @@ class Nothing {
     expect(log.advice).toEqual([expect.stringContaining('upgrade to 3.5.23')]);
   });
 
-  it('keeps its leader serving after an etcd user is added, and warns only once that the etcd version is outdated', async () => {
+  it('keeps its leader serving when adding an etcd user invalidates its auth token, and does not repeat its warning about an outdated etcd', async () => {
     await signTokens('1h');
     await administrator.enable();
     const proxy = await EtcdProxy.before(server);

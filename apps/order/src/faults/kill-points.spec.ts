@@ -119,18 +119,21 @@ describe('kill points (fault injection that kills an order replica at a named st
   it.each([
     ['after-intent-commit', 0],
     ['after-debit-answer', 1],
-  ] as const)('%s kills the process after %i debit calls to the catalog', async (at, calls) => {
-    const catalog = new MemoryTransport(() => ({ kind: 'answer', status: 200, json: {} }));
-    const seen: number[] = [];
-    const wrapped = withDebitKillPoints(catalog, board);
-    arm(at);
-    onDeath = () => seen.push(catalog.calls.length);
+  ] as const)(
+    'kill the process just before or just after its stock debit request to the catalog (kill point: %s, requests sent: %i)',
+    async (at, calls) => {
+      const catalog = new MemoryTransport(() => ({ kind: 'answer', status: 200, json: {} }));
+      const seen: number[] = [];
+      const wrapped = withDebitKillPoints(catalog, board);
+      arm(at);
+      onDeath = () => seen.push(catalog.calls.length);
 
-    await wrapped.request({ method: 'GET', path: '/audit', deadlineMs: 1_000 });
-    expect(died).toEqual([]);
-    catalog.calls.length = 0;
-    await wrapped.request({ method: 'POST', path: '/debits', body: '{}', deadlineMs: 1_000 });
+      await wrapped.request({ method: 'GET', path: '/audit', deadlineMs: 1_000 });
+      expect(died).toEqual([]);
+      catalog.calls.length = 0;
+      await wrapped.request({ method: 'POST', path: '/debits', body: '{}', deadlineMs: 1_000 });
 
-    expect([died.length, seen]).toEqual([1, [calls]]);
-  });
+      expect([died.length, seen]).toEqual([1, [calls]]);
+    },
+  );
 });

@@ -119,7 +119,7 @@ export function describeBlog(subject: () => BlogUnderTest): void {
     'two URLs of a route': { starter: '/digests/1', joiner: '/digests/2' },
     'an uncached and a cached route': { starter: '/digests/uncached', joiner: '/digests/latest' },
   })) {
-    test(`cached responses equal uncached ones after ${title} shared an in-flight promise`, async ({
+    test(`the cache invalidates a response on a write to any table that a shared promise read, after ${title} awaited that promise`, async ({
       blog,
       comparison,
       writes,
@@ -136,7 +136,7 @@ export function describeBlog(subject: () => BlogUnderTest): void {
       });
     });
 
-    test(`cached responses equal uncached ones after ${title} shared a promise created before a write`, async ({
+    test(`the cache serves no stale response after ${title} awaited the same database read, which began before a write`, async ({
       blog,
       comparison,
       writes,

@@ -59,7 +59,7 @@ describe('npm run demo', () => {
 });
 
 describe('the guided tour of the /lab dashboard', () => {
-  it('completes its purchase and cache steps in a store whose only toy is a custom one that is sold out', async () => {
+  it('does not depend on the default toys: its purchase and cache steps succeed even if the store has one custom toy, which is sold out', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'toystore-tour-test-'));
     const list = join(folder, 'toys.csv');
     await writeFile(list, 'name,quantity,price\nzebra,1,2.5\n');

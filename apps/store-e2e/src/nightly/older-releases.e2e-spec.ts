@@ -13,7 +13,7 @@ const replicas = ['order-1', 'order-2', 'order-3'];
 describe('a store that runs the first release', () => {
   const processes = ['order-1', 'catalog', 'order-3', 'order-2'] as const;
 
-  it('keeps selling while one upgraded replica logs why it cannot join, and upgrades once the old processes stop', async () => {
+  it('keeps selling when a single upgraded replica cannot join the old ones, and completes the upgrade once all old processes are replaced together', async () => {
     const store = await UpgradedStore.start(1, processes);
     const log = (): Promise<string> => readFile(join(store.under.dataDir, 'order-1', 'service.log'), 'utf8');
 
@@ -56,7 +56,7 @@ describe('a store that runs the first release', () => {
 });
 
 describe('a store that runs the earlier release 0bb942a', () => {
-  it('makes a single upgraded replica log why it cannot join, and records order costs once the rest is stopped and upgraded together', async () => {
+  it('cannot be upgraded one replica at a time: an upgraded replica logs why it cannot join until all other processes are upgraded together', async () => {
     const store = await UpgradedStore.start(release0bb942a, allProcesses);
     const log = (): Promise<string> => readFile(join(store.under.dataDir, 'order-1', 'service.log'), 'utf8');
     await store.place({ name: 'tux', quantity: 3, key: 'before' });
@@ -80,7 +80,7 @@ describe('a store that runs the earlier release 0bb942a', () => {
 });
 
 describe('a store that records order costs, rolled back to the release 0bb942a that has no costs', () => {
-  it('keeps every order through a rollback and a second upgrade when a catalog snapshot has a sale not yet confirmed as logged', async () => {
+  it("keeps every order through the rollback and a later upgrade, even if the catalog's snapshot contains an unfinished sale", async () => {
     const store = await UpgradedStore.start(release0bb942a, []);
     const { store: lab } = store.under;
     const [first, open, old, last] = ['first', 'still-open', 'old', 'last'].map((key) => ({

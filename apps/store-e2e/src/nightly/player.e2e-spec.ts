@@ -155,7 +155,7 @@ const foreign = writeRecording({
     expect(await page.locator('.rule-list a:visible').count()).toBeGreaterThanOrEqual(12);
   });
 
-  it('plays a third-party recording up to its violation, steps backwards, and escapes HTML in the recording', async () => {
+  it('plays a third-party recording until a guarantee is violated, can step backwards from there, and shows HTML in the recording as text', async () => {
     const badge = page.locator('[data-member="n1"] .badge');
     await open(foreign);
 
@@ -177,12 +177,15 @@ const foreign = writeRecording({
     ['Line 2 is skipped', foreign.replace('"term":7', '"term":"seven"'), true],
     ['not a recording', 'name,price\ntux,3\n', false],
     ['empty', '', false],
-  ])('reports “%s” for a damaged file, and plays whatever is readable', async (problem, text, isPlayed) => {
-    await open(text);
+  ])(
+    'explains what is wrong with a damaged file, and plays whatever is readable (the notice contains “%s”)',
+    async (problem, text, isPlayed) => {
+      await open(text);
 
-    expect(await page.locator('#notices').textContent()).toContain(problem);
-    expect(await page.locator('#player').isVisible()).toBe(isPlayed);
-  });
+      expect(await page.locator('#notices').textContent()).toContain(problem);
+      expect(await page.locator('#player').isVisible()).toBe(isPlayed);
+    },
+  );
 
   it('requires the /lab dashboard’s access token to start a simulation with a Raft safety rule disabled', async () => {
     const sut = await startStoreUnderTest();

@@ -75,7 +75,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(serve(cache, tux, now).kind).toBe('load');
     });
 
-    it('does not evict cached entries for loads that are still in flight', () => {
+    it('does not evict cached entries to make room for loads that have not finished yet', () => {
       for (const name of 'abcdefg') put(`products/${name}`, 1);
       const before = [...cache.values.entries()].map(([key]) => key);
       for (let index = 0; index < 5; index += 1) load(`products/cold${index}`);
@@ -127,7 +127,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(fill(cache, ticket, value('new', 2), now)).toMatchObject({ kind: 'answer', verdict: 'stored' });
     });
 
-    it('keeps a newer entry when invalidations arrive out of order', () => {
+    it('does not remove a cached entry whose version is newer than its own, as happens when invalidations arrive out of order', () => {
       put(tux, 9);
       invalidate(cache, tux, at(9));
 
@@ -145,7 +145,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(fill(cache, ticket, value('fox', 1), now)).toMatchObject({ verdict: 'stored' });
     });
 
-    it('removes the values, not-found entries and running loads of the named collection only', () => {
+    it("of a whole collection discards that collection's values, not-found entries and running loads, and leaves other collections cached", () => {
       put(tux, 1);
       put('toys/tux', 1);
       fill(cache, load('products/owl'), { kind: 'absence', version: at(1) }, now);
@@ -161,7 +161,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(fill(cache, load('products/owl'), value('owl', 4), now).kind).toBe('repeat');
     });
 
-    it('causes at most three retries of a load, after which the result is served without being cached', () => {
+    it('makes an outdated load run again at most three times, after which its result is served but not cached', () => {
       let ticket = load();
       for (let sequence = 2; sequence <= 4; sequence += 1) {
         invalidate(cache, tux, at(sequence));
@@ -179,7 +179,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(cache.fillsInFlight).toBe(0);
     });
 
-    it('removes the entry and prevents all loads in flight from being stored, if it carries no version', () => {
+    it('that carries no version prevents every running load of its key from storing its result', () => {
       const overtaken = load();
       invalidate(cache, tux, at(2));
       const young = load();
@@ -229,8 +229,8 @@ describe('the core state machine of CoherentCache', () => {
     });
   });
 
-  describe('the lease from the data owner, without which the cache may not serve entries', () => {
-    it('expires leaseMs after the heartbeat request was sent, minus the safety margin', () => {
+  describe("with leases (the data owner's time-limited permission to serve cached entries)", () => {
+    it('treats a lease as expired leaseMs after it sent the heartbeat request, minus the safety margin', () => {
       beginSession(cache, 's.2');
       lease('s.2', { leaseMs: 100, sentAt: 950 });
       put(tux, 1);
@@ -240,7 +240,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(serve(cache, tux, end)).toMatchObject({ kind: 'pass', because: 'stale' });
     });
 
-    it('is required to store a result or to share a running load', () => {
+    it('stores no load result after it has lost its lease, and does not let new requests share a load that is already running', () => {
       const running = load();
       endSession(cache);
 
@@ -256,7 +256,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(cache.values.size).toBe(0);
     });
 
-    it('is needed to share a running load: without it, requests share only a queued load that has not started', () => {
+    it('lets a request share only a load that has not started yet, as long as the cache has no lease', () => {
       endSession(cache);
       const decisions = [1, 2, 3].map(() => serve(cache, tux, now));
       const [first, second, third] = decisions.map((decision) => (decision.kind === 'pass' ? decision : undefined));
@@ -273,7 +273,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(serve(cache, tux, now)).toMatchObject({ role: 'queued' });
     });
 
-    it('makes the cached entries usable again when it expires and is then renewed for the same subscription', () => {
+    it('keeps its entries when the lease expires, and serves them again once the same subscription renews the lease', () => {
       beginSession(cache, 's.2');
       lease('s.2', { leaseMs: 100 });
       put(tux, 1);
@@ -285,7 +285,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(serve(cache, tux, now).kind).toBe('hit');
     });
 
-    it('is extended only after the invalidations in the heartbeat response have been applied', () => {
+    it('applies the invalidations in a heartbeat response before it extends the lease', () => {
       put(tux, 1);
 
       const outcome = applyLeaseResponse(cache, {
@@ -307,7 +307,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(serve(cache, tux, now).kind).toBe('load');
     });
 
-    it('is not granted merely by subscribing to the data owner, and duplicate subscription responses are ignored', () => {
+    it('neither serves nor stores entries when the data owner has accepted its subscription but has not yet granted a lease', () => {
       beginSession(cache, 's.2');
 
       expect(takeGrant(cache, 's.1', { epoch: 1, number: 7 })).toBe(false);
@@ -319,7 +319,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(offer(cache, tux, value('early', 5), now)).toBe('session');
     });
 
-    it("when first granted, prevents storing values older than the data owner's version at that time", () => {
+    it("does not store a value that is older than the data owner's version at the time of the subscription's first lease", () => {
       beginSession(cache, 's.2');
       lease('s.2', { sequence: 6 });
 
@@ -329,7 +329,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(offer(cache, 'products/fox', value('new enough', 6), now)).toBe('stored');
     });
 
-    it('is not extended by a heartbeat response for an earlier subscription, or by one from a restarted owner', () => {
+    it('does not extend the lease for a heartbeat response that belongs to an earlier subscription or comes from a restarted data owner', () => {
       beginSession(cache, 's.2');
 
       expect(lease('s.1').kind).toBe('obsolete');
@@ -339,7 +339,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(lease('s.2', { epoch: 2 }).kind).toBe('other-epoch');
     });
 
-    it('when requested for a new subscription, empties the cache and prevents earlier loads from being stored', () => {
+    it('discards all entries and the results of running loads when it starts a new subscription to the data owner', () => {
       put('products/fox', 1);
       const before = load();
 
@@ -350,7 +350,7 @@ describe('the core state machine of CoherentCache', () => {
       expect(fill(cache, before, value('before', 9), now)).toMatchObject({ verdict: 'void' });
     });
 
-    it('does not allow storing values from another run (epoch) of the owner, and a newer epoch is reported as a restart', () => {
+    it('stores only values from the epoch (run of the data owner) that granted the lease, and reports a value from a newer epoch', () => {
       expect(fill(cache, load(), value('new life', 1, 2), now)).toMatchObject({
         kind: 'answer',
         verdict: 'epoch',

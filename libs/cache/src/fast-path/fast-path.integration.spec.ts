@@ -291,9 +291,12 @@ describe("the fast path, which serves cache hits from a Fastify hook without run
       prepare: (app: NestFastifyApplication) => app.useGlobalInterceptors(new StampInterceptor()),
       skipped: 'an interceptor (StampInterceptor, global)',
     },
-  ])('makes startup fail if it would skip $skipped', async ({ prepare, skipped }) => {
-    await expect(start([FastController], { prepare })).rejects.toThrow(skipped);
-  });
+  ])(
+    'makes startup fail if cache hits would bypass a global guard or interceptor: $skipped',
+    async ({ prepare, skipped }) => {
+      await expect(start([FastController], { prepare })).rejects.toThrow(skipped);
+    },
+  );
 
   it('makes startup fail if it would skip an interceptor on the controller, on the handler, or in APP_INTERCEPTOR', async () => {
     await expect(start([StampedController])).rejects.toThrow(

@@ -58,7 +58,7 @@ async function afterOneChange({
   return { time, network, writer, change };
 }
 
-describe('a short write that sends its invalidation directly to the other follower instances (peers)', () => {
+describe('a fast write on a follower instance, which can send its invalidation directly to the other followers (peers)', () => {
   it.each([
     ['taking 2 ms, so that peers pause caching its key', { tookMs: 2 }, 1, 0],
     ['taking 10 ms, so that it invalidates after its commit', { tookMs: 10 }, 1, 0],
@@ -67,7 +67,7 @@ describe('a short write that sends its invalidation directly to the other follow
     ['with two workers on one port', { count: 5, urlOf: (at: number) => String(Math.min(at, 3)) }, 1, 2],
     ['with overlap: false', { options: { overlap: false } }, 0, 1],
   ])(
-    '%s, opens the expected number of direct connections, and the leader notifies the remaining followers',
+    "invalidates a peer's entry directly where possible (up to 16 instances, distinct addresses), and otherwise through the leader: a write %s",
     async (_, fleet, connections, relayed) => {
       const { network, change } = await afterOneChange(fleet);
 
@@ -81,7 +81,7 @@ describe('a short write that sends its invalidation directly to the other follow
     ['silent', 500],
     ['broken', 2],
   ])(
-    'waits only once for a peer whose connection is %s, and uses the peer again after it recovers',
+    "is relayed by the leader while a peer's connection is %s, so at most the first write is delayed, and is sent directly again after recovery",
     async (state, firstMs) => {
       const { time, network, change } = await afterOneChange();
       network.state = state;

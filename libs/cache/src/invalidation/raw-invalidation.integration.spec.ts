@@ -161,7 +161,7 @@ describe('the raw HTTP handler that applies invalidation requests (DELETE) befor
         },
         status: 401,
       },
-    ])('passes a request on to the framework, which rejects it, in the case of $what', async ({ sent, status }) => {
+    ])('leaves an invalid request to the framework, which rejects it: $what', async ({ sent, status }) => {
       const [ordinary, early] = await both(sent);
 
       expect(early).toEqual(ordinary);
@@ -177,7 +177,7 @@ describe('the raw HTTP handler that applies invalidation requests (DELETE) befor
       { what: 'no version', path: '/cache/products/tux' },
       { what: 'additional query parameters', path: '/cache/products/tux?epoch=1&sequence=4&x=1' },
     ])(
-      'passes a request on to the framework, which applies the invalidation, in the case of $what',
+      'leaves a valid but unusual invalidation request to the framework, which applies it: $what',
       async ({ path: other }) => {
         const [ordinary, early] = await both({ ...good, path: other });
 

@@ -104,7 +104,7 @@ describe.each([
     ]);
   });
 
-  it('does not warn about an anonymous request once a per-user route has identified some user', async () => {
+  it('does not warn that a per-user route cannot identify users if an anonymous request follows one whose user was identified', async () => {
     await start(Pages);
 
     await get('/orders', { authorization: 'ann' });

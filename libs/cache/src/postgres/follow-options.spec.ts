@@ -34,7 +34,7 @@ describe('the options of followPostgres', () => {
       () => parseCacheOptions({ database: followPostgres(url, { tables: 'all' }), instances: { join: () => ({}) } }),
       /cannot be combined/,
     ],
-  ])('are rejected without revealing the password, given %s', (_, use, message) => {
+  ])('are rejected when invalid, with an error that does not reveal the database password: %s', (_, use, message) => {
     expect(use).toThrow(message);
     expect(use).not.toThrow(/secret/);
   });

@@ -117,7 +117,7 @@ describe("CachePublisher, which sends a data owner's invalidations to subscribed
     await first;
   });
 
-  it('versions a write with the epoch (run number) current at its commit, even if open() changed it during the write', async () => {
+  it("gives a write the data owner's epoch (run number) at the time of the commit, even if the write began in an earlier epoch", async () => {
     const { publisher } = createPublisher();
     publisher.open(1, { graceMs: 0 });
     const committed = createGate<{ sequence: number; result: undefined }>();

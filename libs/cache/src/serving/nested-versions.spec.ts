@@ -36,17 +36,20 @@ describe.each(['wrap', 'get', 'CACHE_MANAGER'])(
       ['before both invalidations', ['load', 'pages/tux', 'prices/tux']],
       ['between the two invalidations', ['pages/tux', 'load', 'prices/tux']],
       ['between the invalidations of its group and of the price', [cacheGroup('pages'), 'load', 'prices/tux']],
-    ])('is not stale after a write to the page and the price if the page’s load runs %s', async (_, steps) => {
-      const { cache, owner, price, page, commit } = subscriber(readWith);
-      await price();
+    ])(
+      'is not left stale when one write invalidates both the page and the price, and the page loads %s',
+      async (_, steps) => {
+        const { cache, owner, price, page, commit } = subscriber(readWith);
+        await price();
 
-      commit(12);
-      for (const step of steps) await (step === 'load' ? page() : cache.invalidate(step, owner.version));
+        commit(12);
+        for (const step of steps) await (step === 'load' ? page() : cache.invalidate(step, owner.version));
 
-      expect(await page()).toBe(12);
-    });
+        expect(await page()).toBe(12);
+      },
+    );
 
-    it('is not stale after a write to the page and the price whose invalidations arrive while the page loads', async () => {
+    it('is not left stale when one write invalidates both the page and the price while the page is loading', async () => {
       const { cache, owner, price, page, commit } = subscriber(readWith);
       const [hasRead, mayEnd] = [createGate(), createGate()];
       await price();
@@ -62,7 +65,7 @@ describe.each(['wrap', 'get', 'CACHE_MANAGER'])(
     });
 
     it.each(['pages/tux', cacheGroup('pages')])(
-      'is cached again after a write that invalidates only %s and not the price',
+      'can be cached again even though the cached price predates the write that invalidated the page (invalidated key: %s)',
       async (key) => {
         const { cache, owner, price, page, commit } = subscriber(readWith);
         await price();

@@ -20,7 +20,7 @@ describe('an order’s content (product name, quantity and optional fields)', ()
     expect(contentOf(value)).toStrictEqual({ name: 'tux', quantity: 3 });
   });
 
-  it('may have a name with a leading space when it is parsed from the replicated log, but not in the HTTP API', () => {
+  it('is validated less strictly in the replicated log than in the HTTP API: only the log accepts a name with a leading space', () => {
     const order = { key: 'k', fingerprint: '0123456789abcdef', name: ' tux', quantity: 3 };
 
     expect(parseDto(KeyedOrder, order)).toMatchObject({ ok: true, value: order });

@@ -15,13 +15,16 @@ describe('the order cost in a public API response', () => {
     expect(JSON.stringify(publicPlacedView(placed, {}))).toBe('{"order_number":7}');
   });
 
-  it.each([77.97, 0, undefined])('is %s with include=cost when that is the order’s recorded cost', (cost) => {
-    const field = cost === undefined ? {} : { cost };
-    const plain = { number: 7, name: 'tux', quantity: 3 };
+  it.each([77.97, 0, undefined])(
+    'equals the recorded cost when the query has include=cost, and is omitted if none was recorded (recorded cost: %s)',
+    (cost) => {
+      const field = cost === undefined ? {} : { cost };
+      const plain = { number: 7, name: 'tux', quantity: 3 };
 
-    expect(publicOrderView({ ...plain, cost }, { include: 'cost' })).toStrictEqual({ ...plain, ...field });
-    expect(publicPlacedView({ ...placed, cost }, { include: 'cost' })).toStrictEqual({ order_number: 7, ...field });
-  });
+      expect(publicOrderView({ ...plain, cost }, { include: 'cost' })).toStrictEqual({ ...plain, ...field });
+      expect(publicPlacedView({ ...placed, cost }, { include: 'cost' })).toStrictEqual({ order_number: 7, ...field });
+    },
+  );
 });
 
 describe('the order cost in a response between services', () => {
@@ -31,7 +34,7 @@ describe('the order cost in a response between services', () => {
     ['latest', undefined],
     ['4', 77.97],
     ['10', 77.97],
-  ])('depends on the caller’s release: a request with the Log-Version header %s gets the cost %s', (header, cost) => {
+  ])('is sent only to callers whose Log-Version header is 4 or higher (header: %s, cost sent: %s)', (header, cost) => {
     expect([internalOrderView(order, header).cost, internalPlacedView(placed, header).cost]).toEqual([cost, cost]);
   });
 });
@@ -43,9 +46,12 @@ describe('validation of an order request', () => {
     [{ include: 'price' }, false],
     [{ include: '' }, false],
     [{ include: ['cost', 'cost'] }, false],
-  ])('given the query parameters %j, returns ok = %s', (query, ok) => {
-    expect(parseDto(OrderQuery, query).ok).toBe(ok);
-  });
+  ])(
+    'accepts the include query parameter only if it is absent or the single value "cost" (query: %j, accepted: %s)',
+    (query, ok) => {
+      expect(parseDto(OrderQuery, query).ok).toBe(ok);
+    },
+  );
 
   it('rejects a body that contains a cost', () => {
     expect(parseDto(PlaceOrderBody, { name: 'tux', quantity: 1, cost: 0 }).ok).toBe(false);

@@ -8,7 +8,7 @@ describe('parseOrderNumber', () => {
     ['7', 7],
     ['1200', 1200],
     ['9007199254740991', Number.MAX_SAFE_INTEGER],
-  ])('parses %s', (raw, number) => {
+  ])('accepts a non-negative safe integer in canonical decimal form: %s', (raw, number) => {
     expect(parseOrderNumber(raw)).toBe(number);
   });
 
@@ -30,7 +30,7 @@ describe('parseOrderNumber', () => {
     '9007199254740993',
     '1'.repeat(400),
     '١',
-  ])('rejects %j', (raw) => {
+  ])('rejects a string that is not a non-negative safe integer in canonical decimal form: %j', (raw) => {
     expect(parseOrderNumber(raw)).toBeUndefined();
   });
 

@@ -36,7 +36,7 @@ describe('loadSettingsFiles', () => {
     ['a line in another encoding', Buffer.concat([Buffer.from('A=1\n'), Buffer.from('RESTOCK=off\r\n', 'utf16le')])],
     ['UTF-8 appended to UTF-16', Buffer.concat([Buffer.from('\uFEFFA=1\n', 'utf16le'), Buffer.from('RESTOCK=off\n')])],
     ['a shell command', 'A=1\nset RESTOCK=off'],
-  ])('loads nothing from a file with %s, and names the line', (_, content) => {
+  ])('loads nothing from a file that has an invalid line, and reports the line number: %s', (_, content) => {
     writeFileSync(join(folder, '.env.local'), content);
     const env = {};
 

@@ -41,7 +41,7 @@ describe("ShoppingRecord, the statistics of the demo's simulated traffic", () =>
     });
   });
 
-  it('reports no outage for a kill while no orders are sent, or for an event that is not a fault', () => {
+  it('reports no outage for a process kill while no orders are being sent, or for an event that is not a fault, such as an election', () => {
     const record = new ShoppingRecord(0);
     record.note({ kind: 'kill', text: 'order-1 killed', fromMs: 10, doneMs: 20 });
     orders(record, 100, 200);

@@ -18,7 +18,7 @@ describe.each([
     ['fences', () => DurableFences.open('/data', { files })],
     ['identity', () => new IdentityFile(files, '/data', 'main').read('a')],
   ])(
-    'is named in the error when the %s file is opened, with advice and a note that nothing was changed',
+    'causes an error that names the directory and the fix, and states that nothing was changed, when the %s file is opened',
     async (__, open) => {
       const text = ['in [\\\\/]data', code, 'Nothing was changed.', advice].join('.*');
 

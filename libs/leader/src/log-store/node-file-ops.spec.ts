@@ -24,7 +24,7 @@ async function openFlags(path: string): Promise<number> {
 
 describe('nodeFileOps [needs Linux]', () => {
   it.each([true, false])(
-    'makes the kernel sync each write if write-through is requested (%s)',
+    'opens a file with O_DSYNC, so that the kernel syncs each write, only if writesThrough is true (writesThrough: %s)',
     async (writesThrough) => {
       const path = join(folder, 'file');
       await (await nodeFileOps.create(path)).close();

@@ -55,7 +55,7 @@ describe('ReplayWindow (rejects replayed calls by their serial numbers)', () => 
     expect([accept(window, 1, 'a'), accept(window, 1, 'b'), accept(window, 1, 'a')]).toEqual([true, true, false]);
   });
 
-  it("rejects calls from a restarted sender if too many of its earlier runs are tracked, until one run's calls have expired", () => {
+  it("limits how many runs of one sender's process it tracks, and rejects calls from a further run until a tracked run expires", () => {
     const window = new ReplayWindow(windowMs);
     for (let session = 0; session < sessionsPerSenderMax; session += 1) accept(window, 1, `s${session}`, 0);
 

@@ -19,13 +19,13 @@ describe('storeHome (the base folder for default paths)', () => {
     expect(storeHome(checkout, folder)).toBe(resolve('/srv/checkout') + sep);
   });
 
-  it('returns the working directory if it contains data/var', () => {
+  it('returns the working directory if it contains store data (a data/var folder)', () => {
     mkdirSync(join(folder, 'data', 'var'), { recursive: true });
 
     expect(storeHome(checkout, folder)).toBe(folder);
   });
 
-  it('returns the working directory if it contains data/toys.csv', () => {
+  it('returns the working directory if it contains store data (a data/toys.csv file)', () => {
     mkdirSync(join(folder, 'data'));
     writeFileSync(join(folder, 'data', 'toys.csv'), '');
 

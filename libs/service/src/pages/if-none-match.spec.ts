@@ -11,7 +11,10 @@ describe('matching of the If-None-Match header', () => {
     ['"4.16"', false],
     ['4.17', false],
     ['', false],
-  ])('for the header %s and the ETag "4.17" returns %s', (header, expected) => {
-    expect(holds(header, '"4.17"')).toBe(expected);
-  });
+  ])(
+    'succeeds only if the header is * or lists the quoted ETag, weak or strong (ETag: "4.17", header: %s, match: %s)',
+    (header, expected) => {
+      expect(holds(header, '"4.17"')).toBe(expected);
+    },
+  );
 });

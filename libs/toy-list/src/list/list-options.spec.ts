@@ -21,15 +21,15 @@ describe('the toy list import with options', () => {
     ]);
   });
 
-  it('reads a list without a quantity column with --default-quantity', () => {
+  it('uses the value of --default-quantity as the stock if the list has no quantity column', () => {
     expect(toysOf('name,price\nTop,2\n', '--default-quantity 4')).toEqual(['Top 4 200']);
   });
 
-  it('imports draft products when --ignore excludes their status column', () => {
+  it('imports rows whose status is "draft" when --ignore status makes it disregard that column', () => {
     expect(toysOf('name,quantity,price,status\nTop,3,2,draft\n', '--ignore status')).toEqual(['Top 3 200']);
   });
 
-  it('makes duplicate names unique by appending the value of the column given with --column option=…', () => {
+  it('tells apart toys with the same name by appending a variant, such as the colour, from the column named by --column option=…', () => {
     const list = 'Nom,Couleur,Stock,Prix\nToupie,bleu,3,2\nToupie,vert,1,2\n';
 
     expect(messageOf(list)).toContain('--column "option=Couleur"');
@@ -57,7 +57,7 @@ describe('the toy list import with options', () => {
     expect(readingOf(list, '--skip-invalid').skipped.map(({ line }) => line)).toEqual([2, 5]);
   });
 
-  it('reads an ambiguous number with --decimal-mark', () => {
+  it('uses --decimal-mark to interpret an ambiguous number such as 1.000', () => {
     expect(toysOf('name;quantity;price\nTop;1.000;2\n', '--decimal-mark comma')).toEqual(['Top 1000 200']);
   });
 

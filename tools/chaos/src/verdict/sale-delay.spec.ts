@@ -30,7 +30,7 @@ const cacheLost = outage(
 const leaderDead = outage({ ...timing, kind: 'kill', victim: 'leader' }, ['order-3']);
 
 describe('judgeSaleDelay, which checks how long an unreachable cache delays a sale', () => {
-  it("allows the time for a cache's lease to stop being renewed and to expire, plus one second", () => {
+  it("accepts a sale that is delayed until the unreachable cache's lease has expired, with a margin of one second", () => {
     const delay = judgeSaleDelay([sale(10_500, 2_300), sale(1_000, 40)], [paused], lease);
 
     expect(delay).toMatchObject({

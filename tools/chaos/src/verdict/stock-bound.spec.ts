@@ -39,7 +39,7 @@ describe('StockBound, which checks that the stock in a response is possible give
     expect(bound.judge('tux', { quantity: 96 }, bound.known('tux'))).toMatch(/all orders ever sent leave 97/);
   });
 
-  it('does not let a rejected order explain a lower stock', () => {
+  it('reports a response in which a rejected order has reduced the stock', () => {
     const bound = tux();
     bound.attempted('tux', 3);
     bound.refused('tux', 3);
@@ -47,7 +47,7 @@ describe('StockBound, which checks that the stock in a response is possible give
     expect(bound.judge('tux', { quantity: 97 }, bound.known('tux'))).toMatch(/all orders ever sent leave 100/);
   });
 
-  it.each([-1, 101])('reports the impossible quantity %i', (quantity) => {
+  it.each([-1, 101])('reports a quantity that is negative or above the maximum stock of 100: %i', (quantity) => {
     expect(tux().judge('tux', { quantity }, tux().known('tux'))).toMatch(/never exceeds 100/);
   });
 
@@ -83,7 +83,7 @@ describe('StockBound, which checks that the stock in a response is possible give
     }
   });
 
-  it('still rejects stale stock when it learns of a restock only after a sale that followed the restock', () => {
+  it('still detects stale stock when a restock is acknowledged later than a sale of the restocked units', () => {
     const bound = tux(3);
     sell(bound, 3);
     sell(bound, 2);
@@ -131,7 +131,7 @@ describe('StockBound, which checks that the stock in a response is possible give
     expect(bound.locate('tux', 4, known)).toBeUndefined();
   });
 
-  it('reports that a product may be sold out from its last sale until its restock is acknowledged', () => {
+  it('treats a product as possibly sold out between the sale of its last unit and the acknowledgement of its restock', () => {
     const bound = tux(2);
 
     const seen = [bound.mayBeSoldOut('tux')];

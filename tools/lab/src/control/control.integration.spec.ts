@@ -221,7 +221,7 @@ describe("the lab file, which records a running supervisor's address and token i
     expect(readLabFile(dataDir)).toEqual(goneLab);
   });
 
-  it('is ignored in a copy of the data folder, even if the copy has replaced the original', async () => {
+  it('is ignored in a copy of the data folder, so that commands meant for the copy do not reach the supervisor of the original', async () => {
     const lab = await runLab(respondWithStatus);
     discardLabFile(dataDir, lab);
     claimLabFile(dataDir, { ...lab, folder: folderIdentity(dataDir) });

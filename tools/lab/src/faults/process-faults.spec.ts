@@ -90,7 +90,7 @@ describe('parseFaultCommand', () => {
     [{ kind: 'show' }, { kind: 'show' }],
     [{ kind: 'kill', at: 'after-reply' }, { kind: 'kill', at: 'after-reply', hit: 1 } satisfies Fault],
     [{ kind: 'disk-full', bytes: 10 }, { kind: 'disk-full', bytes: 10 } satisfies Fault],
-  ])('parses %j', (order, faultRequest) => {
+  ])('accepts a valid fault command and fills in any defaults: %j', (order, faultRequest) => {
     expect(parseFaultCommand(order)).toEqual(faultRequest);
   });
 
@@ -99,7 +99,7 @@ describe('parseFaultCommand', () => {
     [{ kind: 'kill' }, /requires at, the kill point/],
     [{ kind: 'kill', at: 'before-dinner' }, /at must be one of/],
     [{ kind: 'block', ms: 0 }, /ms must be/],
-  ])('rejects %j with a reason', (order, why) => {
+  ])('rejects a command with an unknown kind or a missing or invalid field, and gives the reason: %j', (order, why) => {
     expect(() => parseFaultCommand(order)).toThrow(
       expect.objectContaining({ code: 'invalid-command', message: expect.stringMatching(why) }),
     );

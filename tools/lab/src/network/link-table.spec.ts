@@ -40,7 +40,7 @@ describe('conditionOf, which derives the state of the connections between proces
       { ...healthy, refused: true },
       healthy,
     ],
-  ])('%s', (_, fault, fromA, fromB) => {
+  ])('applies a partition only to the connections that it affects: %s', (_, fault, fromA, fromB) => {
     const table = tableOf(fault);
 
     expect(conditionOf(table, { from: 'a', to: 'b' })).toEqual(fromA);

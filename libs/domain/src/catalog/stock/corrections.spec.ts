@@ -98,11 +98,14 @@ describe('StockLedger.searchSimilar', () => {
     ['fux', ['tux', 'fox']],
     ['cat', ['tuxedo cat']],
     ['whale', []],
-  ])('given the product name %s, returns the similar names %j', (name, similar) => {
-    const { ledger } = new Catalog([toy('tuxedo cat'), toy('tux'), toy('fox')]);
+  ])(
+    'finds the product names that contain the search text or differ from it by a typo or letter case: %s finds %j',
+    (name, similar) => {
+      const { ledger } = new Catalog([toy('tuxedo cat'), toy('tux'), toy('fox')]);
 
-    expect(ledger.searchSimilar(name, 3)).toEqual(similar);
-  });
+      expect(ledger.searchSimilar(name, 3)).toEqual(similar);
+    },
+  );
 });
 
 describe('a StockLedger snapshot', () => {
@@ -119,7 +122,7 @@ describe('a StockLedger snapshot', () => {
     );
   });
 
-  it('is written and read in format 3 once a manual stock correction has been applied', () => {
+  it('uses the newer format version 3, which stores adjustments and removed toys, once a manual stock correction has been applied', () => {
     const stored =
       '{"version":3,"sequence":4,"loaded":true,"term":1,"settledThrough":0,"soldDebits":0,"soldDigest":"0000000000000000",' +
       '"products":[{"name":"tux","priceCents":100,"initial":10,"restocked":0,"sold":0,"current":12,"changedAt":3,"adjusted":2}],' +

@@ -87,21 +87,18 @@ describe('the debit command of StockLedger', () => {
   it.each([
     ['insufficient_stock', { intent: 4, name: 'fox', quantity: 6 }],
     ['unknown_product', { intent: 4, name: 'unicorn', quantity: 1 }],
-  ])(
-    'records the outcome %s, and returns it to a retry even if the debit could succeed by then',
-    (outcome, rejected) => {
-      const { ledger, load, debit, restock } = ledgerWithLog();
-      load();
-      const first = debit([rejected]);
-      debit([{ intent: 5, name: 'fox', quantity: 5 }]);
-      restock('fox');
+  ])('returns the original rejection (%s) when a debit is retried, even after a restock', (outcome, rejected) => {
+    const { ledger, load, debit, restock } = ledgerWithLog();
+    load();
+    const first = debit([rejected]);
+    debit([{ intent: 5, name: 'fox', quantity: 5 }]);
+    restock('fox');
 
-      const again = debit([rejected]);
+    const again = debit([rejected]);
 
-      expect([outcomesOf(first), outcomesOf(again)]).toEqual([[outcome], [outcome]]);
-      expect(ledger.find('fox')?.current).toBe(100);
-    },
-  );
+    expect([outcomesOf(first), outcomesOf(again)]).toEqual([[outcome], [outcome]]);
+    expect(ledger.find('fox')?.current).toBe(100);
+  });
 
   it('neither executes nor reports as sold a debit that reuses an id with different contents', () => {
     const { ledger, load, debit } = ledgerWithLog();
@@ -114,7 +111,7 @@ describe('the debit command of StockLedger', () => {
     expect(ledger.find('fox')?.current).toBe(5);
   });
 
-  it('reports an unknown product for a name in another letter case and for the name "constructor"', () => {
+  it('requires an exact product name, so a different letter case or an Object property such as "constructor" is an unknown product', () => {
     const { load, debit } = ledgerWithLog();
     load();
 
@@ -229,7 +226,7 @@ describe('the restock command of StockLedger', () => {
 });
 
 describe('the longest cache lease duration that StockLedger stores', () => {
-  it('is replaced by each lease command, even with a shorter duration, and survives a snapshot', () => {
+  it('is overwritten by each lease command, even with a shorter duration, and is restored from a snapshot', () => {
     const { ledger, apply, load } = ledgerWithLog();
     load();
     expect(ledger.longestLeaseMs).toBeUndefined();

@@ -38,7 +38,7 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
       }
     };
 
-    it('keeps working while other clients archive and read the write-ahead log', async () => {
+    it('opens its log while pg_receivewal and pg_recvlogical stream the write-ahead log, because these clients are not standbys', async () => {
       await admin.query(`SELECT pg_create_logical_replication_slot('changes', 'test_decoding')`);
       const takers = [
         ['pg_receivewal', '-D', server.folder],
@@ -72,7 +72,7 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
       await log.close();
     });
 
-    it('does not start a new group if a failover could lose writes, or if the role lacks the privilege to check', async () => {
+    it("does not create a new group's log unless it can verify that a database failover loses no writes, or acceptLoss is set", async () => {
       standby = await startStandby(server);
       // A standby starts streaming before it sends its first progress report, and only that report distinguishes it from
       // a tool that copies the log.

@@ -52,9 +52,9 @@ class QuietGroup {
   }
 }
 
-describe('a group with its log in a database, whose leader has a 20 s lease and a database session that ends when it dies', () => {
+describe('a group with its log in a database, where a dead leader is detected by its closed connection before its 20 s lease expires', () => {
   it.each([jobsLeaseMs, 1000])(
-    'makes few database calls while idle, if the follower is configured with a lease of %d ms',
+    "makes only 9 writes and at most 120 reads in an idle minute, regardless of the follower's own lease setting (%d ms)",
     (leaseMs) => {
       const group = new QuietGroup();
       group.startLeader();
@@ -80,7 +80,7 @@ describe('a group with its log in a database, whose leader has a 20 s lease and 
   });
 
   it.each([0, 200, 400])(
-    'replaces a killed leader within a second, even if a member that prefers not to lead polls %d ms earlier',
+    'replaces a killed leader within a second, even if a member that prefers not to lead polls the database %d ms before the successor does',
     (lagMs) => {
       const group = new QuietGroup();
       const kill = group.startLeader();

@@ -194,7 +194,7 @@ describe('ReplicaDriver', () => {
     expect(kinds()).not.toContain('preVoteRequest');
   });
 
-  it('starts an election when the leader is silent, but not after quiesce() was called', async () => {
+  it('starts an election when the leader is silent, unless quiesce() has disabled elections on this replica', async () => {
     const loud = await setUp();
     const quiet = await setUp();
 

@@ -220,7 +220,7 @@ describe('log recovery of a corrupted data directory', () => {
     await expect(rejection).rejects.toThrow(/Nothing was changed.*it may have voted/);
   });
 
-  it('fails on corruption that precedes an intact frame, even if the record of acknowledged bytes was lost', async () => {
+  it('treats damage that precedes an intact frame as corruption, not as an interrupted write, even without the file that records what was acknowledged', async () => {
     const { disk } = await closedLog();
     const bytes = bytesOf(disk, second);
     const { end } = readSegmentHeader(bytes) as { end: number };

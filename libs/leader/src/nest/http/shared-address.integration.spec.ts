@@ -137,11 +137,14 @@ describe.each([
       () => ({ [socketProofHeader]: socketProofs(sharedSecret(oldSecret), 'b')[0] }),
     ],
     ['an incomplete upgrade', () => ({ upgrade: 'quorumkit-stream/1' })],
-  ])('rejects a request with %s', async (_name, headersOf) => {
-    const response = await post({ socketPath, headers: headersOf(pair.leader.bootId) });
+  ])(
+    'rejects a request that does not prove knowledge of the shared secret: a request with %s',
+    async (_name, headersOf) => {
+      const response = await post({ socketPath, headers: headersOf(pair.leader.bootId) });
 
-    expect(response).toMatchObject({ status: 503, body: { detail: expect.stringContaining("the group's secret") } });
-  });
+      expect(response).toMatchObject({ status: 503, body: { detail: expect.stringContaining("the group's secret") } });
+    },
+  );
 
   it('closes a connection that requests an unknown protocol', async () => {
     const response = post({ socketPath, headers: { connection: 'Upgrade', upgrade: 'h2c' } });
@@ -162,7 +165,7 @@ describe.each([
 });
 
 describe('the Unix socket that a leader without TLS opens for processes on its host', () => {
-  it('serves a follower on version 0.1.2, which sends no proof of the shared secret, and rejects other requests', async () => {
+  it("accepts the leader's boot id in place of proof of the shared secret, as followers on version 0.1.2 send it, and rejects a request with neither", async () => {
     const { leader } = await startPair({ adapter: new ExpressAdapter(), isTls: false, hasSecret: true });
     const socketPath = processSocketOf(leader.bootId);
 
@@ -186,7 +189,7 @@ describe('a leader with TLS and no shared secret for peer authentication [needs 
     expect(await isColocated(pair.leader.bootId)).toBe(false);
   });
 
-  it('is unreachable for a follower on the same port (as cluster workers are), which responds with 503 and logs why once', async () => {
+  it('cannot be reached by a follower that announces the same address, because it opens no Unix socket, so the follower responds with 503', async () => {
     const responses = [await post({ port: pair.followerPort }), await post({ port: pair.followerPort })];
 
     expect(responses).toMatchObject(responses.map(() => ({ status: 503, body: { definite: true } })));

@@ -16,6 +16,9 @@ it.each([
   [new AggregateError([...'abcdefg'], 'some failed'), 'some failed [a; b; c; d; e; 2 more]'],
   [new TypeError(), 'TypeError'],
   [cyclic, 'again'],
-])('errorText formats the thrown value %p as %p', (thrown, text) => {
-  expect(errorText(thrown)).toBe(text);
-});
+])(
+  'errorText describes any thrown value, including its causes and aggregated errors: %p becomes %p',
+  (thrown, text) => {
+    expect(errorText(thrown)).toBe(text);
+  },
+);

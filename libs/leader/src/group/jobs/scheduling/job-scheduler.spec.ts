@@ -99,7 +99,7 @@ describe('a stored job schedule that the leader cannot interpret', () => {
     ['a run with broken data', { open: [{ dueAt: origin, outcome: 'failed', attempt: 0, origin: { data: '{' } }] }],
   ];
 
-  it.each(broken)('with %s stays stored, is logged once, and can be replaced', (_, stored) => {
+  it.each(broken)('stays stored until it is replaced, and is warned about only once (cause: %s)', (_, stored) => {
     const { advance, lead, request, calls, warnings, record } = group(stored);
     lead('serving');
     advance(90_000);
@@ -113,7 +113,7 @@ describe('a stored job schedule that the leader cannot interpret', () => {
     expect([calls, record()?.state.problem]).toEqual([['1'], undefined]);
   });
 
-  it.each(broken)('with %s can be paused, resumed and removed', (_, stored) => {
+  it.each(broken)('can still be paused, resumed and removed (cause: %s)', (_, stored) => {
     const { advance, lead, request, record } = group(stored);
     lead('serving');
     advance(5000);
@@ -150,7 +150,7 @@ describe('the job scheduler of a leader that is elected but not serving yet', ()
   it.each<JobRequest>([
     { kind: 'schedule', ...target, schedule: once(900_000) },
     { kind: 'unschedule', ...target },
-  ])('cancels an overdue one-off run when it receives a request of kind $kind for the same id', (requested) => {
+  ])('cancels an overdue one-off run when its schedule is replaced or removed (request: $kind)', (requested) => {
     const { advance, lead, request, calls, record } = group({ schedule: once(1000) });
     advance(5000);
     lead('notServing');
@@ -163,7 +163,7 @@ describe('the job scheduler of a leader that is elected but not serving yet', ()
   });
 
   it.each([true, undefined] as const)(
-    'runs an overdue one-off job once after pause and resume, whether the pause kept it or it was rescheduled (hold: %p)',
+    'runs an overdue one-off job once after a pause that either kept the run (hold: true) or dropped it before it was scheduled again (hold: %p)',
     (hold) => {
       const { advance, lead, request, calls } = group({ schedule: once(1000) });
       advance(5000);
