@@ -5,7 +5,7 @@ import { type Blog, request } from './blog.js';
 export interface Sharers {
   /** The URL path of the first request, which creates the in-flight promise that two requests share. */
   readonly starter: string;
-  /** The URL path of the second request, which awaits the first one's promise after its first query has ended. */
+  /** The URL path of the second request, which awaits the shared promise after that promise's first query has ended. */
   readonly joiner: string;
 }
 

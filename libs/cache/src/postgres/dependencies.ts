@@ -42,7 +42,7 @@ export interface FinishedLoad {
 export interface Dependencies {
   /** The logical time at which each table was first read. */
   readonly tables: ReadonlyMap<string, number>;
-  /** The tables that the request or `wrap` function queried itself, not through a query that other code ran. */
+  /** The tables that the request or `wrap` function queried itself, rather than through, say, a shared data loader. */
   readonly ownTables: ReadonlySet<string>;
   /** Set if the value must not be cached. */
   readonly blocker: CachingBlocker | undefined;

@@ -16,7 +16,7 @@ function canPartitionLeader({ hasFaults, isOnServer }: TouredStore): boolean {
   return hasFaults && !isOnServer;
 }
 
-/** Why {@link isolateLeader} cannot work on this store, or undefined if it can. */
+/** Returns the reason if the running toy store can neither partition nor pause its leader, and otherwise undefined. */
 export function whyLeaderCannotBeIsolated(store: TouredStore): string | undefined {
   if (canPartitionLeader(store) || store.canPause) return undefined;
   const advice = store.isOnServer ? '' : ' Start the store with --faults to partition the leader instead.';

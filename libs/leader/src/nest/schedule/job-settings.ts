@@ -50,7 +50,7 @@ export function jobSettingsProblems({ graceMs = 0, schedulesMax = 1, overrides =
   return problems;
 }
 
-/** Applies the module's `jobs` option to a job. The caller prefixes each of `problems` with the job's declaration. */
+/** Applies the module's `jobs` option to a job. The returned `problems` are errors that do not yet name the job. */
 export function withSettings<M extends ScheduledMethod>(
   declared: M,
   { graceMs, overrides = {} }: JobSettings,
