@@ -1,6 +1,3 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type INestApplication, Injectable } from '@nestjs/common';
 import { ScheduleModule, SchedulerRegistry } from '@nestjs/schedule';
@@ -53,6 +50,7 @@ class AppModule {}
 
 // end
 import { runProgram } from '../test/hosting/example-program.js';
+import { temporaryFolder } from '../test/after-test.js';
 import {
   type Election,
   Fence,
@@ -157,7 +155,7 @@ describe('the counter example in the manual', () => {
   let app: INestApplication;
 
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'leader-manual-'));
+    folder = await temporaryFolder('leader-manual-');
     const port = await freePort();
     url = `http://127.0.0.1:${port}`;
     const environment = {
@@ -173,7 +171,6 @@ describe('the counter example in the manual', () => {
 
   afterAll(async () => {
     await app.close();
-    await rm(folder, { recursive: true });
   });
 
   it('increments its total when it receives the documented request', async () => {

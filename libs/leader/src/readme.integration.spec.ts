@@ -1,6 +1,3 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { freePort } from './testing/free-port.js';
 // example: smallest
@@ -21,6 +18,7 @@ class AppModule {}
 
 // end
 import { runProgram } from '../test/hosting/example-program.js';
+import { temporaryFolder } from '../test/after-test.js';
 import { type Election, electionToken } from './index.js';
 import { until } from '../test/until.js';
 
@@ -33,7 +31,7 @@ async function program(): Promise<void> {
 }
 
 it("the README's example program becomes the leader when the environment sets only the member list", async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'leader-readme-'));
+  const folder = await temporaryFolder('leader-readme-');
   const port = await freePort();
   Object.assign(process.env, {
     PORT: String(port),
@@ -47,5 +45,4 @@ it("the README's example program becomes the leader when the environment sets on
 
   expect(election.state()).toMatchObject({ group: 'main', id: 'a', serving: true, inOffice: true });
   await app.close();
-  await rm(folder, { recursive: true });
 });

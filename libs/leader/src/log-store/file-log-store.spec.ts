@@ -1,6 +1,3 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describeLogStore } from '../testing/log-store-conformance.js';
 import type { LogStoreUnderTest } from '../testing/log-store-conformance.js';
 import { FileLogStore } from './file-log-store.js';
@@ -10,6 +7,7 @@ import { nodeFileOps } from './node-file-ops.js';
 import { FaultyFileOps } from './testing/faulty-file-ops.js';
 import type { Fault } from './testing/faulty-file-ops.js';
 import { processFiles } from '../../test/log-store/process-files.js';
+import { temporaryFolder } from '../../test/after-test.js';
 import { SimulatedDisk } from './testing/simulated-disk.js';
 import { loseUnsynced } from './testing/unsynced-writes.js';
 
@@ -80,7 +78,7 @@ for (const [what, crash] of [
 }
 
 describeLogStore('FileLogStore on the real disk, where a simulated crash loses unsynced writes,', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'log-store-'));
+  const folder = await temporaryFolder('log-store-');
   const { files, closeAll } = processFiles(nodeFileOps);
   let incarnation = 1;
   const identity = (pid: number) => ({ pid, host: 'here', started: undefined, boot: undefined });
@@ -95,6 +93,6 @@ describeLogStore('FileLogStore on the real disk, where a simulated crash loses u
       incarnation += 1;
       return closeAll();
     },
-    dispose: () => closeAll().then(() => rm(folder, { recursive: true })),
+    dispose: closeAll,
   });
 });

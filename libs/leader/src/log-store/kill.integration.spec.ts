@@ -1,8 +1,7 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, open, readFile, readdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { open, readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,6 +12,7 @@ import { FileLogStore } from './file-log-store.js';
 import { readAcknowledged } from './format/acknowledged.js';
 import type { StoreTrace } from './store-trace.js';
 import { nodeArguments } from '../../test/node-arguments.js';
+import { temporaryFolder } from '../../test/after-test.js';
 
 /**
  * Compiling in a child process can be slow on a busy machine. The tests wait for lines of output and never for a fixed
@@ -24,14 +24,13 @@ let folder: string;
 let running: ChildProcess[] = [];
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'log-store-'));
+  folder = await temporaryFolder('log-store-');
 });
 
 afterEach(async () => {
   for (const child of running) if (child.exitCode === null && child.signalCode === null) child.kill('SIGKILL');
   await Promise.all(running.map((child) => child.exitCode ?? child.signalCode ?? once(child, 'exit')));
   running = [];
-  await rm(folder, { recursive: true });
 });
 
 interface Writer {

@@ -1,5 +1,4 @@
-import { mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { Controller, Get, type INestApplication, Injectable, Module, Post } from '@nestjs/common';
@@ -27,6 +26,7 @@ import type { CommittedEntry, StateMachine } from '../group/replicated-log/state
 import { LeaderTestingModule } from '../testing/leader-testing.module.js';
 import { InjectElection, InjectReplicatedLog, electionToken, membershipToken, replicatedLogToken } from './tokens.js';
 import { until } from '../../test/until.js';
+import { temporaryFolder } from '../../test/after-test.js';
 import { loopbackMembers } from '../../test/loopback.js';
 import { Total } from '../../test/state-machines/counters.js';
 
@@ -95,20 +95,14 @@ interface Node {
   readonly hookCalls: HookCalls;
 }
 
-const folders: string[] = [];
 const apps = new Set<INestApplication>();
 
 afterEach(async () => {
   await Promise.all([...apps].map((app) => app.close()));
   apps.clear();
-  await Promise.all(folders.splice(0).map((folder) => rm(folder, { recursive: true })));
 });
 
-async function newFolder(): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'leader-module-'));
-  folders.push(folder);
-  return folder;
-}
+const newFolder = () => temporaryFolder('leader-module-');
 
 async function startNode(
   members: readonly MemberOptions[],

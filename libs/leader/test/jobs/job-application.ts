@@ -1,3 +1,4 @@
+import { afterEach, beforeEach } from '@jest/globals';
 import type { DynamicModule, Type } from '@nestjs/common';
 import { ScheduleModule } from '@nestjs/schedule';
 import { Test, type TestingModule } from '@nestjs/testing';
@@ -23,13 +24,13 @@ export const timeOf = (date: Date): string => date.toISOString().slice(11, 19);
 export const sleep = (ms: number): Promise<void> => new Promise((resolve) => clock.setTimer(clock.now() + ms, resolve));
 export const nothing = (): void => undefined;
 
-/** Resets the shared test state. Call it before each test. */
-export function reset(): void {
+beforeEach(() => {
   clock = new ManualClock();
   disk = new SimulatedDisk();
   calls = [];
   warnings = [];
-}
+});
+afterEach(stop);
 
 export function provider(decorator: JobDecorator, method: JobMethod = nothing): Type {
   class Reports {
@@ -85,7 +86,6 @@ export async function start(
   await finished(jobs.list());
 }
 
-/** Closes the application. Call it after each test. */
 export async function stop(): Promise<void> {
   if (app !== undefined) await finished(app.close());
   app = undefined;

@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { passwordOf } from './etcd-credentials.js';
+import { temporaryFolder } from '../../../test/after-test.js';
 
 describe('a password file for etcd', () => {
   let folder: string;
-  beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'etcd-password-'))));
-  afterEach(() => rmSync(folder, { recursive: true }));
+  beforeEach(async () => void (folder = await temporaryFolder('etcd-password-')));
 
   it.each([
     ['UTF-8', Buffer.from(' sésame\n')],

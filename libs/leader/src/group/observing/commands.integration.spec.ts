@@ -1,5 +1,3 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import {
@@ -32,6 +30,7 @@ import type { CommittedEntry } from '../replicated-log/state-machine.js';
 import { LeaderInterval } from '../../nest/schedule/leader-interval.decorator.js';
 import { electionToken, replicatedLogToken } from '../../nest/tokens.js';
 import { until } from '../../../test/until.js';
+import { temporaryFolder } from '../../../test/after-test.js';
 import { freeUrl } from '../../../test/loopback.js';
 import { Total } from '../../../test/state-machines/counters.js';
 
@@ -63,14 +62,13 @@ let folder: string;
 let apps: INestApplicationContext[];
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'commands-'));
+  folder = await temporaryFolder('commands-');
   apps = [];
   worked = new Set();
 });
 
 afterEach(async () => {
   await Promise.all(apps.map((app) => app.close()));
-  await rm(folder, { recursive: true });
 });
 
 async function membersOf(...ids: string[]): Promise<MemberOptions[]> {

@@ -1,5 +1,3 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import {
@@ -31,6 +29,7 @@ import { fenceHeader, formatFence } from './fence-header.js';
 import { FencesModule } from './fences.module.js';
 import { RequireFence } from './require-fence.guard.js';
 import { until } from '../../../test/until.js';
+import { temporaryFolder } from '../../../test/after-test.js';
 
 const proof = { 'x-proof': 'that it is one of us' };
 let warehouse = '';
@@ -124,7 +123,7 @@ describe("fencing tokens, as used in the manual's example,", () => {
 
   beforeEach(async () => {
     shelves.clear();
-    folder = await mkdtemp(join(tmpdir(), 'leader-fences-'));
+    folder = await temporaryFolder('leader-fences-');
 
     @Module({
       imports: [
@@ -155,7 +154,6 @@ describe("fencing tokens, as used in the manual's example,", () => {
 
   afterEach(async () => {
     await Promise.all(apps.splice(0).map((app) => app.close()));
-    await rm(folder, { recursive: true });
   });
 
   const leads = async (): Promise<void> => {

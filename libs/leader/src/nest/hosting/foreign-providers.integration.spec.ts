@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { type DynamicModule, type Provider, Scope, type Type } from '@nestjs/common';
 import type { DiscoveryService } from '@nestjs/core';
 import { OnDeposed } from '../decorators/leadership-hooks.decorator.js';
@@ -12,16 +12,12 @@ import {
   finished,
   jobs,
   provider,
-  reset,
   sleep,
   start,
   stop,
   warnings,
 } from '../../../test/jobs/job-application.js';
 import { mikroOrmWarning } from './mikro-orm-warning.js';
-
-beforeEach(reset);
-afterEach(stop);
 
 const moduleOf = (providers: Provider[], rest: Partial<DynamicModule> = {}): DynamicModule => ({
   ...{ module: class Feature {}, providers },

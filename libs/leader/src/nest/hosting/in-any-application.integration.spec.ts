@@ -1,7 +1,5 @@
-import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import {
@@ -33,6 +31,7 @@ import type { CommittedEntry } from '../../group/replicated-log/state-machine.js
 import { InjectReplicatedLog, electionToken } from '../tokens.js';
 import { freePort } from '../../testing/free-port.js';
 import { until } from '../../../test/until.js';
+import { temporaryFolder } from '../../../test/after-test.js';
 import { loopbackMembers } from '../../../test/loopback.js';
 import { Total } from '../../../test/state-machines/counters.js';
 
@@ -125,7 +124,7 @@ async function start(
 const electionOf = (app: INestApplication): Election => app.get(electionToken('counter'));
 
 async function startAll(place: Place, count: number): Promise<{ members: MemberOptions[]; leads: Election }> {
-  folder = await mkdtemp(join(tmpdir(), 'leader-any-'));
+  folder = await temporaryFolder('leader-any-');
   const members = await loopbackMembers(count, place.path);
   await Promise.all(members.map((member) => start(members, member, place)));
   await until('all to take part', () => apps.every((app) => electionOf(app).state().role !== 'stopped'));
@@ -137,7 +136,6 @@ async function startAll(place: Place, count: number): Promise<{ members: MemberO
 
 async function stopAll(): Promise<void> {
   await Promise.all(apps.splice(0).map((app) => app.close()));
-  await rm(folder, { recursive: true, force: true });
 }
 
 describe('a group in applications with a global prefix and versions in URIs, on Express and Fastify', () => {
@@ -240,7 +238,7 @@ describe('a group in applications with API versioning', () => {
 });
 
 it('a member whose URL leads to an unrelated server is logged as an error, with the URL and the response', async () => {
-  folder = await mkdtemp(join(tmpdir(), 'leader-any-'));
+  folder = await temporaryFolder('leader-any-');
   const stranger = createServer((_, response) => response.writeHead(404).end('<h1>No such  page</h1>.'));
   await new Promise<void>((resolve) => stranger.listen(0, '127.0.0.1', resolve));
   const url = `http://127.0.0.1:${(stranger.address() as AddressInfo).port}`;

@@ -1,5 +1,4 @@
-import { cp, mkdir, mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, mkdir, readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type INestApplication, Module } from '@nestjs/common';
@@ -12,18 +11,18 @@ import { FolderOfOtherMemberError } from '../../log-store/errors.js';
 import { LeaderModule } from '../leader.module.js';
 import { encodeEnvelope } from '../../wire/transport/message-codec.js';
 import { CommandCounter } from '../../../test/state-machines/counters.js';
+import { temporaryFolder } from '../../../test/after-test.js';
 import { freeUrl } from '../../../test/loopback.js';
 
 let folder: string;
 const apps: INestApplication[] = [];
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'second-process-'));
+  folder = await temporaryFolder('second-process-');
 });
 
 afterEach(async () => {
   await Promise.all(apps.splice(0).map((app) => app.close()));
-  await rm(folder, { recursive: true });
 });
 
 /** Creates member n1 of the group with its own data directory, without starting it. */

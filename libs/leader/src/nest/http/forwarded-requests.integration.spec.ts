@@ -1,5 +1,4 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
 import { once } from 'node:events';
 import {
   type IncomingHttpHeaders,
@@ -8,7 +7,6 @@ import {
   type ServerResponse,
   request,
 } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -36,6 +34,7 @@ import { LeaderModule } from '../leader.module.js';
 import { InjectElection, electionToken } from '../tokens.js';
 import { ForwardToLeader } from './forward-to-leader.decorator.js';
 import { until } from '../../../test/until.js';
+import { temporaryFolder } from '../../../test/after-test.js';
 import { freeUrl } from '../../../test/loopback.js';
 
 /** The properties that Express and Fastify requests have in common. */
@@ -202,7 +201,7 @@ describe.each(adapters)('a request that a follower on %s forwards to the leader'
   let follower: string;
 
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'forwarded-'));
+    folder = await temporaryFolder('forwarded-');
     const members = await Promise.all(['a', 'b'].map(async (id) => ({ id, url: await freeUrl(), priority: 1 })));
     await Promise.all(members.map((member) => start(member, members)));
     const elections = apps.map((app) => app.get<Election>(electionToken()));
@@ -217,7 +216,6 @@ describe.each(adapters)('a request that a follower on %s forwards to the leader'
 
   afterAll(async () => {
     await Promise.all(apps.map((app) => app.close()));
-    await rm(folder, { recursive: true });
   });
 
   async function start({ id, url }: MemberOptions, members: readonly MemberOptions[]): Promise<void> {

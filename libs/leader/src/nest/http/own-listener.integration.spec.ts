@@ -1,7 +1,5 @@
-import { mkdtemp, rm } from 'node:fs/promises';
 import { type Server, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type INestApplicationContext, Injectable, Module } from '@nestjs/common';
@@ -13,6 +11,7 @@ import type { SoleGroupOptions } from '../leader-module-options.js';
 import { LeaderInterval } from '../schedule/leader-interval.decorator.js';
 import { electionToken } from '../tokens.js';
 import { until } from '../../../test/until.js';
+import { temporaryFolder } from '../../../test/after-test.js';
 import { freeUrl } from '../../../test/loopback.js';
 
 const secret = '0123456789abcdef';
@@ -32,7 +31,7 @@ async function listenAnywhere(): Promise<{ readonly server: Server; readonly por
   return { server, port: (server.address() as AddressInfo).port };
 }
 
-let folder: string;
+const folder = await temporaryFolder('leader-own-');
 
 function startWorker(options: SoleGroupOptions): Promise<INestApplicationContext> {
   const logger = { log: () => undefined, warn: () => undefined, error: () => undefined };
@@ -44,12 +43,6 @@ function startWorker(options: SoleGroupOptions): Promise<INestApplicationContext
   class Worker {}
   return NestFactory.createApplicationContext(Worker, { logger: false, abortOnError: false });
 }
-
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'leader-own-'));
-});
-
-afterAll(() => rm(folder, { recursive: true }));
 
 describe('three applications without an HTTP server of their own', () => {
   const workers: INestApplicationContext[] = [];

@@ -1,9 +1,7 @@
 import { createHmac } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import {
   Body,
   type CallHandler,
@@ -28,18 +26,15 @@ import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { LeaderModule } from '../leader.module.js';
 import { electionToken } from '../tokens.js';
 import { until } from '../../../test/until.js';
+import { temporaryFolder } from '../../../test/after-test.js';
 import { freeUrl } from '../../../test/loopback.js';
 
 const secret = '0123456789abcdef';
 const apps: INestApplication[] = [];
-let folder: string;
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'leader-verified-'));
-});
+const folder = await temporaryFolder('leader-verified-');
 afterEach(async () => {
   await Promise.all(apps.splice(0).map((app) => app.close()));
 });
-afterAll(() => rm(folder, { recursive: true }));
 
 /** The global middleware, hooks and providers of an application. */
 interface Bound {

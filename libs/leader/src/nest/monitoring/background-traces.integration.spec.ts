@@ -1,7 +1,5 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { mkdtemp, rm } from 'node:fs/promises';
 import type { IncomingMessage, Server } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -15,6 +13,7 @@ import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { OnElected } from '../decorators/leadership-hooks.decorator.js';
 import { parseJobCall } from '../http/requests.js';
 import { memoryEngine } from '../../../test/http/memory-engine.js';
+import { temporaryFolder } from '../../../test/after-test.js';
 import { LeaderModule } from '../leader.module.js';
 import { freeUrl } from '../../../test/loopback.js';
 
@@ -50,14 +49,13 @@ describe('an idle group in an application with OpenTelemetry instrumentation', (
   let folder: string;
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'background-traces-'));
+    folder = await temporaryFolder('background-traces-');
     seen.clear();
     exporter.reset();
   });
   afterEach(async () => {
     for (const [name, listener] of Object.entries(channels)) unsubscribe(name, listener);
     await Promise.all(apps.splice(0).map((app) => app.close()));
-    await rm(folder, { recursive: true });
   });
 
   it.each<[string, Pick<GroupSettings, 'auth' | 'engine'>, string]>([

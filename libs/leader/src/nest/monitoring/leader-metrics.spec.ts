@@ -1,6 +1,5 @@
-import { mkdtemp, rm, statfs } from 'node:fs/promises';
+import { statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { Registry } from 'prom-client';
 import { HostedGroup } from '../hosting/hosted-group.js';
@@ -8,6 +7,7 @@ import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import { InMemoryNetwork } from '../../testing/in-memory-network.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { LeaderMetrics } from './leader-metrics.js';
+import { temporaryFolder } from '../../../test/after-test.js';
 
 async function startGroup(name: string, registry: Registry) {
   const clock = new ManualClock(1000);
@@ -81,7 +81,7 @@ describe('LeaderMetrics', () => {
     };
 
     it("report the free space on the log's disk", async () => {
-      const dataDir = await mkdtemp(join(tmpdir(), 'leader-metrics-'));
+      const dataDir = await temporaryFolder('leader-metrics-');
       const group = new HostedGroup({ name: 'orders', nodeId: 'a', members, dataDir, auth: 'none' });
 
       const free = Number(await valueOf('leader_disk_free_bytes', group));
@@ -90,7 +90,6 @@ describe('LeaderMetrics', () => {
       const { blocks, bavail, bsize } = await statfs(dataDir);
       expect(Math.abs(free - bavail * bsize)).toBeLessThan((blocks * bsize) / 10);
       expect(await valueOf('leader_log_server_silent_seconds', group)).toBeUndefined();
-      await rm(dataDir, { recursive: true });
     });
 
     it('do not hide the other metrics while the disk cannot be queried', async () => {

@@ -1,6 +1,3 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { Body, Controller, type DynamicModule, type INestApplicationContext, Injectable, Post } from '@nestjs/common';
@@ -24,6 +21,7 @@ import { LeaderInterval } from '../schedule/leader-interval.decorator.js';
 import { LeaderJobs } from '../schedule/leader-jobs.js';
 import { electionToken, InjectReplicatedLog, replicatedLogToken } from '../tokens.js';
 import { freePort } from '../../testing/free-port.js';
+import { temporaryFolder } from '../../../test/after-test.js';
 
 const exporter = new InMemorySpanExporter();
 const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] });
@@ -98,7 +96,7 @@ describe.each([
 
   // The second instance is an observer (not a member), so it never leads, however long the machine stalls.
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'traces-'));
+    folder = await temporaryFolder('traces-');
     const port = await freePort();
     const members = [{ id: 'a', url: `http://127.0.0.1:${port}` }];
     const start = async (own: { readonly port: number; readonly observer: boolean }) => {
@@ -122,7 +120,6 @@ describe.each([
   afterAll(async () => {
     await other.close();
     await leader.close();
-    await rm(folder, { recursive: true });
   });
   beforeEach(() => exporter.reset());
 

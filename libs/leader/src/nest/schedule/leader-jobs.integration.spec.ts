@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { Injectable, type Type } from '@nestjs/common';
 import { SchedulerRegistry } from '@nestjs/schedule';
 import type { TestingModule } from '@nestjs/testing';
@@ -21,15 +21,11 @@ import {
   jobs,
   nothing,
   provider,
-  reset,
   sleep,
   start,
   stop,
   timeOf,
 } from '../../../test/jobs/job-application.js';
-
-beforeEach(reset);
-afterEach(stop);
 
 describe('a job whose runs are recorded in the history', () => {
   it('has a single history row for a run that fails twice and then succeeds', async () => {

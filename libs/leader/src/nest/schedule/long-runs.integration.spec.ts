@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import type { TestingModule } from '@nestjs/testing';
 import type { Election } from '../../group/election/election.js';
 import { OnDeposed } from '../decorators/leadership-hooks.decorator.js';
@@ -15,15 +15,11 @@ import {
   jobs,
   nothing,
   provider,
-  reset,
   sleep,
   start,
   stop,
   warnings,
 } from '../../../test/jobs/job-application.js';
-
-beforeEach(reset);
-afterEach(stop);
 
 const election = (): Election => (app as TestingModule).get(electionToken());
 

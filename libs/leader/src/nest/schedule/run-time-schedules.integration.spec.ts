@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { Fence } from '../../group/election/election.js';
 import type { JobRun } from '../../group/jobs/job-views.js';
 import type { JobDecorator, JobMethod } from './job-method.js';
@@ -13,15 +13,11 @@ import {
   history,
   jobs,
   provider,
-  reset,
   sleep,
   start,
   stop,
   warnings,
 } from '../../../test/jobs/job-application.js';
-
-beforeEach(reset);
-afterEach(stop);
 
 const at = (ms: number): Date => new Date(Date.UTC(2030, 0, 1) + ms);
 const tenSeconds = { cron: '*/10 * * * * *', timeZone: 'UTC' };

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { completeGroup } from '../../group/options/group-settings.js';
 import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { LeaderCron } from './leader-cron.decorator.js';
@@ -11,14 +11,10 @@ import {
   finished,
   jobs,
   provider,
-  reset,
   start,
   stop,
   warnings,
 } from '../../../test/jobs/job-application.js';
-
-beforeEach(reset);
-afterEach(stop);
 
 const paused = { group: { pauseJobs: true } };
 const reminders = provider(LeaderJob('remind'));

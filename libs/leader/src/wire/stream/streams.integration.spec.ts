@@ -1,9 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import http, { createServer, type IncomingMessage, request, type Server } from 'node:http';
 import https from 'node:https';
 import { type AddressInfo, connect, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 import { describe, expect, it } from '@jest/globals';
 import type { HostedCall } from './hosted-stream.js';
@@ -11,7 +9,7 @@ import { StreamCaller } from './stream-caller.js';
 import { StreamHost } from './stream-host.js';
 import { TestAuthority } from '../../engines/testing/certificates.js';
 import { until } from '../../../test/until.js';
-import { afterTest } from '../../../test/after-test.js';
+import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 import { listenOnLoopback } from '../../../test/loopback.js';
 
 const secret = Buffer.alloc(32, 7);
@@ -240,8 +238,7 @@ describe('an HTTP server that upgrades connections from group members to a multi
   );
 
   it('serves an HTTPS request that offers an upgrade to another protocol [needs OpenSSL]', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'streams-'));
-    afterTest(() => rmSync(folder, { recursive: true }));
+    const folder = await temporaryFolder('streams-');
     const authority = new TestAuthority(folder);
     const { certFile, keyFile } = authority.sign('server');
     const server = https.createServer(
