@@ -21,7 +21,7 @@ export function numbersToLookUp({ orders }: History): { gaps: readonly number[];
   const step = recent.reduce((divisor, number) => greatestCommonDivisor(divisor, number - lowest), 0);
   const unused = (range: { from: number; to: number; count: number }): readonly number[] => {
     const found = new Set<number>();
-    // Also try a stride of 1: order numbers that seem to rise by 2 may mean that another client gets every second one.
+    // Probe consecutive order numbers too. If this client's numbers rise by 2, another client may get those between.
     for (const stride of [1, step || 1]) {
       let left = range.count;
       for (let number = range.from; number < range.to && left > 0; number += stride) {

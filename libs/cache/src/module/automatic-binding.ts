@@ -42,7 +42,7 @@ export class AutomaticBinding {
   }
 }
 
-/** Nest runs the interceptors of a controller before those of its handlers, so the cache must come first among them. */
+/** Makes the cache the route's first interceptor. Nest runs a controller's interceptors before its handlers' own. */
 function prependInterceptor({ controller, handler }: CachedRoute): void {
   const target = bound(INTERCEPTORS_METADATA, controller).length > 0 ? controller : handler;
   const others = bound(INTERCEPTORS_METADATA, target).filter((step) => step !== AutomaticInterceptor);

@@ -73,7 +73,7 @@ describe('addCut, which adds a network partition', () => {
     expect(cutsOf(tableOf(cut('a', 'b'), cut('b', 'a', { refuse: true })))).toEqual([cut('b', 'a', { refuse: true })]);
   });
 
-  it('preserves the fault of the opposite direction', () => {
+  it('that is one-way, from a to b, leaves an existing partition from b to a in place', () => {
     const table = tableOf(cut('a', 'b'), cut('a', 'b', { oneWay: true }));
 
     expect(conditionOf(table, { from: 'a', to: 'b' })).toEqual({ ...healthy, forwardHeld: true, backHeld: true });

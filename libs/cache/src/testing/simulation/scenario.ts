@@ -56,7 +56,7 @@ const clockDrift = 0.1;
  */
 const themes: readonly Partial<Scenario>[] = [
   {},
-  // Frontends restart during long partitions. Pauses, slow messages and late duplicates, which delay orders, are off.
+  // Frontends restart during long partitions. Pauses, slow messages and late duplicates are off: all delay writes.
   {
     partitions: true,
     longCuts: true,

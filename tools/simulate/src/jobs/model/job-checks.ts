@@ -138,7 +138,7 @@ export class JobChecks {
   }
 
   /**
-   * Runs the final checks, and returns the number of rows for each outcome or reason.
+   * Runs the final checks, and returns the number of runs in the job history for each outcome or skip reason.
    *
    * @param calm - The period in which there were no faults and no job was paused.
    */

@@ -163,7 +163,7 @@ describe('the job scheduler of a leader that is elected but not serving yet', ()
   });
 
   it.each([true, undefined] as const)(
-    'runs an overdue one-off job once after a pause that either kept the run (hold: true) or dropped it before it was scheduled again (hold: %p)',
+    'runs an overdue one-off job once when it starts serving, even if the job was paused and restored before (hold: %p)',
     (hold) => {
       const { advance, lead, request, calls } = group({ schedule: once(1000) });
       advance(5000);
