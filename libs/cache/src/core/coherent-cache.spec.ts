@@ -179,6 +179,15 @@ describe('the core state machine of CoherentCache', () => {
       expect(cache.fillsInFlight).toBe(0);
     });
 
+    it('that carries no version removes the cached entry', () => {
+      put(tux, 1);
+      expect(serve(cache, tux, now).kind).toBe('hit');
+
+      forget(cache, tux);
+
+      expect(cache.values.size).toBe(0);
+    });
+
     it('that carries no version prevents every running load of its key from storing its result', () => {
       const overtaken = load();
       invalidate(cache, tux, at(2));

@@ -170,7 +170,8 @@ describe('a membership change that removes a voter', () => {
     expect(cluster.replica('r1').status.voters).toEqual(['r1', 'r2']);
     expect(cluster.replica('r2').status.voters).toEqual(['r1']);
 
-    cluster.runUntil(() => cluster.leader?.id === 'r1' && cluster.leader.status.committedInTerm, { withinMs: 6000 });
+    cluster.runUntil(() => cluster.replica('r2').status.role === 'leader', { withinMs: 3000 });
+    cluster.runUntil(() => cluster.leader?.id === 'r1' && cluster.leader.status.committedInTerm, { withinMs: 3000 });
 
     expect(cluster.leader?.status).toMatchObject({ voters: ['r1'], pendingChange: undefined });
     cluster.runFor(10_000);
