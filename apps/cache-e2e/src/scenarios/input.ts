@@ -174,6 +174,8 @@ export const inputScenarios: readonly Scenario[] = [
         return value;
       };
       const { get } = await bed.start({ routes: { article } });
+      // On a new connection, a load also waits for the query that identifies the server, which can hide the bug.
+      await get('price');
 
       const replies = await Promise.all(Array.from({ length: 10 }, () => get('article')));
 
