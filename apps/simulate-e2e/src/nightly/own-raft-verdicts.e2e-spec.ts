@@ -29,6 +29,8 @@ function firstBreach(changes: readonly Change[], stage: Stage, schedules = 200):
   return undefined;
 }
 
+const solvedLines = starterWith(solutions).split('\n');
+const tickLine = solvedLines.findIndex((line) => line.includes('tick(): void {')) + 1;
 const inTick = (code: string): Change => ['tick(): void {', `tick(): void { ${code}`];
 
 describe("the grader's verdict on a student's Raft with a typical mistake", () => {
@@ -74,7 +76,7 @@ describe("the grader's verdict on a student's Raft with a typical mistake", () =
     ['Loads', /raft\.ts does not compile:[^]*const = 1/, inTick('const = 1;')],
     ['Loads', /exports makeNode, and no function createNode/, ['function createNode', 'function makeNode']],
     ['Loads', /cannot import '\.\/gone\.js'/, ['class Server', "import './gone.js'; class Server"]],
-    ['No Crash', /^r\d\.tick\(\) threw TypeError: .*\nat .*raft\.ts:47$/, inTick('this.log[5].term;')],
+    ['No Crash', new RegExp(String.raw`^r\d\.tick\(\) threw TypeError: .*\nat .*raft\.ts:${tickLine}$`), inTick('this.log[5].term;')],
     ['No Crash', /Maximum call stack/, inTick('this.tick();')],
     ['No Flood', /20001 messages/, ["for (const peer of this.host.peers)", 'for (;;) for (const peer of this.host.peers)']],
     ['Interface', /setTimeout does not exist/, inTick('setTimeout(() => {}, 5);')],
