@@ -192,7 +192,7 @@ export interface ScheduleCounts extends Readonly<Record<JobCondition, number>> {
   readonly waitingFor: Readonly<Record<WaitReason, number>>;
   /** Since when the longest-waiting run has waited to start, or null. Retry delays and pauses do not count. */
   readonly waitingSince: Date | null;
-  /** How many schedules of the `@LeaderJob` may run at once. Null if the leader's version does not record this. */
+  /** How many schedules of the `@LeaderJob` may run in parallel. Null if the leader's version does not record this. */
   readonly concurrency: number | null;
 }
 
