@@ -1,18 +1,23 @@
 // `npm test`: types, lint, unit tests and the README's tour.
 import { exec, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { rmSync } from 'node:fs';
+import { promisify } from 'node:util';
 import { countFiles, printCount } from './test-count.mjs';
 
-const succeeds = (child) => new Promise((resolve) => child.once('close', (code) => resolve(code === 0)));
-const nx = (args) => succeeds(spawn(`nx run-many ${args}`, { shell: true, stdio: 'inherit' }));
+async function nx(args) {
+  const [code] = await once(spawn(`nx run-many ${args}`, { shell: true, stdio: 'inherit' }), 'exit');
+  return code === 0;
+}
 
-// Lint is the longest task, and Nx would start it last, so it runs in its own Nx process. Its output follows the tests'.
+/** Lint is the longest task and Nx would start it last, so it gets its own process. Its errors are printed last. */
 async function testAndLint() {
-  let lintOutput = '';
-  const lint = exec('npm run --silent lint', { maxBuffer: Infinity }, (_error, out, err) => (lintOutput = out + err));
-  const results = await Promise.all([succeeds(lint), nx('-t test tour --exclude all --excludeTaskDependencies')]);
-  process.stdout.write(lintOutput);
-  return results.every(Boolean);
+  const [lint, tests] = await Promise.allSettled([
+    promisify(exec)('nx run workspace:lint-all', { maxBuffer: Infinity }),
+    nx('-t test tour --exclude all --excludeTaskDependencies'),
+  ]);
+  if (lint.status === 'rejected') console.log(lint.reason.stdout + lint.reason.message);
+  return lint.status === 'fulfilled' && tests.value === true;
 }
 
 for (const file of countFiles()) rmSync(file);
