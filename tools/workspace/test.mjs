@@ -6,7 +6,8 @@ import { promisify } from 'node:util';
 import { countFiles, printCount } from './test-count.mjs';
 
 async function nx(args) {
-  const [code] = await once(spawn(`nx run-many ${args}`, { shell: true, stdio: 'inherit' }), 'exit');
+  const command = `nx run-many ${args} --excludeTaskDependencies`;
+  const [code] = await once(spawn(command, { shell: true, stdio: 'inherit' }), 'exit');
   return code === 0;
 }
 
@@ -14,7 +15,7 @@ async function nx(args) {
 async function testAndLint() {
   const [lint, tests] = await Promise.allSettled([
     promisify(exec)('nx run workspace:lint-all', { maxBuffer: Infinity }),
-    nx('-t test tour --exclude all --excludeTaskDependencies'),
+    nx('-t test tour --exclude all'),
   ]);
   if (lint.status === 'rejected') console.log(lint.reason.stdout + lint.reason.message);
   return lint.status === 'fulfilled' && tests.value === true;
@@ -22,4 +23,5 @@ async function testAndLint() {
 
 for (const file of countFiles()) rmSync(file);
 // Everything is built before the first test starts, because Nx replaces a `dist` folder when it restores a build.
-printCount({ hasPassed: (await nx('-t typecheck bundle')) && (await testAndLint()) });
+const isBuilt = (await nx('-t typecheck-all')) && (await nx('-t bundle'));
+printCount({ hasPassed: isBuilt && (await testAndLint()) });

@@ -4,8 +4,9 @@ import { promisify } from 'node:util';
 
 export const workspace = fileURLToPath(new URL('../../../', import.meta.url));
 
+type Targets = Record<string, { options?: { command?: string } }>;
 export interface TaskGraph {
-  readonly graph: { nodes: Record<string, { data: { targets: Record<string, { options?: { command?: string } }> } }> };
+  readonly graph: { nodes: Record<string, { data: { root: string; targets: Targets } }> };
   readonly tasks: { tasks: Record<string, { target: { project: string; target: string } }> };
 }
 

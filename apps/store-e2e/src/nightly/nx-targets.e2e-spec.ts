@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it, jest } from '@jest/globals';
 import { taskGraph } from '../task-graph.js';
 
@@ -13,6 +14,13 @@ describe('the task graph of Nx', () => {
 
     expect(tests).toEqual(expect.arrayContaining(['raft:test', 'frontend:test', 'lab:test']));
     expect(tests.sort()).toEqual(projects.map(([name]) => `${name}:test`).sort());
+  });
+
+  it('has no TypeScript project that is missing from the root tsconfig.json, which npm test checks', async () => {
+    const { references } = JSON.parse(readFileSync(new URL('../../../../tsconfig.json', import.meta.url), 'utf8'));
+    const projects = Object.values((await taskGraph('test')).graph.nodes).filter(({ data }) => data.targets.typecheck);
+
+    expect(projects.map(({ data }) => `./${data.root}`).sort()).toEqual(references.flatMap(Object.values).sort());
   });
 
   it('selects the store’s tests and builds for a frontend edit, but no tests of the published libraries', async () => {
