@@ -8,6 +8,7 @@ export const notesPerPage = 20;
 export class Diary implements StateMachine<string, number> {
   pages: Buffer[] = [];
   notes: string[] = [];
+  notesInLastSnapshot = 0;
 
   get text(): string {
     return Buffer.concat([...this.pages, Buffer.from(this.notes.join(''))]).toString();
@@ -21,6 +22,7 @@ export class Diary implements StateMachine<string, number> {
 
   snapshot(parts?: SnapshotParts): unknown {
     if (parts === undefined) throw new Error('this diary has parts');
+    this.notesInLastSnapshot = this.pages.length * notesPerPage + this.notes.length;
     return { pages: this.pages.map((page) => parts.keep(page)), notes: this.notes };
   }
 

@@ -121,13 +121,25 @@ async function lead(member: Member): Promise<void> {
   await until('it to lead', () => member.election.state().serving === true, waitMsMax);
 }
 
+/**
+ * Writes until `member` has discarded the log entry at `index`. Each batch waits until that member has saved its
+ * snapshot. Otherwise, the writes would create parts faster than the disk stores them, and each snapshot would take
+ * longer than the one before.
+ */
+async function writeUntilCompacted(leader: Member, member: Member, index: number): Promise<void> {
+  while (member.firstLogIndex <= index) {
+    await leader.write(50);
+    await until('the batch to be applied', () => member.diary.text === leader.diary.text, waitMsMax);
+    await until('the snapshot to be saved', () => member.firstLogIndex > member.diary.notesInLastSnapshot, waitMsMax);
+  }
+}
+
 describe('the separately stored parts of a snapshot', () => {
   it('are not sent again to a member that already has them on disk, even after that member restarts', async () => {
     const [leader, second, third] = (await membersOf(3)) as [Member, Member, Member];
     await Promise.all([leader, second, third].map((member) => member.start()));
     await lead(leader);
-    // A slow member may take its snapshot only when further entries arrive, so keep writing.
-    while (third.firstLogIndex <= snapshotEveryEntries) await leader.write(50);
+    await writeUntilCompacted(leader, third, snapshotEveryEntries);
     await until('n3 to follow', () => leader.isReplicated && third.diary.text === leader.diary.text, waitMsMax);
     // The snapshot parts that n3 already has, one for each full page of the test state machine. They are not listed
     // from n3's directory, which may also contain parts from an abandoned snapshot transfer.
@@ -135,7 +147,7 @@ describe('the separately stored parts of a snapshot', () => {
     await third.stop();
     leader.sent.length = 0;
     const needed = leader.diary.text.split('\n').length;
-    while (leader.firstLogIndex <= needed + snapshotEveryEntries) await leader.write(50);
+    await writeUntilCompacted(leader, leader, needed + snapshotEveryEntries);
 
     await third.start();
     await until('n3 to catch up', () => leader.isReplicated && third.diary.text === leader.diary.text, waitMsMax);
