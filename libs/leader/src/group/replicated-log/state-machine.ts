@@ -31,6 +31,9 @@ export interface CommittedEntry<C = unknown> {
  * however many snapshots refer to it, and is sent only to a member that lacks it. It is deleted when the newest
  * snapshot no longer refers to it.
  *
+ * Each part is a file with its own fsync, so let one part cover thousands of commands. While commands create parts
+ * faster than the disk stores them, each snapshot takes longer than the one before, and the log keeps growing.
+ *
  * Only embedded Raft supports parts. On PostgreSQL and etcd, `parts` is undefined and the snapshot must contain the
  * whole state.
  */
