@@ -1,7 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { type INestApplicationContext, Injectable, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type CommittedEntry,
   Election,
@@ -28,6 +27,7 @@ import {
   type TestServer,
 } from '@quorumkit/leader/internal/testing';
 import { postgres } from '@quorumkit/leader/postgres';
+import { until } from './until.js';
 
 @ReplicatedStateMachine('jobs')
 class Counter {
@@ -110,19 +110,6 @@ async function startInstance(engine: SharedLogEngine): Promise<Instance> {
   };
 }
 
-async function until<Found>(
-  what: string,
-  condition: () => Found | undefined | Promise<Found | undefined>,
-): Promise<Found> {
-  const deadline = performance.now() + 45_000;
-  while (performance.now() < deadline) {
-    const found = await condition();
-    if (found !== undefined && found !== false) return found;
-    await sleep(10);
-  }
-  throw new Error(`Timed out waiting until ${what}.`);
-}
-
 const kinds: readonly [string, boolean, () => Promise<TestServer>, (url: string) => SharedLogEngine][] = [
   ['PostgreSQL', hasPostgres, startPostgres, (url) => postgres(url)],
   ['etcd', hasEtcd, startEtcd, (url) => etcd(url)],
@@ -164,7 +151,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
 
     it('elects one leader, and only the leader runs the jobs', async () => {
       const { election, jobs } = await leader();
-      await until('a job has run', () => jobs.runs > 2 || undefined);
+      await until('a job has run', () => jobs.runs > 2);
 
       const others = instances.filter((each) => each.election !== election);
       expect(election.isLeader()).toBe(true);
@@ -180,10 +167,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       expect(await add(5, 'first')).toBe(5);
       expect(await add(2, 'second')).toBe(7);
 
-      await until(
-        'every instance has applied it',
-        () => instances.every(({ counter }) => counter.total === 7) || undefined,
-      );
+      await until('every instance has applied it', () => instances.every(({ counter }) => counter.total === 7));
       const { log, counter } = await leader();
       expect(await log.read(() => counter.total, { consistency: 'linearizable' })).toBe(7);
     });
@@ -198,11 +182,11 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       expect(unfit.jobs.hookCalls).toEqual(['elected', 'deposed']);
 
       for (const { jobs } of instances) jobs.isFit = false;
-      await until('no instance leads', () => !instances.some(({ election }) => election.isLeader()) || undefined);
+      await until('no instance leads', () => !instances.some(({ election }) => election.isLeader()));
       expect(successor.jobs.hookCalls).toEqual(['elected', 'deposed']);
 
       unfit.jobs.isFit = true;
-      await until('the one that is fit again leads', () => unfit.election.state().serving || undefined);
+      await until('the one that is fit again leads', () => unfit.election.state().serving);
       for (const { jobs } of instances) {
         jobs.isFit = true;
         jobs.hookCalls.length = 0;
@@ -220,7 +204,7 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       expect(gone.jobs.hookCalls).toEqual(['elected', 'deposed']);
       const late = await startInstance(engineOf(server.url));
       instances.push(late);
-      await until('the new instance has applied it', () => late.counter.total === 10 || undefined);
+      await until('the new instance has applied it', () => late.counter.total === 10);
     });
 
     it('continues after the database server crashes, and applies every acknowledged command once', async () => {
@@ -228,26 +212,20 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
       for (const { logs } of instances) logs.length = 0;
       const adding = add(1, 'during-the-crash');
       await server.crash();
-      await until('the leader has stopped leading', () => !before.election.isLeader() || undefined);
+      await until('the leader has stopped leading', () => !before.election.isLeader());
       const reportsOutage = ({ health }: Instance): boolean => {
         const [{ ready, obstacle } = { ready: true, obstacle: null }] = health.check();
         const isNamed = obstacle?.why.startsWith(`${engineOf(server.url).server} does not take part (`) === true;
         return !ready && obstacle?.kind === 'logServer' && isNamed;
       };
-      await until(
-        'every instance reports that the server is unavailable',
-        () => instances.every(reportsOutage) || undefined,
-      );
+      await until('every instance reports that the server is unavailable', () => instances.every(reportsOutage));
       await server.restart();
 
       expect(await adding).toBe(11);
       expect(await add(1, 'after-the-crash')).toBe(12);
-      await until(
-        'every instance has applied it',
-        () => instances.every(({ counter }) => counter.total === 12) || undefined,
-      );
+      await until('every instance has applied it', () => instances.every(({ counter }) => counter.total === 12));
       for (const { health, logs } of instances) {
-        await until('the instance is ready again', () => health.isReady() || undefined);
+        await until('the instance is ready again', () => health.isReady());
         // Expect one log line for the database outage and one for the recovery, or a few more if the machine stalls.
         expect([logs[0], logs.at(-1)]).toEqual([
           expect.stringContaining('does not take part'),

@@ -1,7 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { INestApplicationContext, LoggerService } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from 'pg';
 import { Registry } from 'prom-client';
 import { type Election, electionToken, LeaderModule } from '@quorumkit/leader';
@@ -15,14 +14,7 @@ import {
   type TestServer,
 } from '@quorumkit/leader/internal/testing';
 import { postgres, type PostgresOptions } from '@quorumkit/leader/postgres';
-
-async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + 40_000;
-  while (!(await condition())) {
-    if (performance.now() > deadline) throw new Error(`This did not become true: ${String(condition)}`);
-    await sleep(20);
-  }
-}
+import { until } from '../until.js';
 
 (hasPostgres ? describe : describe.skip)('a group in a PostgreSQL database that other applications also use', () => {
   let server: TestServer;
@@ -80,7 +72,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
     const app = await NestFactory.createApplicationContext(module, { logger: false, abortOnError: false });
     apps.push(app);
     const election = app.get<Election>(electionToken('jobs'));
-    await until(() => election.isLeader());
+    await until('the instance leads', () => election.isLeader());
     return { election, warnings, metrics };
   }
 
@@ -184,7 +176,7 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
 
       await dropTables('quorumkit');
 
-      await until(() => !election.isLeader() && warnings.some((line) => line.includes('DATA LOSS')));
+      await until('it steps down', () => !election.isLeader() && warnings.some((line) => line.includes('DATA LOSS')));
       expect(warnings.join()).not.toMatch(/nothing is lost/);
       expect(await schemas()).toEqual([]);
     });
@@ -229,11 +221,11 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
     expect(await running.inspect?.()).toEqual({ risksLoss: false, warnings: [] });
     const replica = await startStandby(server);
     try {
-      await until(async () => (await running.inspect?.())?.warnings[0]?.includes('1 standby') === true);
+      await until('it warns', async () => (await running.inspect?.())?.warnings[0]?.includes('1 standby') === true);
 
       const { warnings, metrics } = await startLeader();
 
-      await until(async () => /^leader_log_server_loss_risk\{.*\} 1$/m.test(await metrics.metrics()));
+      await until('the gauge is 1', async () => /^leader_log_server_loss_risk\{.*\} 1$/m.test(await metrics.metrics()));
       expect(warnings).toContainEqual(expect.stringMatching(/keeps running, but it has 1 standby.*acceptLoss/));
       expect(await appendFirst(await opened('orders.reports'))).toBe('appended');
       await expect(opened('new')).rejects.toThrow(SharedLogRefusedError);

@@ -6,6 +6,7 @@ import { isPortFree } from '../topology/free-ports.js';
 import type { LinkCondition } from './link-table.js';
 import { LinkProxy } from './link-proxy.js';
 import { TargetPort } from './target-port.js';
+import { until } from '../../test/until.js';
 
 // The tests wait for conditions. This timeout only catches a broken proxy, so it allows for a slow machine.
 jest.setTimeout(60_000);
@@ -19,14 +20,6 @@ let atTarget: Socket[];
 let target: TargetPort;
 let proxy: LinkProxy;
 const opened: Socket[] = [];
-
-async function until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + 30_000;
-  while (!(await condition())) {
-    if (performance.now() > deadline) throw new Error(`Waited in vain until ${what}.`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-}
 
 /** Starts an echo server on the given port, or on a free one. */
 async function listen(port?: number): Promise<number> {

@@ -11,6 +11,7 @@ import { continueAtEndOfInput } from './pause-watch.js';
 import type { ReadinessProbe } from './readiness.js';
 import { serviceLogPath } from './service-log.js';
 import { Supervisor } from './supervisor.js';
+import { until } from '../../test/until.js';
 
 // The timeout is generous, because the tests start real processes and the machine may stall for seconds.
 jest.setTimeout(120_000);
@@ -82,14 +83,6 @@ function kernelState(pid: number): string | undefined {
   }
 }
 
-async function eventually(condition: () => boolean): Promise<void> {
-  const deadline = performance.now() + 60_000;
-  while (!condition()) {
-    if (performance.now() > deadline) throw new Error('The awaited condition did not come true within 60 s.');
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-}
-
 describe('Supervisor', () => {
   it('reports a killed process as dead until it is started again under a new pid', async () => {
     const { supervisor, pid } = await runningSupervisor(staysUp);
@@ -109,10 +102,10 @@ describe('Supervisor', () => {
     supervisor.pause('order-1');
 
     expect(stateOf(supervisor)).toBe('paused');
-    await eventually(() => kernelState(pid) === 'T');
+    await until('it is paused', () => kernelState(pid) === 'T');
     supervisor.resume('order-1');
     expect(stateOf(supervisor)).toBe('running');
-    await eventually(() => kernelState(pid) !== 'T');
+    await until('it has resumed', () => kernelState(pid) !== 'T');
     expect(exists(pid)).toBe(true);
   });
 
@@ -183,7 +176,7 @@ describe('Supervisor', () => {
       fakeService('order-1', `setInterval(() => {}, 1000); console.log('still loading');`),
     ]);
     supervisor.start('order-1');
-    await eventually(() => readFileSync(serviceLogPath(join(folder, 'order-1')), 'utf8').includes('loading'));
+    await until('it logs', () => readFileSync(serviceLogPath(join(folder, 'order-1')), 'utf8').includes('loading'));
 
     const waiting = supervisor.waitUntilReady({ limitMs: 10 });
 
@@ -212,7 +205,7 @@ describe('Supervisor', () => {
 
     await supervisor.kill('order-1');
     process.kill(supervisor.services()[1]?.pid ?? 0, 'SIGKILL');
-    await eventually(() => reported.length > 0);
+    await until('the exit is reported', () => reported.length > 0);
 
     expect(reported).toEqual(['order-2']);
   });
@@ -231,7 +224,7 @@ describe('Supervisor', () => {
 
     supervisor.start('order-1');
     const log = serviceLogPath(join(folder, 'order-1'));
-    await eventually(() => readFileSync(log, 'utf8') === 'ready\nready\n');
+    await until('both starts are logged', () => readFileSync(log, 'utf8') === 'ready\nready\n');
 
     expect(readFileSync(log, 'utf8').split('ready')).toHaveLength(3);
   });
@@ -323,7 +316,7 @@ describe("the orphan guard, a script that is preloaded into the supervisor's chi
 
       parent.kill('SIGKILL');
 
-      await eventually(() => kernelState(pid) === undefined);
+      await until('it has exited', () => kernelState(pid) === undefined);
     } finally {
       parent.kill('SIGKILL');
     }
