@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { until } from '../../test/until.js';
 import { earlyBytesMax, LinkConnection } from './link-connection.js';
 import type { LinkCondition } from './link-table.js';
 
@@ -45,10 +46,6 @@ async function openThrough(
   return { sender, client, connection: new LinkConnection(client, { condition, dial, onClosed: () => undefined }) };
 }
 
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve));
-}
-
 /** Waits for enough turns of the event loop to complete all pending reads. */
 async function turns(): Promise<void> {
   for (let turn = 0; turn < 200; turn += 1) await new Promise((resolve) => setImmediate(resolve));
@@ -59,28 +56,28 @@ describe('a connection through the fault-injecting TCP proxy during a partition'
     const { sender, client, connection } = await openThrough(partitioned);
 
     sender.write(flood);
-    await until(() => client.bytesRead >= earlyBytesMax);
+    await until('the buffer is full', () => client.bytesRead >= earlyBytesMax);
     await turns();
     expect(client.bytesRead).toBeLessThanOrEqual(earlyBytesMax + 2 * readBytesMax);
 
     connection.apply(healthy);
-    await until(() => received === flood.length);
+    await until('all bytes have arrived', () => received === flood.length);
   });
 
   it('buffers a bounded number of bytes if it was already open, and delivers all data after healing', async () => {
     const { sender, client, connection } = await openThrough(healthy);
     sender.write('first');
-    await until(() => received === 5);
+    await until('the first bytes have arrived', () => received === 5);
 
     connection.apply(partitioned);
     sender.write(flood);
-    await until(() => client.bytesRead >= client.readableHighWaterMark);
+    await until('the buffer is full', () => client.bytesRead >= client.readableHighWaterMark);
     await turns();
     expect(client.bytesRead).toBeLessThanOrEqual(client.readableHighWaterMark + 2 * readBytesMax);
     expect(received).toBe(5);
 
     connection.apply(healthy);
-    await until(() => received === 5 + flood.length);
+    await until('all bytes have arrived', () => received === 5 + flood.length);
   });
 });
 
