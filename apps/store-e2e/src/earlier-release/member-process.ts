@@ -7,6 +7,7 @@ import {
   ForwardToLeader,
   type GroupOptions,
   InjectReplicatedLog,
+  LeaderHealthIndicator,
   LeaderInterval,
   LeaderModule,
   raft,
@@ -50,7 +51,13 @@ class StepsController {
   constructor(
     @InjectReplicatedLog() private readonly log: ReplicatedLog<Step, number>,
     private readonly steps: Steps,
+    private readonly health: LeaderHealthIndicator,
   ) {}
+
+  @Get('ready')
+  isReady(): boolean {
+    return this.health.isReady();
+  }
 
   @Get()
   read(): Ledger {

@@ -56,8 +56,9 @@ export class Member {
     return exitCode == null ? undefined : `${this.name} ended with code ${exitCode}: ${this.output}`;
   }
 
-  async isListening(): Promise<boolean> {
-    return (await this.send({ method: 'GET' })) !== undefined;
+  /** A member that has lost its disk is ready only when it is a voter again, which is later than it has the data. */
+  async isReady(): Promise<boolean> {
+    return (await this.send({ method: 'GET', path: '/steps/ready' }))?.body.toString() === 'true';
   }
 
   /** Returns the member's state, or undefined if it does not respond. */
@@ -73,10 +74,10 @@ export class Member {
   }
 
   private async send(
-    request: Pick<TransportCall, 'method' | 'headers' | 'body'>,
+    request: Pick<TransportCall, 'method'> & Partial<TransportCall>,
   ): Promise<TransportAnswer | undefined> {
     try {
-      return await this.transport.request({ ...request, path: '/steps', deadlineMs: 5_000 });
+      return await this.transport.request({ path: '/steps', deadlineMs: 5_000, ...request });
     } catch {
       // The member's process has exited or is not listening yet. The caller retries.
       return undefined;
@@ -122,7 +123,7 @@ export class UpgradedGroup {
     });
   }
 
-  /** Stops a member with SIGTERM, restarts it with the given release, and waits until it has caught up. */
+  /** Stops a member with SIGTERM, restarts it with the given release, and waits until it has caught up and is ready. */
   async replace(member: Member, release: 'tested' | 'earlier', { losesDisk = false } = {}): Promise<void> {
     await member.end('SIGTERM');
     const trimmedAt = (await this.newest()).applied + entriesUntilTrimmed;
@@ -133,9 +134,10 @@ export class UpgradedGroup {
     const { applied } = await this.newest();
     member.start();
     this.isMemberStarting = true;
-    await this.until(`${member.name} listens`, () => member.isListening());
+    await this.until(`${member.name} listens`, async () => (await member.ledger()) !== undefined);
     this.isMemberStarting = false;
     await this.until(`${member.name} has caught up`, async () => ((await member.ledger())?.applied ?? 0) >= applied);
+    await this.until(`${member.name} is ready`, () => member.isReady());
     await this.progress();
   }
 
