@@ -91,8 +91,8 @@ export class StorageDamagedError extends Error {
     private readonly detail: string,
     options?: { readonly cause?: unknown },
     /** The recovery advice that ends the message. The default is the advice for a member's log. */
-    advice = 'Keep the folder for analysis; restore it from a copy of this replica, or let it fetch everything again ' +
-      "from its group (onDamage: 'refetch'). Do not empty it yourself: it may have voted.",
+    advice = 'Move the folder away and keep it. If the other members are running, start this member with an empty ' +
+      'folder, so that it fetches all data from them. Never give it an old copy of its folder: it would forget its votes.',
   ) {
     super(`${path} is damaged at offset ${offset}: ${detail}. Nothing was changed. ${advice}`, options);
   }

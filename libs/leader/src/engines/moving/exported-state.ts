@@ -29,6 +29,8 @@ export function decodeExport(bytes: Uint8Array): ExportedState {
       'the exported state',
       0,
       'this release can only read exports in format 1',
+      undefined,
+      'Use the release that wrote the export, or a later one.',
     );
   return { ...(head as Omit<ExportedState, 'data'>), data: bytes.subarray(end + 1) };
 }

@@ -311,7 +311,7 @@ export class LeaderGroups
         ),
       secondProcess: ({ peer, boots }) =>
         this.logger.error(
-          `[${name}] TWO PROCESSES ARE MEMBER ${peer}: boots ${boots.join(' and ')} send messages alternately. Two votes under one id can elect two leaders. Stop one of them immediately (GET /leader/status shows the boot id of each).`,
+          `[${name}] TWO PROCESSES ARE MEMBER ${peer}: boots ${boots.join(' and ')} send messages alternately. Two votes under one id can elect two leaders. Look for a manually started process or a cloned machine, and stop that duplicate immediately. If in doubt, stop the process that was started last.`,
         ),
       otherGroup: (found) => this.logger.error(`[${name}] ${describeOtherGroup(found, group.config.nodeId)}`),
       serverHealth: (problem) => {
