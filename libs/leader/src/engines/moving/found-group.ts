@@ -2,9 +2,12 @@ import type { LogIndex, Term } from '@quorumkit/raft';
 import { GroupExistsError } from '../../primitives/errors/leader-errors.js';
 import type { GroupOptions } from '../../group/options/group-options.js';
 import { type GroupConfig, parseGroupOptions } from '../../group/options/parse-group-options.js';
+import { IdentityFile } from '../../group/identity/identity-file.js';
 import { FileLogStore } from '../../log-store/file-log-store.js';
+import { nodeFileOps } from '../../log-store/node-file-ops.js';
 import { isEmptyStore } from '../../group/runtime/first-start.js';
 import { genesis, type SharedLog } from '../../log-store/shared-log.js';
+import { originOfExport } from '../../wire/group-id/group-origin.js';
 import { decodeExport, type ExportedState } from './exported-state.js';
 
 /**
@@ -15,6 +18,8 @@ import { decodeExport, type ExportedState } from './exported-state.js';
  * Call this function while no member of the new group is running. With embedded Raft, each member has its own log, so
  * call it once for each member, with that member's options, before the first member starts. On PostgreSQL and etcd,
  * call it only once.
+ *
+ * With embedded Raft, the new group rejects the members of the old one, and any member that was given another export.
  *
  * @param options - The options of the new group.
  * @param exported - The result of `exportState` on the old group.
@@ -28,7 +33,7 @@ import { decodeExport, type ExportedState } from './exported-state.js';
 export async function foundGroup(options: GroupOptions, exported: Uint8Array): Promise<void> {
   const config = parseGroupOptions(options, 0);
   const state = decodeExport(exported);
-  if (config.sharedLog === undefined) return foundInFolder(config, state);
+  if (config.sharedLog === undefined) return foundInFolder(config, state, originOfExport(exported));
   const log = config.sharedLog.open(config.name);
   try {
     await foundOnServer(log, { ...state, group: config.name, server: config.sharedLog.server });
@@ -37,11 +42,17 @@ export async function foundGroup(options: GroupOptions, exported: Uint8Array): P
   }
 }
 
-async function foundInFolder({ name, dataDir }: GroupConfig, { index, term, data }: ExportedState): Promise<void> {
+async function foundInFolder(
+  { name, dataDir }: GroupConfig,
+  { index, term, data }: ExportedState,
+  origin: string,
+): Promise<void> {
   const store = new FileLogStore({ dataDir, groupName: name, onFailure: () => undefined });
   const stored = await store.open();
   try {
     if (!isEmptyStore(stored)) throw new GroupExistsError(name, dataDir);
+    // The origin is stored first, because a member with the log but without the origin could join the old group.
+    await new IdentityFile(nodeFileOps, dataDir, name).write({ origin });
     await store.append({
       sequence: 0,
       // Storing the term ensures that the first leader has a higher term than every leader of the old group.

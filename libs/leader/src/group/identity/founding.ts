@@ -41,11 +41,12 @@ export class Founding {
       own.settle(groupId);
       return undefined;
     }
-    if (status.role !== 'leader' || !status.committedInTerm || own.id !== undefined || now < this.tryAt)
+    if (status.role !== 'leader' || !status.committedInTerm || own.id !== own.origin || now < this.tryAt)
       return undefined;
-    if (!this.doAllKnowIds(status)) return undefined;
+    // A group that was created from an export has no members without ids, and need not wait for a missing member.
+    if (own.origin === undefined && !this.doAllKnowIds(status)) return undefined;
     this.tryAt = now + tryAgainMs;
-    return encodeFounding(this.newId());
+    return encodeFounding(own.origin === undefined ? this.newId() : `${own.origin}-${this.newId()}`);
   }
 
   /** Returns the group id that other members report: the leader's on a follower, and any follower's on the leader. */

@@ -9,7 +9,10 @@ import { parseJsonFields } from '../../primitives/parse-json.js';
 
 /** Identifies the member and the group that own a data directory. */
 export interface FolderIdentity {
-  readonly member: string;
+  /** Undefined if the directory was created from an export, and no member has opened it yet. */
+  readonly member?: string | undefined;
+  /** Identifies the export from which the directory was created, if any. See `originOfExport`. */
+  readonly origin?: string | undefined;
   /** Undefined until the group has an id. */
   readonly groupId?: string | undefined;
   /** The per-start id of the last process that opened the directory. Scripts use it to find that process. */
@@ -43,10 +46,15 @@ export class IdentityFile {
    * @throws FolderOfOtherMemberError if the directory belongs to a member other than `member`.
    */
   async read(member: string): Promise<FolderIdentity | undefined> {
-    const found = parse(await this.content());
-    if (found !== undefined && found.member !== member)
+    const found = await this.readAny();
+    if (found?.member !== undefined && found.member !== member)
       throw new FolderOfOtherMemberError(this.folder, this.group, found.member, member);
     return found;
+  }
+
+  /** Like `read`, but accepts the directory of any member. */
+  async readAny(): Promise<FolderIdentity | undefined> {
+    return parse(await this.content());
   }
 
   /** Replaces the file, and resolves when the new content is durable. The caller must hold the directory's lock. */
@@ -81,8 +89,14 @@ export class IdentityFile {
  */
 function parse(text: string | undefined): FolderIdentity | undefined {
   if (text === undefined) return undefined;
-  const { member, groupId, bootId, url } = parseJsonFields(text);
-  if (typeof member !== 'string') return undefined;
+  const { member, origin, groupId, bootId, url } = parseJsonFields(text);
+  const imported = isGroupId(origin) ? { origin } : undefined;
+  if (typeof member !== 'string') return imported;
   const isServed = typeof bootId === 'string' && memberUrlOf(url) !== undefined;
-  return { member, ...(isGroupId(groupId) && { groupId }), ...(isServed && { bootId, url: url as string }) };
+  return {
+    member,
+    ...imported,
+    ...(isGroupId(groupId) && { groupId }),
+    ...(isServed && { bootId, url: url as string }),
+  };
 }

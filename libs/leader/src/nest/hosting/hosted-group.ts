@@ -265,15 +265,17 @@ export class HostedGroup {
     const { observer } = user;
     this.folder = ports.logStore === undefined ? new IdentityFile(nodeFileOps, dataDir, name) : undefined;
     const stored = await this.folder?.read(nodeId);
-    const identity = new GroupIdentity(stored?.groupId, (groupId) => {
+    const onSettled = (groupId: string): void => {
       observer.groupFounded?.(groupId);
-      this.storeIdentity(observer, groupId);
-    });
+      this.storeIdentity(observer, identity);
+    };
+    const identity = new GroupIdentity(stored?.groupId, onSettled, stored?.origin);
     const peerIdentities = new PeerIdentities(
       identity,
       config.self.url,
       () => clock.now(),
       (found) => observer.otherGroup?.(found),
+      members.length,
     );
     this.peerIdentities = ports.transport === undefined ? peerIdentities : undefined;
     this.http =
@@ -332,7 +334,7 @@ export class HostedGroup {
       user,
     );
     await this.run(replica);
-    this.storeIdentity(observer, identity.isSettled ? identity.id : undefined);
+    this.storeIdentity(observer, identity);
   }
 
   private async run(replica: GroupReplica): Promise<void> {
@@ -355,9 +357,10 @@ export class HostedGroup {
   }
 
   // Saves this member's ids to its data folder without waiting. The log store also reports a disk that rejects writes.
-  private storeIdentity(observer: ReplicaObserver, groupId: string | undefined): void {
+  private storeIdentity(observer: ReplicaObserver, { id, isSettled, origin }: GroupIdentity): void {
+    const groupId = isSettled ? id : undefined;
     this.folder
-      ?.write({ member: this.config.nodeId, groupId, bootId: this.bootId, url: this.config.self.url })
+      ?.write({ member: this.config.nodeId, origin, groupId, bootId: this.bootId, url: this.config.self.url })
       .catch((error: unknown) =>
         observer.problem?.('the identity of this member could not be written to its folder', error),
       );

@@ -14,16 +14,18 @@ export class GroupIdentity {
   /**
    * @param stored - The id that is stored in the member's data directory.
    * @param settled - Called once when the id becomes final, unless the data directory already has it.
+   * @param origin - Identifies the export from which this member's log was created, if any. See `originOfExport`.
    */
   constructor(
     stored: string | undefined,
     private readonly settled: (groupId: string) => void = () => undefined,
+    readonly origin?: string,
   ) {
     this.stored = stored;
   }
 
   get id(): string | undefined {
-    return this.stored ?? this.inLog?.groupId;
+    return this.stored ?? this.inLog?.groupId ?? this.origin;
   }
 
   get isSettled(): boolean {

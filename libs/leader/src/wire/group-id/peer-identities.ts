@@ -1,4 +1,5 @@
 import type { GroupIdentity } from './group-identity.js';
+import { originIn } from './group-origin.js';
 import { type Introduction, encodeIntroduction, parseIntroduction } from './introduction.js';
 
 /**
@@ -36,17 +37,21 @@ const certainAfterMs = 10_000;
 export class PeerIdentities {
   private readonly identities = new Map<string, PeerIdentity>();
   private readonly otherGroups = new Map<string, { readonly since: number; reportedAt: number }>();
+  /** The committed group id that each member has reported while this member had only an uncommitted one. */
+  private readonly claims = new Map<string, string>();
 
   /**
    * @param url - The URL of this member.
    * @param now - Returns monotonic time in ms.
    * @param report - Called for each other group that is detected, and again once a minute while the contact continues.
+   * @param memberCount - The number of members with which the group was created, including this one.
    */
   constructor(
     readonly own: GroupIdentity,
     private readonly url: string,
     private readonly now: () => number,
     private readonly report: (found: OtherGroup) => void,
+    private readonly memberCount = 1,
   ) {}
 
   /** The value of the `x-leader-group` header that this member sends. */
@@ -76,6 +81,8 @@ export class PeerIdentities {
   called(peer: string, header: unknown, knownUrl: string | undefined): OtherGroup | undefined {
     const theirs = this.introductionIn(peer, header);
     const { own } = this;
+    if (theirs !== undefined && this.isOtherImport(peer, theirs, knownUrl))
+      return this.reportOtherGroup(peer, theirs, knownUrl);
     if (theirs !== undefined && own.isSettled && theirs.groupId !== own.id) {
       const isElsewhere = knownUrl !== undefined && theirs.url !== undefined && theirs.url !== knownUrl;
       if (theirs.isSettled || isElsewhere) return this.reportOtherGroup(peer, theirs, knownUrl);
@@ -93,10 +100,32 @@ export class PeerIdentities {
   responded(peer: string, header: unknown, url: string, isRejection: boolean): OtherGroup | undefined {
     const theirs = this.introductionIn(peer, header);
     const { own } = this;
+    // An imported peer rejects this member until a majority has confirmed the group's id, which is no misconfiguration.
+    const awaitsMajority = isRejection && theirs?.isSettled === false && originIn(theirs.groupId ?? '') !== undefined;
+    if (theirs !== undefined && (this.isOtherImport(peer, theirs, url) || awaitsMajority))
+      return this.reportOtherGroup(peer, { ...theirs, url }, url);
     if (theirs?.isSettled === true && theirs.groupId !== own.id && (own.isSettled || isRejection))
       return this.reportOtherGroup(peer, { ...theirs, url }, url);
     this.remember(peer, header, theirs);
     return undefined;
+  }
+
+  /**
+   * Applies the two rules that protect a group that was created from an export, even before it has committed its id:
+   *
+   * 1. Members with different origins reject each other. One has imported another file, or is from the exported group.
+   * 2. The same export may have been imported before, and a member of that earlier group may return. An imported member
+   *    therefore accepts a committed id that is not in its log only after a majority of the members has reported it.
+   */
+  private isOtherImport(peer: string, theirs: Introduction, knownUrl: string | undefined): boolean {
+    const { own, claims } = this;
+    const { groupId } = theirs;
+    if (groupId === undefined || own.id === undefined || groupId === own.id) return false;
+    if (originIn(groupId) !== originIn(own.id)) return true;
+    if (own.origin === undefined || own.isSettled || !theirs.isSettled) return false;
+    // A caller without a known URL is not a member.
+    if (knownUrl !== undefined) claims.set(peer, groupId);
+    return [...claims.values()].filter((claim) => claim === groupId).length <= this.memberCount / 2;
   }
 
   private reportOtherGroup(peer: string, theirs: Introduction, knownUrl: string | undefined): OtherGroup {
