@@ -45,7 +45,7 @@ const limitRanges: Record<keyof GroupLimits, readonly [min: number, max: number,
   snapshotEveryBytes: [0, 64 * 1024 ** 3, 64 * 1024 * 1024],
 };
 
-const defaultLimits = Object.fromEntries(
+export const defaultLimits = Object.fromEntries(
   Object.entries(limitRanges).map(([name, [, , byDefault]]) => [name, byDefault]),
 ) as Record<keyof GroupLimits, number>;
 

@@ -88,6 +88,21 @@ export async function takeFolderLock(options: FolderLockOptions): Promise<Folder
   throw new StoreInUseError(folder, undefined, `other processes won all ${attemptsMax} attempts to lock it (${name})`);
 }
 
+/**
+ * Returns the process that is known to hold the folder's lock, without changing the folder. A holder that this machine
+ * cannot check, such as that of a disk from a lost machine, does not count.
+ */
+export async function runningHolder(options: FolderLockOptions): Promise<LockHolder | undefined> {
+  const highest = Math.max(0, ...(await lockNumbers(options)));
+  if (highest === 0) return undefined;
+  const path = lockPath(options, highest);
+  const record = parseLock((await options.files.read(path)).toString('utf8'));
+  if (record === undefined || record.released) return undefined;
+  // The kernel lock cannot be queried in a read-only folder. The holder's pid then decides.
+  const evidence = await evidenceOf(options, record, path).catch((): LockEvidence => ({}));
+  return classifyHolder(record, options.processes, evidence) === 'alive' ? record : undefined;
+}
+
 function lockPath({ folder, name }: FolderLockOptions, number: number): string {
   return join(folder, `${name}.lock-${number}`);
 }
