@@ -4,7 +4,7 @@ import { layers } from '../../tools/workspace/eslint/layers.mjs';
 export default [
   ...workspace,
   layers(import.meta.dirname, [
-    ['frontend', 'order/index', 'catalog/index'],
+    ['frontend', 'recovery', 'order/index', 'catalog/index'],
     ['order/order-service'],
     ['order/admission', 'order/querying'],
     ['order/batching'],

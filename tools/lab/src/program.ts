@@ -27,6 +27,10 @@ export async function main(): Promise<void> {
     // do not need them.
     up: async (options) => (await import('./cli/up.js')).up({ ...options, log: stdout }),
     importStore: async (options) => (await import('./cli/import-store.js')).importStore(options),
+    exportOffline: async ({ environmentFile, ...options }) => {
+      const { CURRENCY: currency } = environmentFile === undefined ? {} : readMembersFile(environmentFile);
+      return (await import('./moving/export-offline.js')).exportOffline({ ...options, currency });
+    },
     demo: async () => (await import('./cli/demo.js')).demo({ log: stdout }),
     stdout,
     stderr,

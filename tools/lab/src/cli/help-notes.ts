@@ -15,7 +15,7 @@ const labNotes = `Exit codes:
 With --json, a failure has the form {"error":{"code","message"}}. Pass --silent to npm to get only
 the JSON.
 
-Only status, verify, export and toys accept --env. Its file has NAME=value lines with
+Only status, verify, export, import and toys accept --env. Its file has NAME=value lines with
 CLUSTER_SECRET or CLUSTER_SECRET_FILE, MEMBERS, and CATALOG_MEMBERS or CATALOG_URL. It is UTF-8, or
 UTF-16 with a byte-order mark. "export" and quotes are optional, and variables are not expanded. A
 quoted value may span lines, and within double quotes a backslash escapes ", \\, $ and a backtick.
@@ -150,11 +150,27 @@ it then has a line with the size in "bytes", followed by the group's state. The 
 "sha256" of everything before it. The file gets its final name only when it is complete, and later
 releases can read it.
 
-JSON output: {"file","orders","products"}`,
+--offline reads the subfolders of --data-dir, whatever their names, and skips damaged logs. It takes
+the whole logs of the most up-to-date order replica and catalog as committed, and reconciles them:
+  - Orders that only the catalog still stores in full are added.
+  - Units that the catalog sold to lost orders stay out of stock, and are booked as an adjustment.
+  - Orders that the catalog lacks are deducted from the stock.
+  - Toys that the catalog lacks count as removed, until you import them again.
+The file records a currency only if --env sets CURRENCY.
+
+JSON output: {"file","orders","products"}
+With --offline, it also has "lastOrder", "sources":{"orders","catalog"}, "unreadable":[{"folder",
+"problem"}], "ordersRecovered", "ordersLost", "ordersDeducted" and "adjustments":[{"name","units",
+"reason"}], where the reason is lost-orders, lost-restock or lost-toy.`,
 
   import: `An import into an existing store is rejected. A store whose import was interrupted does not start.
 
-JSON output: {"dataDir","orders","products","currency"}`,
+With --env, the command creates the folders order and catalog in --data-dir, and gives them to the
+owner of --data-dir if it runs as root. It stops if CURRENCY differs from the export's. If the file
+sets ENGINE, one import creates the store on that server for all machines, under an unused
+STORE_NAME.
+
+JSON output: {"dataDir","orders","products","currency","isOnServer"}`,
 
   verify: `JSON output: {"ok","orders","replicas","products","violations"}
 It also has "unchecked":[{"name","state"}] if some processes could not be checked.`,

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { readExportedCurrency } from '../moving/store-file.js';
 import { startStore } from '../store/start-store.js';
 import type { ImportReport, ImportStore } from './moving-commands.js';
+import { readMembersFile } from './settings-files.js';
 import { storeSettings } from './store-settings.js';
 import { typedPath } from './typed-path.js';
 
@@ -17,12 +18,15 @@ async function tryImport(file: string): Promise<ImportReport> {
   }
 }
 
-/** Imports the file into a new store, which runs only until it has been verified. */
-export const importStore: ImportStore = ({ dataDir, engine, dryRun, ...options }) =>
-  dryRun
-    ? tryImport(options.file)
-    : importInto(resolve(dataDir), options, engine === undefined ? {} : { ENGINE: engine });
+export const importStore: ImportStore = async ({ dataDir, environmentFile, engine, dryRun, ...options }) => {
+  if (dryRun) return tryImport(options.file);
+  if (environmentFile === undefined)
+    return importInto(resolve(dataDir), options, engine === undefined ? {} : { ENGINE: engine });
+  const { importMachine } = await import('../moving/import-machine.js');
+  return importMachine(options.file, { dataDir: resolve(dataDir), settings: readMembersFile(environmentFile) });
+};
 
+/** Imports the file into a new store, which runs only until it has been verified. */
 async function importInto(
   dataDir: string,
   { file, catalogs }: { readonly file: string; readonly catalogs?: number | undefined },

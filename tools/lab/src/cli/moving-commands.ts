@@ -1,11 +1,19 @@
 import { type Command, Option } from 'commander';
 import { counted } from '../counted.js';
 import { shellWord } from '../hints/shell-word.js';
+import { LabError } from '../lab-error.js';
+import type { OfflineExportReport } from '../moving/export-offline.js';
 import type { ExportReport } from '../moving/export-store.js';
 import { defaultDataDir } from '../store/defaults.js';
 import { hasPassword, redactEngine } from '../store/redact-engine.js';
 import type { ClientOptions, CommandPorts } from './command-ports.js';
+import { offlineExportLines } from './offline-export-lines.js';
 import { typedPath } from './typed-path.js';
+
+interface ExportOptions extends ClientOptions {
+  readonly down?: boolean;
+  readonly offline?: boolean;
+}
 
 interface ImportOptions extends ClientOptions {
   readonly dryRun?: boolean;
@@ -19,45 +27,84 @@ export interface ImportReport {
   readonly products: number;
   /** The exported store's currency. The import does not apply it, so the new store must be configured with it. */
   readonly currency?: string;
+  /** True if `--env` selected a PostgreSQL or etcd server, which now has the data of all machines. */
+  readonly isOnServer?: true;
 }
 
-/** Imports an export file into a new toy store, verifies the data and stops the store. `dryRun` also deletes it. */
+/**
+ * Imports an export file into a new toy store, verifies the data and stops the store. `dryRun` also deletes it. With
+ * `environmentFile`, it creates only the members of one machine of the store that this file describes.
+ */
 export type ImportStore = (options: {
   readonly dryRun?: boolean;
   readonly file: string;
   readonly dataDir: string;
+  readonly environmentFile?: string;
   readonly engine?: string;
   readonly catalogs?: number;
 }) => Promise<ImportReport>;
 
+/** Exports the stopped members in a data folder. The environment file provides the store's currency. */
+export type ExportOffline = (options: {
+  readonly file: string;
+  readonly dataDir: string;
+  readonly environmentFile?: string;
+}) => Promise<OfflineExportReport>;
+
 interface MovingPorts extends CommandPorts {
   readonly importStore: ImportStore;
+  readonly exportOffline: ExportOffline;
   readonly wholeNumber: (text: string) => number;
 }
 
-/** Adds `lab export FILE` and `lab import FILE`, which move a store to another folder, machine or engine. */
+/** Adds `lab export FILE` and `lab import FILE`, which back up, restore and move a store. */
 export function addMovingCommands(program: Command, ports: MovingPorts): void {
-  const { command, send, importStore, print, wholeNumber } = ports;
+  addExportCommand(program, ports);
+  addImportCommand(program, ports);
+}
+
+function addExportCommand(program: Command, { command, send, exportOffline, print }: MovingPorts): void {
   command(
     program,
     'export <file>',
-    'write the orders, idempotency keys and stock of the running store to a file, to back it up or to move it',
+    'write the orders, idempotency keys and stock of the store to a file, to back it up, recover it or move it',
   )
     .option('--down', 'stop accepting orders, and stop the store when the file is complete')
-    .action(async (typed: string, options: ClientOptions & { down?: boolean }) => {
-      const { down = false } = options;
-      const report = await send(options, { kind: 'export', file: typedPath(typed), down });
-      print(options, report as ExportReport, ({ file, orders, products }) =>
+    .addOption(
+      new Option('--offline', 'read the stopped order replicas and catalogs in --data-dir, and change none').conflicts(
+        'down',
+      ),
+    )
+    .action(async (typed: string, options: ExportOptions) => {
+      const { down = false, dataDir, env } = options;
+      const file = typedPath(typed);
+      const text = ({ orders, products }: ExportReport, rest: string): string =>
         [
-          `${file} has ${contents(orders, products)}. ${down ? 'The store has stopped.' : 'Orders placed from now on are not included.'}`,
-          `To create a store from this file: npm run lab -- import ${shellWord(file)} --data-dir DIR`,
-        ].join('\n'),
+          `${file} has ${contents(orders, products)}. ${rest}`,
+          `To create a store from this file: npm run lab -- import ${shellWord(file)} ${env === undefined ? '' : `--env ${shellWord(env)} `}--data-dir DIR`,
+        ].join('\n');
+      if (options.offline) {
+        const report = await exportOffline({ file, dataDir, ...(env && { environmentFile: typedPath(env) }) });
+        // Any commands in this text are meant for the new store, so the old store's folder is not added to them.
+        print({ ...options, dataDir: defaultDataDir }, report, () => text(report, offlineExportLines(report)));
+        return;
+      }
+      const report = (await send(options, { kind: 'export', file, down })) as ExportReport;
+      print(options, report, () =>
+        text(report, down ? 'The store has stopped.' : 'Orders placed from now on are not included.'),
       );
     });
+}
+
+function addImportCommand(program: Command, { importStore, print, wholeNumber }: MovingPorts): void {
   program
     .command('import <file>')
     .description('create a new store from an export file and verify it; the store is left stopped')
     .option('--data-dir <dir>', 'the folder of the new store', typedPath, defaultDataDir)
+    .option(
+      '--env <file>',
+      "the environment file of a store on several machines: create only this machine's order replica and catalog",
+    )
     .addOption(
       new Option('--engine <url>', 'store orders and stock on a PostgreSQL or etcd server, as with npm start').env(
         'ENGINE',
@@ -66,21 +113,42 @@ export function addMovingCommands(program: Command, ports: MovingPorts): void {
     .option('--catalogs <count>', 'how many catalogs the new store has', wholeNumber)
     .option('--dry-run', 'only validate the file: import it into a temporary folder, then remove that folder')
     .option('--json', 'print one JSON document on stdout')
-    .action(async (file: string, options: ImportOptions) => {
-      const { dataDir, engine, catalogs, dryRun = false } = options;
+    .action(async (file: string, options: ImportOptions, command: Command) => {
+      const { dataDir, env, engine, catalogs, dryRun = false } = options;
+      if (env !== undefined && !dryRun) requireMachineOptions(command);
       const report = await importStore({
         ...(dryRun && { dryRun }),
         file: typedPath(file),
         dataDir,
+        ...(env !== undefined && { environmentFile: typedPath(env) }),
         ...(engine && { engine }),
         ...(catalogs !== undefined && { catalogs }),
       });
-      print(options, report, ({ orders, products, currency = 'USD' }) =>
-        dryRun
-          ? `${file} is valid: a temporary store imported its ${contents(orders, products)}, and every invariant held. The temporary store was removed.`
-          : `The store in ${dataDir} has ${contents(orders, products)}, as exported; every invariant holds. Start it: npm start -- --data-dir ${shellWord(dataDir)}${currency === 'USD' ? '' : ` --currency ${currency}`}${engine ? engineHint(engine) : ''}\n${reissueWarning(orders)}`,
-      );
+      print(options, report, ({ orders, products, currency = 'USD', isOnServer }) => {
+        const imported = contents(orders, products);
+        if (dryRun)
+          return `${file} is valid: a temporary store imported its ${imported}, and every invariant held. The temporary store was removed.`;
+        const result =
+          env === undefined
+            ? `The store in ${dataDir} has ${imported}, as exported; every invariant holds. Start it: npm start -- --data-dir ${shellWord(dataDir)}${currency === 'USD' ? '' : ` --currency ${currency}`}${engine ? engineHint(engine) : ''}`
+            : isOnServer
+              ? `The server in ${env} has ${imported}, as exported; every invariant holds. Start the services on all machines, without another import.`
+              : `This machine's order replica and catalog in ${dataDir} have ${imported}, as exported; every invariant holds. Import the same file on each of the other machines, and then start the services on all of them. Keep any other machine of the old store off.`;
+        return `${result}\n${reissueWarning(orders)}`;
+      });
     });
+}
+
+/** Throws if an import with `--env` lacks its folder, or has an option that the environment file decides. */
+function requireMachineOptions(command: Command): void {
+  const isTyped = (option: string): boolean => command.getOptionValueSource(option) === 'cli';
+  const reject = (problem: string): never => {
+    throw new LabError('invalid-command', `${problem} Nothing was changed.`);
+  };
+  if (!isTyped('dataDir'))
+    reject("With --env, add --data-dir with the folder for this machine's data, such as /var/lib/toystore.");
+  if (isTyped('engine') || isTyped('catalogs'))
+    reject('With --env, the file selects the engine and the catalogs. Omit --engine and --catalogs.');
 }
 
 function contents(orders: number, products: number): string {

@@ -29,6 +29,10 @@ async function run(args: readonly string[], result: unknown = {}, demoCode = 0) 
       started.push(options);
       return Promise.resolve({ dataDir: options.dataDir, orders: 3, products: 10, ...(result as object) });
     },
+    exportOffline: (options) => {
+      started.push(options);
+      return Promise.resolve(result as never);
+    },
     demo: () => Promise.resolve(demoCode),
     stdout: (text) => out.push(text),
     stderr: () => undefined,
@@ -54,6 +58,26 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
 
   it('warns, after it restores a toy store from an export file, that order numbers issued since the export will be reused', async () => {
     expect((await run(['import', '/a'])).out.join()).toMatch(/next order gets number 3\..*issued again.*idempotency/);
+  });
+
+  it('reports the last order, each adjustment and what may be missing after an offline export', async () => {
+    const { sent, out } = await run(['export', '/a', '--offline', '--data-dir', '/b'], {
+      ...{ file: '/a', orders: 5, products: 2, lastOrder: 4, sources: { orders: '/b/order', catalog: '/b/catalog' } },
+      ...{ unreadable: [], ordersRecovered: 0, ordersLost: 2, ordersDeducted: 0 },
+      adjustments: [{ name: 'tux', units: -3, reason: 'lost-orders' }],
+    });
+
+    expect(sent).toEqual([]);
+    expect(out.join()).toMatch(
+      /LOST: 2 later orders[^]*"tux" by -3[^]*number 4\. Later orders may have been acknowledged/,
+    );
+  });
+
+  it.each([
+    [[], 'add --data-dir'],
+    [['--data-dir', '/b', '--catalogs', '3'], 'Omit --engine and --catalogs'],
+  ])('rejects an import with --env and the options %j', async (options, advice) => {
+    await expect(run(['import', '/a', '--env', '/e', ...options])).rejects.toThrow(advice);
   });
 
   it.each([0, 1, 130])('exits with the exit code of the demo command: %d', async (code) => {

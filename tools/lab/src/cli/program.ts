@@ -23,7 +23,7 @@ import { addHelpNotes } from './help-notes.js';
 import { printResult } from './output.js';
 import { cutLines, statusTable, verifyTables } from './tables.js';
 import { explanationLines } from './explanation-lines.js';
-import { addMovingCommands, type ImportStore } from './moving-commands.js';
+import { addMovingCommands, type ExportOffline, type ImportStore } from './moving-commands.js';
 import { addToysCommand } from './toys-command.js';
 import { typedPath } from './typed-path.js';
 import type { UpOptions } from './up.js';
@@ -48,6 +48,7 @@ export interface ProgramPorts {
   readonly sendToMembers: (environmentFile: string, command: LabCommand) => Promise<unknown>;
   readonly up: (options: UpOptions) => Promise<void>;
   readonly importStore: ImportStore;
+  readonly exportOffline: ExportOffline;
   /** Runs the demo and resolves to the exit code, which is 0 if every step of the tour succeeded. */
   readonly demo: () => Promise<number>;
   readonly stdout: (text: string) => void;
@@ -222,7 +223,7 @@ export function labProgram(ports: ProgramPorts): Command {
         [...resumed.map(({ name }) => `${name} was resumed.`), startedLines(started)].join('\n'),
       ),
   );
-  addMovingCommands(program, { command: clientCommandIn, send, importStore: ports.importStore, print, wholeNumber });
+  addMovingCommands(program, { ...ports, command: clientCommandIn, send, print, wholeNumber });
   clientCommand('heal [a] [b]', 'heal the partition between two processes, or all partitions if none is named').action(
     (a: string | undefined, b: string | undefined, options: ClientOptions) =>
       sendAndPrint<CutReport>(options, { kind: 'heal', ...pairOf(a, b) }, cutLines),

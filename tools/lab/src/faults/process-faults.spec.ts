@@ -112,6 +112,7 @@ describe('the CLI command lab fault', () => {
     sendToMembers: () => Promise.resolve({}),
     up: () => Promise.resolve(),
     demo: () => Promise.resolve(0),
+    exportOffline: () => Promise.reject(new Error('Nothing is exported here.')),
     importStore: () => Promise.reject(new Error('Nothing is imported here.')),
     stdout: () => undefined,
     stderr: () => undefined,

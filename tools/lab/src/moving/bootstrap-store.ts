@@ -32,12 +32,17 @@ export function requireNewStore(dataDir: string, storeName: string | undefined):
       'invalid-command',
       `An import generates a new store name for the server and saves it in ${join(dataDir, 'store-name')}. Nothing was changed. Unset STORE_NAME=${storeName}.`,
     );
+  requireNoStore(dataDir, 'Choose a new folder with --data-dir.');
+}
+
+/** Throws if the folder contains a store or a part of one. `advice` ends the error's message. */
+export function requireNoStore(dataDir: string, advice: string): void {
   requireNoHalfImport(dataDir);
   const there = readdirSync(dataDir).filter((name) => /^(store-name|(order|catalog)(-\d+)?)$/.test(name));
   if (there.length === 0) return;
   throw new LabError(
     'store-exists',
-    `There is a store in ${dataDir} already (${there.join(', ')}), and an import never merges two stores. Nothing was changed. Choose a new folder with --data-dir.`,
+    `There is a store in ${dataDir} already (${there.join(', ')}), and an import never merges two stores. Nothing was changed. ${advice}`,
   );
 }
 

@@ -4,7 +4,7 @@ import { LabError, messageOf } from '../lab-error.js';
 import type { ServicePeer } from '../observation/service-peers.js';
 import { salesViolations } from '../verification/orders-are-sales.js';
 import { checkProduct, stockViolations } from '../verification/stock-conservation.js';
-import { type MovedGroup, readStoreFile, type StoreFileHead, writeStoreFile } from './store-file.js';
+import { type MovedGroup, readStoreFile, type StoreFile, type StoreFileHead, writeStoreFile } from './store-file.js';
 
 /** The leading order replica and the leading catalog, from which the complete state of a running store is read. */
 export interface ExportedStore {
@@ -46,13 +46,23 @@ export async function exportStore(store: ExportedStore, file: string): Promise<E
   ];
   if (broken !== undefined)
     throw exportError(`${broken.subject}: ${broken.detail} To list all violations: npm run lab -- verify.`);
+  await saveExport(file, { orders: orders.orders, hash: orders.hash, states }, store.currency);
+  return { file, orders: orders.orders, products: catalog.products.filter(({ removed }) => !removed).length };
+}
+
+/** Writes an export file, and reads it back. */
+export async function saveExport(
+  file: string,
+  { orders, hash, states }: StoreFile,
+  currency: string | undefined,
+): Promise<void> {
   const head: StoreFileHead = {
     format: 'toystore-export',
     version: 1,
     exportedAt: new Date().toISOString(),
-    orders: orders.orders,
-    hash: orders.hash,
-    ...(store.currency && { currency: store.currency }),
+    orders,
+    hash,
+    ...(currency && { currency }),
   };
   try {
     await writeStoreFile(file, head, Object.entries(states) as [MovedGroup, Uint8Array][]);
@@ -60,7 +70,6 @@ export async function exportStore(store: ExportedStore, file: string): Promise<E
   } catch (error) {
     throw error instanceof LabError ? error : exportError(`${messageOf(asFileError(error))}.`, error);
   }
-  return { file, orders: orders.orders, products: catalog.products.filter(({ removed }) => !removed).length };
 }
 
 async function readStoreState({ orders, catalog }: ExportedStore): Promise<StoreState> {
@@ -99,6 +108,6 @@ async function request(
   throw exportError(`${spec.name} responded with ${status}: ${body.toString('utf8', 0, 500)}`);
 }
 
-function exportError(why: string, cause?: unknown): LabError {
+export function exportError(why: string, cause?: unknown): LabError {
   return new LabError('not-exported', `The store was not exported, and no file was written: ${why}`, { cause });
 }

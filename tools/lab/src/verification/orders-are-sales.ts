@@ -6,8 +6,14 @@ import type { Violation } from './violation.js';
  * and by product. `orders` may be the individual orders or their totals per product.
  */
 export function salesViolations(
-  catalog: CatalogAudit,
-  { audit, orders }: { readonly audit: OrderAudit; readonly orders: readonly SoldProduct[] },
+  catalog: Pick<CatalogAudit, 'products' | 'soldDebits' | 'soldDigest'>,
+  {
+    audit,
+    orders,
+  }: {
+    readonly audit: Pick<OrderAudit, 'replica' | 'orders' | 'soldDigest' | 'soldByProduct'>;
+    readonly orders: readonly SoldProduct[];
+  },
 ): readonly Violation[] {
   const subject = audit.replica;
   const broken = (detail: string): Violation => ({ invariant: 'orders-are-sales', subject, detail });

@@ -1,0 +1,1 @@
+export { reconcile, type Reconciliation, type StockAdjustment } from './reconcile.js';

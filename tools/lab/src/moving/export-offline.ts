@@ -1,0 +1,152 @@
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { StorageDamagedError, StoreInUseError } from '@quorumkit/leader';
+import { OfflineGroup, readStoppedMember, type StoppedMember } from '@quorumkit/leader/internal';
+import { StockStateMachine } from '@toystore/domain/catalog';
+import { OrderStateMachine } from '@toystore/domain/order';
+import { reconcile, type Reconciliation } from '@toystore/domain/recovery';
+import { messageOf } from '../lab-error.js';
+import { exportError, type ExportReport, saveExport } from './export-store.js';
+import type { MovedGroup } from './store-file.js';
+import { firstViolation } from './store-state.js';
+
+export interface OfflineExportReport extends ExportReport, Reconciliation {
+  /** The number of the last order in the file, or null if it has no order. */
+  readonly lastOrder: number | null;
+  /** The folders that the file was made from. `catalog` is null if no catalog was found. */
+  readonly sources: { readonly orders: string; readonly catalog: string | null };
+  /** The folders that were skipped because their logs are damaged. */
+  readonly unreadable: readonly DamagedFolder[];
+}
+
+interface DamagedFolder {
+  readonly folder: string;
+  readonly problem: string;
+}
+
+interface FoundMember extends StoppedMember {
+  readonly folder: string;
+}
+
+/** Stands in for a lost catalog, so that the orders can still be saved. */
+const emptyCatalog = { group: 'catalog', term: 1, snapshot: undefined, parts: new Map(), entries: [] };
+
+/**
+ * Writes an export from the most up-to-date order replica and catalog among the subfolders of `dataDir`, taking their
+ * whole logs as committed. It only reads those folders.
+ */
+export async function exportOffline(options: {
+  readonly file: string;
+  readonly dataDir: string;
+  readonly currency?: string | undefined;
+}): Promise<OfflineExportReport> {
+  const { file, dataDir, currency } = options;
+  const { replica, catalog, unreadable } = await findMembers(dataDir);
+  const state = { orders: new OrderStateMachine(), stock: new StockStateMachine() };
+  const [orderLedger, stockLedger] = [state.orders.ledger, state.stock.ledger];
+  const orders = replay(replica.folder, () => OfflineGroup.ofMember(replica, state.orders));
+  const stock = replay(catalog?.folder, () => OfflineGroup.ofMember(catalog ?? emptyCatalog, state.stock));
+  if (!stockLedger.isLoaded && orderLedger.orderCount === 0) throw exportError(`${dataDir} has no orders and no toys.`);
+  const reconciliation = reconcile(
+    { ledger: orderLedger, apply: (command, needs) => orders.apply(command, needs) },
+    { ledger: stockLedger, apply: (command, needs) => stock.apply(command, needs) },
+  );
+  const violation = firstViolation(state);
+  if (violation !== undefined) throw exportError(violation);
+  const { orderCount, hash } = orderLedger;
+  // The catalog rejects an order leader whose term is below the highest that it has seen.
+  const states = { orders: orders.export(stockLedger.term), catalog: stock.export() };
+  await saveExport(file, { orders: orderCount, hash, states }, currency);
+  return {
+    file,
+    orders: orderCount,
+    products: stockLedger.list().length,
+    lastOrder: orderCount === 0 ? null : orderCount - 1,
+    sources: { orders: replica.folder, catalog: catalog?.folder ?? null },
+    unreadable,
+    ...reconciliation,
+  };
+}
+
+function replay<T>(folder: string | undefined, apply: () => T): T {
+  try {
+    return apply();
+  } catch (cause) {
+    throw exportError(`The log in ${folder} cannot be applied: ${messageOf(cause)}`, cause);
+  }
+}
+
+async function findMembers(
+  dataDir: string,
+): Promise<{ replica: FoundMember; catalog: FoundMember | undefined; unreadable: readonly DamagedFolder[] }> {
+  const unreadable: DamagedFolder[] = [];
+  const folders = await foldersWithLogs(dataDir);
+  const replica = await mostUpToDate('orders', folders, unreadable);
+  const catalog = await mostUpToDate('catalog', folders, unreadable);
+  if (replica !== undefined) return { replica, catalog, unreadable };
+  const damage = unreadable.map(({ problem }) => `${problem}. `).join('');
+  throw exportError(
+    `${damage}No subfolder of ${dataDir} has an intact log of an order replica. Name the folder that contains order-1 or order with --data-dir, or import a backup. A store on PostgreSQL or etcd has no log there: start it, and export it without --offline.`,
+  );
+}
+
+/** Returns the subfolders that have files of a log. Links are followed, because a member may have a disk of its own. */
+async function foldersWithLogs(dataDir: string): Promise<readonly string[]> {
+  const folders: string[] = [];
+  try {
+    // Only root can read the folder lost+found at the top of a file system.
+    for (const name of (await readdir(dataDir)).filter((each) => each !== 'lost+found').sort()) {
+      const folder = join(dataDir, name);
+      const isFolder = (await stat(folder).catch(() => undefined))?.isDirectory() === true;
+      if (isFolder && (await readdir(folder)).some((each) => /^(orders|catalog)\./.test(each))) folders.push(folder);
+    }
+    return folders;
+  } catch (cause) {
+    throw exportError(`${messageOf(cause)}. Check --data-dir, and run the command as a user who can read it.`, cause);
+  }
+}
+
+/** Returns the member of `group` that would win an election, and adds the damaged ones to `unreadable`. */
+async function mostUpToDate(
+  group: MovedGroup,
+  folders: readonly string[],
+  unreadable: DamagedFolder[],
+): Promise<FoundMember | undefined> {
+  const groupIds = new Map<string, string>();
+  let best: FoundMember | undefined;
+  for (const folder of folders) {
+    const member = await readMember(folder, group, unreadable);
+    if (member === undefined) continue;
+    if (member.groupId !== undefined) groupIds.set(member.groupId, folder);
+    const lead = best && (member.lastLogTerm - best.lastLogTerm || member.lastLogIndex - best.lastLogIndex);
+    if (lead === undefined || lead > 0) best = { ...member, folder };
+  }
+  if (groupIds.size > 1)
+    throw exportError(
+      `${[...groupIds.values()].join(' and ')} belong to different stores. Move the folders of the other store away.`,
+    );
+  return best;
+}
+
+async function readMember(
+  folder: string,
+  group: MovedGroup,
+  unreadable: DamagedFolder[],
+): Promise<StoppedMember | undefined> {
+  try {
+    return await readStoppedMember(folder, group);
+  } catch (cause) {
+    if (cause instanceof StoreInUseError)
+      throw exportError(
+        `Process ${cause.holder?.pid} is running on ${folder}, and could accept more orders. Stop the store's processes first, or omit --offline to export a store that is selling.`,
+        cause,
+      );
+    if (!(cause instanceof StorageDamagedError) || cause.reason === 'unknownFormat')
+      throw exportError(`${folder} cannot be read: ${messageOf(cause)}`, cause);
+    unreadable.push({
+      folder,
+      problem: `${cause.path} is ${cause.reason === 'missing' ? 'incomplete or missing' : 'damaged'}`,
+    });
+    return undefined;
+  }
+}

@@ -1,0 +1,118 @@
+import { chown, mkdir, mkdtemp, readdir, rename, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { foundGroup, GroupExistsError, type GroupOptions } from '@quorumkit/leader';
+import { nodeFileOps, OfflineGroup } from '@quorumkit/leader/internal';
+import { type LogServer, storeEngine } from '@toystore/cluster/engine';
+import { StockStateMachine } from '@toystore/domain/catalog';
+import { OrderStateMachine } from '@toystore/domain/order';
+import { ConfigError, currencyField, engineFields, type Environment, readConfig } from '@toystore/service';
+import type { ImportReport } from '../cli/moving-commands.js';
+import { LabError, messageOf } from '../lab-error.js';
+import { requireNoStore } from './bootstrap-store.js';
+import { type MovedGroup, movedGroups, readExportedCurrency, readStoreFile, type StoreFile } from './store-file.js';
+import { firstViolation } from './store-state.js';
+
+/** The data folder of each group's member, as the systemd unit and the Compose file for three machines name it. */
+const folderNames: Readonly<Record<MovedGroup, string>> = { orders: 'order', catalog: 'catalog' };
+
+/**
+ * Creates the order replica and the catalog of one machine from an export. It starts no process and calls no other
+ * machine. If `settings` select PostgreSQL or etcd, it creates the logs of all machines on that server instead.
+ */
+export async function importMachine(
+  file: string,
+  { dataDir, settings }: { readonly dataDir: string; readonly settings: Environment },
+): Promise<ImportReport> {
+  const store = await readStoreFile(file);
+  const currency = await readExportedCurrency(file);
+  try {
+    const config = readConfig({ ...engineFields, currency: currencyField() }, settings);
+    if (currency !== undefined && currency !== config.currency)
+      throw new LabError(
+        'invalid-command',
+        `The prices in ${file} are in ${currency}, but the new store would show them as ${config.currency}. Nothing was changed. Set CURRENCY=${currency} in the file that --env names, on every machine.`,
+      );
+    const products = verifiedProducts(file, store);
+    await mkdir(dataDir, { recursive: true });
+    requireNoStore(dataDir, "Stop this machine's services, move those folders away, and import again.");
+    const engine = await storeEngine(config);
+    await (engine === undefined ? createFolders(store, dataDir) : createOnServer(store, engine));
+    return {
+      dataDir,
+      orders: store.orders,
+      products,
+      ...(currency && { currency }),
+      ...(engine && { isOnServer: true }),
+    };
+  } catch (cause) {
+    if (cause instanceof LabError) throw cause;
+    if (cause instanceof ConfigError)
+      throw new LabError('invalid-command', `${cause.message}\nCheck the file that --env names.`, { cause });
+    throw new LabError('data-folder', `Nothing was imported into ${dataDir}: ${messageOf(cause)}`, { cause });
+  }
+}
+
+/** Throws unless the file's states load and satisfy the store's invariants. Returns the number of toys for sale. */
+function verifiedProducts(file: string, { states, orders, hash }: StoreFile): number {
+  const state = { orders: new OrderStateMachine(), stock: new StockStateMachine() };
+  OfflineGroup.ofExport(states.orders, state.orders);
+  OfflineGroup.ofExport(states.catalog, state.stock);
+  const { ledger } = state.orders;
+  const isAsExported = ledger.orderCount === orders && ledger.hash === hash;
+  const violation = isAsExported
+    ? firstViolation(state)
+    : 'Its orders differ from those that its first line describes.';
+  if (violation === undefined) return state.stock.ledger.list().length;
+  throw new LabError('invalid-command', `${file} cannot be imported: ${violation} Nothing was changed.`);
+}
+
+/** Writes the folders under a temporary name, so that no service can start on a partly written log. */
+async function createFolders({ states }: StoreFile, dataDir: string): Promise<void> {
+  const staging = await mkdtemp(join(dataDir, '.import-'));
+  try {
+    for (const group of movedGroups)
+      await foundGroup(groupOptions(group, join(staging, folderNames[group])), states[group]);
+    await adoptOwner(staging, dataDir);
+    for (const name of Object.values(folderNames)) await rename(join(staging, name), join(dataDir, name));
+    await nodeFileOps.syncFolder(dataDir);
+  } finally {
+    await rm(staging, { recursive: true, force: true });
+  }
+}
+
+/** Gives the files that root has created to the owner of the data folder, as whom the services run. */
+async function adoptOwner(folder: string, dataDir: string): Promise<void> {
+  if (process.getuid?.() !== 0) return;
+  const { uid, gid } = await stat(dataDir);
+  for (const path of await readdir(folder, { recursive: true })) await chown(join(folder, path), uid, gid);
+}
+
+async function createOnServer({ states }: StoreFile, engine: LogServer): Promise<void> {
+  try {
+    for (const group of movedGroups) await foundGroup({ ...groupOptions(group, 'unused'), engine }, states[group]);
+  } catch (cause) {
+    const retry = 'set a new STORE_NAME in the file that --env names, on every machine, and import again';
+    throw cause instanceof GroupExistsError
+      ? new LabError(
+          'store-exists',
+          `${engine.server} already has a store with this name, which is unchanged. One import is enough for all machines. To replace that store, ${retry}.`,
+          { cause },
+        )
+      : new LabError(
+          'start-failed',
+          `The import into ${engine.server} failed, and may have left a part of the store there: ${messageOf(cause)} Correct the problem, ${retry}.`,
+          { cause, definite: false },
+        );
+  }
+}
+
+/** A new log records no members, so any id and address will do. The first member that opens the folder claims it. */
+function groupOptions(name: MovedGroup, dataDir: string): GroupOptions {
+  return {
+    name,
+    dataDir,
+    nodeId: 'import',
+    members: [{ id: 'import', url: 'http://127.0.0.1', priority: 1 }],
+    auth: 'none',
+  };
+}
