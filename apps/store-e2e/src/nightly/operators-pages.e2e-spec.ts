@@ -86,7 +86,7 @@ if (!hasPostgres || !hasEtcd)
 
   it.each([
     ['store/README.md', ['kill-the-leader', 'verify-the-orders']],
-    ['store/deploy.md', ['status', 'health', 'standby-catalogs', 'engines', 'move', 'backup', 'restore']],
+    ['store/deploy.md', ['status', 'health', 'standby-catalogs', 'engines', 'backup', 'move', 'restore']],
     ['store/catalog.md', ['corrections']],
     ['upgrading.md', ['upgrade', 'rollback']],
   ])(

@@ -2,7 +2,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseEnv } from 'node:util';
-import { namedBlock } from '../named-block.js';
 
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
 const unitPath = '/etc/systemd/system/toystore@.service';
@@ -25,19 +24,13 @@ export interface MachineSettings {
 
 /** The configuration files in docs/three-machines, as an operator has installed them. */
 export class Manual {
-  /** @param edit - Transforms the text of each configuration file when it is read. */
-  constructor(private readonly edit = (text: string): string => text) {}
+  /** @param installedIn - A folder with the operator's edited copies, which take precedence over the examples. */
+  constructor(private readonly installedIn?: string) {}
 
-  /** Returns the example config file that an operator would install at `path`, with `replace-me` set to a secret. */
+  /** Returns the config file that an operator would install at `path`, with `replace-me` set to a secret. */
   file(path: string): string {
-    return this.edit(readFileSync(sourceOf(path), 'utf8').replace('replace-me', secret));
-  }
-
-  /** Returns the files after applying the manual's `sed` command, which changes a machine's address. */
-  afterReplacement(): Manual {
-    const [, from, to] = /sed -i 's#(\S+?)#(\S+?)#g'/.exec(namedBlock('store/deploy.md', 'replace-machine')) ?? [];
-    if (from === undefined || to === undefined) throw new Error('The page has no command that changes an address.');
-    return new Manual((text) => text.replaceAll(from, to));
+    const copy = this.installedIn && join(this.installedIn, basename(path));
+    return readFileSync(copy && existsSync(copy) ? copy : sourceOf(path), 'utf8').replace('replace-me', secret);
   }
 
   /**
