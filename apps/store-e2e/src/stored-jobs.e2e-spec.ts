@@ -46,15 +46,30 @@ class Digests {
   }
 }
 
+@Injectable()
+class Mails {
+  readonly sent: unknown[] = [];
+
+  @LeaderJob('mail')
+  send(_fence: Fence, _signal: AbortSignal, { data }: JobRun): void {
+    this.sent.push(data);
+  }
+}
+
 @Module({})
 class JobsModule {}
 
 /**
- * A clock that starts two days after the fixture's job schedules were stored (by release f488cf2), because a finished
- * schedule is forgotten after 30 days.
+ * A clock that starts soon after a fixture's job schedules were stored, because a finished schedule is forgotten after
+ * 30 days.
  */
 class ClockAfterStoring extends SystemClock {
-  private readonly offsetMs = Date.parse('2026-12-29T00:00:00Z') - Date.now();
+  private readonly offsetMs: number;
+
+  constructor(start: string) {
+    super();
+    this.offsetMs = Date.parse(start) - Date.now();
+  }
 
   override epochMs(): number {
     return super.epochMs() + this.offsetMs;
@@ -82,11 +97,12 @@ async function folderFrom(fixture: string): Promise<Storage> {
   return { name: 'main', dataDir, auth: 'none' };
 }
 
-async function releasedDatabase(): Promise<Storage> {
+async function releasedDatabase(release: 'f488cf2' | 'aecdfe7'): Promise<Storage> {
   server = await startPostgres();
-  restoreReleasedDatabase(server);
+  restoreReleasedDatabase(server, release);
   dataDir = await mkdtemp(join(tmpdir(), 'toystore-jobs-'));
-  return { name: 'jobs', dataDir, engine: postgres(server.url), auth: sharedSecret('x'.repeat(40)) };
+  const name = release === 'f488cf2' ? 'jobs' : 'main';
+  return { name, dataDir, engine: postgres(server.url), auth: sharedSecret('x'.repeat(40)) };
 }
 
 async function lead(storage: Storage, provider: Type): Promise<INestApplication> {
@@ -114,13 +130,16 @@ describe('jobs that the earlier release 0bb942a has stored', () => {
 
 const storages: readonly [string, boolean, () => Promise<Storage>][] = [
   ['in a folder', true, () => folderFrom('jobs-2.tar.gz')],
-  ['on PostgreSQL', hasPostgres, releasedDatabase],
+  ['on PostgreSQL', hasPostgres, () => releasedDatabase('f488cf2')],
 ];
 
 for (const [place, isInstalled, open] of storages) {
   (isInstalled ? describe : describe.skip)(`job schedules that the earlier release f488cf2 has stored ${place}`, () => {
     it('keep their due times, data and paused state, and a finished one-time schedule does not run again', async () => {
-      const application = await lead({ ...(await open()), clock: new ClockAfterStoring() }, Digests);
+      const application = await lead(
+        { ...(await open()), clock: new ClockAfterStoring('2026-12-29T00:00:00Z') },
+        Digests,
+      );
       const jobs = application.get(LeaderJobs);
       const { calls } = application.get(Digests);
       const onceAt = new Date('2026-01-01T00:00:00Z');
@@ -146,6 +165,27 @@ for (const [place, isInstalled, open] of storages) {
         { id: 'user-7', data: { user: 7 } },
       ]);
       expect(await jobs.history('digest', { id: 'once' })).toMatchObject([{ dueAt: onceAt, outcome: 'done' }]);
+    }, 120_000);
+  });
+}
+
+const laterStorages = [
+  ['in a folder', true, () => folderFrom('jobs-3.tar.gz'), []],
+  ['on PostgreSQL', hasPostgres, () => releasedDatabase('aecdfe7'), [{ to: 'stored' }]],
+] as const;
+
+for (const [place, isInstalled, open, unread] of laterStorages) {
+  (isInstalled ? describe : describe.skip)(`job schedules that the earlier release aecdfe7 has stored ${place}`, () => {
+    it('hold a due run until it is resumed, and include the requests that no leader had read', async () => {
+      const clock = new ClockAfterStoring('2026-12-29T20:02:00Z');
+      const application = await lead({ ...(await open()), clock }, Mails);
+      const { sent } = application.get(Mails);
+      await until('the stored requests have run', () => Promise.resolve(sent.length >= unread.length));
+
+      await application.get(LeaderJobs).resume('mail', { id: 'held' });
+      await until('the held run has run', () => Promise.resolve(sent.length > unread.length));
+
+      expect(sent).toEqual([...unread, { to: 'held' }]);
     }, 120_000);
   });
 }

@@ -8,10 +8,12 @@ export function psql({ url }: TestServer, sql: string | Buffer): void {
   execFileSync('psql', ['--no-psqlrc', '--quiet', '--set=ON_ERROR_STOP=1', url], { input: sql });
 }
 
+const dumps = { f488cf2: 'postgres-1.sql.gz', aecdfe7: 'postgres-2.sql.gz' };
+
 /**
- * Restores a database that release f488cf2 wrote. It contains the group `jobs`, whose secret is 40 times `x`, and the
- * table `toys` with the cache's trigger.
+ * Restores a database that a release wrote. It contains the table `toys` with the cache's trigger, and a group whose
+ * secret is 40 times `x`. The group is `jobs` in f488cf2, and `main` in aecdfe7.
  */
-export function restoreReleasedDatabase(server: TestServer): void {
-  psql(server, gunzipSync(readFileSync(new URL('../fixtures/postgres-1.sql.gz', import.meta.url))));
+export function restoreReleasedDatabase(server: TestServer, release: keyof typeof dumps): void {
+  psql(server, gunzipSync(readFileSync(new URL(`../fixtures/${dumps[release]}`, import.meta.url))));
 }

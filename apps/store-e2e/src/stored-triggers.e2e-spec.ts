@@ -31,12 +31,12 @@ afterEach(async () => {
   await server?.dispose();
 });
 
-(hasPostgres ? describe : describe.skip)(
-  'the PostgreSQL trigger that the earlier release f488cf2 has installed',
-  () => {
-    it('invalidates the current release’s cache entries without being reinstalled', async () => {
+(hasPostgres ? describe : describe.skip)('the PostgreSQL trigger that an earlier release has installed', () => {
+  it.each(['f488cf2', 'aecdfe7'] as const)(
+    'invalidates the current release’s cache entries without being reinstalled: %s',
+    async (release) => {
       server = await startPostgres();
-      restoreReleasedDatabase(server);
+      restoreReleasedDatabase(server, release);
       pool = new pg.Pool({ connectionString: server.url });
       const imports = [CoherentCacheModule.forRoot({ database: followPostgres(server.url, { tables: 'all' }) })];
       const options = { logger: false, abortOnError: false, forceCloseConnections: true } as const;
@@ -54,6 +54,7 @@ afterEach(async () => {
 
       expect(cached).toEqual([{ name: 'tux', price: 12 }]);
       expect(await (await fetch(url)).json()).toEqual([{ name: 'tux', price: 13 }]);
-    }, 120_000);
-  },
-);
+    },
+    120_000,
+  );
+});

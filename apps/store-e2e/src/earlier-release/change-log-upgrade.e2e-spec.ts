@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 import pg from 'pg';
 import { until } from '../store-under-test.js';
 import { psql } from '../stored-postgres.js';
-import { EarlierRelease, previousRelease } from './earlier-release.js';
+import { EarlierRelease, releaseF488cf2 } from './earlier-release.js';
 
 type Build = typeof cache & typeof postgres;
 /** Reads the price through an instance's cache. */
@@ -33,7 +33,7 @@ const run = promisify(execFile);
     let pool: pg.Pool;
 
     beforeAll(async () => {
-      release = await EarlierRelease.install(previousRelease, []);
+      release = await EarlierRelease.install(releaseF488cf2, []);
       const load = (entry: string) => import(release.fileOf('@quorumkit/cache', entry)) as Promise<object>;
       earlier = { ...(await load('dist/index.js')), ...(await load('dist/postgres/index.js')) } as Build;
       server = await startPostgres({ settings: ['fsync=off'] });

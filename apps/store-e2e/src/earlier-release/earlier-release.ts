@@ -12,10 +12,12 @@ const preload = fileURLToPath(new URL('select-release.cjs', import.meta.url));
 const packages = fileURLToPath(new URL('../../../../node_modules', import.meta.url));
 
 /**
- * The N in `fixtures/release-N.tar.gz` of the previous release (commit f488cf2), whose processes run alongside the
+ * The N in `fixtures/release-N.tar.gz` of the previous release (commit aecdfe7), whose processes run alongside the
  * tested ones during a rolling upgrade.
  */
-export const previousRelease = 4;
+export const previousRelease = 5;
+/** The N in `fixtures/release-N.tar.gz` of commit f488cf2, whose change log has an older schema. */
+export const releaseF488cf2 = 4;
 /**
  * The N in `fixtures/release-N.tar.gz` of commit 0bb942a, the last release without order costs, stock corrections and
  * job schedules created at run time.
