@@ -74,8 +74,6 @@ export class ProductsController {
     key: ({ name }) => productKeyInPath(name),
     notFound: ({ name }) => unknownProduct(name),
     public: true,
-    // The cache's own Fastify hook is not needed, because `HitPath` serves the cache hits.
-    fastPath: false,
   })
   @ApiOperation({
     summary: 'Get a toy',

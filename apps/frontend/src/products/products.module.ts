@@ -1,7 +1,6 @@
 import { Module } from '@nestjs/common';
 import { ProductCacheModule } from '../cache/product-cache.module.js';
 import { CatalogModule } from '../catalog/catalog.module.js';
-import { HitPath } from './hit-path.js';
 import { ProductsController } from './products.controller.js';
 import { ProductsService } from './products.service.js';
 import { SuggestionsService } from './suggestions.service.js';
@@ -10,7 +9,7 @@ import { SuggestionsService } from './suggestions.service.js';
 @Module({
   imports: [CatalogModule, ProductCacheModule],
   controllers: [ProductsController],
-  providers: [ProductsService, SuggestionsService, HitPath],
+  providers: [ProductsService, SuggestionsService],
   exports: [ProductsService, SuggestionsService],
 })
 export class ProductsModule {}

@@ -1,3 +1,4 @@
+import { HttpAdapterHost } from '@nestjs/core';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test, type TestingModuleBuilder } from '@nestjs/testing';
 import { LeaderDirectory, type MemberReport } from '@quorumkit/leader';
@@ -90,7 +91,13 @@ export async function publicApp({
   env,
   configure,
 }: PublicAppOptions = {}): Promise<NestFastifyApplication> {
+  // As under `NestFactory.create`, the adapter exists before the providers. The cache needs it to mount its fast path.
+  const adapter = new ServiceAdapter('public');
+  const adapterHost = new HttpAdapterHost();
+  adapterHost.httpAdapter = adapter;
   const module = await builder
+    .overrideProvider(HttpAdapterHost)
+    .useValue(adapterHost)
     .overrideProvider(frontendConfig.KEY)
     .useValue(
       readFrontendConfig({ NODE_ID: 'frontend-test', CLUSTER_SECRET: 's'.repeat(32), ORDER_DEADLINE_MS: '1s', ...env }),
@@ -108,7 +115,7 @@ export async function publicApp({
     .overrideProvider(STOREFRONT)
     .useValue(page('Toy Store'))
     .compile();
-  const application = module.createNestApplication<NestFastifyApplication>(new ServiceAdapter('public'), { logger });
+  const application = module.createNestApplication<NestFastifyApplication>(adapter, { logger });
   await compressLists(application);
   application.get(ApiDocument).describe(application);
   configure?.(application);

@@ -60,7 +60,7 @@ async function request(path: string, headers: Record<string, string> = {}) {
   return { message, body };
 }
 
-describe('the fast path that serves cache hits without going through Nest', () => {
+describe("the cache's fast path on the product route", () => {
   it('serves a cached toy, and writes a line to the request log', async () => {
     await start();
     lines.length = 0;
@@ -93,6 +93,15 @@ describe('the fast path that serves cache hits without going through Nest', () =
     const { body } = await request('/products/ball%2Fbat');
 
     expect([JSON.parse(body), fastHits]).toEqual([{ data: { name: 'ball/bat', price: 1, quantity: 1 } }, 1]);
+  });
+
+  it('counts each hit once in the metrics', async () => {
+    await start();
+
+    await request('/products/tux');
+    await request('/products/tux');
+
+    expect((await request('/metrics')).body).toMatch(/^\w*cache_requests_total\{.*result="hit".*\} 2$/m);
   });
 
   it('responds with 304 to a matching If-None-Match', async () => {
@@ -142,18 +151,27 @@ describe('a request for a cached toy', () => {
           .addHook('preHandler', async (_request, reply) => reply.code(403).send()),
       { statusCode: 403 },
     ],
-  ])(
-    'is served through Nest if the application has request handling that the fast path would skip: %s',
-    async (_what, configure, expected) => {
-      await start({ configure });
+  ])('is subject to %s', async (_what, configure, expected) => {
+    await start({ configure });
 
-      const { message } = await request('/products/tux');
+    const { message } = await request('/products/tux');
 
-      expect({ statusCode: message.statusCode, headers: message.headers }).toMatchObject(expected);
-      expect(fastHits).toBe(0);
-      expect(lines.join('')).toContain('Cached products are served through Nest');
-    },
-  );
+    expect({ statusCode: message.statusCode, headers: message.headers }).toMatchObject(expected);
+  });
+
+  it('stays on the fast path behind a guard and a middleware, which both run once', async () => {
+    const probe = new PipelineProbe();
+    const middleware = (_request: unknown, _response: unknown, next: () => void): void => {
+      probe.seen.push('middleware');
+      next();
+    };
+    await start({ configure: (app) => app.useGlobalGuards(probe.guard).use(middleware) });
+
+    const { message } = await request('/products/tux');
+
+    expect([message.statusCode, fastHits]).toEqual([200, 1]);
+    expect(probe.seen).toEqual(['middleware', 'guard']);
+  });
 
   it('is still a cache hit after passing the guard, interceptor and middleware that a module registers', async () => {
     const probe = new PipelineProbe();
