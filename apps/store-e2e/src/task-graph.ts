@@ -6,7 +6,7 @@ export const workspace = fileURLToPath(new URL('../../../', import.meta.url));
 
 type Targets = Record<string, { options?: { command?: string } }>;
 export interface TaskGraph {
-  readonly graph: { nodes: Record<string, { data: { root: string; targets: Targets } }> };
+  readonly graph: { nodes: Record<string, { type: string; data: { root: string; targets: Targets } }> };
   readonly tasks: { tasks: Record<string, { target: { project: string; target: string } }> };
 }
 

@@ -23,6 +23,16 @@ describe('the task graph of Nx', () => {
     expect(projects.map(({ data }) => `./${data.root}`).sort()).toEqual(references.flatMap(Object.values).sort());
   });
 
+  it('shows every project in apps as an application or as end-to-end tests, and every one in libs as a library', async () => {
+    const projects = Object.values((await taskGraph('test')).graph.nodes);
+    const typesOf = (root: RegExp): Set<string> =>
+      new Set(projects.filter(({ data }) => root.test(data.root)).map(({ type }) => type));
+
+    expect(typesOf(/^apps\/.*(?<!-e2e)$/)).toEqual(new Set(['app']));
+    expect(typesOf(/-e2e$/)).toEqual(new Set(['e2e']));
+    expect(typesOf(/^libs\//)).toEqual(new Set(['lib']));
+  });
+
   it('selects the store’s tests and builds for a frontend edit, but no tests of the published libraries', async () => {
     const tasks = await tasksOf('affected -t test integration e2e --files=apps/frontend/src/main.ts');
 
