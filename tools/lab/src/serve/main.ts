@@ -1,4 +1,5 @@
-// The program behind the Nx targets `serve` and `watch`. Its argument is `watch`, a kind of service or a process name.
+// The program behind the Nx targets `serve` and `watch`. Its argument is `watch`, the name of a service or of
+// one of its processes, or `--idle` for a target that only keeps the tasks that it depends on running.
 import 'reflect-metadata';
 import { fileURLToPath } from 'node:url';
 import { Interrupts } from '@toystore/contracts';
@@ -6,6 +7,8 @@ import { endProcess } from '../cli/end-process.js';
 import { printFailure } from '../cli/output.js';
 import { asFileError } from '../file-error.js';
 import { LabError } from '../lab-error.js';
+import { pollUntil } from './serve-context.js';
+import { nxFailureExitCode, TaskFailure } from './task-failure.js';
 
 const checkout = fileURLToPath(new URL('../../../../', import.meta.url));
 const log = (text: string): void => void process.stdout.write(`${text}\n`);
@@ -15,7 +18,16 @@ const interrupts = new Interrupts({ onFirst: () => undefined });
 process.on('SIGHUP', () => interrupts.hangUp());
 // Writing to stdout fails when Nx has exited or the terminal was closed.
 process.stdout.on('error', () => interrupts.hangUp());
-const context = { checkout, log, signal: interrupts.signal };
+
+const commandId = process.env['NX_INVOCATION_ROOT_PID'];
+const failure = commandId === undefined ? undefined : new TaskFailure(checkout, commandId, performance.timeOrigin);
+const stop = new AbortController();
+const stopped = pollUntil(() => failure?.isAnnounced() ?? false, interrupts.signal).then((hasFailed) => {
+  if (hasFailed) process.exitCode = nxFailureExitCode;
+  stop.abort();
+});
+interrupts.signal.addEventListener('abort', () => stop.abort());
+const context = { checkout, log, signal: stop.signal };
 
 try {
   if (options.length > 0)
@@ -23,9 +35,12 @@ try {
       'invalid-command',
       `nx serve does not accept ${options.join(' ')}. Put settings such as PORT=9000 in the environment or in .env.local.`,
     );
-  if (target === 'watch') await (await import('./watch-sources.js')).watchSources(context);
+  if (target === '--idle') await stopped;
+  else if (target === 'watch') await (await import('./watch-sources.js')).watchSources(context);
   else await (await import('./serve.js')).serve(target, context);
 } catch (error) {
-  process.exitCode = printFailure({ json: false, stdout: log, stderr: log }, asFileError(error));
+  const exitCode = printFailure({ json: false, stdout: log, stderr: log }, asFileError(error));
+  process.exitCode = failure === undefined ? exitCode : nxFailureExitCode;
+  failure?.announce(Date.now());
 }
 endProcess();

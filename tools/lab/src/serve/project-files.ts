@@ -1,5 +1,14 @@
-import { type Dirent, readdirSync } from 'node:fs';
+import { type Dirent, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+
+/** The names of the applications that have a `serve` target. */
+export function servedApps(checkout: string): string[] {
+  const apps = entriesOf(join(checkout, 'apps')).map(({ name }) => name);
+  // The manifest is not parsed, because it may be incomplete while an editor saves it.
+  return apps.filter((app) =>
+    unlessRemoved(() => /"serve"\s*:/.test(readFileSync(join(checkout, 'apps', app, 'package.json'), 'utf8'))),
+  );
+}
 
 /** The folders of the named applications and of all libraries. */
 export function projectFolders(checkout: string, apps: readonly string[]): string[] {

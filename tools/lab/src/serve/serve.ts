@@ -1,32 +1,63 @@
+import { join } from 'node:path';
 import { UndiciTransport } from '@toystore/contracts';
 import { loadLabSettings } from '../cli/settings-files.js';
 import { LabError } from '../lab-error.js';
 import { probeReadiness } from '../observation/observe-service.js';
 import { ServicePeers } from '../observation/service-peers.js';
 import { isPortFree } from '../topology/free-ports.js';
-import type { ServiceSpec } from '../topology/store-topology.js';
+import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
 import { unloadNxSettings } from './nx-environment.js';
+import { servedApps } from './project-files.js';
 import { pollUntil, type ServeContext } from './serve-context.js';
 import { serveProcess } from './served-process.js';
 import { servedStore } from './served-store.js';
 
-/** Runs the processes whose kind or name is `target`, until the task is stopped. */
-export async function serve(target: string, context: ServeContext): Promise<void> {
-  unloadNxSettings(context.checkout, process.env);
-  for (const notice of loadLabSettings()) context.log(notice);
-  const store = servedStore(context.checkout, process.env);
-  const served = store.filter(({ kind, name }) => kind === target || name === target);
-  if (served.length === 0) throw new LabError('unknown-name', `The store has no process named '${target}'.`);
-  for (const spec of served) await requireFreePorts(spec);
+const storeKinds: readonly string[] = ['catalog', 'order', 'frontend'] satisfies ServiceKind[];
 
-  await Promise.all(
-    served.map((spec) =>
-      serveProcess(spec, context, async (ended) => {
-        if (spec.kind === 'frontend' && (await untilOpen(store, ended)))
-          context.log(`The toy store is open: ${spec.url}`);
-      }),
-    ),
+/** Runs the service or the process of the store that is named `target`, until the task is stopped. */
+export async function serve(target: string, context: ServeContext): Promise<void> {
+  const { checkout, log } = context;
+  unloadNxSettings(checkout, process.env);
+  if (servedApps(checkout).includes(target) && !storeKinds.includes(target)) {
+    // Any other service reads its own settings, including its port.
+    const entry = join(checkout, 'apps', target, 'dist', 'main.js');
+    return serveProcess({ name: target, kind: target, entry, env: {} }, context);
+  }
+
+  for (const notice of loadLabSettings()) log(notice);
+  const store = servedStore(checkout, process.env);
+  const served = store.filter(({ kind, name }) => kind === target || name === target);
+  if (served.length === 0) {
+    const names = new Set([...servedApps(checkout), ...store.map(({ name }) => name)]);
+    throw new LabError(
+      'unknown-name',
+      `There is no service or process named '${target}', so nothing was started. Use one of: ${[...names].join(', ')}.`,
+    );
+  }
+  for (const spec of served) await requireFreePorts(spec);
+  await serveTogether(served, store, context);
+}
+
+/** If one of the processes fails, the others are shut down before its error is thrown. */
+async function serveTogether(
+  served: readonly ServiceSpec[],
+  store: readonly ServiceSpec[],
+  context: ServeContext,
+): Promise<void> {
+  const stop = new AbortController();
+  const signal = AbortSignal.any([context.signal, stop.signal]);
+  const runs = served.map((spec) =>
+    serveProcess(spec, { ...context, signal }, async (ended) => {
+      if (spec.kind === 'frontend' && (await untilOpen(store, ended)))
+        context.log(`The toy store is open: ${spec.url}`);
+    }),
   );
+  try {
+    await Promise.all(runs);
+  } finally {
+    stop.abort();
+    await Promise.allSettled(runs);
+  }
 }
 
 async function requireFreePorts({ name, env }: ServiceSpec): Promise<void> {

@@ -2,40 +2,59 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { publicRoutes } from '@toystore/contracts';
+import { LabError } from '../lab-error.js';
 import { orphanGuard, settledWithin } from '../supervision/managed-process.js';
 import { sendSignal } from '../supervision/send-signal.js';
-import type { ServiceSpec } from '../topology/store-topology.js';
 import { lastBuild, outputDigest } from './build-output.js';
 import { readableLine } from './readable-line.js';
 import { pollUntil, type ServeContext } from './serve-context.js';
 
 const stopGraceMs = 10_000;
 
+export interface ProcessSpec {
+  readonly name: string;
+  /** The application's folder in `apps`. */
+  readonly kind: string;
+  /** The JavaScript file that `node` runs. */
+  readonly entry: string;
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** The exit code or the signal of a process that has ended unexpectedly. */
+type Failure = number | NodeJS.Signals | undefined;
+
 interface Run {
   /** Aborted when the process has exited. */
   readonly ended: AbortSignal;
+  readonly failure: Promise<Failure>;
   stop(): Promise<void>;
 }
 
 /**
  * Runs one process until the task is stopped. It is restarted after a build that changed its code, and after any build
  * if it has exited. `onStart` is called for each run, with a signal that is aborted when that run ends.
+ *
+ * @throws LabError if the first run exits with an error. A later run fails because of an edit, which the next can fix.
  */
 export async function serveProcess(
-  spec: ServiceSpec,
+  spec: ProcessSpec,
   context: ServeContext,
-  onStart: (ended: AbortSignal) => Promise<void>,
+  onStart: (ended: AbortSignal) => Promise<void> = () => Promise.resolve(),
 ): Promise<void> {
   const { checkout, log, signal } = context;
-  while (!signal.aborted) {
+  for (let isFirst = true; !signal.aborted; isFirst = false) {
     let build = lastBuild(checkout);
     const digest = outputDigest(checkout, spec.kind);
     const run = start(spec, context);
     const started = onStart(run.ended);
-    const isOutdated = (): boolean => {
+    const reported = run.failure.then((failure) => reportFailure(spec.name, failure, { isFirst, log }));
+    const isOutdated = async (): Promise<boolean> => {
+      const hasEnded = run.ended.aborted;
+      const error = hasEnded ? await reported : undefined;
+      if (error !== undefined) throw error;
       const previous = build;
       build = lastBuild(checkout);
-      return build !== previous && (run.ended.aborted || outputDigest(checkout, spec.kind) !== digest);
+      return build !== previous && (hasEnded || outputDigest(checkout, spec.kind) !== digest);
     };
     if (await pollUntil(isOutdated, signal)) log(readableLine(spec.name, 'Restarting …'));
     await run.stop();
@@ -43,7 +62,22 @@ export async function serveProcess(
   }
 }
 
-function start(spec: ServiceSpec, { log }: ServeContext): Run {
+/** Returns the error that ends the task, or logs that the process waits for the next build. */
+function reportFailure(
+  name: string,
+  failure: Failure,
+  { isFirst, log }: { readonly isFirst: boolean } & Pick<ServeContext, 'log'>,
+): LabError | undefined {
+  if (failure === undefined) return undefined;
+  const cause = typeof failure === 'number' ? `exit code ${failure}` : failure;
+  // A signal does not end the task, because a developer may kill a process to try a failover.
+  if (isFirst && typeof failure === 'number')
+    return new LabError('start-failed', `${name} has failed (${cause}). Fix the error above, and run nx serve again.`);
+  log(readableLine(name, `The process has ended (${cause}). It starts again when you save a source file.`));
+  return undefined;
+}
+
+function start(spec: ProcessSpec, { log }: ServeContext): Run {
   const child = spawn(process.execPath, ['--enable-source-maps', `--import=${orphanGuard}`, spec.entry], {
     env: { SHUTDOWN_DELAY_MS: '0', ...process.env, ...spec.env },
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
@@ -59,12 +93,11 @@ function start(spec: ServiceSpec, { log }: ServeContext): Run {
   let isStopping = false;
   const closed = once(child, 'close').then(([code, signal]: unknown[]) => {
     ended.abort();
-    if (isStopping || code === 0) return;
-    const cause = String(signal ?? `exit code ${String(code)}`);
-    log(readableLine(spec.name, `The process has ended (${cause}). It starts again when you save a source file.`));
+    return isStopping || code === 0 ? undefined : ((signal ?? code) as Failure);
   });
   return {
     ended: ended.signal,
+    failure: closed,
     async stop() {
       isStopping = true;
       sendSignal(child, 'SIGTERM');

@@ -3,10 +3,8 @@ import { once } from 'node:events';
 import { statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { announceBuild } from './build-output.js';
-import { filesIn, projectFolders, unlessRemoved } from './project-files.js';
+import { filesIn, projectFolders, servedApps, unlessRemoved } from './project-files.js';
 import { pollUntil, type ServeContext } from './serve-context.js';
-
-const apps = ['catalog', 'order', 'frontend'];
 
 /**
  * Builds the services whenever their sources change, until the task is stopped.
@@ -38,7 +36,7 @@ function sourceStates(checkout: string): Map<string, string> {
     return [file, stats?.ino, stats?.size, stats?.mtimeMs, stats?.ctimeMs].join();
   };
   return new Map(
-    projectFolders(checkout, apps).map((project) => {
+    projectFolders(checkout, servedApps(checkout)).map((project) => {
       const files = [
         join(checkout, 'tsconfig.base.json'),
         ...filesIn(project, /\.json$/, { recursive: false }),
@@ -58,7 +56,7 @@ function expireBuild(project: string): void {
 }
 
 async function compile(checkout: string): Promise<boolean> {
-  const projects = apps.map((app) => `apps/${app}/tsconfig.lib.json`);
+  const projects = servedApps(checkout).map((app) => `apps/${app}/tsconfig.lib.json`);
   const compiler = spawn(process.execPath, ['node_modules/typescript7/bin/tsc', '-b', ...projects], {
     cwd: checkout,
     stdio: ['ignore', 'inherit', 'inherit'],
