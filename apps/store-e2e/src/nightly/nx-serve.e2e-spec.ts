@@ -1,58 +1,25 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdtempSync, readFileSync, realpathSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join, relative } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { findFreeBasePort } from '@toystore/lab';
+import { copyCheckout } from '../checkout-copy.js';
 import { until } from '../store-under-test.js';
-import { taskGraph, workspace } from '../task-graph.js';
+import { taskGraph } from '../task-graph.js';
 
 jest.setTimeout(400_000);
 
-/** Copies the built services and the `lab` CLI. Third-party packages are linked. */
-function copyCheckout(copy: string): void {
-  const filter = (path: string): boolean => !['bundle', 'test-results', 'spec'].includes(basename(path));
-  const parts = ['apps/catalog', 'apps/order', 'apps/frontend', 'libs', 'tools/lab', 'data/toys.csv'];
-  for (const part of [...parts, 'tsconfig.base.json'])
-    cpSync(join(workspace, part), join(copy, part), { recursive: true, preserveTimestamps: true, filter });
-  // The `.tsbuildinfo` files refer to packages by relative paths. With the wrong paths, the compiler would check every
-  // file again.
-  const packages = relative(copy, realpathSync(join(workspace, 'node_modules')));
-  for (const file of readdirSync(copy, { recursive: true, encoding: 'utf8' })) {
-    if (!file.endsWith('.tsbuildinfo')) continue;
-    const state = readFileSync(join(copy, file), 'utf8');
-    writeFileSync(join(copy, file), state.replaceAll('../node_modules/', `../${packages}/`));
-  }
-  const link = (name: string, target: string): void =>
-    symlinkSync(target, join(copy, 'node_modules', name), 'junction');
-  mkdirSync(join(copy, 'node_modules'));
-  for (const name of readdirSync(join(workspace, 'node_modules')).filter((name) => !name.startsWith('.'))) {
-    const folder = join(workspace, 'node_modules', name);
-    if (!['@toystore', '@quorumkit'].includes(name)) {
-      link(name, folder);
-      continue;
-    }
-    mkdirSync(join(copy, 'node_modules', name));
-    for (const project of readdirSync(folder)) {
-      const target = join(copy, relative(workspace, realpathSync(join(folder, project))));
-      if (existsSync(target)) link(join(name, project), target);
-    }
-  }
-}
+const parts = [
+  'apps/catalog',
+  'apps/order',
+  'apps/frontend',
+  'libs',
+  'tools/lab',
+  'data/toys.csv',
+  'tsconfig.base.json',
+];
 
 // These tests run in order and share one set of processes: the commands of Nx's task graph, in a copy of the checkout.
 describe('nx serve frontend [needs a POSIX shell]', () => {
@@ -92,7 +59,7 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
   it('starts the store on the port from .env.local, with human-readable logs instead of JSON', async () => {
     const { graph, tasks: plan } = await taskGraph('serve frontend');
     port = await findFreeBasePort();
-    copyCheckout(copy);
+    copyCheckout(copy, parts);
     writeFileSync(join(copy, '.env.local'), `PORT=${port}\n`);
     for (const { target } of Object.values(plan.tasks).filter(({ target }) => target.target !== 'build')) {
       const command = graph.nodes[target.project]?.data.targets[target.target]?.options?.command;

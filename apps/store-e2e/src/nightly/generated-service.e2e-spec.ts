@@ -1,0 +1,138 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { freePort } from '@quorumkit/leader/testing';
+import { findFreeBasePort } from '@toystore/lab';
+import { copyCheckout } from '../checkout-copy.js';
+import { until } from '../store-under-test.js';
+import { workspace } from '../task-graph.js';
+
+jest.setTimeout(600_000);
+
+interface Command {
+  readonly output: () => string;
+  readonly status: Promise<unknown>;
+}
+
+const running = new Map<ChildProcess, Promise<unknown>>();
+let copy: string;
+let ports: { readonly PORT: number; readonly SAMPLE_PORT: number; readonly SECOND_SAMPLE_PORT: number };
+
+function start(command: string, env: Readonly<Record<string, string>> = {}): Command {
+  const PATH = [join(copy, 'node_modules/.bin'), process.env['PATH']].join(delimiter);
+  const child = spawn(`exec ${command}`, { cwd: copy, shell: true, env: { PATH, HOME: process.env['HOME'], ...env } });
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text: Buffer) => (output += String(text)));
+  const status = once(child, 'close').then(([code]: unknown[]) => code);
+  running.set(child, status);
+  return { output: () => output, status };
+}
+
+async function run(...args: Parameters<typeof start>): Promise<{ status: unknown; output: string }> {
+  const { status, output } = start(...args);
+  return { status: await status, output: output() };
+}
+
+async function expectSuccess(command: string): Promise<void> {
+  const { status, output } = await run(command);
+  if (status !== 0) throw new Error(`${command} failed:\n${output}`);
+}
+
+async function expectFailedServe(reason: string, ...args: Parameters<typeof start>): Promise<void> {
+  const { status, output } = await run(...args);
+  expect(output).toContain(reason);
+  expect(output).not.toContain('Successfully ran');
+  expect(status).not.toBe(0);
+}
+
+async function untilPrinted(command: Command, text: string): Promise<void> {
+  await until(`"${text}" is printed`, async () => command.output().includes(text), 300_000).catch((error: Error) => {
+    throw new Error(`${error.message}\n${command.output()}`);
+  });
+}
+
+const getToy = (port: number, name = 'tux'): Promise<Response> => fetch(`http://127.0.0.1:${port}/toys/${name}`);
+
+beforeAll(async () => {
+  copy = realpathSync(mkdtempSync(join(tmpdir(), 'toystore-generator-')));
+  const rootFiles = readdirSync(workspace, { withFileTypes: true }).filter((entry) => entry.isFile());
+  copyCheckout(copy, [...rootFiles.map(({ name }) => name), 'apps', 'libs', 'tools', 'data/toys.csv']);
+  symlinkSync(join(workspace, 'node_modules/.bin'), join(copy, 'node_modules/.bin'));
+  ports = { PORT: await findFreeBasePort(), SAMPLE_PORT: await freePort(), SECOND_SAMPLE_PORT: await freePort() };
+  const settings = Object.entries(ports).map(([variable, port]) => `${variable}=${port}\n`);
+  writeFileSync(join(copy, '.env.local'), settings.join(''));
+  for (const name of ['sample', 'second-sample']) await expectSuccess(`nx g @toystore/generators:service ${name}`);
+});
+
+afterEach(async () => {
+  for (const child of running.keys()) child.kill('SIGTERM');
+  await Promise.all(running.values());
+  running.clear();
+});
+
+afterAll(() => rmSync(copy, { recursive: true, force: true }));
+
+describe('a generated service [needs a POSIX shell]', () => {
+  it('passes the type check, lint, its tests and the formatter unedited', async () => {
+    await expectSuccess('nx run-many -t typecheck lint test -p sample,second-sample');
+    await expectSuccess('prettier --check apps/sample apps/second-sample tsconfig.json');
+  });
+
+  it('is in the lockfile that npm ci checks', async () => {
+    await expectSuccess('npm ci --dry-run --offline --ignore-scripts');
+  });
+
+  it('responds with 503 without the store, and is restarted after an edit', async () => {
+    const serve = start('nx serve sample');
+    await untilPrinted(serve, 'listening');
+    await untilPrinted(serve, 'The build is up to date');
+    expect((await getToy(ports.SAMPLE_PORT)).status).toBe(503);
+
+    const source = join(copy, 'apps/sample/src/main.ts');
+    writeFileSync(source, `${readFileSync(source, 'utf8')}console.log('edited');\n`);
+
+    await untilPrinted(serve, 'edited');
+  });
+
+  it('reads a toy from the store, alongside another generated service', async () => {
+    const serve = start('nx run-many -t serve');
+    await untilPrinted(serve, 'The toy store is open');
+
+    for (const port of [ports.SAMPLE_PORT, ports.SECOND_SAMPLE_PORT]) {
+      await untilPrinted(serve, `listening url=http://127.0.0.1:${port}`);
+      expect(await (await getToy(port)).json()).toMatchObject({ data: { name: 'tux' } });
+      expect((await getToy(port, 'no-such-toy')).status).toBe(404);
+    }
+  });
+});
+
+describe('nx serve [needs a POSIX shell]', () => {
+  it.each([
+    ['sample', () => ports.SAMPLE_PORT, 'EADDRINUSE'],
+    ['catalog', () => ports.PORT + 2, 'another process uses port'],
+    ['order', () => ports.PORT + 12, 'order-2 was not started'],
+  ])('fails if a port of %s is in use', async (project, port, reason) => {
+    const server = createServer().listen(port(), '127.0.0.1');
+    await once(server, 'listening');
+    try {
+      await expectFailedServe(reason, `nx serve ${project}`);
+    } finally {
+      server.close();
+    }
+  });
+
+  it('fails if a service that the frontend depends on cannot start', async () => {
+    await expectFailedServe('catalog has failed', 'nx serve frontend', { RESTOCK: 'sometimes' });
+  });
+
+  it('fails if its target names an unknown service', async () => {
+    const manifest = join(copy, 'apps/second-sample/package.json');
+    writeFileSync(manifest, readFileSync(manifest, 'utf8').replace('main.js second-sample', 'main.js vouchers'));
+
+    await expectFailedServe("no service or process named 'vouchers'", 'nx serve second-sample');
+  });
+});

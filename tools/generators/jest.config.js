@@ -1,0 +1,4 @@
+export default {
+  displayName: 'generators',
+  preset: '../../jest.preset.js',
+};
