@@ -4,8 +4,8 @@ import { nameProblem } from './service-name.js';
 
 /** @import { Tree } from '@nx/devkit' */
 
-/** The first port above those that the store uses by default. */
-const firstPort = 8100;
+/** The first port above those that the store uses by default, including the proxies of `--faults`. */
+const firstPort = 8200;
 
 /**
  * Creates the service in `apps`, and registers it with TypeScript and npm.

@@ -36,8 +36,8 @@ describe('the service generator', () => {
     await serviceGenerator(tree, { name: 'reviews' });
     await serviceGenerator(tree, { name: 'gift-cards' });
 
-    expect(configOf('reviews')).toMatch(/REVIEWS_PORT\W+default: 8100/);
-    expect(configOf('gift-cards')).toMatch(/GIFT_CARDS_PORT\W+default: 8101/);
+    expect(configOf('reviews')).toMatch(/REVIEWS_PORT\W+default: 8200/);
+    expect(configOf('gift-cards')).toMatch(/GIFT_CARDS_PORT\W+default: 8201/);
   });
 
   it.each([
