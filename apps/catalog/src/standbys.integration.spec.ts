@@ -9,6 +9,7 @@ import { InMemoryNetwork, MemoryLogStore } from '@quorumkit/leader/internal/test
 import { CatalogEpoch, StockStateMachine } from '@toystore/domain/catalog';
 import { LogVersion } from '@toystore/domain/upgrade';
 import { CatalogApp } from './testing/catalog-app.js';
+import { ToyListParser } from './toys/toy-list-parser.js';
 
 const ids = ['catalog', 'catalog-2', 'catalog-3'] as const;
 const leaseMs = 600;
@@ -122,6 +123,24 @@ describe('a group of three catalog replicas', () => {
     expect(retry.json()).toMatchObject({ after: { quantity: 50 }, replayed: true });
     expect(await second.catalog.quantityOf('tux')).toBe(47);
     expect((await first.catalog.call(request)).statusCode).toBe(421);
+  });
+
+  it('responds to a dry run with 421 if the leader is deposed while it parses the list', async () => {
+    const first = await servingLeader();
+    const parser = first.catalog.app.get(ToyListParser);
+    const parse = parser.parse.bind(parser);
+    jest.spyOn(parser, 'parse').mockImplementation(async (list, options) => {
+      network.announceGone(first.id);
+      network.isolate(first.id, ids);
+      await servingLeader(others(first.id));
+      network.heal();
+      await until('the first leader has stepped down', () => epochOf(first.catalog) === undefined || undefined);
+      return parse(list, options);
+    });
+
+    const response = await first.catalog.sendToys('name,quantity,price\nowl,1,1\n', 'apply=false');
+
+    expect(response.status).toBe(421);
   });
 
   it('serves no read and renews no cache lease at a partitioned leader that has not yet stepped down', async () => {

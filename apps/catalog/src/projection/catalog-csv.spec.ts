@@ -4,7 +4,7 @@ import { parseToys } from '@toystore/toy-list';
 import { catalogCsv } from './catalog-csv.js';
 
 const names = ['Teddybär', 'bat; ball', '007', '=1+1', "'67 Mustang"];
-const csv = catalogCsv(names.map((name) => ({ name, current: 3, priceCents: 250 }) as ProductFigures));
+const csv = await catalogCsv(names.map((name) => ({ name, current: 3, priceCents: 250 }) as ProductFigures));
 
 describe('a toy list exported by catalogCsv', () => {
   it('has a byte-order mark, and protects names that a spreadsheet would split, convert or calculate', () => {
@@ -20,13 +20,24 @@ describe('a toy list exported by catalogCsv', () => {
     expect(parseToys(Buffer.from(text))).toMatchObject({ kind: 'valid', toys: names.map((name) => ({ name })) });
   });
 
-  it('is parsed back to the same names, quantities and prices, and has no cell that starts a formula', () => {
+  it('is parsed back to the same names, quantities and prices, and has no cell that starts a formula', async () => {
     const names = ['=1+1', "'=1+1", '@x', '-5', '"big" bear', 'Lego® car (red), 3+', "'tux'", 'a;b', '007'];
 
-    const copy = catalogCsv(names.map((name) => ({ name, current: 1000, priceCents: 123456 }) as ProductFigures));
+    const copy = await catalogCsv(names.map((name) => ({ name, current: 1000, priceCents: 123456 }) as ProductFigures));
 
     const toys = names.map((name) => ({ name, quantity: 1000, priceCents: 123456 }));
     expect(parseToys(copy)).toMatchObject({ kind: 'valid', toys });
     expect(copy).not.toMatch(/^[=@+-]/m);
+  });
+
+  it('lets the event loop run while a long list is formatted, and has every toy once', async () => {
+    const toys = Array.from({ length: 1_201 }, (_, offset) => ({ name: `b;${offset}`, current: 3, priceCents: 250 }));
+    let hasLoopRun = false;
+    setImmediate(() => (hasLoopRun = true));
+
+    const long = await catalogCsv(toys as ProductFigures[]);
+
+    expect(hasLoopRun).toBe(true);
+    expect(long).toBe(`\ufeffname,quantity,price\n${toys.map(({ name }) => `"${name}",3,2.50\n`).join('')}`);
   });
 });

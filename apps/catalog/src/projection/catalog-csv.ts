@@ -1,15 +1,21 @@
+import { setImmediate } from 'node:timers/promises';
 import { spreadsheetCsvOptions, toDecimal, toSpreadsheetName } from '@toystore/contracts';
 import { stringify } from 'csv-stringify/sync';
 import type { ProductFigures } from '@toystore/domain/catalog';
 
+/** Formatting this many rows takes a few milliseconds. Heartbeats and sales are handled between two such batches. */
+const rowsPerTurnMax = 500;
+
 /** The stock as a toy list that can be edited in a spreadsheet and imported again. */
-export function catalogCsv(products: readonly ProductFigures[]): string {
-  return stringify(
-    products.map(({ name, current, priceCents }) => [
-      toSpreadsheetName(name),
-      current,
-      toDecimal(priceCents).toFixed(2),
-    ]),
-    { ...spreadsheetCsvOptions.start, header: true, columns: ['name', 'quantity', 'price'] },
-  );
+export async function catalogCsv(products: readonly ProductFigures[]): Promise<string> {
+  let csv = stringify([['name', 'quantity', 'price']], spreadsheetCsvOptions.start);
+  for (let offset = 0; offset < products.length; offset += rowsPerTurnMax) {
+    if (offset > 0) await setImmediate();
+    csv += stringify(products.slice(offset, offset + rowsPerTurnMax).map(rowOf), spreadsheetCsvOptions.rows);
+  }
+  return csv;
+}
+
+function rowOf({ name, current, priceCents }: ProductFigures): readonly (string | number)[] {
+  return [toSpreadsheetName(name), current, toDecimal(priceCents).toFixed(2)];
 }

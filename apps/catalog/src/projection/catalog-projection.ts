@@ -60,7 +60,7 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
     if (!this.isStale || !this.machine.ledger.isLoaded) return;
     this.isStale = false;
     try {
-      await writeFileAtomically(this.path, catalogCsv(this.machine.ledger.list()));
+      await writeFileAtomically(this.path, await catalogCsv(this.machine.ledger.list()));
       this.isFailing = false;
     } catch (error) {
       this.isStale = true;

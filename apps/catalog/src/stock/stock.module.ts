@@ -11,6 +11,7 @@ import {
 } from '@toystore/domain/catalog';
 import { LogVersion, logVersionProvider } from '@toystore/domain/upgrade';
 import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
+import { ToyListParser } from '../toys/toy-list-parser.js';
 import { ToysFile } from '../toys/toys-file.js';
 import { CatalogMetrics } from './catalog-metrics.js';
 import { LeaderGuard } from './leader.guard.js';
@@ -29,6 +30,7 @@ import { StockHealth } from './stock.health.js';
     StockLifecycle,
     StockHealth,
     CatalogMetrics,
+    ToyListParser,
     { provide: APP_GUARD, useClass: LeaderGuard },
     {
       provide: hasStandBysToken,
@@ -37,10 +39,10 @@ import { StockHealth } from './stock.health.js';
     },
     {
       provide: initialStockToken,
-      inject: [catalogConfig.KEY],
-      useFactory: (config: CatalogConfig) => new ToysFile(config),
+      inject: [catalogConfig.KEY, ToyListParser],
+      useFactory: (config: CatalogConfig, parser: ToyListParser) => new ToysFile(config, parser),
     },
   ],
-  exports: [StockStateMachine, CatalogEpoch, CatalogLeadership, LogVersion, CatalogMetrics],
+  exports: [StockStateMachine, CatalogEpoch, CatalogLeadership, LogVersion, CatalogMetrics, ToyListParser],
 })
 export class StockModule {}

@@ -3,15 +3,9 @@ import { join } from 'node:path';
 import { Logger } from '@nestjs/common';
 import type { InitialStock } from '@toystore/domain/catalog';
 import { type FirstImport, firstImportFile, toyListBytesMax, toyListReadingLines } from '@toystore/contracts';
-import {
-  comparedWithStore,
-  optionsInSetting,
-  type ParsedList,
-  parseToys,
-  type Toy,
-  ToyListError,
-} from '@toystore/toy-list';
+import { comparedWithStore, optionsInSetting, type ParsedList, type Toy, ToyListError } from '@toystore/toy-list';
 import type { CatalogConfig } from '../config/catalog.config.js';
+import type { ToyListParser } from './toy-list-parser.js';
 import { ToysFileError } from './toys-file-error.js';
 
 type ToysFileSettings = Pick<
@@ -22,10 +16,26 @@ type ToysFileSettings = Pick<
 /** The initial stock in a CSV file. Neither the file nor its options are read after the first start. */
 export class ToysFile implements InitialStock {
   private readonly logger = new Logger(ToysFile.name);
+  private toys: Promise<readonly Toy[]> | undefined;
 
-  constructor(private readonly settings: ToysFileSettings) {}
+  constructor(
+    private readonly settings: ToysFileSettings,
+    private readonly parser: ToyListParser,
+  ) {}
 
-  async read(): Promise<readonly Toy[]> {
+  /**
+   * Parses the file only once. If that takes longer than a new leader may prepare, the catalog steps down, and uses
+   * the result when it is elected again.
+   */
+  read(): Promise<readonly Toy[]> {
+    this.toys ??= this.load().catch((error: unknown) => {
+      this.toys = undefined;
+      throw error;
+    });
+    return this.toys;
+  }
+
+  private async load(): Promise<readonly Toy[]> {
     const path = this.settings.toysCsvPath;
     const list = await this.parse();
     if (list.kind === 'invalid') {
@@ -44,7 +54,7 @@ export class ToysFile implements InitialStock {
   private async parse(): Promise<ParsedList> {
     try {
       const options = optionsInSetting(this.settings.toysCsvOptions ?? '');
-      return parseToys(await this.bytes(), { encoding: this.settings.toysCsvEncoding, options });
+      return await this.parser.parse(await this.bytes(), { encoding: this.settings.toysCsvEncoding, options });
     } catch (error) {
       if (error instanceof ToyListError) return { kind: 'invalid', problems: error.problems };
       throw error;

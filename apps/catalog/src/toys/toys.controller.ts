@@ -1,5 +1,5 @@
 import { Body, Controller, Get, Header, HttpCode, Inject, Post, Query } from '@nestjs/common';
-import { catalogRoutes, type ToyImportReport } from '@toystore/contracts';
+import { catalogRoutes, type ToyImportReport, toyListBytesMax } from '@toystore/contracts';
 import {
   CatalogEpoch,
   CatalogLeadership,
@@ -8,17 +8,20 @@ import {
   StockStateMachine,
 } from '@toystore/domain/catalog';
 import { ProblemError } from '@toystore/service';
-import { comparedWithStore, optionsInQuery, type ParsedList, parseToys, problemLines } from '@toystore/toy-list';
+import { comparedWithStore, optionsInQuery, type ParsedList, problemLines } from '@toystore/toy-list';
 import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
+import { notLeader } from '../stock/leader.guard.js';
 import { openEpoch } from '../stock/open-epoch.js';
 import { operatorDeadline } from '../stock/operator-deadline.js';
 import { catalogCsv } from '../projection/catalog-csv.js';
 import { toRetryableProblem } from '../stock/repeat-later.js';
+import { ToyListParser } from './toy-list-parser.js';
 
 /** `/toys` exports the products as a toy list, and imports new toys and prices from one. */
 @Controller(catalogRoutes.toys)
 export class ToysController {
   constructor(
+    private readonly parser: ToyListParser,
     private readonly importToys: ImportToys,
     private readonly machine: StockStateMachine,
     private readonly epoch: CatalogEpoch,
@@ -28,7 +31,7 @@ export class ToysController {
 
   @Get()
   @Header('content-type', 'text/csv; charset=utf-8')
-  export(): string {
+  export(): Promise<string> {
     openEpoch(this.epoch);
     return catalogCsv(this.machine.ledger.list());
   }
@@ -41,7 +44,9 @@ export class ToysController {
   @HttpCode(200)
   async import(@Body() list: unknown, @Query() query: Record<string, unknown>): Promise<ToyImportReport> {
     openEpoch(this.epoch);
-    const { toys, reading } = toysIn(list, query);
+    const { toys, reading } = await this.toysIn(list, query);
+    // A catalog that was deposed during the parse would compare the list with outdated products.
+    if (!this.leadership.isServing) throw notLeader(this.leadership.notLeader());
     const applied = query['apply'] === 'true';
     const outcome = applied
       ? await this.importToys.import(toys, operatorDeadline()).catch((error: unknown): ImportOutcome => {
@@ -60,16 +65,18 @@ export class ToysController {
       reading: comparedWithStore(reading, this.config.currency),
     };
   }
-}
 
-function toysIn(list: unknown, query: Record<string, unknown>): Extract<ParsedList, { kind: 'valid' }> {
-  if (!Buffer.isBuffer(list))
-    throw new ProblemError('unsupported-media-type', 'A toy list is sent as application/octet-stream.');
-  const encoding = typeof query['encoding'] === 'string' ? query['encoding'] : undefined;
-  const file = parseToys(list, { encoding, options: optionsInQuery(query) });
-  if (file.kind === 'valid') return file;
-  const lines = problemLines(file, 'Choose an option for each problem and add it to the command.');
-  throw invalidList(`\n${lines.join('\n')}`);
+  private async toysIn(list: unknown, query: Record<string, unknown>): Promise<Extract<ParsedList, { kind: 'valid' }>> {
+    if (!Buffer.isBuffer(list))
+      throw new ProblemError('unsupported-media-type', 'A toy list is sent as application/octet-stream.');
+    if (list.length > toyListBytesMax)
+      throw invalidList(`it has ${list.length} bytes, and a toy list may have at most ${toyListBytesMax}`);
+    const encoding = typeof query['encoding'] === 'string' ? query['encoding'] : undefined;
+    const file = await this.parser.parse(list, { encoding, options: optionsInQuery(query) });
+    if (file.kind === 'valid') return file;
+    const lines = problemLines(file, 'Choose an option for each problem and add it to the command.');
+    throw invalidList(`\n${lines.join('\n')}`);
+  }
 }
 
 function invalidList(why: string): ProblemError {

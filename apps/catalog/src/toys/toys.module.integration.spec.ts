@@ -1,10 +1,13 @@
+import { createHook } from 'node:async_hooks';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { MemoryLogStore } from '@quorumkit/leader/internal/testing';
-import { firstImportFile, type ToyListReading } from '@toystore/contracts';
+import { firstImportFile, toyListBytesMax, type ToyListReading } from '@toystore/contracts';
+import { type InitialStock, initialStockToken } from '@toystore/domain/catalog';
 import { CatalogApp } from '../testing/catalog-app.js';
+import { longToyList } from '../testing/long-toy-list.js';
 
 const list = 'Name,Stock,Depot stock,Price,SKU\nTop,3,4,2 €,T\n';
 const bothStocks = { TOYS_CSV_OPTIONS: '--column "quantity=*stock"' };
@@ -92,5 +95,44 @@ describe('the currency of the prices in a toy list (CSV)', () => {
       undefined,
       undefined,
     ]);
+  });
+});
+
+describe('a long toy list', () => {
+  /** Counts the worker threads that start during `action`. Unlike a measured delay, this does not depend on load. */
+  async function workersDuring(action: () => Promise<unknown>): Promise<number> {
+    let count = 0;
+    const hook = createHook({ init: (_id, type) => void (count += type === 'WORKER' ? 1 : 0) }).enable();
+    await action().finally(() => hook.disable());
+    return count;
+  }
+
+  it('is parsed off the main thread in a dry run and in an import', async () => {
+    const app = await start(bothStocks);
+    const long = longToyList(300);
+
+    expect(await workersDuring(() => app.sendToys(long, 'apply=false'))).toBe(1);
+    expect(await app.quantityOf('block-0')).toBeUndefined();
+    expect(await workersDuring(() => app.sendToys(long, 'apply=true'))).toBe(1);
+    expect(await app.quantityOf('block-299')).toBe(5);
+  });
+
+  it('is parsed off the main thread at the first start, and not again for a later term', async () => {
+    await writeFile(join(folder, 'toys.csv'), longToyList(300));
+
+    expect(await workersDuring(() => start({}))).toBe(1);
+    expect(await catalog?.quantityOf('block-299')).toBe(5);
+    expect(await workersDuring(async () => catalog?.app.get<InitialStock>(initialStockToken).read())).toBe(0);
+  });
+
+  it('is rejected without being parsed if it exceeds the size limit', async () => {
+    const app = await start(bothStocks);
+
+    const response = await app.sendToys(longToyList(1).padEnd(toyListBytesMax + 1, '\n'), 'apply=true');
+
+    expect(response).toMatchObject({
+      status: 400,
+      body: { detail: expect.stringMatching(/nothing was changed: it has 4194305 bytes, .* at most 4194304/) },
+    });
   });
 });
