@@ -10,6 +10,7 @@ import { readToyRows, type Toy } from '../rows/toy-rows.js';
 import { findToyTable } from '../table/toy-table.js';
 import { clipped, ToyListError, type ToyProblem } from '../toys-problem.js';
 import { undecidedColumns } from '../ambiguities/undecided-columns.js';
+import { variantTotals } from '../ambiguities/variant-totals.js';
 
 export type { Toy } from '../rows/toy-rows.js';
 
@@ -75,6 +76,12 @@ function readToys(text: string, options: ListOptions): ParsedList {
   const findings = { skipped: [...skipped, ...read.skipped], adjusted: read.adjusted, currency: figures.currency };
   const reading = listReading(columns, findings);
   if (problems.length > 0) return { kind: 'invalid', problems: shortened(problems), reading };
+  const unusable = new Set(read.skipped.map(({ line }) => line));
+  const totals = variantTotals(columns, {
+    ...selection,
+    sold: selection.sold.filter(({ row }) => !unusable.has(row.line)),
+  });
+  if (totals.length > 0) return { kind: 'invalid', problems: shortened(totals), reading };
   if (toys.length > 0) return { kind: 'valid', toys, reading };
   const problem = { where: 'every row is skipped', wanted: 'a list with at least one toy for sale' };
   return { kind: 'invalid', problems: [problem], reading };
