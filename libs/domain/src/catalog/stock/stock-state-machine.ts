@@ -11,6 +11,7 @@ export class StockStateMachine implements StateMachine<StockCommand, StockResult
   readonly ledger = new StockLedger();
   readonly commands: number = logVersionMax;
   private readonly changes = new Subject<void>();
+  private cachedDigest: string | undefined;
 
   /**
    * Emits synchronously when an entry is applied or a snapshot is restored. Subscribers must return quickly and must
@@ -21,6 +22,7 @@ export class StockStateMachine implements StateMachine<StockCommand, StockResult
   }
 
   apply({ index, command }: CommittedEntry<StockCommand>): StockResult {
+    this.cachedDigest = undefined;
     const result = this.ledger.apply({ index, command });
     this.changes.next();
     return result;
@@ -31,16 +33,22 @@ export class StockStateMachine implements StateMachine<StockCommand, StockResult
   }
 
   restore(snapshot: unknown): void {
+    this.cachedDigest = undefined;
     this.ledger.restore(snapshot);
     this.changes.next();
   }
 
   /**
-   * Hashes the whole state on each call, because the state is small and the digest is rarely requested. The costs of
-   * sales are excluded, so that the digest matches that of replicas on earlier releases, which do not store them.
+   * Hashes the whole state, which takes tens of milliseconds with thousands of toys. The result is cached, because
+   * every status response contains it, and clients poll the status while they search for a leader.
+   *
+   * The costs of sales are excluded, so that the digest matches that of replicas on earlier releases, which do not store
+   * them.
    */
   digest(): string {
+    if (this.cachedDigest !== undefined) return this.cachedDigest;
     const { openCosts: _openCosts, ...state } = this.ledger.snapshot();
-    return createHash('sha256').update(JSON.stringify(state)).digest('hex').slice(0, 16);
+    this.cachedDigest = createHash('sha256').update(JSON.stringify(state)).digest('hex').slice(0, 16);
+    return this.cachedDigest;
   }
 }
