@@ -80,6 +80,8 @@ describe('a group of three catalog replicas', () => {
     expect(await standBy.get('/products/tux')).toMatchObject(rejection);
     expect(await standBy.get('/products')).toMatchObject(rejection);
     expect(await standBy.get('/audit')).toMatchObject(rejection);
+    expect(await standBy.get('/audit?products=false')).toMatchObject(rejection);
+    expect((await leader.catalog.get('/audit?products=false')).body).toMatchObject({ products: [], soldDebits: 1 });
     expect(await standBy.debit([sale])).toMatchObject(rejection);
     expect(await standBy.sendToys('name,quantity,price\nowl,1,1\n', 'apply=true')).toMatchObject(rejection);
     expect(await standBy.subscriber('PUT', '/subscribers/x/heartbeat', {})).toMatchObject(rejection);

@@ -1,4 +1,4 @@
-import { Controller, Get, Header } from '@nestjs/common';
+import { Controller, Get, Header, Query } from '@nestjs/common';
 import { LeaderGroups } from '@quorumkit/leader';
 import { type CatalogAudit, catalogRoutes, type ProductAudit } from '@toystore/contracts';
 import { CatalogEpoch, type ProductFigures, StockStateMachine } from '@toystore/domain/catalog';
@@ -13,9 +13,10 @@ export class AuditController {
     private readonly groups: LeaderGroups,
   ) {}
 
+  /** The order leader probes the catalog every second with `products=false`, whose cost does not grow with the stock. */
   @Get()
-  audit(): CatalogAudit {
-    return this.auditForEpoch(openEpoch(this.epoch));
+  audit(@Query('products') products: unknown): CatalogAudit {
+    return this.auditForEpoch(openEpoch(this.epoch), products === 'false' ? [] : this.products());
   }
 
   /**
@@ -24,7 +25,7 @@ export class AuditController {
    */
   @Get('copy')
   copy(): CatalogAudit {
-    return this.auditForEpoch(this.epoch.current ?? 0);
+    return this.auditForEpoch(this.epoch.current ?? 0, this.products());
   }
 
   /** Exports the complete state of the replicated catalog, from which another toy store can be started. */
@@ -34,16 +35,21 @@ export class AuditController {
     return this.groups.find('catalog')?.exportState();
   }
 
-  /** This method is synchronous, so that all figures describe the same moment. */
-  private auditForEpoch(epoch: number): CatalogAudit {
+  private products(): ProductAudit[] {
+    const { ledger } = this.machine;
+    return [
+      ...ledger.list().map(auditOf),
+      ...ledger.listRemoved().map((product) => ({ ...auditOf(product), removed: true })),
+    ];
+  }
+
+  /** This method and its callers are synchronous, so that all figures describe the same moment. */
+  private auditForEpoch(epoch: number, products: ProductAudit[]): CatalogAudit {
     const { ledger } = this.machine;
     return {
       epoch,
       sequence: ledger.sequence,
-      products: [
-        ...ledger.list().map(auditOf),
-        ...ledger.listRemoved().map((product) => ({ ...auditOf(product), removed: true })),
-      ],
+      products,
       soldDebits: ledger.soldDebits,
       soldDigest: ledger.soldDigest,
     };

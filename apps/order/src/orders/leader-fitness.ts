@@ -23,7 +23,7 @@ export class LeaderFitness {
 
   @FitToLead('orders')
   async catalogResponds(): Promise<boolean> {
-    const reply = await this.catalog.audit({ deadlineMs: this.limits.catalogCalls.probeTimeoutMs });
+    const reply = await this.catalog.audit({ products: false, deadlineMs: this.limits.catalogCalls.probeTimeoutMs });
     return reply.kind === 'audit';
   }
 }

@@ -278,8 +278,12 @@ export class CatalogClient {
     return unavailableOrThrow(problem, target);
   }
 
-  audit(options: CallOptions = {}): Promise<CatalogAuditResult> {
-    return this.books(catalogRoutes.audit, options);
+  /** With `products: false`, the list of products is empty, unless the catalog runs a release that ignores the option. */
+  audit({
+    products = true,
+    ...options
+  }: CallOptions & { readonly products?: boolean } = {}): Promise<CatalogAuditResult> {
+    return this.books(products ? catalogRoutes.audit : `${catalogRoutes.audit}?products=false`, options);
   }
 
   /**
