@@ -1,10 +1,11 @@
 /** Finds a name that differs only in letter case, accents or separators. */
 export class SimilarNames {
-  private readonly names = new Map<string, Set<string>>();
+  private readonly index = new Map<string, Set<string>>();
+  /** Names are indexed at the next lookup. Indexing is the slowest part of applying a long import. */
+  private unindexed: string[] = [];
 
   add(name: string): void {
-    const plain = plainForm(name);
-    this.names.set(plain, (this.names.get(plain) ?? new Set<string>()).add(name));
+    this.unindexed.push(name);
   }
 
   delete(name: string): void {
@@ -36,7 +37,16 @@ export class SimilarNames {
   }
 
   clear(): void {
-    this.names.clear();
+    this.index.clear();
+    this.unindexed = [];
+  }
+
+  private get names(): Map<string, Set<string>> {
+    for (const name of this.unindexed.splice(0)) {
+      const plain = plainForm(name);
+      this.index.set(plain, (this.index.get(plain) ?? new Set<string>()).add(name));
+    }
+    return this.index;
   }
 }
 
