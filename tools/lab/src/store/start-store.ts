@@ -150,6 +150,7 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
   const supervisor = new Supervisor({
     specs,
     probe: (spec) => probeReadiness(peers.peer(spec.name)),
+    onNotice: options.onNotice,
     onUnexpectedExit: (name, exit) => {
       store.traffic.note('kill', `${name} ended`);
       options.onUnexpectedExit?.(name, exit);

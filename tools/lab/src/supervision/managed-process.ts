@@ -1,18 +1,19 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { LabError } from '../lab-error.js';
+import { LabError, messageOf } from '../lab-error.js';
 import type { ServiceSpec } from '../topology/store-topology.js';
+import type { Housekeeping } from './housekeeping.js';
 import { PauseWatch } from './pause-watch.js';
 import { forgetPid, writePidFile } from './pid-file.js';
 import { decideAction, type ProcessStatus, type ProcessState } from './process-state.js';
 import { requirePausing, sendSignal } from './send-signal.js';
-import { lastLogLines, openServiceLog, rotateServiceLog, serviceLogPath } from './service-log.js';
+import { ServiceLog, serviceLogPath } from './service-log.js';
 
 export const orphanGuard = new URL('../../preload/orphan-guard.mjs', import.meta.url).href;
 
-/** The interval at which the size of a log file is checked, in ms. */
-const logWatchMs = 5_000;
+/** The interval at which a log file is checked for its size and for having been deleted, in ms. */
+const logWatchMs = 1_000;
 
 export interface ProcessExit {
   readonly pid: number;
@@ -25,6 +26,7 @@ export interface ProcessExit {
 interface Run {
   readonly child: ChildProcess;
   readonly pid: number;
+  readonly log: ServiceLog;
   readonly logWatch: NodeJS.Timeout;
   readonly exited: Promise<ProcessExit>;
   asked: boolean;
@@ -39,11 +41,15 @@ export class ManagedProcess {
   private run: Run | undefined;
   private state: ProcessState = 'dead';
   private exit: ProcessExit | undefined;
-  private logOffset = 0;
+  private log: ServiceLog | undefined;
 
   constructor(
     readonly spec: ServiceSpec,
-    private readonly options: { inheritedEnv: NodeJS.ProcessEnv; onExit: (exit: ProcessExit) => void },
+    private readonly options: {
+      inheritedEnv: NodeJS.ProcessEnv;
+      housekeeping: Housekeeping;
+      onExit: (exit: ProcessExit) => void;
+    },
   ) {}
 
   status(): ProcessStatus {
@@ -56,46 +62,37 @@ export class ManagedProcess {
 
   /** The last lines that the current or latest run wrote. */
   lastLines(linesMax: number): readonly string[] {
-    return lastLogLines(this.spec.dataDir, this.logOffset, linesMax);
+    try {
+      return this.log?.lastLines(linesMax) ?? [];
+    } catch (error) {
+      return [`(The log cannot be read: ${messageOf(error)})`];
+    }
   }
 
   /** Spawns the process and returns its pid, without waiting for it to be ready. */
   start(): number {
     const next = decideAction('start', this.status());
-    const log = openServiceLog(this.spec.dataDir);
-    let child: ChildProcess;
-    let spawnFailure: unknown;
+    const { name, dataDir } = this.spec;
+    const log = new ServiceLog(dataDir);
+    let spawned: { child: ChildProcess; pid: number };
     try {
-      child = spawn(process.execPath, [`--import=${orphanGuard}`, fileOf(this.spec.entry)], {
-        // A local store has no load balancer that needs a shutdown delay. A delay that the user sets takes precedence.
-        env: { SHUTDOWN_DELAY_MS: '0', ...this.options.inheritedEnv, ...this.spec.env },
-        stdio: ['ignore', log.fd, log.fd, 'ipc'],
-        // A process group of its own: Ctrl-C reaches the lab alone, which then stops the processes in order.
-        // On Windows, a detached process has no console, and it outlives a killed lab long enough to shut down.
-        detached: true,
-        windowsHide: true,
-      });
-    } finally {
-      closeSync(log.fd);
+      spawned = this.spawn(log);
+    } catch (error) {
+      log.close();
+      throw error;
     }
-    child.on('error', (error) => (spawnFailure = error));
-    const pid = child.pid;
-    if (pid === undefined) {
-      throw new LabError(
-        'start-failed',
-        `${this.spec.name} could not be started. Its log: ${serviceLogPath(this.spec.dataDir)}`,
-        { cause: spawnFailure },
-      );
-    }
+    const { child, pid } = spawned;
     const exited = new Promise<ProcessExit>((resolve) => {
-      child.once('exit', (code, signal) => resolve(this.ended({ pid, code, signal, asked: run.asked })));
+      child.once('exit', (code, signal) => resolve(this.ended(run, { pid, code, signal, asked: run.asked })));
     });
-    const logWatch = setInterval(() => rotateServiceLog(this.spec.dataDir), logWatchMs).unref();
-    const run: Run = { child, pid, logWatch, exited, asked: false, watch: undefined };
-    writePidFile(this.spec.dataDir, pid);
+    const logWatch = setInterval(() => this.maintain(log), logWatchMs).unref();
+    const run: Run = { child, pid, log, logWatch, exited, asked: false, watch: undefined };
     this.run = run;
-    this.logOffset = log.offset;
+    this.log = log;
     this.state = next;
+    this.options.housekeeping.run(`The pid file of ${name} cannot be written in ${dataDir}`, () =>
+      writePidFile(dataDir, pid),
+    );
     return pid;
   }
 
@@ -147,6 +144,43 @@ export class ManagedProcess {
     await run.exited;
   }
 
+  private spawn(log: ServiceLog): { child: ChildProcess; pid: number } {
+    const output = log.openForAppending();
+    let child: ChildProcess;
+    let spawnFailure: unknown;
+    try {
+      child = spawn(process.execPath, [`--import=${orphanGuard}`, fileOf(this.spec.entry)], {
+        // A local store has no load balancer that needs a shutdown delay. A delay that the user sets takes precedence.
+        env: { SHUTDOWN_DELAY_MS: '0', ...this.options.inheritedEnv, ...this.spec.env },
+        stdio: ['ignore', output, output, 'ipc'],
+        // A process group of its own: Ctrl-C reaches the lab alone, which then stops the processes in order.
+        // On Windows, a detached process has no console, and it outlives a killed lab long enough to shut down.
+        detached: true,
+        windowsHide: true,
+      });
+    } finally {
+      closeSync(output);
+    }
+    child.on('error', (error) => (spawnFailure = error));
+    if (child.pid === undefined) {
+      throw new LabError(
+        'start-failed',
+        `${this.spec.name} could not be started. Its log: ${serviceLogPath(this.spec.dataDir)}`,
+        { cause: spawnFailure },
+      );
+    }
+    return { child, pid: child.pid };
+  }
+
+  private maintain(log: ServiceLog): void {
+    this.forward(log);
+    this.options.housekeeping.run(`${serviceLogPath(this.spec.dataDir)} cannot be rotated`, () => log.rotate());
+  }
+
+  private forward(log: ServiceLog): void {
+    this.options.housekeeping.run(`Logging cannot resume in ${serviceLogPath(this.spec.dataDir)}`, () => log.forward());
+  }
+
   private running(): Run {
     if (this.run === undefined) throw new LabError('already-dead', `${this.spec.name} is dead.`);
     return this.run;
@@ -167,12 +201,14 @@ export class ManagedProcess {
     run.watch = undefined;
   }
 
-  private ended(exit: ProcessExit): ProcessExit {
-    if (this.run !== undefined) {
-      this.endWatch(this.run);
-      clearInterval(this.run.logWatch);
-    }
-    forgetPid(this.spec.dataDir);
+  private ended(run: Run, exit: ProcessExit): ProcessExit {
+    const { name, dataDir } = this.spec;
+    const { housekeeping } = this.options;
+    this.endWatch(run);
+    clearInterval(run.logWatch);
+    this.forward(run.log);
+    housekeeping.run(`${serviceLogPath(dataDir)} cannot be closed`, () => run.log.close());
+    housekeeping.run(`The pid file of ${name} cannot be removed from ${dataDir}`, () => forgetPid(dataDir));
     this.run = undefined;
     this.state = 'dead';
     this.exit = exit;

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { temporaryFolder } from '../../test/temporary-folder.js';
@@ -341,4 +341,54 @@ describe('a store whose leading order replica started before the catalog service
       expect(polls).toBe(3);
     },
   );
+});
+
+describe('the housekeeping of a Supervisor [needs POSIX file modes]', () => {
+  const logsOften = `${staysUp} setInterval(() => console.log('tick'), 10);`;
+
+  async function reportingSupervisor(): Promise<{ supervisor: Supervisor; dataDir: string; notices: string[] }> {
+    const notices: string[] = [];
+    const spec = fakeService('order-1', logsOften);
+    const supervisor = supervise([spec], { onNotice: (notice) => notices.push(notice) });
+    supervisor.start('order-1');
+    await supervisor.waitUntilReady({ limitMs: 60_000 });
+    return { supervisor, dataDir: spec.dataDir, notices };
+  }
+
+  it('resumes logging after the data folder of a running process was deleted', async () => {
+    const { supervisor, dataDir, notices } = await reportingSupervisor();
+    const log = serviceLogPath(dataDir);
+
+    rmSync(dataDir, { recursive: true });
+
+    await until('logging has resumed', () => existsSync(log) && readFileSync(log, 'utf8').includes('tick'));
+    expect([stateOf(supervisor), notices]).toEqual(['running', []]);
+  });
+
+  it('reports each failure once, and still notices the exit, if the data folder cannot be created again', async () => {
+    const { supervisor, dataDir, notices } = await reportingSupervisor();
+
+    rmSync(dataDir, { recursive: true });
+    writeFileSync(dataDir, 'not a folder');
+    await until('the failure is reported', () => notices.length > 0);
+    expect(stateOf(supervisor)).toBe('running');
+    await supervisor.kill('order-1');
+
+    expect(stateOf(supervisor)).toBe('dead');
+    expect(notices.filter((notice) => notice.startsWith('Logging cannot resume'))).toHaveLength(1);
+    await expect(supervisor.waitUntilReady({ limitMs: 60_000 })).rejects.toThrow(/ended .*The log cannot be read/s);
+  });
+
+  it('supervises a process whose pid file can be neither written nor removed', async () => {
+    mkdirSync(join(folder, 'order-1', 'service.pid'), { recursive: true });
+
+    const { supervisor, notices } = await reportingSupervisor();
+    await supervisor.kill('order-1');
+
+    expect(stateOf(supervisor)).toBe('dead');
+    expect(notices).toEqual([
+      expect.stringContaining('cannot be written'),
+      expect.stringContaining('cannot be removed'),
+    ]);
+  });
 });

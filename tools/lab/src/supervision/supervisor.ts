@@ -1,5 +1,6 @@
 import { LabError, messageOf } from '../lab-error.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
+import { Housekeeping } from './housekeeping.js';
 import { ManagedProcess, settledWithin, type ProcessExit } from './managed-process.js';
 import type { ProcessStatus } from './process-state.js';
 import type { Readiness, ReadinessProbe } from './readiness.js';
@@ -25,6 +26,8 @@ export interface SupervisorOptions {
   readonly inheritedEnv?: NodeJS.ProcessEnv;
   /** Called for every process that exits without having been stopped by the supervisor. */
   readonly onUnexpectedExit?: (name: string, exit: ProcessExit) => void;
+  /** Called once for each kind of housekeeping that fails for a process, such as the rotation of its log. */
+  readonly onNotice?: ((message: string) => void) | undefined;
 }
 
 /** Callers stop before the processes that they call, so that requests in flight can still complete. */
@@ -51,13 +54,21 @@ export class Supervisor {
   private readonly processes: ReadonlyMap<string, ManagedProcess>;
   private readonly probe: ReadinessProbe;
 
-  constructor({ specs, probe, inheritedEnv = process.env, onUnexpectedExit = () => undefined }: SupervisorOptions) {
+  constructor({
+    specs,
+    probe,
+    inheritedEnv = process.env,
+    onUnexpectedExit = () => undefined,
+    onNotice = () => undefined,
+  }: SupervisorOptions) {
     this.probe = probe;
+    const housekeeping = new Housekeeping(onNotice);
     this.processes = new Map(
       specs.map((spec) => [
         spec.name,
         new ManagedProcess(spec, {
           inheritedEnv,
+          housekeeping,
           onExit: (exit) => {
             if (!exit.asked) onUnexpectedExit(spec.name, exit);
           },
