@@ -287,6 +287,7 @@ describe('the fault-injecting TCP proxy whose port is in use', () => {
     );
 
     await second.apply(healthy);
+    await second.apply(healthy);
     expect(problems).toEqual([expect.stringMatching(/where a reaches b, cannot be opened \(.*EADDRINUSE/)]);
 
     await new Promise((resolve) => occupant.close(resolve));

@@ -24,6 +24,8 @@ export class LinkProxy {
   private server: Server | undefined;
   private retry: NodeJS.Timeout | undefined;
   private closed = false;
+  /** Whether a failure was reported since the port was last opened. */
+  private hasReported = false;
   /** Serializes the opening and closing of the port, because opening is asynchronous. */
   private settled: Promise<void> = Promise.resolve();
 
@@ -78,14 +80,24 @@ export class LinkProxy {
     server.maxConnections = connectionsMax;
     try {
       await once(server.listen({ port: this.link.port, host, exclusive: true }), 'listening');
+      // A server keeps listening after it has failed to accept a connection, for example for lack of descriptors.
+      server.on('error', (error) => this.report(`could not accept a connection (${messageOf(error)}).`));
       this.server = server;
+      this.hasReported = false;
     } catch (error) {
-      const { from, to, port } = this.link;
-      this.onError(
-        `Port ${port}, where ${from} reaches ${to}, cannot be opened (${messageOf(error)}). Connections from ${from} are refused until it opens. Retrying.`,
+      this.report(
+        `cannot be opened (${messageOf(error)}). Connections from ${this.link.from} are refused until it opens. Retrying.`,
       );
+      clearTimeout(this.retry);
       if (!this.closed) this.retry = setTimeout(() => void this.openOrShut(), listenRetryMs);
     }
+  }
+
+  private report(failure: string): void {
+    if (this.hasReported) return;
+    this.hasReported = true;
+    const { from, to, port } = this.link;
+    this.onError(`Port ${port}, where ${from} reaches ${to}, ${failure}`);
   }
 
   private accept(client: Socket): void {
