@@ -15,6 +15,8 @@ export async function main(): Promise<void> {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
   });
+  // There is nowhere to report that standard error cannot be written, and a lost warning must not end the command.
+  process.stderr.on('error', () => undefined);
 
   let store: StoreLocation = {};
   const program = labProgram({

@@ -15,6 +15,7 @@ import { engineEnvironment } from '../store/store-name.js';
 import { LabError } from '../lab-error.js';
 import { watchFirstImport } from '../toys/first-import.js';
 import { stopOnHangUp } from './stop-on-hang-up.js';
+import { surviveErrors } from './survive-errors.js';
 import { typedPath } from './typed-path.js';
 import { welcome } from './welcome.js';
 
@@ -65,6 +66,7 @@ export async function up(options: UpOptions & { log: (line: string) => void }): 
     },
   });
   stopOnHangUp(interrupts, () => starting, log);
+  surviveErrors();
 
   try {
     const store = await startStore({
