@@ -45,12 +45,12 @@ describe('a store whose settings are in .env.local [needs symbolic links]', () =
   });
 
   it(
-    'applies them to the lab CLI, the services and the client, even if the file is encoded as UTF-16',
+    'applies them to the lab CLI, the services and the client, even if the file is encoded as UTF-16, and warns once about a misspelled one',
     async () => {
-      await writeSettings(`CLUSTER_SECRET=${'s'.repeat(40)}`, 'CURRENCY=EUR');
+      await writeSettings(`CLUSTER_SECRET=${'s'.repeat(40)}`, 'CURRENCY=EUR', 'restock=off');
       let output = '';
-      up = spawn(process.execPath, [inCheckout(lab), 'up'], { stdio: ['ignore', 'pipe', 'inherit'] });
-      up.stdout?.on('data', (chunk: Buffer) => (output += chunk.toString()));
+      up = spawn(process.execPath, [inCheckout(lab), 'up'], { stdio: ['ignore', 'pipe', 'pipe'] });
+      for (const stream of [up.stdout, up.stderr]) stream?.on('data', (chunk: Buffer) => (output += chunk.toString()));
       await until('the store is open', () => Promise.resolve(output.includes(`http://127.0.0.1:${port}`)), 120_000);
 
       const client = await run('apps/client/dist/main.js', '--clients', '1', '--requests', '3', '--prob', '1');
@@ -61,6 +61,25 @@ describe('a store whose settings are in .env.local [needs symbolic links]', () =
       expect(client.code).toBeUndefined();
       expect(JSON.parse(verified.stdout)).toMatchObject({ ok: true, orders: 3 });
       expect(store).toContain('EUR');
+      const logs = await Promise.all(['frontend', 'catalog', 'order-1'].map(logOf));
+      expect([output, ...logs].join('').match(/Did you mean \w+/g)).toEqual(['Did you mean RESTOCK']);
+    },
+    limitMs,
+  );
+
+  it(
+    'warns in the log of a service that is started by hand about a misspelled setting in the file or its environment',
+    async () => {
+      // The invalid setting ends the service right after its start.
+      await writeSettings('restock=off', 'KEY_MEMORY_MB=none');
+      const env = { CLUSTER_SECERT: 'not-for-the-log', LAB_PAGE: 'off', MACHINE: '1' };
+
+      const { stdout } = await promisify(execFile)(process.execPath, [inCheckout('apps/order/dist/main.js')], {
+        env,
+      }).catch((error: unknown) => error as { stdout: string });
+
+      expect(stdout.match(/Did you mean \w+/g)).toEqual(['Did you mean CLUSTER_SECRET', 'Did you mean RESTOCK']);
+      expect(stdout).not.toContain(env.CLUSTER_SECERT);
     },
     limitMs,
   );

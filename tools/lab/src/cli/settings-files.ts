@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
   loadSettingsFiles,
+  misspelledSettings,
   readEnvironmentFile,
   SettingsFileError,
   settingsFilesIn,
@@ -15,11 +16,12 @@ const thisCheckout = new URL('../../../../', import.meta.url);
  * Adds the checkout's settings files to `env`, for a command that starts a store. The files may also configure a
  * process that is started by hand, so a setting that the lab assigns per process is skipped instead of rejected.
  *
- * @returns A notice for each skipped setting.
+ * @returns A notice for each skipped setting, and for each misspelled one in the files or the environment.
  */
 export function loadLabSettings(env: NodeJS.ProcessEnv = process.env, checkout: URL = thisCheckout): string[] {
-  const notices: string[] = [];
-  for (const [variable, file] of asLabError(() => loadSettingsFiles(checkout, env))) {
+  const files = asLabError(() => loadSettingsFiles(checkout, env));
+  const notices = misspelledSettings(env, (variable) => files.get(variable));
+  for (const [variable, file] of files) {
     const value = env[variable];
     const reason = Object.hasOwn(decidedByTheLab, variable) ? decidedByTheLab[variable] : undefined;
     if (value && reason) notices.push(`${variable} in ${file} is not used: ${reason}.`);
@@ -31,11 +33,13 @@ export function loadLabSettings(env: NodeJS.ProcessEnv = process.env, checkout: 
 
 /**
  * Reads the file that `--env` names: as dotenv if it is a settings file of this checkout, otherwise in systemd's
- * format.
+ * format. Warns about misspelled settings, by default on standard error.
  */
-export function readMembersFile(path: string): Record<string, string> {
+export function readMembersFile(path: string, warn: (message: string) => void = console.warn): Record<string, string> {
   const format = settingsFilesIn(thisCheckout).includes(path) ? 'dotenv' : 'systemd';
-  return asLabError(() => readEnvironmentFile(path, format));
+  const settings = asLabError(() => readEnvironmentFile(path, format));
+  for (const warning of misspelledSettings(settings, () => path)) warn(warning);
+  return settings;
 }
 
 function asLabError<T>(read: () => T): T {
