@@ -103,7 +103,7 @@ export function describeCommandResult(
     case 'refused':
       return `Could not ${kind} ${name}: ${response.why}`;
     case 'unanswered':
-      return `The command to ${kind} ${name} was not confirmed: the lab is unreachable or has not authorized this page. Open the address that npm start printed.`;
+      return `The command to ${kind} ${name} was not confirmed: the lab is unreachable or has not authorized this page. Open the address that the lab printed when it started.`;
   }
 }
 
@@ -115,6 +115,6 @@ export function describeActionResult(title: string, response: LabResponse<{ read
     case 'refused':
       return `“${title}” failed: ${response.why}`;
     case 'unanswered':
-      return `“${title}” was not confirmed: the lab is unreachable or has not authorized this page. Open the address that npm start printed.`;
+      return `“${title}” was not confirmed: the lab is unreachable or has not authorized this page. Open the address that the lab printed when it started.`;
   }
 }

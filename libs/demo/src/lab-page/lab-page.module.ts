@@ -1,5 +1,6 @@
 import { Global, Module } from '@nestjs/common';
 import { OBSERVER } from '@toystore/domain/observer';
+import { currentDeployment } from './deployment.config.js';
 import { FrontendObserver } from './frontend-observer.js';
 import { LabPageController } from './lab-page.controller.js';
 import { PageFiles } from './page-files.js';
@@ -8,7 +9,16 @@ import { PageFiles } from './page-files.js';
 @Global()
 @Module({
   controllers: [LabPageController],
-  providers: [PageFiles, FrontendObserver, { provide: OBSERVER, useExisting: FrontendObserver }],
+  providers: [
+    { provide: PageFiles, useFactory: pageFiles },
+    FrontendObserver,
+    { provide: OBSERVER, useExisting: FrontendObserver },
+  ],
   exports: [OBSERVER],
 })
 export class LabPageModule {}
+
+/** The page's style sheet uses the attribute to show the instructions for this deployment. */
+function pageFiles(): PageFiles {
+  return new PageFiles((markup) => markup.replace('<body', `<body data-deployment="${currentDeployment()}"`));
+}

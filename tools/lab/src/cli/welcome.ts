@@ -15,6 +15,9 @@ export function welcome(
   return [
     `The toy store is open: ${store.urls.join(' ')}`,
     ...store.pageUrls.map((pageUrl) => `Watch it, and kill what you like: ${pageUrl}`),
+    ...(process.env['TOYSTORE_IMAGE'] !== undefined && store.pageUrls.length > 0
+      ? ['The page has buttons only if this container uses the host’s network (docker run --network host).']
+      : []),
     '',
     'To try, in another terminal:',
     ...suggestions.map(({ command, what }) => `  ${command.padEnd(width)}  ${what}`),
