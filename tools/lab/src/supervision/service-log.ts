@@ -69,7 +69,8 @@ export class ServiceLog {
     const size = Number(own.size);
     const from = Math.max(this.seenOffset > size ? 0 : this.seenOffset, size - logBytesMax);
     this.seenOffset = size;
-    if (named?.ino === own.ino && named.dev === own.dev) {
+    // The devices are not compared, because `stat` and `fstat` may report different ones on Windows.
+    if (named?.ino === own.ino) {
       this.movedBytes = undefined;
       return;
     }
