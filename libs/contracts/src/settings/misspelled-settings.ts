@@ -84,7 +84,7 @@ function plausibleEdits(variable: string, setting: string): number {
   const [given, wanted] = [lettersOf(variable), lettersOf(setting)];
   if (Math.abs(given.length - wanted.length) > 2) return Infinity;
   const edits = editDistance(given, wanted);
-  // An omitted or misplaced letter is a typing error even in a short name, unless only a short word such as `HOT` remains.
+  // An omitted or misplaced letter is a typing error even in a short name, unless it leaves a word such as `HOT`.
   const addsNoLetter = given.length <= wanted.length && [...given].every((letter) => wanted.includes(letter));
   if (edits === 0 || (edits === 1 && addsNoLetter && given.length > 3)) return edits;
   // Another first letter or another word usually makes another name, such as `FALLBACK_URL` or `INTERNAL_DB_HOST`.
