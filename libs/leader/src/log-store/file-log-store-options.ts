@@ -38,9 +38,9 @@ export interface FileLogStoreOptions {
    */
   readonly onFailure: (error: StorageFailedError) => void;
   /**
-   * Called with `full` when a write fails for lack of space, and with `writable` when a write succeeds again. In
-   * between, the store acknowledges nothing. It keeps the appended batches in memory and retries them, so the caller
-   * should stop appending. The function must not throw.
+   * Called with `full` when a write fails for lack of space, with `missing` when files of the log have disappeared, and
+   * with `writable` when that has ended. In between, the store acknowledges nothing. It keeps the appended batches in
+   * memory and retries them, so the caller should stop appending. The function must not throw.
    */
   readonly onCondition?: (condition: StoreCondition) => void;
   /**
@@ -68,8 +68,8 @@ export interface FileLogStoreOptions {
   readonly files?: FileOps;
   readonly processes?: ProcessTable;
   /**
-   * Waits between two write attempts on a full disk, and between two updates of the file that records how much of the
-   * log was acknowledged. The default uses a timer.
+   * Waits between two write attempts, and between two updates of the file that records how much of the log was
+   * acknowledged. The default uses a timer.
    */
   readonly pause?: (ms: number) => Promise<void>;
 }

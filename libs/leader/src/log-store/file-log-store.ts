@@ -16,6 +16,7 @@ import { LogFiles } from './log-files.js';
 import { advance, isEmptyOutline, outlineOf } from './log-outline.js';
 import type { LogOutline } from './log-outline.js';
 import type { LogStore } from './log-store.js';
+import { LogWatch } from './log-watch.js';
 import { LogWriter } from './log-writer.js';
 import type { LogWriterContext } from './log-writer.js';
 import type { PartStore } from './part-store.js';
@@ -24,7 +25,7 @@ import { recoverLog } from './recovery/recover-log.js';
 import type { Recovery } from './recovery/recover-log.js';
 import { decideSetAside, finishSetAside, moveAside, readSetAside } from './recovery/set-aside.js';
 import type { SetAside } from './recovery/set-aside.js';
-import { withStorageErrors } from './storage-errors.js';
+import { systemCodeOf, withStorageErrors } from './storage-errors.js';
 
 const emptyMark: LogMark = {
   hardState: { term: 0, votedFor: undefined } as LogMark['hardState'],
@@ -39,6 +40,9 @@ const retainedBufferBytesMax = 1024 * 1024;
 
 /** The first and the longest pause between write attempts on a full disk. The pause doubles after each attempt. */
 const spacePauseMs = { first: 100, longest: 5000 };
+
+/** The pause between two attempts to write while files of the log are missing, in ms. */
+const missingPauseMs = 250;
 
 interface OpenLog {
   readonly outline: LogOutline;
@@ -60,6 +64,7 @@ interface OpenLog {
  *   unchanged, unless `onDamage` is `setAside`.
  * - A full disk only delays writes. The store retries the appended batches indefinitely, and acknowledges them when
  *   they are durable.
+ * - Writes are also delayed while files of the log are deleted, moved or replaced. See `LogWatch`.
  * - After any other disk error, and after a failed sync of any cause, the store accepts no more writes and never
  *   retries the sync.
  *
@@ -81,6 +86,8 @@ export class FileLogStore implements LogStore {
   #spareWriter: ByteWriter | undefined;
   /** Ends the pause between write attempts on a full disk early, when the store is being closed. */
   #endPause: () => void = () => undefined;
+  #watch: LogWatch | undefined;
+  #isFull = false;
 
   constructor(options: FileLogStoreOptions) {
     this.#options = parseFileLogStoreOptions(options);
@@ -143,7 +150,9 @@ export class FileLogStore implements LogStore {
     // Close the first segment before it is atomically replaced by one that contains the new store id, because Windows
     // cannot replace an open file.
     await log.writer.close();
+    this.#watch?.unfollow();
     log.writer = await LogWriter.begin(this.#writerContext(), log.mark, []);
+    await this.#watch?.follow(log.writer.segmentEnd());
     log.note.set(log.writer.position());
     return storeId;
   }
@@ -158,6 +167,7 @@ export class FileLogStore implements LogStore {
     this.#state = 'busy';
     this.#endPause();
     await this.#flushing;
+    this.#watch?.stop();
     this.#log = undefined;
     try {
       await log.parts.close();
@@ -184,11 +194,9 @@ export class FileLogStore implements LogStore {
           ? await LogWriter.begin(context, mark, leftovers)
           : await LogWriter.resume(context, recovered, leftovers);
       if (replaced !== undefined) await finishSetAside(this.#files, this.#names);
-      // `AcknowledgedNote` records how much of the log was acknowledged. It may lag, so a full disk is not a failure.
-      const onFailure = (error: unknown): void => (isOutOfSpace(error) ? undefined : this.#fail(error));
       const note = await AcknowledgedNote.begin(this.#files, this.#names, writer.position(), {
         pause: this.#options.pause,
-        onFailure,
+        onFailure: (error) => void this.#noteFailed(error),
       });
       const { hardState, storeId } = mark;
       const stored = {
@@ -197,8 +205,20 @@ export class FileLogStore implements LogStore {
         entries: recovered?.entries ?? [],
         ...(storeId !== undefined && { storeId }),
       };
-      const parts = new PartFiles(this.#files, this.#names, recovered?.parts ?? new Map());
-      this.#log = { outline: outlineOf(stored), mark, writer, note, lock, parts };
+      const parts = new PartFiles(this.#files, this.#names, recovered?.parts ?? new Map(), (operation) =>
+        this.#whileFilesExist(operation),
+      );
+      const log: OpenLog = { outline: outlineOf(stored), mark, writer, note, lock, parts };
+      this.#log = log;
+      this.#isFull = false;
+      this.#watch = await LogWatch.begin(
+        {
+          folder: dataDir,
+          neededFiles: () => [...log.writer.paths(), ...parts.paths()],
+          onChange: () => this.#reportCondition(),
+        },
+        writer.segmentEnd(),
+      );
       trace({
         kind: 'opened',
         folder: dataDir,
@@ -276,7 +296,7 @@ export class FileLogStore implements LogStore {
       try {
         await this.#commit(log, group);
       } catch (error) {
-        if (isOutOfSpace(error)) this.#rejectPending(error, group);
+        if (isOutOfSpace(error) || this.#isMissing) this.#rejectPending(error as Error, group);
         else this.#fail(error, group);
         break;
       }
@@ -300,25 +320,76 @@ export class FileLogStore implements LogStore {
 
   /** Writes one group commit. On a full disk, it retries until there is space or the store is closed. */
   async #commit(log: OpenLog, group: CommitGroup): Promise<void> {
-    const { trace, onCondition, pause } = this.#options;
+    const { trace, pause } = this.#options;
     let fullSince: number | undefined;
     for (let pauseMs = spacePauseMs.first; ; pauseMs = Math.min(pauseMs * 2, spacePauseMs.longest)) {
       try {
-        await log.writer.commit(group);
+        await this.#whileFilesExist(() => log.writer.commit(group));
         break;
       } catch (error) {
         if (!isOutOfSpace(error) || this.#state !== 'open') throw error;
         if (fullSince === undefined) {
           trace({ kind: 'spaceExhausted', error });
-          onCondition('full');
+          this.#isFull = true;
+          this.#reportCondition();
         }
         fullSince ??= performance.now();
         await Promise.race([pause(pauseMs), new Promise<void>((resolve) => (this.#endPause = resolve))]);
       }
     }
+    if (this.#watch !== undefined) await this.#watch.follow(log.writer.segmentEnd());
     if (fullSince === undefined) return;
     trace({ kind: 'spaceReturned', waitedMs: performance.now() - fullSince });
-    onCondition('writable');
+    this.#isFull = false;
+    this.#reportCondition();
+  }
+
+  get #isMissing(): boolean {
+    return this.#watch?.isMissing === true;
+  }
+
+  #reportCondition(): void {
+    this.#options.onCondition(this.#isMissing ? 'missing' : this.#isFull ? 'full' : 'writable');
+  }
+
+  /**
+   * Runs a write once every file of the log exists. A write that fails because files have disappeared rejects only when
+   * they are back or the store is closed. The failure would end the process, whose memory may be the last copy.
+   */
+  #whileFilesExist(write: () => Promise<void>): Promise<void> {
+    const watch = this.#watch;
+    if (watch === undefined) return write();
+    return watch.checkQuickly().then(async () => {
+      await this.#untilFilesExist();
+      try {
+        await write();
+      } catch (error) {
+        // A recursive deletion may have removed the temporary file of this write before any file of the log.
+        if (systemCodeOf(error) === 'ENOENT') await this.#options.pause(missingPauseMs);
+        await watch.check();
+        await this.#untilFilesExist();
+        throw error;
+      }
+    });
+  }
+
+  /** @throws StorageFailedError if the store is closed first. */
+  async #untilFilesExist(): Promise<void> {
+    while (this.#isMissing) {
+      if (this.#state !== 'open')
+        throw new StorageFailedError('write the log', this.#options.dataDir, {
+          cause: 'its files were deleted, moved or replaced',
+          advice: 'The log store has been closed.',
+        });
+      await this.#options.pause(missingPauseMs);
+    }
+  }
+
+  /** `AcknowledgedNote` may lag behind the log, so neither a full disk nor a deleted folder is a failure. */
+  async #noteFailed(error: unknown): Promise<void> {
+    if (isOutOfSpace(error)) return;
+    await this.#watch?.check();
+    if (!this.#isMissing) this.#fail(error);
   }
 
   async #dropReplaced({ writer }: OpenLog): Promise<void> {
@@ -331,10 +402,10 @@ export class FileLogStore implements LogStore {
   }
 
   /**
-   * Rejects all pending appends when the store is closed while the disk is full. Unlike `#fail`, this does not mark the
+   * Rejects all pending appends when the store is closed while it cannot write. Unlike `#fail`, this does not mark the
    * store as permanently failed.
    */
-  #rejectPending(error: StorageFailedError, group: CommitGroup): void {
+  #rejectPending(error: Error, group: CommitGroup): void {
     const rejected = [group, ...this.#queue];
     this.#queue = [];
     for (const each of rejected) each.reject(error);

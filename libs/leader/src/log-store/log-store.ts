@@ -1,8 +1,11 @@
 import type { PersistBatch, StoredState } from '@quorumkit/raft';
 import type { PartStore } from './part-store.js';
 
-/** Whether a store can currently write. The condition is `full` while the store waits for disk space. */
-export type StoreCondition = 'writable' | 'full';
+/**
+ * Whether a store can currently write. The condition is `full` while the store waits for disk space, and `missing`
+ * while files of its log are deleted, moved or replaced.
+ */
+export type StoreCondition = 'writable' | 'full' | 'missing';
 
 /**
  * The durable storage for a member's term, vote and log entries. The default implementation uses files in the data

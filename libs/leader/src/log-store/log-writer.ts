@@ -11,8 +11,9 @@ import type { LogMark } from './format/segment-header.js';
 import { isSameSnapshot, snapshotRefOf } from './format/snapshot-ref.js';
 import type { SnapshotRef } from './format/snapshot-ref.js';
 import { LogFiles } from './log-files.js';
+import type { SegmentEnd } from './log-watch.js';
 import type { RecoveredLog } from './recovery/recover-log.js';
-import { replaceFileAgain } from './replace-file.js';
+import { removeIfThere, replaceFileAgain } from './replace-file.js';
 import type { StoreTrace } from './store-trace.js';
 
 export interface LogWriterContext {
@@ -115,6 +116,18 @@ export class LogWriter {
     return { segment: this.#activeSpan().number, offset: this.#active.end };
   }
 
+  segmentEnd(): SegmentEnd {
+    return { path: this.#context.names.segment(this.#activeSpan().number), bytes: this.#active.end };
+  }
+
+  /** Returns the paths of the segments and the snapshot that the log consists of. */
+  paths(): readonly string[] {
+    const { names } = this.#context;
+    const { snapshot } = this.#mark;
+    const segments = this.#segments.map(({ number }) => names.segment(number));
+    return snapshot === undefined ? segments : [...segments, names.snapshot(snapshot)];
+  }
+
   segmentCount(): number {
     return this.#segments.length;
   }
@@ -210,7 +223,7 @@ export class LogWriter {
 }
 
 async function removeFiles({ files, trace }: LogWriterContext, paths: readonly string[]): Promise<void> {
-  for (const path of paths) await files.remove(path);
+  for (const path of paths) await removeIfThere(files, path);
   if (paths.length > 0) trace({ kind: 'filesRemoved', paths });
 }
 

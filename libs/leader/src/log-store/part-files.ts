@@ -3,7 +3,7 @@ import type { Parts, PartStore } from './part-store.js';
 import { StorageDamagedError, StorageFailedError } from './errors.js';
 import type { FileOps } from './file-ops.js';
 import { LogFiles } from './log-files.js';
-import { replaceFileAgain } from './replace-file.js';
+import { removeIfThere, replaceFileAgain } from './replace-file.js';
 
 /**
  * Stores each snapshot part in its own file next to the log. A part is written before the first snapshot that refers to
@@ -17,8 +17,14 @@ export class PartFiles implements PartStore {
     private readonly files: FileOps,
     private readonly names: LogFiles,
     readonly recovered: Parts,
+    /** Runs an operation. The log store uses it to delay operations while files of the log are missing. */
+    private readonly run: (operation: () => Promise<void>) => Promise<void> = (operation) => operation(),
   ) {
     this.saved = new Set(recovered.keys());
+  }
+
+  paths(): readonly string[] {
+    return [...this.saved].map((name) => this.names.part(name));
   }
 
   save(parts: Parts): Promise<void> {
@@ -31,7 +37,7 @@ export class PartFiles implements PartStore {
     return this.next(async () => {
       for (const name of [...this.saved].filter((each) => !names.has(each))) {
         this.saved.delete(name);
-        await this.files.remove(this.names.part(name));
+        await removeIfThere(this.files, this.names.part(name));
       }
     });
   }
@@ -55,7 +61,7 @@ export class PartFiles implements PartStore {
 
   /** Runs file operations in sequence, because one may write the same snapshot part that the previous one removes. */
   private next(step: () => Promise<void>): Promise<void> {
-    const done = this.last.then(step);
+    const done = this.last.then(() => this.run(step));
     this.last = done.catch((error: unknown) => {
       if (error instanceof StorageFailedError) return;
       throw error;

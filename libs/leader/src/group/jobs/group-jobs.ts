@@ -260,7 +260,7 @@ export class GroupJobs {
    */
   flush(): Promise<void> | undefined {
     const scheduler = this.started?.runtime.scheduler;
-    if (scheduler === undefined || this.replica()?.storeCondition === 'full') return undefined;
+    if (scheduler === undefined || (this.replica()?.storeCondition ?? 'writable') !== 'writable') return undefined;
     return new Promise((resolve) => scheduler.flush(resolve));
   }
 
@@ -315,7 +315,7 @@ export class GroupJobs {
     if (request.caller?.declaresHandler && replica.termLed !== undefined) runtime.lead(replica.termLed);
     const { scheduler } = runtime;
     if (scheduler === undefined && replica.leadership.isServing) throw new UnknownJobError(request.job);
-    if (scheduler === undefined || replica.storeCondition === 'full') throw replica.notLeader();
+    if (scheduler === undefined || replica.storeCondition !== 'writable') throw replica.notLeader();
     const { clock } = replica.ports;
     const response = await new Promise<JobResponse>((resolve) => {
       const timer = clock.setTimer(clock.now() + timeoutMs, () => resolve({ kind: 'indeterminate' }));
@@ -365,7 +365,7 @@ export class GroupJobs {
 }
 
 async function append(replica: GroupReplica, entry: JobsEntry): Promise<void> {
-  if (replica.storeCondition === 'full') return;
+  if (replica.storeCondition !== 'writable') return;
   const deadline = replica.ports.clock.now() + replica.config.limits.deadlineMs;
   const { running, flights } = replica;
   const { id, outcome } = flights.begin(undefined, deadline, { isInternal: true });

@@ -114,8 +114,8 @@ export class GroupLog<C, R> extends ReplicatedLog<C, R> {
       );
     if (deadline <= now)
       throw new ProposalRejectedError('deadlinePassed', 'its deadline passed before it was processed.');
-    // A leader with a full disk is about to transfer leadership, and proposals would only pile up in its memory.
-    if (replica.status?.role !== 'leader' || replica.storeCondition === 'full') throw replica.notLeader();
+    // A leader that cannot write is about to transfer leadership, and proposals would only pile up in its memory.
+    if (replica.status?.role !== 'leader' || replica.storeCondition !== 'writable') throw replica.notLeader();
     if (flights.size >= limits.proposalsMax) throw new BackpressureError('proposalsMax', limits.proposalsMax);
     if (replica.backlogBytes >= limits.backlogBytesMax)
       throw new BackpressureError('backlogBytesMax', limits.backlogBytesMax);

@@ -46,7 +46,7 @@ export interface GroupDriver {
   setUnfit?(isUnfit: boolean): void;
   /** Sets whether this member lets the others try to become leader first. Only for a log on a database server. */
   setReluctant?(isReluctant: boolean): void;
-  /** Stops accepting entries while `held` is true, because this member's disk is full. */
+  /** Stops accepting entries while `held` is true, because this member cannot write its log. */
   holdAppends(held: boolean): void;
   stop(): void;
 }

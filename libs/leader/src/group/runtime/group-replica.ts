@@ -20,7 +20,7 @@ import type { DriverListener, GroupDriver } from './group-driver.js';
 import type { GroupEngine } from './group-engine.js';
 import { LeadershipTransfer } from './leadership-transfer.js';
 import { MemberList } from './member-list.js';
-import { obstacleOf } from './obstacle.js';
+import { obstacleOf, storeObstacles } from './obstacle.js';
 import type { Obstacle } from '../../wire/calls/member-status.js';
 import { RaftMember } from './raft-member.js';
 import type { ReplicaPorts, ReplicaUser } from './replica-ports.js';
@@ -194,10 +194,10 @@ export class GroupReplica {
     return obstacleOf({ hasFailed, storeCondition, serverProblem, status, lagEntries }, lagMax);
   }
 
-  /** Called when the log's disk becomes full or has space again. A leader with a full disk gives up leadership. */
+  /** Called when the log store stops or resumes writing. A leader that cannot write gives up leadership. */
   storeConditionChanged(condition: StoreCondition): void {
     if (condition === this.storeCondition) return;
-    this.driver?.holdAppends(condition === 'full');
+    this.driver?.holdAppends(condition !== 'writable');
     this.user.observer.storage?.(condition);
     this.leadershipTransfer.conditionChanged(condition);
     this.changes.announce();
@@ -226,7 +226,7 @@ export class GroupReplica {
     this.driver = driver;
     this.raftStatus = driver.status();
     this.membersChanged(this.raftStatus);
-    if (this.storeCondition === 'full') driver.holdAppends(true);
+    if (this.storeCondition !== 'writable') driver.holdAppends(true);
     this.unfitStepDown.begin();
     this.setReluctance(this.reluctant);
     this.changes.announce();
@@ -280,7 +280,7 @@ export class GroupReplica {
   /** Returns the leader to which callers should be directed. During a leadership transfer, that is the successor. */
   leaderRef(): LeaderRef | undefined {
     const { status } = this;
-    if (status?.role === 'leader' && this.storeCondition === 'full' && status.transferringTo === undefined)
+    if (status?.role === 'leader' && this.storeCondition !== 'writable' && status.transferringTo === undefined)
       return undefined;
     const leader = status?.transferringTo ?? status?.leader;
     const member = this.members.find(({ id }) => id === leader);
@@ -333,7 +333,7 @@ export class GroupReplica {
   hint(input: Extract<Input, { kind: 'forgetLeader' | 'nominate' }>): string | undefined {
     this.rejection = undefined;
     if (this.isOpen && this.driver === undefined) return 'it does not know yet whether its group is new';
-    if (input.kind === 'nominate' && this.storeCondition === 'full') return 'its disk is full';
+    if (input.kind === 'nominate' && this.storeCondition !== 'writable') return storeObstacles[this.storeCondition].why;
     this.running.submit(input);
     return this.rejection;
   }

@@ -4,6 +4,7 @@ import { Fitness } from '../election/fitness.js';
 import type { StoreCondition } from '../../log-store/log-store.js';
 import type { GroupReplica } from './group-replica.js';
 import { handOverLeadership } from './hand-over.js';
+import { storeObstacles } from './obstacle.js';
 import { RetryPause } from './retry-pause.js';
 
 /** How often a leader runs its `@FitToLead` checks, and queries those of possible successors while none is fit. */
@@ -17,8 +18,8 @@ const reasons: Record<HandOverReason, string> = {
 
 /**
  * Carries out the leadership transfers that the Raft core recommends in `handOverDue`. It checks which applications are
- * fit to lead (`@FitToLead`), and stops the application's leader work *before* leadership moves. A leader whose disk is
- * full gives up leadership even if there is no successor.
+ * fit to lead (`@FitToLead`), and stops the application's leader work *before* leadership moves. A leader that cannot
+ * write its log gives up leadership even if there is no successor.
  */
 export class LeadershipTransfer {
   storeCondition: StoreCondition = 'writable';
@@ -59,8 +60,8 @@ export class LeadershipTransfer {
   consider(): void {
     const { replica } = this;
     if (!this.leads() || this.yielding) return;
-    if (this.storeCondition === 'full') {
-      this.giveUp();
+    if (this.storeCondition !== 'writable') {
+      this.giveUp(storeObstacles[this.storeCondition].why);
       return;
     }
     const now = replica.ports.clock.now();
@@ -157,14 +158,14 @@ export class LeadershipTransfer {
     return successors.find((_, position) => fit[position]);
   }
 
-  // Gives up leadership because the disk is full. The leader does so even if there is no successor with free space, so
-  // that it acknowledges nothing that it cannot store.
-  private giveUp(): void {
+  // Gives up leadership because the log cannot be written. The leader does so even if there is no successor, so that
+  // it acknowledges nothing that it cannot store.
+  private giveUp(reason: string): void {
     this.yielding = true;
     handOverLeadership(this.replica, undefined)
       .catch((error: unknown) => {
-        this.replica.user.observer.problem?.('the disk is full and no member took over leadership immediately', error);
-        this.replica.stepDown('its disk is full');
+        this.replica.user.observer.problem?.(`no member took over leadership immediately (${reason})`, error);
+        this.replica.stepDown(reason);
       })
       .finally(() => (this.yielding = false));
   }

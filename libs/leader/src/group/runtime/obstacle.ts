@@ -4,6 +4,12 @@ import type { Obstacle } from '../../wire/calls/member-status.js';
 
 export const notBegun: Obstacle = { kind: 'stopped', why: 'the replica has not started' };
 
+/** The obstacle that each condition of the log store causes. */
+export const storeObstacles: Readonly<Record<Exclude<StoreCondition, 'writable'>, Obstacle>> = {
+  full: { kind: 'diskFull', why: 'its disk is full' },
+  missing: { kind: 'filesMissing', why: 'the files of its log were deleted, moved or replaced' },
+};
+
 interface Member {
   readonly hasFailed: boolean;
   readonly storeCondition: StoreCondition;
@@ -23,7 +29,7 @@ export function obstacleOf(member: Member, lagMax = 1000): Obstacle | undefined 
   const { hasFailed, storeCondition, serverProblem, status, lagEntries } = member;
   if (hasFailed)
     return { kind: 'stopped', why: 'the replica has stopped permanently; see its log output for the cause' };
-  if (storeCondition === 'full') return { kind: 'diskFull', why: 'its disk is full' };
+  if (storeCondition !== 'writable') return storeObstacles[storeCondition];
   if (serverProblem !== undefined) return { kind: 'logServer', why: serverProblem };
   if (status === undefined) return notBegun;
   if (status.recovering)

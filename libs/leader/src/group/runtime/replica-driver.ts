@@ -138,8 +138,8 @@ export class ReplicaDriver implements GroupDriver {
   }
 
   /**
-   * Set while the disk is full. The replica then ignores entries and snapshots, which would pile up in memory. It also
-   * starts no elections, because its vote for itself could not become durable. It still responds to heartbeats, and it
+   * Set while the store cannot write. The replica then ignores entries and snapshots, which would pile up in memory.
+   * It starts no elections, because its vote for itself could not become durable. It still responds to heartbeats, and it
    * misses nothing because the leader keeps resending.
    */
   holdAppends(held: boolean): void {
@@ -157,7 +157,7 @@ export class ReplicaDriver implements GroupDriver {
 
   // Returns the reason to ignore a message, if there is one. Nothing is lost, because the leader resends it.
   private whyNotTaken(message: Message): string | undefined {
-    if (this.appendsHeld && needsDisk(message)) return "this member's disk is full";
+    if (this.appendsHeld && needsDisk(message)) return 'this member cannot write its log';
     return message.kind === 'appendRequest' && message.entries.length > 0 ? this.listener.overload() : undefined;
   }
 

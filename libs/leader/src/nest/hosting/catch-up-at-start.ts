@@ -19,7 +19,7 @@ export async function catchUpAtStart(
 ): Promise<void> {
   const { clock } = replica.ports;
   // The database that stores the log does not respond, or the disk is full, so waiting for a leader is pointless.
-  if (replica.status === undefined || replica.storeCondition === 'full') return;
+  if (replica.status === undefined || replica.storeCondition !== 'writable') return;
   const deadline = clock.now() + replica.config.limits.deadlineMs;
   while (replica.status !== undefined && replica.leaderRef() === undefined && clock.now() < deadline)
     await sleep(clock, pollMs);

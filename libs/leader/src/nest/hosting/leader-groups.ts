@@ -280,7 +280,11 @@ export class LeaderGroups
           this.logger.error(
             `[${name}] the disk is full: this replica accepts no entries and does not lead until there is space in ${group.config.dataDir}`,
           );
-        else this.logger.log(`[${name}] the disk has free space again`);
+        else if (condition === 'missing')
+          this.logger.error(
+            `[${name}] THE LOG FILES ARE MISSING: files in ${group.config.dataDir} were deleted, moved or replaced. This replica accepts no entries and does not lead until the same files are back. If no other member has its files, the state exists only in memory: export it before you stop this process. Otherwise, restart this member with an empty folder`,
+          );
+        else this.logger.log(`[${name}] the log can be written again`);
       },
       fitness: (unfitReason) => {
         if (unfitReason === undefined) this.logger.log(`[${name}] this replica is fit to lead again`);

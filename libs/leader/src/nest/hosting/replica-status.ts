@@ -27,7 +27,8 @@ export interface ReplicaStatus {
    */
   readonly leaderContactAgeMs: number | null;
   /**
-   * `full` means that the log's disk has no free space. Until it has, this replica accepts no entries and cannot lead.
+   * `full` means that the log's disk has no free space, and `missing` that files of the log were deleted, moved or
+   * replaced. In both cases, this replica accepts no entries and cannot lead.
    */
   readonly storage: StoreCondition;
   /** The condition that prevents this replica from accepting writes, or null if there is none. */

@@ -29,7 +29,10 @@ export interface GroupHealth {
   readonly term: number;
   readonly leader: string | null;
   readonly lagEntries: number;
-  /** `full` means that the log's disk has no free space. The replica is not ready until it has. */
+  /**
+   * `full` means that the log's disk has no free space, and `missing` that files of the log were deleted, moved or
+   * replaced. In both cases, the replica is alive but not ready.
+   */
   readonly storage: StoreCondition;
   /** The reason why the replica is not ready, or null if it is ready. */
   readonly obstacle: Obstacle | null;

@@ -10,12 +10,13 @@ export interface Obstacle {
    *
    * - `stopped`: the replica has stopped permanently, or has not started.
    * - `diskFull`: there is no disk space for the member's log.
+   * - `filesMissing`: files of the member's log were deleted, moved or replaced while it was running.
    * - `logServer`: the server that stores the group's log is unreachable or rejects writes.
    * - `recovering`: the member has lost its store and is downloading the data again.
    * - `noLeader`: the member knows of no leader.
    * - `behind`: the member has many entries left to apply.
    */
-  readonly kind: 'stopped' | 'diskFull' | 'logServer' | 'recovering' | 'noLeader' | 'behind';
+  readonly kind: 'stopped' | 'diskFull' | 'filesMissing' | 'logServer' | 'recovering' | 'noLeader' | 'behind';
   /** A human-readable explanation of what blocks the member. It may contain server addresses. */
   readonly why: string;
 }
@@ -37,7 +38,7 @@ export interface MemberStatus {
   /** The member's commit index. Older releases do not report it, nor `appliedIndex` and `storage`. */
   readonly commitIndex?: number | undefined;
   readonly appliedIndex?: number | undefined;
-  /** `full` means that the disk with the member's log has no space left. */
+  /** `full` means that the disk with the member's log has no space left, and `missing` that files of the log are gone. */
   readonly storage?: StoreCondition | undefined;
   /**
    * What prevents the member from accepting writes, or null if nothing does. Undefined if its release does not report
@@ -143,7 +144,7 @@ export function parseMemberStatus(id: string, json: unknown): MemberStatus | und
     beganWith: Array.isArray(beganWith) ? beganWith.filter((bootId) => typeof bootId === 'string') : undefined,
     commitIndex: isIndex(commitIndex) ? commitIndex : undefined,
     appliedIndex: isIndex(appliedIndex) ? appliedIndex : undefined,
-    storage: storage === 'writable' || storage === 'full' ? storage : undefined,
+    storage: storage === 'writable' || storage === 'full' || storage === 'missing' ? storage : undefined,
     ...obstacleIn(rest['obstacle']),
     ...(rest['sharesLog'] === true && { sharesLog: true }),
     ...(typeof rest['standalone'] === 'boolean' && { standalone: rest['standalone'] }),

@@ -133,7 +133,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     rule: 'A leader with a full disk transfers leadership.',
     breaks: 'Liveness',
     where: 'group/runtime/disk-faults.integration › makes a single-member group step down',
-    edits: [['group/runtime/leadership-transfer.ts', "if (this.storeCondition === 'full') {", 'if (false) {']],
+    edits: [['group/runtime/leadership-transfer.ts', "if (this.storeCondition !== 'writable') {", 'if (false) {']],
   },
   {
     name: 'full-disk-accepts',
@@ -144,7 +144,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     edits: [
       [
         'group/replicated-log/group-log.ts',
-        "replica.status?.role !== 'leader' || replica.storeCondition === 'full'",
+        "replica.status?.role !== 'leader' || replica.storeCondition !== 'writable'",
         "replica.status?.role !== 'leader'",
       ],
     ],
