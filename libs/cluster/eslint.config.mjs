@@ -6,6 +6,6 @@ export default [
   layers(import.meta.dirname, [
     ['peers'], // the Nest module that the services import
     ['catalog-group', 'engine', 'faults', 'streams'],
-    ['cache', 'tracing'],
+    ['cache', 'lost-files', 'tracing'],
   ]),
 ];

@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { LeaderModule, type LeaderModuleOptions } from '@quorumkit/leader';
-import type { InjectedFaults } from '@toystore/cluster';
+import { type InjectedFaults, LostFilesMonitor } from '@toystore/cluster';
 import { engineOfMember } from '@toystore/cluster/engine';
 import { toyListBytesMax } from '@toystore/contracts';
 import { HmacAuthenticator, METRICS_REGISTRY } from '@toystore/service';
@@ -24,6 +24,7 @@ const snapshotEveryBytes = 2 * 1024 * 1024;
       useFactory: leaderOptions,
     }),
   ],
+  providers: [LostFilesMonitor],
 })
 export class ReplicationModule {}
 

@@ -1,5 +1,6 @@
 import { Module } from '@nestjs/common';
 import { LeaderModule, type LeaderModuleOptions, type PortDecorators, raft } from '@quorumkit/leader';
+import { LostFilesMonitor } from '@toystore/cluster';
 import { engineOfMember } from '@toystore/cluster/engine';
 import { OBSERVER, type Observer } from '@toystore/domain/observer';
 import { HmacAuthenticator, METRICS_REGISTRY } from '@toystore/service';
@@ -37,6 +38,7 @@ const priorityWaitMs = 5_000;
       useFactory: leaderOptions,
     }),
   ],
+  providers: [LostFilesMonitor],
 })
 export class ReplicationModule {}
 
