@@ -30,7 +30,8 @@ unexplained (another 401, such as a proxy's). The exit code is 1 if a process re
 JSON output: {"leader","catalogLeader","services":[{"name","kind","pid","state","url","role",
 "term","lastLogIndex","commitIndex","appliedIndex","orders","hash","logVersion","obstacle"}],"cut"}
 It also has "ordersRefused" while the store rejects orders, "ordersUnknown" if the lab cannot
-determine that, and "hasEarlierRelease", which is true for an upgraded store.`,
+determine that, and "hasEarlierRelease", which is true for an upgraded store. A process that cannot
+write its log has "storage": full, or missing if its files were deleted, moved or replaced.`,
 
   explain: `JSON output: {"product","frontends":[…]}, where a frontend is {"name","kind":"silent","why"} or
 {"name","kind":"explained","wouldServe","version","ageMs","leaseRemainingMs","because",

@@ -2,6 +2,7 @@ import { logVersionMin } from '@toystore/contracts';
 import Table from 'cli-table3';
 import { counted } from '../counted.js';
 import type { CutReport } from '../network/fault-network.js';
+import { lostFilesLines } from '../observation/lost-files.js';
 import { rejectionLines, unreachableLines } from '../observation/rejection.js';
 import { entriesBehind, type StatusReport } from '../observation/status-report.js';
 import type { VerifyReport } from '../verification/verify-report.js';
@@ -54,7 +55,8 @@ export function statusTable(report: StatusReport): string {
     ...unreachableLines(services),
     ...(ordersUnknown === undefined ? [] : [`It is not known whether orders are accepted: ${ordersUnknown}.`]),
     ...(ordersRefused === undefined ? [] : [`Orders are refused: ${ordersRefused}.`]),
-    ...writeBlockerLines(services),
+    ...writeBlockerLines(services.filter(({ storage }) => storage !== 'missing')),
+    ...lostFilesLines(services),
     ...(cut.length === 0 ? [] : [cutLines({ cut })]),
   ];
   return [rendered, ...notes].join('\n');

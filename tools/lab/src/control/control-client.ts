@@ -4,6 +4,7 @@ import { LabError, messageOf, type LabErrorCode } from '../lab-error.js';
 
 import { shellWord } from '../hints/shell-word.js';
 import { processStart } from '../supervision/process-start.js';
+import { restoreLimitMs } from './control-files.js';
 import type { LabCommand } from './lab-command.js';
 import { isCopied, readLabFile, type LabFile } from './lab-file.js';
 
@@ -11,18 +12,28 @@ const responseMarginMs = 60_000;
 const aliveLimitMs = 5_000;
 /** The time limit for stopping the toy store. Each kind of process gets its own grace period, in sequence. */
 const stopLimitMs = 60_000;
-const stopPollMs = 50;
+const pollMs = 50;
 
 /**
  * Sends a command to the supervisor (the lab) of the toy store in `dataDir`. If the lab rejects it, its {@link
  * LabError} is rethrown here. A command that stops the store resolves only when all processes have exited.
  */
 export async function sendCommand(dataDir: string, command: LabCommand): Promise<unknown> {
-  const lab = readLabFile(dataDir);
+  const lab = await findLab(dataDir);
   const response = await sendTo(lab, dataDir, command);
   const stops = command.kind === 'down' || (command.kind === 'export' && command.down);
   if (lab !== undefined && stops) await untilStopped(lab, dataDir);
   return response;
+}
+
+/** Reads `lab.json`. If the folder has just been deleted or replaced, its lab needs a moment to write the file again. */
+async function findLab(dataDir: string): Promise<LabFile | undefined> {
+  const deadline = performance.now() + restoreLimitMs;
+  for (;;) {
+    const lab = readLabFile(dataDir);
+    if ((lab !== undefined && !isCopied(lab, dataDir)) || performance.now() > deadline) return lab;
+    await new Promise((resolve) => setTimeout(resolve, pollMs));
+  }
 }
 
 /** Waits until the toy store has stopped. Its supervisor removes `lab.json` when all processes have exited. */
@@ -35,7 +46,7 @@ async function untilStopped(lab: LabFile, dataDir: string): Promise<void> {
         `The store on ${dataDir} is still being stopped after ${stopLimitMs / 1000} s (lab pid ${lab.pid}). Wait before you copy or start it.`,
         { definite: false },
       );
-    await new Promise((resolve) => setTimeout(resolve, stopPollMs));
+    await new Promise((resolve) => setTimeout(resolve, pollMs));
   }
 }
 

@@ -1,10 +1,13 @@
-import { catalogRoutes, type OrderAudit, orderRoutes, type CatalogAudit } from '@toystore/contracts';
+import { catalogRoutes, type OrderAudit, orderRoutes } from '@toystore/contracts';
 import { asFileError } from '../file-error.js';
 import { LabError, messageOf } from '../lab-error.js';
+import { blockingMembers } from '../observation/lost-files.js';
 import type { ServicePeer } from '../observation/service-peers.js';
+import type { ServiceStatus } from '../observation/status-report.js';
 import { salesViolations } from '../verification/orders-are-sales.js';
 import { checkProduct, stockViolations } from '../verification/stock-conservation.js';
-import { type MovedGroup, readStoreFile, type StoreFile, type StoreFileHead, writeStoreFile } from './store-file.js';
+import { settleStates, type StoreState } from './settle-states.js';
+import { type MovedGroup, readStoreFile, type StoreFileHead, writeStoreFile } from './store-file.js';
 
 /** The leading order replica and the leading catalog, from which the complete state of a running store is read. */
 export interface ExportedStore {
@@ -12,6 +15,14 @@ export interface ExportedStore {
   readonly catalog: ServicePeer;
   /** The ISO 4217 code of the prices, if it is known. */
   readonly currency?: string | undefined;
+}
+
+/** A running store, which may have no leaders. */
+export interface RunningStore {
+  readonly services: () => Promise<readonly ServiceStatus[]>;
+  readonly peer: (name: string) => ServicePeer;
+  readonly leader: (kind: 'order' | 'catalog') => Promise<ServicePeer>;
+  readonly currency: string | undefined;
 }
 
 export interface ExportReport {
@@ -26,11 +37,37 @@ const deadlineMs = 600_000;
  */
 const holdDeadlineMs = 10_000;
 
-/** A consistent snapshot of the store's complete state. */
-interface StoreState {
-  readonly orders: OrderAudit;
-  readonly catalog: CatalogAudit;
-  readonly states: Readonly<Record<MovedGroup, Uint8Array>>;
+/**
+ * Like {@link exportStore}, but also exports a store that cannot write, because its files are gone or its disks are
+ * full. Such a store places no orders, so its state is read without a pause from the members that have applied the most.
+ */
+export async function exportRunningStore(store: RunningStore, file: string): Promise<ExportReport> {
+  const { currency } = store;
+  let services = await store.services();
+  if (blockingMembers(services).length === 0) {
+    try {
+      const [orders, catalog] = [await store.leader('order'), await store.leader('catalog')];
+      return await exportStore({ orders, catalog, currency }, file);
+    } catch (error) {
+      // The members may have noticed only now that they cannot write.
+      services = await store.services();
+      if (blockingMembers(services).length === 0) throw error;
+    }
+  }
+  const members = {
+    orders: store.peer(mostRecent(services, 'order')),
+    catalog: store.peer(mostRecent(services, 'catalog')),
+  };
+  const state = settleStates({ orders: await auditOrders(members), states: await readStates(members) });
+  return writeExport(state, { file, currency });
+}
+
+function mostRecent(services: readonly ServiceStatus[], kind: 'order' | 'catalog'): string {
+  const [member] = services
+    .filter((service) => service.kind === kind && service.appliedIndex !== null)
+    .sort((a, b) => (b.appliedIndex ?? 0) - (a.appliedIndex ?? 0) || (b.term ?? 0) - (a.term ?? 0));
+  if (member === undefined) throw exportError(`no ${kind === 'order' ? 'order replica' : 'catalog'} responds.`);
+  return member.name;
 }
 
 /**
@@ -39,29 +76,25 @@ interface StoreState {
  * back afterwards.
  */
 export async function exportStore(store: ExportedStore, file: string): Promise<ExportReport> {
-  const { orders, catalog, states } = await readStoreState(store);
+  return writeExport(await readStoreState(store), { file, currency: store.currency });
+}
+
+async function writeExport(
+  { orders, catalog, states }: StoreState,
+  { file, currency }: { readonly file: string; readonly currency: string | undefined },
+): Promise<ExportReport> {
   const [broken] = [
     ...stockViolations(catalog.products.map(checkProduct)),
     ...salesViolations(catalog, { audit: orders, orders: orders.soldByProduct }),
   ];
   if (broken !== undefined)
     throw exportError(`${broken.subject}: ${broken.detail} To list all violations: npm run lab -- verify.`);
-  await saveExport(file, { orders: orders.orders, hash: orders.hash, states }, store.currency);
-  return { file, orders: orders.orders, products: catalog.products.filter(({ removed }) => !removed).length };
-}
-
-/** Writes an export file, and reads it back. */
-export async function saveExport(
-  file: string,
-  { orders, hash, states }: StoreFile,
-  currency: string | undefined,
-): Promise<void> {
   const head: StoreFileHead = {
     format: 'toystore-export',
     version: 1,
     exportedAt: new Date().toISOString(),
-    orders,
-    hash,
+    orders: orders.orders,
+    hash: orders.hash,
     ...(currency && { currency }),
   };
   try {
@@ -70,33 +103,38 @@ export async function saveExport(
   } catch (error) {
     throw error instanceof LabError ? error : exportError(`${messageOf(asFileError(error))}.`, error);
   }
+  return { file, orders: orders.orders, products: catalog.products.filter(({ removed }) => !removed).length };
 }
 
-async function readStoreState({ orders, catalog }: ExportedStore): Promise<StoreState> {
+async function readStoreState(store: ExportedStore): Promise<StoreState> {
   const hold = (method: 'POST' | 'DELETE'): Promise<Uint8Array> =>
-    request(orders, { method, path: orderRoutes.hold, deadlineMs: holdDeadlineMs });
-  const state = (peer: ServicePeer, path: string): Promise<Uint8Array> =>
-    request(peer, { method: 'GET', path, deadlineMs });
+    request(store.orders, { method, path: orderRoutes.hold, deadlineMs: holdDeadlineMs });
   await hold('POST');
   let storeState: StoreState;
   try {
-    const [orderAudit, catalogAudit] = await Promise.all([
-      orders.orders.audit({ deadlineMs }),
-      catalog.catalog.audit({ deadlineMs }),
-    ]);
-    if (orderAudit.kind !== 'audit') throw exportError(orderAudit.detail);
-    if (catalogAudit.kind !== 'audit') throw exportError(catalogAudit.detail);
-    const states = {
-      orders: await state(orders, orderRoutes.auditState),
-      catalog: await state(catalog, catalogRoutes.auditState),
-    };
-    storeState = { orders: orderAudit.audit, catalog: catalogAudit.audit, states };
+    const [orders, catalog] = await Promise.all([auditOrders(store), store.catalog.catalog.audit({ deadlineMs })]);
+    if (catalog.kind !== 'audit') throw exportError(catalog.detail);
+    storeState = { orders, catalog: catalog.audit, states: await readStates(store) };
   } catch (error) {
     await hold('DELETE').catch(() => undefined);
     throw error;
   }
   await hold('DELETE');
   return storeState;
+}
+
+async function auditOrders({ orders }: ExportedStore): Promise<OrderAudit> {
+  const response = await orders.orders.audit({ deadlineMs });
+  if (response.kind !== 'audit') throw exportError(response.detail);
+  return response.audit;
+}
+
+/** The orders are read first, so that the catalog's state contains the sale of each of them. */
+async function readStates({ orders, catalog }: ExportedStore): Promise<StoreState['states']> {
+  return {
+    orders: await request(orders, { method: 'GET', path: orderRoutes.auditState, deadlineMs }),
+    catalog: await request(catalog, { method: 'GET', path: catalogRoutes.auditState, deadlineMs }),
+  };
 }
 
 async function request(
@@ -108,6 +146,6 @@ async function request(
   throw exportError(`${spec.name} responded with ${status}: ${body.toString('utf8', 0, 500)}`);
 }
 
-export function exportError(why: string, cause?: unknown): LabError {
+function exportError(why: string, cause?: unknown): LabError {
   return new LabError('not-exported', `The store was not exported, and no file was written: ${why}`, { cause });
 }

@@ -58,8 +58,19 @@ async function observeReplica(peer: ServicePeer): Promise<Observation> {
   ]);
   if (response?.kind !== 'audit') return { ...unobserved, ...status };
   const { role, term, lastLogIndex, commitIndex, appliedIndex, orders, hash } = response.audit;
-  const { obstacle = null, logVersion = null } = status;
-  return { role, term, lastLogIndex, commitIndex, appliedIndex, orders, hash, logVersion, obstacle };
+  const { obstacle = null, logVersion = null, storage } = status;
+  return {
+    role,
+    term,
+    lastLogIndex,
+    commitIndex,
+    appliedIndex,
+    orders,
+    hash,
+    logVersion,
+    obstacle,
+    ...(storage && { storage }),
+  };
 }
 
 async function observeCatalog(peer: ServicePeer): Promise<Observation> {
@@ -82,6 +93,7 @@ export async function leaderStatus(
   const fields = JSON.parse(body.toString('utf8')) as Record<string, unknown>;
   const number = (name: string): number | null => (typeof fields[name] === 'number' ? fields[name] : null);
   const text = (name: string): string | null => (typeof fields[name] === 'string' ? fields[name] : null);
+  const storage = text('storage');
   return {
     role: text('role'),
     term: number('term'),
@@ -91,6 +103,7 @@ export async function leaderStatus(
     hash: text('digest'),
     logVersion: number('commandsNeeded'),
     obstacle: (fields['obstacle'] as { readonly why: string } | null | undefined)?.why ?? null,
+    ...((storage === 'full' || storage === 'missing') && { storage }),
   };
 }
 

@@ -1,5 +1,6 @@
 import { messageOf } from '../lab-error.js';
 import type { ServiceKind } from '../topology/store-topology.js';
+import { blockingMembers } from './lost-files.js';
 import type { ServicePeer } from './service-peers.js';
 import { isUnknown, type StatusReport } from './status-report.js';
 
@@ -17,7 +18,10 @@ export async function withOrderAvailability(
   report: StatusReport,
   peer: (name: string) => ServicePeer,
 ): Promise<StatusReport> {
-  const { leader, catalogLeader } = report;
+  const { leader, catalogLeader, services } = report;
+  // A member that cannot be queried may complete the majority.
+  const blocking = blockingMembers(services, isUnknown).map(({ name }) => name);
+  if (blocking.length > 0) return { ...report, ordersRefused: `${blocking.join(', ')} cannot write to disk` };
   const ofOrders = leader === null ? withoutLeader('order', report) : {};
   const ofCatalogs = catalogLeader === null ? withoutLeader('catalog', report) : {};
   const outage = [ofOrders, ofCatalogs].find(({ ordersRefused }) => ordersRefused !== undefined);

@@ -16,6 +16,8 @@ export interface Observation {
   readonly logVersion: number | null;
   /** The reason why the process cannot accept writes. */
   readonly obstacle: string | null;
+  /** Present while the process cannot write its log, because its disk is full or the log's files are gone. */
+  readonly storage?: 'full' | 'missing';
   /** Present when the process is reachable but rejects the lab's requests. */
   readonly rejection?: Rejection;
 }

@@ -3,7 +3,7 @@ import { Traffic } from '@toystore/demo/traffic';
 import { correctToy } from '../corrections/correct-toy.js';
 import { sendFaultCommand, type FaultedProcess, type FaultCommand } from '../faults/process-faults.js';
 import { LabError } from '../lab-error.js';
-import { type ExportReport, exportStore } from '../moving/export-store.js';
+import { type ExportReport, exportRunningStore } from '../moving/export-store.js';
 import type { CutReport, FaultNetwork } from '../network/fault-network.js';
 import type { Cut, ProcessPair } from '../network/link-table.js';
 import { explainAt, requireProductName, type ExplainReport } from '../observation/explain-product.js';
@@ -291,9 +291,16 @@ export class LocalStore {
     const frontends = withoutOrders ? this.services.filter(isRunningFrontend).map(({ name }) => name) : [];
     await Promise.all(frontends.map((name) => this.kill(name, 'SIGTERM')));
     try {
-      const [orders, catalog] = [await this.resolve('leader'), await this.leadingCatalog()];
-      const leaders = { orders: this.peers.peer(orders), catalog: this.peers.peer(catalog), currency };
-      return await exportStore(leaders, file);
+      return await exportRunningStore(
+        {
+          services: async () => (await this.status()).services,
+          peer: (name) => this.peers.peer(name),
+          leader: async (kind) =>
+            this.peers.peer(await (kind === 'order' ? this.resolve('leader') : this.leadingCatalog())),
+          currency,
+        },
+        file,
+      );
     } catch (error) {
       for (const name of frontends) this.start(name);
       throw error;

@@ -15,7 +15,7 @@ import {
 import type { LabCommand } from '../control/lab-command.js';
 import { correctToy } from '../corrections/correct-toy.js';
 import { LabError } from '../lab-error.js';
-import { exportStore } from '../moving/export-store.js';
+import { type ExportReport, exportRunningStore } from '../moving/export-store.js';
 import { observeService } from '../observation/observe-service.js';
 import { type ServicePeer, ServicePeers, signedTransports } from '../observation/service-peers.js';
 import { rejectionLines, unreachableLines } from '../observation/rejection.js';
@@ -59,14 +59,7 @@ export async function runOnMembers(
         return await verifyStore(() => takeSnapshot(store.members), command);
       case 'export':
         if (command.down) throw onlyForParent('export --down');
-        return await exportStore(
-          {
-            orders: await store.leading('order'),
-            catalog: await store.leading('catalog'),
-            currency: environment['CURRENCY'],
-          },
-          command.file,
-        );
+        return await store.export(command.file, environment['CURRENCY']);
       case 'import-toys':
       case 'import-toys-with-options': {
         const { list, apply, encoding, listOptions } = command;
@@ -148,6 +141,18 @@ class MemberStore {
     requireAccepted(group);
     const finding = `No reachable ${kind === 'order' ? 'order replica' : 'catalog'} is the leader.`;
     throw new LabError('no-leader', [finding, ...unreachableLines(group), 'Nothing was changed.'].join('\n'));
+  }
+
+  export(file: string, currency: string | undefined): Promise<ExportReport> {
+    return exportRunningStore(
+      {
+        services: async () => (await this.status()).services,
+        peer: (name) => this.peers.peer(name),
+        leader: (kind) => this.leading(kind),
+        currency,
+      },
+      file,
+    );
   }
 
   close(): Promise<void> {

@@ -1,10 +1,11 @@
 import { flag, loadClusterSecret } from '@toystore/service';
 import { labPagePath } from '@toystore/contracts';
 import { existsSync, mkdirSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ControlServer } from '../control/control-server.js';
 import { isLabAlive } from '../control/control-client.js';
+import { keepControlFiles } from '../control/control-files.js';
 import { commandsForStore } from '../hints/commands-for-store.js';
 import { shellWord } from '../hints/shell-word.js';
 import { folderIdentity } from '../control/folder-identity.js';
@@ -14,8 +15,9 @@ import { LabError } from '../lab-error.js';
 import { finishImport, bootstrapStore, requireNewStore, requireNoHalfImport } from '../moving/bootstrap-store.js';
 import { readStoreFile } from '../moving/store-file.js';
 import { FaultNetwork } from '../network/fault-network.js';
+import { watchLostFiles } from '../observation/lost-files.js';
 import { probeReadiness } from '../observation/observe-service.js';
-import { ServicePeers, signedTransports } from '../observation/service-peers.js';
+import { type ServicePeer, ServicePeers, signedTransports } from '../observation/service-peers.js';
 import type { ProcessExit } from '../supervision/managed-process.js';
 import { leftoversEnded } from '../supervision/pid-file.js';
 import { processStart } from '../supervision/process-start.js';
@@ -187,7 +189,18 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
 
   const pagePath = labPagePath({ controlPort: Number(new URL(file.controlUrl).port), token: file.token });
   const pageUrls = hasLabPage(env) ? urls.map((frontend) => `${frontend}${pagePath}`) : [];
+  const { onNotice } = options;
+  const paths = [clusterSecretFile(dataDir), join(dataDir, 'store-name')];
+  const stopKeeping = keepControlFiles({ dataDir, labFile: file, paths, onNotice });
+  const members = (): readonly ServicePeer[] =>
+    store.services.flatMap(({ name, spec, state }) =>
+      spec.kind !== 'frontend' && state === 'running' ? peers.peer(name) : [],
+    );
+  const stopWatching =
+    onNotice && watchLostFiles({ members, services: async () => (await store.status()).services }, onNotice);
   const release = async (): Promise<void> => {
+    stopWatching?.();
+    stopKeeping();
     discardLabFile(dataDir, file);
     await control.close();
   };

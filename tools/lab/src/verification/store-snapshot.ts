@@ -34,4 +34,7 @@ export interface WorkingStore {
   readonly unchecked?: readonly UncheckedReplica[];
 }
 
-export type StoreSnapshot = RestingStore | WorkingStore;
+export type StoreSnapshot = (RestingStore | WorkingStore) & {
+  /** The names of the processes that have lost the files of their logs. */
+  readonly lostFiles?: readonly string[];
+};

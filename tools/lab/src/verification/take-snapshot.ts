@@ -1,5 +1,6 @@
 import type { CatalogAudit, OrderAudit, OrderView } from '@toystore/contracts';
 import { messageOf } from '../lab-error.js';
+import { lacksFiles } from '../observation/lost-files.js';
 import type { ServicePeer } from '../observation/service-peers.js';
 import { isUnchanged, whyNotIdle, whyUnrecorded } from './idle-check.js';
 import { type CatalogCopy, leadingCopy, whyCopiesDiffer } from './catalog-copies.js';
@@ -22,6 +23,15 @@ export interface StoreMembers {
  * cause a rejection.
  */
 export async function takeSnapshot(members: StoreMembers): Promise<StoreSnapshot> {
+  const snapshot = await readStates(members);
+  const { catalog, catalogs = catalog === undefined ? [] : [catalog], replicas } = members;
+  const peers = [...catalogs, ...replicas];
+  const isLost = await Promise.all(peers.map(lacksFiles));
+  const lostFiles = peers.filter((_, offset) => isLost[offset]).map(({ spec }) => spec.name);
+  return lostFiles.length === 0 ? snapshot : { ...snapshot, lostFiles };
+}
+
+async function readStates(members: StoreMembers): Promise<StoreSnapshot> {
   const reasons: string[] = [];
   const query = async <T>(name: string, request: () => Promise<T>): Promise<readonly T[]> => {
     try {

@@ -33,7 +33,7 @@ export function judgeStore(
   { allowUnchecked = false }: { readonly allowUnchecked?: boolean } = {},
 ): VerifyReport {
   const unchecked = snapshot.unchecked ?? [];
-  const missing = allowUnchecked ? [] : uncheckedViolations(unchecked);
+  const missing = [...lostFilesViolations(snapshot), ...(allowUnchecked ? [] : uncheckedViolations(unchecked))];
   switch (snapshot.kind) {
     case 'at-rest': {
       const { catalog, copies = [], replicas } = snapshot;
@@ -71,6 +71,14 @@ export function judgeStore(
       ]);
     }
   }
+}
+
+function lostFilesViolations({ lostFiles = [] }: StoreSnapshot): readonly Violation[] {
+  return lostFiles.map((name) => ({
+    invariant: 'data-on-disk',
+    subject: name,
+    detail: 'Its log files were deleted, moved or replaced. Do not stop it yet: the status command says what to do.',
+  }));
 }
 
 function uncheckedViolations(unchecked: readonly UncheckedReplica[]): readonly Violation[] {

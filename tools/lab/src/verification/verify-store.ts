@@ -24,7 +24,8 @@ export async function verifyStore(
 ): Promise<VerifyReport> {
   const deadline = performance.now() + (options.restWaitMs ?? idleWaitMsDefault);
   let snapshot = await readSnapshot();
-  while (snapshot.kind === 'at-work' && performance.now() < deadline) {
+  // A process that has lost its files never catches up, so waiting cannot help.
+  while (snapshot.kind === 'at-work' && snapshot.lostFiles === undefined && performance.now() < deadline) {
     await new Promise((resolve) => setTimeout(resolve, pollMs));
     snapshot = await readSnapshot();
   }

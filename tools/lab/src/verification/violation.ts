@@ -4,6 +4,8 @@ export type Invariant =
   | 'at-rest'
   /** Every replica could be queried. */
   | 'all-checked'
+  /** No running process has lost the files of its log. */
+  | 'data-on-disk'
   /** initial + restocked + adjusted − sold = current ≥ 0 for every product. */
   | 'stock-conservation'
   /** While no order is in progress, the placed orders are exactly the sales that the catalog has recorded. */
