@@ -1,5 +1,6 @@
 export { CatalogAudit, ProductAudit } from './audit/catalog-audit.js';
 export { OrderAudit, SoldProduct } from './audit/order-audit.js';
+export { KnownFrontend, knownFrontendsMax, SettingsAudit } from './audit/settings-audit.js';
 export { addToSoldDigest, emptySoldDigest, type Sale } from './audit/sold-digest.js';
 export type { Unavailable } from './clients/read-response.js';
 export { callDeadlineMsDefault, type CallOptions } from './clients/call-sender.js';
@@ -244,7 +245,7 @@ export {
 } from './transport/transport-error.js';
 export { UndiciTransport, type UndiciTransportOptions } from './transport/undici-transport.js';
 export { unreachable } from './unreachable.js';
-export { fieldProblemsMax, fieldProblemsOf, parseDto, type ParsedDto } from './validation/parse-dto.js';
+export { fieldProblemsMax, fieldProblemsOf, parseDto, type ParsedDto, parseResponse } from './validation/parse-dto.js';
 export {
   FlagProperty,
   HexProperty,

@@ -35,6 +35,7 @@ export const catalogRoutes = {
   heartbeat: '/subscribers/:id/heartbeat',
   audit: '/audit',
   auditCopy: '/audit/copy',
+  auditSettings: '/audit/settings',
   auditState: '/audit/state',
 } as const;
 
@@ -50,6 +51,7 @@ export const orderRoutes = {
 /** The routes of the frontend's internal listener. */
 export const frontendRoutes = {
   cacheEntry: '/cache/:collection/:key',
+  auditSettings: '/audit/settings',
 } as const;
 
 /** The internal routes that exist only in a process that was started with fault injection. */

@@ -49,6 +49,16 @@ function signed(
   return catalog.sign({ method: 'DELETE', path, receiver, body: Buffer.alloc(0) });
 }
 
+describe('GET /audit/settings', () => {
+  it('reports the currency to a signed call on the internal port only', async () => {
+    const call = { method: 'GET', url: '/audit/settings' } as const;
+
+    expect(JSON.parse(String((await injectSigned(internal, call)).body))).toMatchObject({ currency: 'USD' });
+    expect((await internal.inject(call)).statusCode).toBe(401);
+    expect((await shop.inject(call)).statusCode).toBe(404);
+  });
+});
+
 describe('a cache invalidation request (DELETE) from the catalog to the frontend', () => {
   it.each([
     ['HTTP', injectSigned],

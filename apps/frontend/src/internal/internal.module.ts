@@ -10,13 +10,23 @@ import {
   Readiness,
   SERVICE_SETTINGS,
 } from '@toystore/service';
+import { frontendConfig } from '../config/frontend.config.js';
+import { SettingsController } from './settings.controller.js';
 
 /** The providers that the frontend's public and internal Nest applications share. */
-const shared = [SERVICE_SETTINGS, JsonLogger, HmacAuthenticator, Readiness, BeforeShutdown, CoherentCache];
+const shared = [
+  SERVICE_SETTINGS,
+  JsonLogger,
+  HmacAuthenticator,
+  Readiness,
+  BeforeShutdown,
+  CoherentCache,
+  frontendConfig.KEY,
+];
 
 /**
- * The root module of the frontend's internal port. It serves the catalog's `DELETE /cache/…`, and the health routes for
- * probes that cannot use the public port.
+ * The root module of the frontend's internal port. It serves the catalog's `DELETE /cache/…`, the settings for
+ * `lab status`, and the health routes for probes that cannot use the public port.
  */
 @Module({
   imports: [
@@ -27,7 +37,7 @@ const shared = [SERVICE_SETTINGS, JsonLogger, HmacAuthenticator, Readiness, Befo
       useFactory: (cache: CoherentCache, authenticator: HmacAuthenticator) => ({ cache, auth: authenticator.calling }),
     }),
   ],
-  controllers: [HealthController],
+  controllers: [HealthController, SettingsController],
 })
 export class InternalModule {
   /** Each Nest application has its own container, so the shared providers are taken from the public one. */

@@ -26,12 +26,17 @@ const commandNotes: Readonly<Record<string, string>> = {
   status: `With --env, a process is running, silent (unreachable from this machine) or rejected. Its
 "rejection" is wrong-secret, wrong-address (a process with another id has this address) or
 unexplained (another 401, such as a proxy's). The exit code is 1 if a process rejects the lab.
+The frontends are those that the leading catalog knows. One that has died stays listed for an hour,
+or until another catalog leads.
 
 JSON output: {"leader","catalogLeader","services":[{"name","kind","pid","state","url","role",
 "term","lastLogIndex","commitIndex","appliedIndex","orders","hash","logVersion","obstacle"}],"cut"}
 It also has "ordersRefused" while the store rejects orders, "ordersUnknown" if the lab cannot
 determine that, and "hasEarlierRelease", which is true for an upgraded store. A process that cannot
-write its log has "storage": full, or missing if its files were deleted, moved or replaced.`,
+write its log has "storage": full, or missing if its files were deleted, moved or replaced. "differences"
+lists the shop's settings that are not equal on all processes, as [{"setting","values":[{"value",
+"names"}]}]. With --env, the frontends are in "frontends" instead of "services", and
+"hostsWithoutFrontend" names machines that run an order replica but no known frontend.`,
 
   explain: `JSON output: {"product","frontends":[…]}, where a frontend is {"name","kind":"silent","why"} or
 {"name","kind":"explained","wouldServe","version","ageMs","leaseRemainingMs","because",

@@ -4,6 +4,7 @@ import { counted } from '../counted.js';
 import type { CutReport } from '../network/fault-network.js';
 import { lostFilesLines } from '../observation/lost-files.js';
 import { rejectionLines, unreachableLines } from '../observation/rejection.js';
+import { differenceLines } from '../observation/shop-settings.js';
 import { entriesBehind, type StatusReport } from '../observation/status-report.js';
 import type { VerifyReport } from '../verification/verify-report.js';
 
@@ -28,7 +29,9 @@ function table(head: readonly string[], rows: readonly (readonly string[])[], nu
 }
 
 export function statusTable(report: StatusReport): string {
-  const { leader, catalogLeader, services, cut, ordersRefused, ordersUnknown, hasEarlierRelease } = report;
+  const { leader, catalogLeader, cut, ordersRefused, ordersUnknown, hasEarlierRelease } = report;
+  const { frontends = [], hostsWithoutFrontend: hosts, differences = [] } = report;
+  const services = [...report.services, ...frontends];
   const rows = services.map((service) => [
     [leader, catalogLeader].includes(service.name) ? `${service.name} *` : service.name,
     service.state,
@@ -53,6 +56,9 @@ export function statusTable(report: StatusReport): string {
     ...(hasEarlierRelease ? rollbackLines(services) : []),
     ...rejectionLines(services),
     ...unreachableLines(services),
+    ...(report.frontends?.length === 0 ? ['No frontend is known to the catalog.'] : []),
+    ...(hosts === undefined ? [] : [`No frontend is known on ${hosts.join(', ')}.`]),
+    ...differenceLines(differences),
     ...(ordersUnknown === undefined ? [] : [`It is not known whether orders are accepted: ${ordersUnknown}.`]),
     ...(ordersRefused === undefined ? [] : [`Orders are refused: ${ordersRefused}.`]),
     ...writeBlockerLines(services.filter(({ storage }) => storage !== 'missing')),

@@ -2,6 +2,7 @@ import type { Cut } from '../network/link-table.js';
 import type { ProcessState } from '../supervision/process-state.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
 import type { Rejection } from './rejection.js';
+import type { SettingDifference } from './shop-settings.js';
 
 /** The state that a process reports. A field is null if it does not apply to the process. */
 export interface Observation {
@@ -47,6 +48,15 @@ export interface StatusReport {
   readonly ordersUnknown?: string;
   /** Whether a release before 0.2.0 has stored orders in the store. Absent if that is not known. */
   readonly hasEarlierRelease?: boolean;
+  /**
+   * The frontends that the catalogs know. Absent if no catalog could list them, and in a store that the lab has started,
+   * whose frontends are in `services`.
+   */
+  readonly frontends?: readonly ServiceStatus[];
+  /** The machines without a known frontend, in a store whose frontends run alongside its order replicas. */
+  readonly hostsWithoutFrontend?: readonly string[];
+  /** The settings that must be equal on all processes, but are not. Absent if there are none. */
+  readonly differences?: readonly SettingDifference[];
 }
 
 export const unobserved: Observation = {

@@ -11,6 +11,7 @@ import { type CacheWaits, cacheWaitsOf } from '../observation/cache-waits.js';
 import { observeService } from '../observation/observe-service.js';
 import { fetchMessageTraces } from '../observation/fetch-message-traces.js';
 import type { ServicePeers } from '../observation/service-peers.js';
+import { findDifferences, querySettings } from '../observation/shop-settings.js';
 import { withFindings } from '../observation/status-findings.js';
 import { reportStatus, unobserved, type StatusReport } from '../observation/status-report.js';
 import { currencyOf } from '../observation/store-currency.js';
@@ -241,11 +242,16 @@ export class LocalStore {
   }
 
   /**
-   * Like {@link status}, but also reports why orders are being rejected, if they are. This makes the order leader probe
-   * the catalog.
+   * Like {@link status}, but also reports why orders are being rejected, if they are, and which settings differ. This
+   * makes the order leader probe the catalog.
    */
   async condition(): Promise<StatusReport> {
-    return withFindings(await this.status(), (name) => this.peers.peer(name));
+    const configured = this.services.filter(({ spec, state }) => spec.kind !== 'order' && state === 'running');
+    const [report, settings] = await Promise.all([
+      this.status().then((status) => withFindings(status, (name) => this.peers.peer(name))),
+      querySettings(configured.map(({ name }) => this.peers.peer(name))),
+    ]);
+    return { ...report, ...findDifferences(settings) };
   }
 
   /**

@@ -16,9 +16,16 @@ import type { LabCommand } from '../control/lab-command.js';
 import { correctToy } from '../corrections/correct-toy.js';
 import { LabError } from '../lab-error.js';
 import { type ExportReport, exportRunningStore } from '../moving/export-store.js';
+import { findFrontends, type FoundFrontends, hostsWithoutFrontend } from '../observation/find-frontends.js';
 import { observeService } from '../observation/observe-service.js';
-import { type ServicePeer, ServicePeers, signedTransports } from '../observation/service-peers.js';
+import {
+  type ServicePeer,
+  ServicePeers,
+  signedTransports,
+  type TransportFactory,
+} from '../observation/service-peers.js';
 import { rejectionLines, unreachableLines } from '../observation/rejection.js';
+import { findDifferences, prevailingCurrency, querySettings } from '../observation/shop-settings.js';
 import { withFindings } from '../observation/status-findings.js';
 import { reportStatus, type ServiceStatus, type StatusReport } from '../observation/status-report.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
@@ -59,7 +66,7 @@ export async function runOnMembers(
         return await verifyStore(() => takeSnapshot(store.members), command);
       case 'export':
         if (command.down) throw onlyForParent('export --down');
-        return await store.export(command.file, environment['CURRENCY']);
+        return await store.export(command.file, (await store.currency()) ?? environment['CURRENCY']);
       case 'import-toys':
       case 'import-toys-with-options': {
         const { list, apply, encoding, listOptions } = command;
@@ -69,7 +76,7 @@ export async function runOnMembers(
           encoding,
           listOptions,
         });
-        return { ...report, currency: environment['CURRENCY'] };
+        return { ...report, currency: (await store.currency()) ?? environment['CURRENCY'] };
       }
       case 'export-toys':
         return await exportToys(() => store.leading('catalog'));
@@ -98,16 +105,20 @@ function onlyForParent(command: string): LabError {
 }
 
 class MemberStore {
+  private readonly peers: ServicePeers;
+
   private constructor(
     private readonly specs: readonly ServiceSpec[],
-    private readonly peers: ServicePeers,
-  ) {}
+    private readonly transports: TransportFactory,
+  ) {
+    this.peers = new ServicePeers(specs, transports);
+  }
 
   static async open(environment: Environment, warn?: (message: string) => void): Promise<MemberStore> {
     const settings = readConfig(schema, environment);
     const secret = await secretIn(settings, warn);
     const specs = [...specsOf('catalog', catalogsOf(settings)), ...specsOf('order', settings.members)];
-    return new MemberStore(specs, new ServicePeers(specs, signedTransports(secret)));
+    return new MemberStore(specs, signedTransports(secret));
   }
 
   get members(): Parameters<typeof takeSnapshot>[0] {
@@ -130,7 +141,23 @@ class MemberStore {
   }
 
   async condition(): Promise<StatusReport> {
-    return withFindings(await this.status(), (name) => this.peers.peer(name));
+    const status = await this.status();
+    const [report, { frontends, settings }] = await Promise.all([
+      withFindings(status, (name) => this.peers.peer(name)),
+      this.survey(status),
+    ]);
+    const hosts = await hostsWithoutFrontend(status.services, frontends ?? []);
+    return {
+      ...report,
+      ...(frontends && { frontends }),
+      ...(hosts.length > 0 && { hostsWithoutFrontend: hosts }),
+      ...findDifferences(settings),
+    };
+  }
+
+  /** The currency of the running processes. It is undefined if their release does not report it. */
+  async currency(): Promise<string | undefined> {
+    return prevailingCurrency((await this.survey(await this.status())).settings);
   }
 
   async leading(kind: 'order' | 'catalog'): Promise<ServicePeer> {
@@ -157,6 +184,14 @@ class MemberStore {
 
   close(): Promise<void> {
     return this.peers.close();
+  }
+
+  /** Finds the frontends, and queries their settings and those of the catalogs. */
+  private async survey(status: StatusReport): Promise<FoundFrontends> {
+    const running = status.services.filter(({ kind, state }) => kind === 'catalog' && state === 'running');
+    const catalogs = await querySettings(running.map(({ name }) => this.peers.peer(name)));
+    const { frontends, settings } = await findFrontends(status, catalogs, this.transports);
+    return { frontends, settings: new Map([...catalogs, ...settings]) };
   }
 
   private ofKind(kind: ServiceKind): readonly ServicePeer[] {
