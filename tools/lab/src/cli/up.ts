@@ -12,7 +12,7 @@ import { shopSettings } from './shop-settings.js';
 import { storeSettings } from './store-settings.js';
 import { hasPassword, redactEngine } from '../store/redact-engine.js';
 import { engineEnvironment } from '../store/store-name.js';
-import { LabError } from '../lab-error.js';
+import { LabError, messageOf } from '../lab-error.js';
 import { watchFirstImport } from '../toys/first-import.js';
 import { stopOnHangUp } from './stop-on-hang-up.js';
 import { surviveErrors } from './survive-errors.js';
@@ -91,6 +91,8 @@ export async function up(options: UpOptions & { log: (line: string) => void }): 
           if (problem !== undefined)
             log(`The store will open when its log server is available. Current problem: ${problem}`);
         });
+        // Load the rest of the export's code now, because `git clean` deletes it together with the data folder.
+        import('../moving/settle-states.js').catch((error: unknown) => log(messageOf(error)));
         if (interrupts.signal.aborted) void store.stop();
       },
       onUnexpectedExit: (name, exit) => {

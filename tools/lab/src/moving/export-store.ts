@@ -6,7 +6,7 @@ import type { ServicePeer } from '../observation/service-peers.js';
 import type { ServiceStatus } from '../observation/status-report.js';
 import { salesViolations } from '../verification/orders-are-sales.js';
 import { checkProduct, stockViolations } from '../verification/stock-conservation.js';
-import { settleStates, type StoreState } from './settle-states.js';
+import type { StoreState } from './settle-states.js';
 import { type MovedGroup, readStoreFile, type StoreFileHead, writeStoreFile } from './store-file.js';
 
 /** The leading order replica and the leading catalog, from which the complete state of a running store is read. */
@@ -58,6 +58,8 @@ export async function exportRunningStore(store: RunningStore, file: string): Pro
     orders: store.peer(mostRecent(services, 'order')),
     catalog: store.peer(mostRecent(services, 'catalog')),
   };
+  // Imported lazily, because the business rules take half a second to load.
+  const { settleStates } = await import('./settle-states.js');
   const state = settleStates({ orders: await auditOrders(members), states: await readStates(members) });
   return writeExport(state, { file, currency });
 }
