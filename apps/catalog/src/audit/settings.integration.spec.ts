@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { MemoryLogStore } from '@quorumkit/leader/testing';
+import { MemoryLogStore } from '@quorumkit/leader/internal/testing';
 import { CatalogApp } from '../testing/catalog-app.js';
 
 const ending: (() => Promise<unknown>)[] = [];

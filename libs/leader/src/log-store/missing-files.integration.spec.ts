@@ -37,7 +37,7 @@ async function setUp() {
   });
   opened.push(store);
   await store.open();
-  await store.append(batch({ hardState: { term: 1 }, entries: run(1, 3, 1) }));
+  await store.append(batch({ entries: run(1, 3, 1) }));
   await store.append(batch({ snapshot: snapshot(2, 1) }));
   await store.append(batch({ entries: run(4, 4, 1) }));
   const append = (): Promise<string> => store.append(batch({ entries: run(5, 5, 1) })).then(() => 'acknowledged');

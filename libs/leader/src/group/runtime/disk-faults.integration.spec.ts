@@ -90,6 +90,22 @@ async function onFiles(options: Partial<InMemoryClusterOptions<Notes>> = {}) {
   return { clock, cluster, disk: (id: string) => storages.get(id) as FileStorage };
 }
 
+describe('a leader whose log files are missing', () => {
+  it('transfers leadership, accepts no entries and reports the obstacle', async () => {
+    const { clock, cluster } = await onFiles();
+    const first = cluster.leader as Member;
+
+    first.replica?.storeConditionChanged('missing');
+    await clock.until(() => cluster.leader !== undefined && cluster.leader.id !== first.id, 'another leader');
+    await write(clock, cluster.leader as Member, 'after');
+    await clock.advance(500);
+
+    expect(first.replica?.obstacle()?.kind).toBe('filesMissing');
+    expect(first.stateMachine.notes).toEqual([]);
+    expect(cluster.leader?.stateMachine.notes).toEqual(['after']);
+  });
+});
+
 describe('a disk that fills up', () => {
   it('makes the leader transfer leadership and stay as a follower, and loses no acknowledged write', async () => {
     const { clock, cluster, disk } = await onFiles();
