@@ -99,6 +99,16 @@ describe('a running store whose files are deleted [needs Linux]', () => {
     300_000,
   );
 
+  it('names the members that may have later orders than its export', async () => {
+    const { folder, dataDir, store, lab, reported } = await busyStore();
+    await store.kill('order-1');
+
+    remove(dataDir);
+
+    await reported('Do not stop the store');
+    expect((await lab('export', join(folder, 'saved.toystore'))).output).toContain('order-1 did not respond');
+  }, 300_000);
+
   it('keeps selling without the folder of the order leader, which is then rebuilt', async () => {
     const { dataDir, store, shoppers, reported } = await busyStore();
     const lost = (await store.status()).leader ?? 'order-3';

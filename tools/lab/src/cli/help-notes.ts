@@ -33,9 +33,10 @@ JSON output: {"leader","catalogLeader","services":[{"name","kind","pid","state",
 "term","lastLogIndex","commitIndex","appliedIndex","orders","hash","logVersion","obstacle"}],"cut"}
 It also has "ordersRefused" while the store rejects orders, "ordersUnknown" if the lab cannot
 determine that, and "hasEarlierRelease", which is true for an upgraded store. A process that cannot
-write its log has "storage": full, or missing if its files were deleted, moved or replaced. "differences"
-lists the shop's settings that are not equal on all processes, as [{"setting","values":[{"value",
-"names"}]}]. With --env, the frontends are in "frontends" instead of "services", and
+write its log has "storage": full, or missing if its files were deleted, moved or replaced.
+
+"differences" lists the shop's settings that differ, as [{"setting","values":[{"value","names"}]}].
+With --env, the frontends are in "frontends" instead of "services", and
 "hostsWithoutFrontend" names machines that run an order replica but no known frontend.`,
 
   explain: `JSON output: {"product","frontends":[…]}, where a frontend is {"name","kind":"silent","why"} or

@@ -29,6 +29,8 @@ export interface ExportReport {
   readonly file: string;
   readonly orders: number;
   readonly products: number;
+  /** The members that did not respond while the store could not write. They may have later orders. */
+  readonly unread?: readonly string[];
 }
 
 const deadlineMs = 600_000;
@@ -61,7 +63,8 @@ export async function exportRunningStore(store: RunningStore, file: string): Pro
   // Imported lazily, because the business rules take half a second to load.
   const { settleStates } = await import('./settle-states.js');
   const state = settleStates({ orders: await auditOrders(members), states: await readStates(members) });
-  return writeExport(state, { file, currency });
+  const unread = services.flatMap(({ name, kind, term }) => (kind !== 'frontend' && term === null ? name : []));
+  return { ...(await writeExport(state, { file, currency })), ...(unread.length > 0 && { unread }) };
 }
 
 function mostRecent(services: readonly ServiceStatus[], kind: 'order' | 'catalog'): string {
