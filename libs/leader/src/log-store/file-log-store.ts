@@ -353,24 +353,25 @@ export class FileLogStore implements LogStore {
   }
 
   /**
-   * Runs a write once every file of the log exists. A write that fails because files have disappeared rejects only when
-   * they are back or the store is closed. The failure would end the process, whose memory may be the last copy.
+   * Runs a write, and resolves once every file of the log exists. A write that fails because files have disappeared
+   * rejects only when they are back or the store is closed. The failure would end the process, whose memory may be the
+   * last copy.
    */
-  #whileFilesExist(write: () => Promise<void>): Promise<void> {
+  async #whileFilesExist(write: () => Promise<void>): Promise<void> {
     const watch = this.#watch;
     if (watch === undefined) return write();
-    return watch.checkQuickly().then(async () => {
+    if (watch.isMissing) await this.#untilFilesExist();
+    try {
+      // The files are checked while the disk is busy, so that the check adds no latency.
+      await Promise.all([write(), watch.checkQuickly()]);
+    } catch (error) {
+      // A recursive deletion may have removed the temporary file of this write before any file of the log.
+      if (systemCodeOf(error) === 'ENOENT') await this.#options.pause(missingPauseMs);
+      await watch.check();
       await this.#untilFilesExist();
-      try {
-        await write();
-      } catch (error) {
-        // A recursive deletion may have removed the temporary file of this write before any file of the log.
-        if (systemCodeOf(error) === 'ENOENT') await this.#options.pause(missingPauseMs);
-        await watch.check();
-        await this.#untilFilesExist();
-        throw error;
-      }
-    });
+      throw error;
+    }
+    if (watch.isMissing) await this.#untilFilesExist();
   }
 
   /** @throws StorageFailedError if the store is closed first. */

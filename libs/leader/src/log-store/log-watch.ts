@@ -6,6 +6,8 @@ import { isOwnDisk } from './lock/own-disk.js';
 
 /** The interval of the check that runs even if nothing is written, in ms. */
 const checkIntervalMs = 1000;
+/** Two changes of a folder within this time may get the same modification time, in ms. */
+const timestampTickMs = 20;
 
 export interface WatchedLog {
   readonly folder: string;
@@ -15,14 +17,15 @@ export interface WatchedLog {
   readonly onChange: () => void;
 }
 
-/** The segment file that receives the writes, and how many of its bytes are durable. */
+/** The segment file that receives the writes, and the size that it has at least. */
 export interface SegmentEnd {
   readonly path: string;
   readonly bytes: number;
 }
 
 interface FollowedSegment {
-  readonly name: string;
+  readonly path: string;
+  readonly absolutePath: string;
   readonly inode: bigint;
   bytes: number;
 }
@@ -42,8 +45,8 @@ export class LogWatch {
   readonly #folder: string;
   #isOnOwnDisk = false;
   #segment: FollowedSegment | undefined;
-  /** The folder's modification time when it last contained every file. Deleting a file changes that time. */
-  #completeAt: bigint | undefined;
+  /** The folder's state when it last contained every file. Deleting a file changes its modification time. */
+  #completeFolder: BigIntStats | undefined;
   #isMissing = false;
   #timer: NodeJS.Timeout | undefined;
   #isTimerChecking = false;
@@ -73,13 +76,13 @@ export class LogWatch {
 
   /** Records the end of the log. Call it after each durable write. */
   async follow({ path, bytes }: SegmentEnd): Promise<void> {
-    const name = basename(path);
-    if (this.#segment?.name === name) {
+    if (this.#segment?.path === path) {
       this.#segment.bytes = bytes;
       return;
     }
-    const file = await this.#stateOf(name);
-    this.#segment = typeof file === 'string' ? undefined : { name, inode: file.ino, bytes };
+    const absolutePath = join(this.#folder, basename(path));
+    const file = await this.#stateOf(absolutePath);
+    this.#segment = typeof file === 'string' ? undefined : { path, absolutePath, inode: file.ino, bytes };
   }
 
   /** Forgets the segment until the next `follow`, because the store itself is about to replace that file. */
@@ -87,20 +90,26 @@ export class LogWatch {
     this.#segment = undefined;
   }
 
-  /** The check before each write. It costs two `stat` calls while the folder is unchanged. Never rejects. */
+  /** The check for each write. On a local disk, it costs one `stat` call while the folder is unchanged. Never rejects. */
   async checkQuickly(): Promise<void> {
-    const [folder, isReplaced] = await Promise.all([this.#stateOf('.'), this.#isSegmentReplaced()]);
-    if (isReplaced || typeof folder === 'string' || folder.mtimeNs !== this.#completeAt) await this.check();
+    const folder = await this.#stateOf(this.#folder);
+    const complete = this.#completeFolder;
+    const isUnchanged =
+      typeof folder !== 'string' && folder.ino === complete?.ino && folder.mtimeNs === complete.mtimeNs;
+    // Other file systems may not update a folder's modification time.
+    if (!isUnchanged || (!this.#isOnOwnDisk && (await this.#isSegmentReplaced()))) await this.check();
   }
 
   /** Checks every file of the log. Never rejects. */
   async check(): Promise<void> {
     const number = ++this.#checksStarted;
-    const folder = await this.#stateOf('.');
+    const startedAt = Date.now();
+    const folder = await this.#stateOf(this.#folder);
     const isMissing = folder === 'absent' || (await this.#isSegmentReplaced()) || (await this.#lacksFile());
     if (number <= this.#checksSettled) return;
     this.#checksSettled = number;
-    this.#completeAt = isMissing || typeof folder === 'string' ? undefined : folder.mtimeNs;
+    const isSettled = typeof folder !== 'string' && Math.abs(startedAt - Number(folder.mtimeMs)) > timestampTickMs;
+    this.#completeFolder = isSettled && !isMissing ? folder : undefined;
     // A folder that cannot be examined is no proof that the files have returned.
     if (isMissing === this.#isMissing || (folder === 'unknown' && !isMissing)) return;
     this.#isMissing = isMissing;
@@ -123,8 +132,8 @@ export class LogWatch {
   async #isSegmentReplaced(): Promise<boolean> {
     const segment = this.#segment;
     if (segment === undefined) return false;
-    const { name, inode, bytes } = segment;
-    const file = await this.#stateOf(name);
+    const { absolutePath, inode, bytes } = segment;
+    const file = await this.#stateOf(absolutePath);
     if (file === 'unknown' || segment !== this.#segment) return false;
     return file === 'absent' || file.ino !== inode || file.size < bytes;
   }
@@ -135,7 +144,8 @@ export class LogWatch {
     const listed = new Set(await readdir(this.#folder).catch(() => []));
     for (const name of needed.filter((each) => !listed.has(each))) {
       // The store may have compacted the log in the meantime, and no longer need the file.
-      if ((await this.#stateOf(name)) === 'absent' && this.#neededNames().includes(name)) return true;
+      if ((await this.#stateOf(join(this.#folder, name))) === 'absent' && this.#neededNames().includes(name))
+        return true;
     }
     return false;
   }
@@ -146,8 +156,7 @@ export class LogWatch {
 
   // On a local disk, the kernel responds from memory, which is far cheaper than a round trip through the thread pool.
   // Other file systems may block, so they must not be called from the event loop.
-  #stateOf(name: string): FileState | Promise<FileState> {
-    const path = join(this.#folder, name);
+  #stateOf(path: string): FileState | Promise<FileState> {
     return this.#isOnOwnDisk ? stateNow(path) : stat(path, { bigint: true }).catch(stateAfter);
   }
 }

@@ -25,6 +25,7 @@ export interface LogWriterContext {
 }
 
 interface ActiveSegment {
+  readonly path: string;
   readonly file: WritableFile;
   readonly salt: number;
   readonly headerEnd: number;
@@ -107,7 +108,7 @@ export class LogWriter {
     await files.syncFolder(names.folder);
     await removeFiles(context, leftovers);
     const claimed = tail.tornBytes > 0 ? tail.end : tail.fileBytes;
-    const active = { file, salt: tail.salt, headerEnd: tail.headerEnd, end: tail.end, claimed };
+    const active = { path, file, salt: tail.salt, headerEnd: tail.headerEnd, end: tail.end, claimed };
     return new LogWriter(context, segments, active, recovered.mark);
   }
 
@@ -117,7 +118,7 @@ export class LogWriter {
   }
 
   segmentEnd(): SegmentEnd {
-    return { path: this.#context.names.segment(this.#activeSpan().number), bytes: this.#active.end };
+    return { path: this.#active.path, bytes: this.#active.claimed };
   }
 
   /** Returns the paths of the segments and the snapshot that the log consists of. */
@@ -248,5 +249,5 @@ async function startSegment(
   await replaceFileAgain(files, path, Buffer.concat([header], claimed), LogFiles.temporary(path));
   trace({ kind: 'segmentStarted', path });
   const file = await files.open(path, { writesThrough: true });
-  return { file, salt, headerEnd: header.length, end: header.length, claimed };
+  return { path, file, salt, headerEnd: header.length, end: header.length, claimed };
 }

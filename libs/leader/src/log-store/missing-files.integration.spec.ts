@@ -64,7 +64,7 @@ describe('a log store whose files disappear [needs Linux]', () => {
     ['its folder is moved', (folder) => renameSync(folder, `${folder}.old`)],
     ['its folder is replaced by a copy', replaceByCopy],
     ['its segments are deleted', (folder) => remove(...filesIn(folder, '.wal'))],
-    ['its segments are truncated', (folder) => filesIn(folder, '.wal').forEach((path) => truncateSync(path))],
+    ['its snapshot is deleted', (folder) => remove(...filesIn(folder, '.snapshot'))],
   ])('does not acknowledge the next write after %s, and closes without a failure', async (_, damage) => {
     const { folder, store, failures, missing, append } = await setUp();
 
@@ -82,6 +82,7 @@ describe('a log store whose files disappear [needs Linux]', () => {
     ['its snapshot', (folder) => remove(...filesIn(folder, '.snapshot'))],
     ['a part of its snapshot', (folder) => remove(...filesIn(folder, '.part'))],
     ['an older segment', (folder) => remove(...filesIn(folder, '1.wal'))],
+    ['the content of its segments', (folder) => filesIn(folder, '.wal').forEach((path) => truncateSync(path))],
   ])('reports the deletion of %s while it is idle', async (_, damage) => {
     const { folder, store, missing } = await setUp();
     await store.parts?.save(parts);
