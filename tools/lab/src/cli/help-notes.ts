@@ -30,7 +30,8 @@ The frontends are those that the leading catalog knows. One that has died stays 
 or until another catalog leads.
 
 JSON output: {"leader","catalogLeader","services":[{"name","kind","pid","state","url","role",
-"term","lastLogIndex","commitIndex","appliedIndex","orders","hash","logVersion","obstacle"}],"cut"}
+"term","lastLogIndex","commitIndex","appliedIndex","orders","hash","logVersion","obstacle",
+"groupId"}],"cut"}
 It also has "ordersRefused" while the store rejects orders, "ordersUnknown" if the lab cannot
 determine that, and "hasEarlierRelease", which is true for an upgraded store. A process that cannot
 write its log has "storage": full, or missing if its files were deleted, moved or replaced.
@@ -168,7 +169,8 @@ The file records a currency only if --env sets CURRENCY.
 JSON output: {"file","orders","products"}
 With --offline, it also has "lastOrder", "sources":{"orders","catalog"}, "unreadable":[{"folder",
 "problem"}], "ordersRecovered", "ordersLost", "ordersDeducted" and "adjustments":[{"name","units",
-"reason"}], where the reason is lost-orders, lost-restock or lost-toy.`,
+"reason"}], where the reason is lost-orders, lost-restock or lost-toy. The last four fields are
+also present if a running store could not write, and "unread" then lists members that did not respond.`,
 
   import: `An import into an existing store is rejected. A store whose import was interrupted does not start.
 

@@ -7,7 +7,7 @@ import type { ExportReport } from '../moving/export-store.js';
 import { defaultDataDir } from '../store/defaults.js';
 import { hasPassword, redactEngine } from '../store/redact-engine.js';
 import type { ClientOptions, CommandPorts } from './command-ports.js';
-import { offlineExportLines } from './offline-export-lines.js';
+import { offlineExportLines, reconciliationLines } from './export-lines.js';
 import { typedPath } from './typed-path.js';
 
 interface ExportOptions extends ClientOptions {
@@ -78,20 +78,25 @@ function addExportCommand(program: Command, { command, send, exportOffline, prin
     .action(async (typed: string, options: ExportOptions) => {
       const { down = false, dataDir, env } = options;
       const file = typedPath(typed);
-      const text = ({ orders, products }: ExportReport, rest: string): string =>
+      const text = ({ orders, products }: ExportReport, lines: readonly string[]): string =>
         [
-          `${file} has ${contents(orders, products)}. ${rest}`,
+          `${file} has ${contents(orders, products)}. ${lines.join('\n')}`,
           `To create a store from this file: npm run lab -- import ${shellWord(file)} ${env === undefined ? '' : `--env ${shellWord(env)} `}--data-dir DIR`,
         ].join('\n');
       if (options.offline) {
         const report = await exportOffline({ file, dataDir, ...(env && { environmentFile: typedPath(env) }) });
-        // Any commands in this text are meant for the new store, so the old store's folder is not added to them.
-        print({ ...options, dataDir: defaultDataDir }, report, () => text(report, offlineExportLines(report)));
+        print(options, report, () => text(report, offlineExportLines(report)));
         return;
       }
       const report = (await send(options, { kind: 'export', file, down })) as ExportReport;
       print(options, report, () =>
-        text(report, down ? 'The store has stopped.' : 'Orders placed from now on are not included.'),
+        text(report, [
+          down ? 'The store has stopped.' : 'Orders placed from now on are not included.',
+          ...reconciliationLines(report),
+          ...(report.unread
+            ? [`${report.unread.join(', ')} did not respond, and may have later orders that the file lacks.`]
+            : []),
+        ]),
       );
     });
 }

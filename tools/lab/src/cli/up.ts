@@ -92,7 +92,7 @@ export async function up(options: UpOptions & { log: (line: string) => void }): 
             log(`The store will open when its log server is available. Current problem: ${problem}`);
         });
         // Load the rest of the export's code now, because `git clean` deletes it together with the data folder.
-        import('../moving/settle-states.js').catch((error: unknown) => log(messageOf(error)));
+        import('../moving/store-state.js').catch((error: unknown) => log(messageOf(error)));
         if (interrupts.signal.aborted) void store.stop();
       },
       onUnexpectedExit: (name, exit) => {

@@ -2,15 +2,13 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StorageDamagedError, StoreInUseError } from '@quorumkit/leader';
 import { OfflineGroup, readStoppedMember, type StoppedMember } from '@quorumkit/leader/internal';
-import { StockStateMachine } from '@toystore/domain/catalog';
-import { OrderStateMachine } from '@toystore/domain/order';
-import { reconcile, type Reconciliation } from '@toystore/domain/recovery';
+import type { Reconciliation } from '@toystore/domain/recovery';
 import { messageOf } from '../lab-error.js';
-import { exportError, type ExportReport, saveExport } from './export-store.js';
+import { exportError, exportReconciled, type ExportReport } from './export-store.js';
 import type { MovedGroup } from './store-file.js';
-import { firstViolation } from './store-state.js';
+import { StoreState } from './store-state.js';
 
-export interface OfflineExportReport extends ExportReport, Reconciliation {
+export interface OfflineExportReport extends Omit<ExportReport, keyof Reconciliation>, Reconciliation {
   /** The number of the last order in the file, or null if it has no order. */
   readonly lastOrder: number | null;
   /** The folders that the file was made from. `catalog` is null if no catalog was found. */
@@ -40,40 +38,19 @@ export async function exportOffline(options: {
   readonly dataDir: string;
   readonly currency?: string | undefined;
 }): Promise<OfflineExportReport> {
-  const { file, dataDir, currency } = options;
-  const { replica, catalog, unreadable } = await findMembers(dataDir);
-  const state = { orders: new OrderStateMachine(), stock: new StockStateMachine() };
-  const [orderLedger, stockLedger] = [state.orders.ledger, state.stock.ledger];
-  const orders = replay(replica.folder, () => OfflineGroup.ofMember(replica, state.orders));
-  const stock = replay(catalog?.folder, () => OfflineGroup.ofMember(catalog ?? emptyCatalog, state.stock));
-  if (!stockLedger.isLoaded && orderLedger.orderCount === 0) throw exportError(`${dataDir} has no orders and no toys.`);
-  const reconciliation = reconcile(
-    { ledger: orderLedger, apply: (command, needs) => orders.apply(command, needs) },
-    { ledger: stockLedger, apply: (command, needs) => stock.apply(command, needs) },
-  );
-  const violation = firstViolation(state);
-  if (violation !== undefined) throw exportError(violation);
-  const { orderCount, hash } = orderLedger;
-  // The catalog rejects an order leader whose term is below the highest that it has seen.
-  const states = { orders: orders.export(stockLedger.term), catalog: stock.export() };
-  await saveExport(file, { orders: orderCount, hash, states }, currency);
+  const { replica, catalog, unreadable } = await findMembers(options.dataDir);
+  const load = (): StoreState =>
+    new StoreState(
+      (machine) => OfflineGroup.ofMember(replica, machine),
+      (machine) => OfflineGroup.ofMember(catalog ?? emptyCatalog, machine),
+    );
+  const report = await exportReconciled(load, options);
   return {
-    file,
-    orders: orderCount,
-    products: stockLedger.list().length,
-    lastOrder: orderCount === 0 ? null : orderCount - 1,
+    ...report,
+    lastOrder: report.orders === 0 ? null : report.orders - 1,
     sources: { orders: replica.folder, catalog: catalog?.folder ?? null },
     unreadable,
-    ...reconciliation,
   };
-}
-
-function replay<T>(folder: string | undefined, apply: () => T): T {
-  try {
-    return apply();
-  } catch (cause) {
-    throw exportError(`The log in ${folder} cannot be applied: ${messageOf(cause)}`, cause);
-  }
 }
 
 async function findMembers(

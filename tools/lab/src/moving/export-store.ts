@@ -1,13 +1,14 @@
-import { catalogRoutes, type OrderAudit, orderRoutes } from '@toystore/contracts';
+import { type CatalogAudit, catalogRoutes, type OrderAudit, orderRoutes } from '@toystore/contracts';
+import type { Reconciliation } from '@toystore/domain/recovery';
 import { asFileError } from '../file-error.js';
 import { LabError, messageOf } from '../lab-error.js';
 import { blockingMembers } from '../observation/lost-files.js';
 import type { ServicePeer } from '../observation/service-peers.js';
-import type { ServiceStatus } from '../observation/status-report.js';
+import { isOfOtherStore, type ServiceStatus } from '../observation/status-report.js';
 import { salesViolations } from '../verification/orders-are-sales.js';
 import { checkProduct, stockViolations } from '../verification/stock-conservation.js';
-import type { StoreState } from './settle-states.js';
-import { type MovedGroup, readStoreFile, type StoreFileHead, writeStoreFile } from './store-file.js';
+import { type MovedGroup, readStoreFile, type StoreFile, type StoreFileHead, writeStoreFile } from './store-file.js';
+import type { ReconciledStore, StoreState } from './store-state.js';
 
 /** The leading order replica and the leading catalog, from which the complete state of a running store is read. */
 export interface ExportedStore {
@@ -25,12 +26,20 @@ export interface RunningStore {
   readonly currency: string | undefined;
 }
 
-export interface ExportReport {
+/** The fields of `Reconciliation` are present if the store could not write, or was stopped. */
+export interface ExportReport extends Partial<Reconciliation> {
   readonly file: string;
   readonly orders: number;
   readonly products: number;
   /** The members that did not respond while the store could not write. They may have later orders. */
   readonly unread?: readonly string[];
+}
+
+/** A consistent snapshot of the store's complete state. */
+interface PausedState {
+  readonly orders: OrderAudit;
+  readonly catalog: CatalogAudit;
+  readonly states: StoreFile['states'];
 }
 
 const deadlineMs = 600_000;
@@ -60,16 +69,32 @@ export async function exportRunningStore(store: RunningStore, file: string): Pro
     orders: store.peer(mostRecent(services, 'order')),
     catalog: store.peer(mostRecent(services, 'catalog')),
   };
+  const states = await readStates(members);
   // Imported lazily, because the business rules take half a second to load.
-  const { settleStates } = await import('./settle-states.js');
-  const state = settleStates({ orders: await auditOrders(members), states: await readStates(members) });
+  const { StoreState } = await import('./store-state.js');
+  const report = await exportReconciled(() => StoreState.ofExports(states), { file, currency });
   const unread = services.flatMap(({ name, kind, term }) => (kind !== 'frontend' && term === null ? name : []));
-  return { ...(await writeExport(state, { file, currency })), ...(unread.length > 0 && { unread }) };
+  return { ...report, ...(unread.length > 0 && { unread }) };
+}
+
+/** Reconciles the states that `load` returns, and writes them to a file. */
+export async function exportReconciled(
+  load: () => StoreState,
+  { file, currency }: { readonly file: string; readonly currency?: string | undefined },
+): Promise<ExportReport & Reconciliation> {
+  let store: ReconciledStore;
+  try {
+    store = load().reconcile();
+  } catch (cause) {
+    throw exportError(messageOf(cause), cause);
+  }
+  await save(file, store, currency);
+  return { file, orders: store.orders, products: store.products, ...store.reconciliation };
 }
 
 function mostRecent(services: readonly ServiceStatus[], kind: 'order' | 'catalog'): string {
   const [member] = services
-    .filter((service) => service.kind === kind && service.appliedIndex !== null)
+    .filter((service) => service.kind === kind && service.appliedIndex !== null && !isOfOtherStore(service, services))
     .sort((a, b) => (b.appliedIndex ?? 0) - (a.appliedIndex ?? 0) || (b.term ?? 0) - (a.term ?? 0));
   if (member === undefined) throw exportError(`no ${kind === 'order' ? 'order replica' : 'catalog'} responds.`);
   return member.name;
@@ -81,25 +106,25 @@ function mostRecent(services: readonly ServiceStatus[], kind: 'order' | 'catalog
  * back afterwards.
  */
 export async function exportStore(store: ExportedStore, file: string): Promise<ExportReport> {
-  return writeExport(await readStoreState(store), { file, currency: store.currency });
-}
-
-async function writeExport(
-  { orders, catalog, states }: StoreState,
-  { file, currency }: { readonly file: string; readonly currency: string | undefined },
-): Promise<ExportReport> {
+  const { orders, catalog, states } = await readStoreState(store);
   const [broken] = [
     ...stockViolations(catalog.products.map(checkProduct)),
     ...salesViolations(catalog, { audit: orders, orders: orders.soldByProduct }),
   ];
   if (broken !== undefined)
     throw exportError(`${broken.subject}: ${broken.detail} To list all violations: npm run lab -- verify.`);
+  await save(file, { orders: orders.orders, hash: orders.hash, states }, store.currency);
+  return { file, orders: orders.orders, products: catalog.products.filter(({ removed }) => !removed).length };
+}
+
+/** Writes an export file, and reads it back. */
+async function save(file: string, { orders, hash, states }: StoreFile, currency: string | undefined): Promise<void> {
   const head: StoreFileHead = {
     format: 'toystore-export',
     version: 1,
     exportedAt: new Date().toISOString(),
-    orders: orders.orders,
-    hash: orders.hash,
+    orders,
+    hash,
     ...(currency && { currency }),
   };
   try {
@@ -108,18 +133,21 @@ async function writeExport(
   } catch (error) {
     throw error instanceof LabError ? error : exportError(`${messageOf(asFileError(error))}.`, error);
   }
-  return { file, orders: orders.orders, products: catalog.products.filter(({ removed }) => !removed).length };
 }
 
-async function readStoreState(store: ExportedStore): Promise<StoreState> {
+async function readStoreState(store: ExportedStore): Promise<PausedState> {
   const hold = (method: 'POST' | 'DELETE'): Promise<Uint8Array> =>
     request(store.orders, { method, path: orderRoutes.hold, deadlineMs: holdDeadlineMs });
   await hold('POST');
-  let storeState: StoreState;
+  let storeState: PausedState;
   try {
-    const [orders, catalog] = await Promise.all([auditOrders(store), store.catalog.catalog.audit({ deadlineMs })]);
+    const [orders, catalog] = await Promise.all([
+      store.orders.orders.audit({ deadlineMs }),
+      store.catalog.catalog.audit({ deadlineMs }),
+    ]);
+    if (orders.kind !== 'audit') throw exportError(orders.detail);
     if (catalog.kind !== 'audit') throw exportError(catalog.detail);
-    storeState = { orders, catalog: catalog.audit, states: await readStates(store) };
+    storeState = { orders: orders.audit, catalog: catalog.audit, states: await readStates(store) };
   } catch (error) {
     await hold('DELETE').catch(() => undefined);
     throw error;
@@ -128,14 +156,8 @@ async function readStoreState(store: ExportedStore): Promise<StoreState> {
   return storeState;
 }
 
-async function auditOrders({ orders }: ExportedStore): Promise<OrderAudit> {
-  const response = await orders.orders.audit({ deadlineMs });
-  if (response.kind !== 'audit') throw exportError(response.detail);
-  return response.audit;
-}
-
 /** The orders are read first, so that the catalog's state contains the sale of each of them. */
-async function readStates({ orders, catalog }: ExportedStore): Promise<StoreState['states']> {
+async function readStates({ orders, catalog }: ExportedStore): Promise<StoreFile['states']> {
   return {
     orders: await request(orders, { method: 'GET', path: orderRoutes.auditState, deadlineMs }),
     catalog: await request(catalog, { method: 'GET', path: catalogRoutes.auditState, deadlineMs }),
@@ -151,6 +173,6 @@ async function request(
   throw exportError(`${spec.name} responded with ${status}: ${body.toString('utf8', 0, 500)}`);
 }
 
-function exportError(why: string, cause?: unknown): LabError {
+export function exportError(why: string, cause?: unknown): LabError {
   return new LabError('not-exported', `The store was not exported, and no file was written: ${why}`, { cause });
 }

@@ -1,16 +1,14 @@
 import { chown, mkdir, mkdtemp, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { foundGroup, GroupExistsError, type GroupOptions } from '@quorumkit/leader';
-import { nodeFileOps, OfflineGroup } from '@quorumkit/leader/internal';
+import { nodeFileOps } from '@quorumkit/leader/internal';
 import { type LogServer, storeEngine } from '@toystore/cluster/engine';
-import { StockStateMachine } from '@toystore/domain/catalog';
-import { OrderStateMachine } from '@toystore/domain/order';
 import { ConfigError, currencyField, engineFields, type Environment, readConfig } from '@toystore/service';
 import type { ImportReport } from '../cli/moving-commands.js';
 import { LabError, messageOf } from '../lab-error.js';
 import { requireNoStore } from './bootstrap-store.js';
 import { type MovedGroup, movedGroups, readExportedCurrency, readStoreFile, type StoreFile } from './store-file.js';
-import { firstViolation } from './store-state.js';
+import { StoreState } from './store-state.js';
 
 /** The data folder of each group's member, as the systemd unit and the Compose file for three machines name it. */
 const folderNames: Readonly<Record<MovedGroup, string>> = { orders: 'order', catalog: 'catalog' };
@@ -54,15 +52,13 @@ export async function importMachine(
 
 /** Throws unless the file's states load and satisfy the store's invariants. Returns the number of toys for sale. */
 function verifiedProducts(file: string, { states, orders, hash }: StoreFile): number {
-  const state = { orders: new OrderStateMachine(), stock: new StockStateMachine() };
-  OfflineGroup.ofExport(states.orders, state.orders);
-  OfflineGroup.ofExport(states.catalog, state.stock);
-  const { ledger } = state.orders;
-  const isAsExported = ledger.orderCount === orders && ledger.hash === hash;
+  const state = StoreState.ofExports(states);
+  const { figures } = state;
+  const isAsExported = figures.orders === orders && figures.hash === hash;
   const violation = isAsExported
-    ? firstViolation(state)
+    ? state.firstViolation()
     : 'Its orders differ from those that its first line describes.';
-  if (violation === undefined) return state.stock.ledger.list().length;
+  if (violation === undefined) return figures.products;
   throw new LabError('invalid-command', `${file} cannot be imported: ${violation} Nothing was changed.`);
 }
 

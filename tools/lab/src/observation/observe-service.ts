@@ -58,7 +58,7 @@ async function observeReplica(peer: ServicePeer): Promise<Observation> {
   ]);
   if (response?.kind !== 'audit') return { ...unobserved, ...status };
   const { role, term, lastLogIndex, commitIndex, appliedIndex, orders, hash } = response.audit;
-  const { obstacle = null, logVersion = null, storage } = status;
+  const { obstacle = null, logVersion = null, storage, groupId } = status;
   return {
     role,
     term,
@@ -70,6 +70,7 @@ async function observeReplica(peer: ServicePeer): Promise<Observation> {
     logVersion,
     obstacle,
     ...(storage && { storage }),
+    ...(groupId && { groupId }),
   };
 }
 
@@ -93,7 +94,7 @@ export async function leaderStatus(
   const fields = JSON.parse(body.toString('utf8')) as Record<string, unknown>;
   const number = (name: string): number | null => (typeof fields[name] === 'number' ? fields[name] : null);
   const text = (name: string): string | null => (typeof fields[name] === 'string' ? fields[name] : null);
-  const storage = text('storage');
+  const [storage, groupId] = [text('storage'), text('groupId')];
   return {
     role: text('role'),
     term: number('term'),
@@ -104,6 +105,7 @@ export async function leaderStatus(
     logVersion: number('commandsNeeded'),
     obstacle: (fields['obstacle'] as { readonly why: string } | null | undefined)?.why ?? null,
     ...((storage === 'full' || storage === 'missing') && { storage }),
+    ...(groupId !== null && { groupId }),
   };
 }
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { statusTable } from '../cli/tables.js';
 import type { ProcessState } from '../supervision/process-state.js';
 import type { SupervisedService } from '../supervision/supervisor.js';
 import { storeTopology } from '../topology/store-topology.js';
@@ -68,5 +69,23 @@ describe('reportStatus', () => {
 
   it('never reports the catalog, which leads its own Raft group, as the leader of the order replicas', () => {
     expect(reportStatus([service('catalog', { role: 'leader', term: 9 })]).leader).toBeNull();
+  });
+});
+
+describe('a member of the store that was there before an import', () => {
+  it('is not counted as caught up, and does not make the others look behind', () => {
+    const member = (name: string, groupId: string, index: number) => ({
+      ...service(name),
+      observation: { ...unobserved, groupId, commitIndex: index, appliedIndex: index },
+    });
+
+    const report = reportStatus([
+      member('order-1', 'new', 5),
+      member('order-2', 'new', 4),
+      member('order-3', 'old', 90),
+    ]);
+
+    expect(report.services.map((each) => entriesBehind(each, report.services))).toEqual([0, 1, null]);
+    expect(statusTable(report)).toContain('order-3 belongs to another store');
   });
 });

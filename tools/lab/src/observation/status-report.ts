@@ -19,6 +19,8 @@ export interface Observation {
   readonly obstacle: string | null;
   /** Present while the process cannot write its log, because its disk is full or the log's files are gone. */
   readonly storage?: 'full' | 'missing';
+  /** The id of the process's group, once the process has learned it. */
+  readonly groupId?: string;
   /** Present when the process is reachable but rejects the lab's requests. */
   readonly rejection?: Rejection;
 }
@@ -94,12 +96,23 @@ export function isUnknown({ state, rejection }: ServiceStatus): boolean {
 }
 
 /**
- * Returns how many of its group's committed entries a process has not applied, or null if it reports no applied index.
+ * Whether more processes of the same kind report another group id. Such a process is from the store that was there
+ * before an import, or has a wrong address.
  */
-export function entriesBehind({ kind, appliedIndex }: ServiceStatus, all: readonly ServiceStatus[]): number | null {
-  if (appliedIndex === null) return null;
-  const committed = all.filter((other) => other.kind === kind).map(({ commitIndex }) => commitIndex ?? 0);
-  return Math.max(0, Math.max(...committed) - appliedIndex);
+export function isOfOtherStore({ kind, groupId }: ServiceStatus, all: readonly ServiceStatus[]): boolean {
+  const ids = all.flatMap((other) => (other.kind === kind && other.groupId) || []);
+  const countOf = (id: string): number => ids.filter((each) => each === id).length;
+  return groupId !== undefined && ids.some((id) => countOf(id) > countOf(groupId));
+}
+
+/**
+ * Returns how many of its group's committed entries a process has not applied, or null if it reports no applied index
+ * or belongs to another store.
+ */
+export function entriesBehind(service: ServiceStatus, all: readonly ServiceStatus[]): number | null {
+  if (service.appliedIndex === null || isOfOtherStore(service, all)) return null;
+  const group = all.filter((other) => other.kind === service.kind && !isOfOtherStore(other, all));
+  return Math.max(0, ...group.map(({ commitIndex }) => (commitIndex ?? 0) - (service.appliedIndex ?? 0)));
 }
 
 /** Returns the name of the leading catalog. A single catalog is the leader whenever it is running. */
