@@ -2,7 +2,7 @@ import { chown, mkdir, mkdtemp, readdir, rename, rm, stat } from 'node:fs/promis
 import { join } from 'node:path';
 import { foundGroup, GroupExistsError, type GroupOptions } from '@quorumkit/leader';
 import { nodeFileOps } from '@quorumkit/leader/internal';
-import { type LogServer, storeEngine } from '@toystore/cluster/engine';
+import type { LogServer } from '@toystore/cluster/engine';
 import { ConfigError, currencyField, engineFields, type Environment, readConfig } from '@toystore/service';
 import type { ImportReport } from '../cli/moving-commands.js';
 import { LabError, messageOf } from '../lab-error.js';
@@ -33,6 +33,7 @@ export async function importMachine(
     const products = verifiedProducts(file, store);
     await mkdir(dataDir, { recursive: true });
     requireNoStore(dataDir, "Stop this machine's services, move those folders away, and import again.");
+    const { storeEngine } = await import('@toystore/cluster/engine');
     const engine = await storeEngine(config);
     await (engine === undefined ? createFolders(store, dataDir) : createOnServer(store, engine));
     return {
