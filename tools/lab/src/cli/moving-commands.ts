@@ -88,7 +88,7 @@ function addExportCommand(program: Command, { command, send, exportOffline, prin
         print(options, report, () => text(report, offlineExportLines(report)));
         return;
       }
-      const report = (await send(options, { kind: 'export', file, down })) as ExportReport;
+      const report = (await send(options, { kind: 'export', file, down }).catch(suggestOffline)) as ExportReport;
       print(options, report, () =>
         text(report, [
           down ? 'The store has stopped.' : 'Orders placed from now on are not included.',
@@ -99,6 +99,14 @@ function addExportCommand(program: Command, { command, send, exportOffline, prin
         ]),
       );
     });
+}
+
+function suggestOffline(error: unknown): never {
+  if (!(error instanceof LabError) || !['no-leader', 'no-store'].includes(error.code)) throw error;
+  throw error.reworded(
+    (message) =>
+      `${message}\nTo export a store that is stopped, or that has lost its majority for good, use --offline (docs/store/deploy.md#restore).`,
+  );
 }
 
 function addImportCommand(program: Command, { importStore, print, wholeNumber }: MovingPorts): void {

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { temporaryFolder } from '../../test/temporary-folder.js';
 import { type LabCommand, parseLabCommand } from '../control/lab-command.js';
 import { shellWord } from '../hints/shell-word.js';
+import { LabError } from '../lab-error.js';
 import { unobserved } from '../observation/status-report.js';
 import { labProgram } from './program.js';
 
@@ -22,7 +23,7 @@ async function run(args: readonly string[], result: unknown = {}, demoCode = 0) 
     },
     sendToMembers: (dataDir, command) => {
       sent.push({ dataDir, command });
-      return Promise.resolve(result);
+      return result instanceof Error ? Promise.reject(result) : Promise.resolve(result);
     },
     up: (options) => Promise.resolve(void started.push(options)),
     importStore: (options) => {
@@ -58,6 +59,12 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
 
   it('warns, after it restores a toy store from an export file, that order numbers issued since the export will be reused', async () => {
     expect((await run(['import', '/a'])).out.join()).toMatch(/next order gets number 3\..*issued again.*idempotency/);
+  });
+
+  it('suggests --offline if a store has no leader to export from', async () => {
+    const failure = new LabError('no-leader', 'No reachable order replica is the leader.');
+
+    await expect(run(['export', '/a', '--env', '/e'], failure)).rejects.toThrow(/is the leader\.\n.*use --offline/);
   });
 
   it('reports the last order, each adjustment and what may be missing after an offline export', async () => {
