@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { hasPostgres, startPostgres } from '@quorumkit/leader/internal/testing';
 import { UndiciTransport } from '@toystore/contracts';
 import { type AcknowledgedOrder, type LocalStore, startStore } from '@toystore/lab';
 import { labMain } from './lab-up.js';
@@ -57,12 +58,12 @@ describe("the manual's recovery of a store from one order replica and one catalo
   afterAll(() => rm(folder, { recursive: true, force: true }));
 
   /** Runs the lab command of a code block in docs/store/deploy.md, with `machine` in place of /var/lib/toystore. */
-  async function follow(block: string, machine: string): Promise<string> {
+  async function follow(block: string, machine: string, settings = folder): Promise<string> {
     const line = namedBlock('store/deploy.md', block).split('\n').at(-1) ?? '';
     const command = line
       .replace('npm run lab --', `"${process.execPath}" "${labMain}"`)
       .replace('shop.toystore', join(folder, 'shop.toystore'))
-      .replace('/etc/toystore', folder)
+      .replace('/etc/toystore', settings)
       .replace('/var/lib/toystore', machine);
     return (await promisify(exec)(command)).stdout;
   }
@@ -97,6 +98,31 @@ describe("the manual's recovery of a store from one order replica and one catalo
         expect(await store.verify()).toMatchObject({ ok: true, orders: orders + 1 });
       } finally {
         await store.stop();
+      }
+    },
+    240_000,
+  );
+
+  (hasPostgres ? it : it.skip)(
+    'imports only once for all machines if their settings select PostgreSQL',
+    async () => {
+      const server = await startPostgres();
+      try {
+        const machine = await mkdtemp(join(folder, 'server-'));
+        await writeFile(join(machine, 'store.env'), `ENGINE=${server.url}\nSTORE_NAME=restored\n`);
+        await follow('export-offline', join(folder, 'after-6'));
+
+        expect(await follow('import-machine', machine, machine)).toContain('without another import');
+        await expect(follow('import-machine', machine, machine)).rejects.toThrow('One import is enough');
+
+        const store = await startStore({
+          port: 'free',
+          dataDir: machine,
+          env: { ENGINE: server.url, STORE_NAME: 'restored' },
+        });
+        expect(await store.verify({ acknowledged }).finally(() => store.stop())).toMatchObject({ ok: true, orders: 6 });
+      } finally {
+        await server.dispose();
       }
     },
     240_000,
