@@ -19,22 +19,14 @@ export { Membership, type ChangeOptions } from './group/membership/membership.js
 export { FitToLead } from './nest/decorators/fit-to-lead.decorator.js';
 export { OnDeposed, OnElected } from './nest/decorators/leadership-hooks.decorator.js';
 export { LeaderOnly } from './nest/decorators/leader-only.guard.js';
-export { LeaderCron, type LeaderCronOptions } from './nest/schedule/leader-cron.decorator.js';
-export { LeaderInterval, type LeaderIntervalOptions } from './nest/schedule/leader-interval.decorator.js';
-export { LeaderJobs } from './nest/schedule/leader-jobs.js';
-export type { ScheduleOptions } from './nest/schedule/schedule-options.js';
-export { LeaderJob, type LeaderJobOptions } from './nest/schedule/leader-job.decorator.js';
-export { OnJobEnded } from './nest/schedule/on-job-ended.decorator.js';
-export type {
-  JobEnded,
-  JobRow,
-  JobRun,
-  JobStatus,
-  JobOutcome,
-  MissedReason,
-  RequestedRun,
-} from './group/jobs/job-views.js';
-export { LeaderJobsModule, type LeaderJobsModuleOptions } from './nest/jobs-page/leader-jobs.module.js';
+export { LeaderCron, type LeaderCronOptions } from './jobs/nest/leader-cron.decorator.js';
+export { LeaderInterval, type LeaderIntervalOptions } from './jobs/nest/leader-interval.decorator.js';
+export { LeaderJobs } from './jobs/nest/leader-jobs.js';
+export type { ScheduleOptions } from './jobs/nest/schedule-options.js';
+export { LeaderJob, type LeaderJobOptions } from './jobs/nest/leader-job.decorator.js';
+export { OnJobEnded } from './jobs/nest/on-job-ended.decorator.js';
+export type { JobEnded, JobRow, JobRun, JobStatus, JobOutcome, MissedReason, RequestedRun } from './jobs/job-views.js';
+export { LeaderJobsModule, type LeaderJobsModuleOptions } from './jobs/page/leader-jobs.module.js';
 export { ForwardToLeader, type ForwardOptions } from './nest/http/forward-to-leader.decorator.js';
 export { LeaderErrorFilter } from './nest/http/leader-error.filter.js';
 export { Fence } from './nest/fencing/fence.decorator.js';

@@ -105,7 +105,7 @@ if (!isPossible)
   it.each(['members', 'postgres'])(
     'gives a pod of %s.yaml a termination grace period longer than the time that shutdown waits for running jobs',
     async (manifest) => {
-      const jobs = await readFile(join(checkout, 'libs/leader/src/nest/schedule/scheduled-jobs.ts'), 'utf8');
+      const jobs = await readFile(join(checkout, 'libs/leader/src/jobs/nest/scheduled-jobs.ts'), 'utf8');
       const jobsSeconds = Number(/const shutdownWaitMs = ([\d_]+);/.exec(jobs)?.[1]?.replaceAll('_', '')) / 1000;
       const workload = (await objectsOf(manifest)).find(({ kind }) => kind === 'StatefulSet' || kind === 'Deployment');
       const { containers, terminationGracePeriodSeconds } = (workload as Workload).spec.template.spec;

@@ -1,7 +1,7 @@
 import type { DynamicModule, InjectionToken, LoggerService, OptionalFactoryDependency } from '@nestjs/common';
 import type { Registry } from 'prom-client';
 import type { GroupSettings } from '../group/options/group-settings.js';
-import type { JobSettings } from './schedule/job-settings.js';
+import type { JobSettings } from '../jobs/nest/job-settings.js';
 
 /**
  * The options of `LeaderModule`: a list of groups, and the options that apply to the whole process. An application with

@@ -32,7 +32,7 @@ import {
   soleGroupName,
   withGroups,
 } from './leader-module-options.js';
-import { LeaderJobs } from './schedule/leader-jobs.js';
+import { LeaderJobs } from '../jobs/nest/leader-jobs.js';
 import { electionToken, membershipToken, replicatedLogToken } from './tokens.js';
 
 /**

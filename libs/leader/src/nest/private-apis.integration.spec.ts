@@ -5,7 +5,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { CronTime } from 'cron';
 import { Client } from 'pg';
 import { requirePgInternals } from '../engines/postgres/pg-internals.js';
-import { cronFieldsOf } from '../group/jobs/calendar/cron-fields.js';
+import { cronFieldsOf } from '../jobs/calendar/cron-fields.js';
 import { interceptRequests } from './http/intercept-requests.js';
 import { memoryEngine } from '../../test/http/memory-engine.js';
 import { FirstDestroyedModule } from './hosting/first-destroyed.module.js';

@@ -16,24 +16,24 @@ export {
   startStandby,
   type TestServer,
 } from '../engines/testing/server-process.js';
-export { type Schedule, neverDue } from '../group/jobs/calendar/schedule.js';
-export type { HandlerPolicy, JobPolicy } from '../group/jobs/core/decide-job.js';
-export { JobLedger, type JobsSnapshot } from '../group/jobs/core/job-ledger.js';
+export { type Schedule, neverDue } from '../jobs/calendar/schedule.js';
+export type { HandlerPolicy, JobPolicy } from '../jobs/core/decide-job.js';
+export { JobLedger, type JobsSnapshot } from '../jobs/core/job-ledger.js';
 export {
   type AttemptOwner,
   type JobChange,
   type JobsEntry,
   type StoredRow,
   runningRowOf,
-} from '../group/jobs/core/job-record.js';
-export type { JobRequest, JobResponse } from '../group/jobs/core/job-request.js';
-export { recordName, targetOf } from '../group/jobs/core/record-name.js';
-export { JobRuntime } from '../group/jobs/job-runtime.js';
-export type { AttemptReport } from '../group/jobs/ownership/attempt-report.js';
-export type { OwnerState } from '../group/jobs/ownership/other-owners.js';
-export type { RunnableJob, StartedAttempt } from '../group/jobs/ownership/own-attempts.js';
-export { type StoredBatch, batchLength } from '../group/jobs/requests/request-batch.js';
-export type { RequestSource } from '../group/jobs/requests/request-feed.js';
+} from '../jobs/core/job-record.js';
+export type { JobRequest, JobResponse } from '../jobs/core/job-request.js';
+export { recordName, targetOf } from '../jobs/core/record-name.js';
+export { JobRuntime } from '../jobs/job-runtime.js';
+export type { AttemptReport } from '../jobs/ownership/attempt-report.js';
+export type { OwnerState } from '../jobs/ownership/other-owners.js';
+export type { RunnableJob, StartedAttempt } from '../jobs/ownership/own-attempts.js';
+export { type StoredBatch, batchLength } from '../jobs/requests/request-batch.js';
+export type { RequestSource } from '../jobs/requests/request-feed.js';
 export { MemoryLogStore } from '../log-store/memory-log-store.js';
 export {
   type Presence,

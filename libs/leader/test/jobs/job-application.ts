@@ -7,10 +7,10 @@ import { SimulatedDisk } from '../../src/log-store/testing/simulated-disk.js';
 import { InMemoryNetwork } from '../../src/testing/in-memory-network.js';
 import { ManualClock } from '../../src/testing/manual-clock.js';
 import { LeaderModule } from '../../src/nest/leader.module.js';
-import type { JobDecorator, JobMethod } from '../../src/nest/schedule/job-method.js';
-import type { JobSettings } from '../../src/nest/schedule/job-settings.js';
-import { LeaderCron, type LeaderCronOptions } from '../../src/nest/schedule/leader-cron.decorator.js';
-import { LeaderJobs } from '../../src/nest/schedule/leader-jobs.js';
+import type { JobDecorator, JobMethod } from '../../src/jobs/nest/job-method.js';
+import type { JobSettings } from '../../src/jobs/nest/job-settings.js';
+import { LeaderCron, type LeaderCronOptions } from '../../src/jobs/nest/leader-cron.decorator.js';
+import { LeaderJobs } from '../../src/jobs/nest/leader-jobs.js';
 import { simulatedStore } from '../log-store/simulated-store.js';
 
 export let clock: ManualClock;

@@ -1,6 +1,6 @@
-import { JobLedger } from '../../src/group/jobs/core/job-ledger.js';
-import type { JobState, StoredRow } from '../../src/group/jobs/core/job-record.js';
-import { JobLists } from '../../src/group/jobs/job-lists.js';
+import { JobLedger } from '../../src/jobs/core/job-ledger.js';
+import type { JobState, StoredRow } from '../../src/jobs/core/job-record.js';
+import { JobLists } from '../../src/jobs/job-lists.js';
 
 export type StoredJob = Partial<JobState> & { readonly history?: readonly StoredRow[] };
 

@@ -3,7 +3,7 @@ import { scheduleMutants } from './schedule-mutants.js';
 
 const shared = { source: 'docs/internals/protocols.md#how-jobs-are-recorded', breaks: 'One Outcome' };
 
-const runMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
+const runMutants = mutantsIn('libs/leader/dist/jobs', shared, [
   {
     name: 'call-before-applied',
     description:

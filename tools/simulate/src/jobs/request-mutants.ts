@@ -3,7 +3,7 @@ import { mutantsIn } from '../mutants/mutant.js';
 const shared = { source: 'docs/internals/protocols.md#how-job-requests-reach-the-leader', breaks: 'Stored Requests' };
 const feed = 'requests/request-feed.js';
 
-export const requestMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
+export const requestMutants = mutantsIn('libs/leader/dist/jobs', shared, [
   {
     name: 'requests-applied-again',
     description: 'A new leader reads the request log from its beginning.',

@@ -2,7 +2,7 @@ import { mutantsIn } from '../mutants/mutant.js';
 
 const shared = { source: 'docs/internals/protocols.md#how-jobs-are-recorded', breaks: 'Last Request' };
 
-export const scheduleMutants = mutantsIn('libs/leader/dist/group/jobs', shared, [
+export const scheduleMutants = mutantsIn('libs/leader/dist/jobs', shared, [
   {
     name: 'moved-run-still-starts',
     likelySeed: 28,

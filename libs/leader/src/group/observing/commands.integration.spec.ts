@@ -27,7 +27,7 @@ import { LeaderModule } from '../../nest/leader.module.js';
 import type { ReplicatedLog } from '../replicated-log/replicated-log.js';
 import { ReplicatedStateMachine } from '../../nest/decorators/replicated-state-machine.decorator.js';
 import type { CommittedEntry } from '../replicated-log/state-machine.js';
-import { LeaderInterval } from '../../nest/schedule/leader-interval.decorator.js';
+import { LeaderInterval } from '../../jobs/nest/leader-interval.decorator.js';
 import { electionToken, replicatedLogToken } from '../../nest/tokens.js';
 import { until } from '../../../test/until.js';
 import { temporaryFolder } from '../../../test/after-test.js';

@@ -1,12 +1,12 @@
 import { HttpMemberCalls } from '../../wire/calls/member-calls.js';
 import { leaderErrorFrom } from '../../primitives/errors/leader-error-from.js';
 import { JobRefusedError } from '../../primitives/errors/leader-errors.js';
-import type { JobReceipt, JobRequest } from '../jobs/core/job-request.js';
+import type { JobReceipt, JobRequest } from '../../jobs/core/job-request.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import type { MemberOptions } from '../../primitives/member.js';
 import type { ProposalRequest } from '../../wire/calls/observer-requests.js';
 import { encodeIntroduction } from '../../wire/group-id/introduction.js';
-import type { MemberReport } from '../reports/report-channel.js';
+import type { MemberReport } from '../../jobs/reports/report-channel.js';
 import type { Outcome } from '../replicated-log/replicated-log.js';
 import { type LogResponse, parseLogResponse } from './log-response.js';
 

@@ -1,6 +1,6 @@
 import type { Entry, Snapshot } from '@quorumkit/raft';
-import { JobLedger, type JobsSnapshot } from '../jobs/core/job-ledger.js';
-import { jobsEntryIn } from '../jobs/jobs-entry.js';
+import { JobLedger, type JobsSnapshot } from '../../jobs/core/job-ledger.js';
+import { jobsEntryIn } from '../../jobs/jobs-entry.js';
 import { decodeCommand } from './command-envelope.js';
 import { commandsOf, LaterCommandError } from './later-command.js';
 import { type LogTime, advanceLogTime, advanceToWallClock, beforeTheFirstEntry } from './log-time.js';

@@ -9,7 +9,7 @@ import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.d
 import { ForwardToLeader } from '../http/forward-to-leader.decorator.js';
 import { memoryEngine } from '../../../test/http/memory-engine.js';
 import { LeaderModule } from '../leader.module.js';
-import { LeaderCron } from '../schedule/leader-cron.decorator.js';
+import { LeaderCron } from '../../jobs/nest/leader-cron.decorator.js';
 import type { HostedGroup } from './hosted-group.js';
 import { LeaderGroups } from './leader-groups.js';
 

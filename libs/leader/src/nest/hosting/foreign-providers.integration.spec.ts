@@ -2,9 +2,9 @@ import { describe, expect, it } from '@jest/globals';
 import { type DynamicModule, type Provider, Scope, type Type } from '@nestjs/common';
 import type { DiscoveryService } from '@nestjs/core';
 import { OnDeposed } from '../decorators/leadership-hooks.decorator.js';
-import { LeaderCron } from '../schedule/leader-cron.decorator.js';
-import { LeaderInterval } from '../schedule/leader-interval.decorator.js';
-import { findSchedulerRegistry } from '../schedule/scheduler-registry.js';
+import { LeaderCron } from '../../jobs/nest/leader-cron.decorator.js';
+import { LeaderInterval } from '../../jobs/nest/leader-interval.decorator.js';
+import { findSchedulerRegistry } from '../../jobs/nest/scheduler-registry.js';
 import {
   calls,
   clock,

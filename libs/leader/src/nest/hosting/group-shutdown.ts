@@ -1,5 +1,5 @@
 import type { Election } from '../../group/election/election.js';
-import type { GroupJobs } from '../../group/jobs/group-jobs.js';
+import type { GroupJobs } from '../../jobs/group-jobs.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
 
 interface StoppingGroup {

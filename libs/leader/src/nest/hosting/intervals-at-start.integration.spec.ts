@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { Injectable, Module } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
 import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
-import { LeaderInterval } from '../schedule/leader-interval.decorator.js';
+import { LeaderInterval } from '../../jobs/nest/leader-interval.decorator.js';
 import { LeaderTestingModule } from '../../testing/leader-testing.module.js';
 import { CommandCounter } from '../../../test/state-machines/counters.js';
 

@@ -7,8 +7,8 @@ import { OnDeposed, OnElected } from '../decorators/leadership-hooks.decorator.j
 import { LeaderModule } from '../leader.module.js';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
 import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
-import { LeaderCron } from '../schedule/leader-cron.decorator.js';
-import { LeaderInterval } from '../schedule/leader-interval.decorator.js';
+import { LeaderCron } from '../../jobs/nest/leader-cron.decorator.js';
+import { LeaderInterval } from '../../jobs/nest/leader-interval.decorator.js';
 import { electionToken } from '../tokens.js';
 
 let happened: string[];

@@ -1,7 +1,7 @@
 import type { Fence } from '../../group/election/election.js';
 import type { FitnessCheck } from '../../group/election/fitness.js';
 import type { LeadershipHooks } from '../../group/election/leadership.js';
-import type { ScheduledJobs } from '../schedule/scheduled-jobs.js';
+import type { ScheduledJobs } from '../../jobs/nest/scheduled-jobs.js';
 
 /** The leadership hooks, scheduled jobs and fit-to-lead checks that some Nest providers declare for one group. */
 export interface WorkOfProviders {

@@ -13,7 +13,7 @@ import { OnDeposed, OnElected } from '../decorators/leadership-hooks.decorator.j
 import type { ProcessOptions } from '../leader-module-options.js';
 import { LeaderModule } from '../leader.module.js';
 import { MemoryLogStore } from '../../log-store/memory-log-store.js';
-import { LeaderInterval } from '../schedule/leader-interval.decorator.js';
+import { LeaderInterval } from '../../jobs/nest/leader-interval.decorator.js';
 import { InMemoryNetwork } from '../../testing/in-memory-network.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import { electionToken } from '../tokens.js';

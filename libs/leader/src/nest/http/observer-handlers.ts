@@ -5,7 +5,7 @@ import type { HostedGroup } from '../hosting/hosted-group.js';
 import type { ReplicaStatus } from '../hosting/replica-status.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 import { type LogPart, logBehind } from '../../group/observing/log-response.js';
-import type { JobReceipt } from '../../group/jobs/core/job-request.js';
+import type { JobReceipt } from '../../jobs/core/job-request.js';
 import type { Outcome } from '../../group/replicated-log/replicated-log.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import { toHttp } from './leader-error-response.js';

@@ -8,7 +8,7 @@ import type { Election } from '../../group/election/election.js';
 import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { LeaderModule } from '../leader.module.js';
 import type { SoleGroupOptions } from '../leader-module-options.js';
-import { LeaderInterval } from '../schedule/leader-interval.decorator.js';
+import { LeaderInterval } from '../../jobs/nest/leader-interval.decorator.js';
 import { electionToken } from '../tokens.js';
 import { until } from '../../../test/until.js';
 import { temporaryFolder } from '../../../test/after-test.js';

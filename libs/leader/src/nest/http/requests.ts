@@ -1,8 +1,8 @@
 import { BadRequestException, NotFoundException } from '@nestjs/common';
-import type { JobRequest } from '../../group/jobs/core/job-request.js';
-import { jobRequestProblem } from '../../group/jobs/request-rules.js';
-import { batchRequestsMax } from '../../group/jobs/requests/request-batch.js';
-import { type MemberReport, parseMemberReport } from '../../group/reports/report-channel.js';
+import type { JobRequest } from '../../jobs/core/job-request.js';
+import { jobRequestProblem } from '../../jobs/request-rules.js';
+import { batchRequestsMax } from '../../jobs/requests/request-batch.js';
+import { type MemberReport, parseMemberReport } from '../../jobs/reports/report-channel.js';
 import { storableTrace } from '../../primitives/tracing.js';
 import type { LeaderQuery, ProposalRequest } from '../../wire/calls/observer-requests.js';
 import { problemDetails } from './problem-details.js';

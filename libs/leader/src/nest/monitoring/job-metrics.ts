@@ -1,5 +1,5 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
-import type { JobOutcome, JobStatus } from '../../group/jobs/job-views.js';
+import type { JobOutcome, JobStatus } from '../../jobs/job-views.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 
 // The label is `name` because Prometheus uses the label `job` for its scrape targets.

@@ -16,9 +16,9 @@ import type { CommittedEntry } from '../../group/replicated-log/state-machine.js
 import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
 import { ForwardToLeader } from '../http/forward-to-leader.decorator.js';
 import { LeaderModule } from '../leader.module.js';
-import { LeaderCron } from '../schedule/leader-cron.decorator.js';
-import { LeaderInterval } from '../schedule/leader-interval.decorator.js';
-import { LeaderJobs } from '../schedule/leader-jobs.js';
+import { LeaderCron } from '../../jobs/nest/leader-cron.decorator.js';
+import { LeaderInterval } from '../../jobs/nest/leader-interval.decorator.js';
+import { LeaderJobs } from '../../jobs/nest/leader-jobs.js';
 import { electionToken, InjectReplicatedLog, replicatedLogToken } from '../tokens.js';
 import { freePort } from '../../testing/free-port.js';
 import { temporaryFolder } from '../../../test/after-test.js';

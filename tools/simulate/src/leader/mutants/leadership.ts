@@ -141,10 +141,10 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     alias: 'interval-out-of-office',
     description: 'A deposed leader’s intervals keep running.',
     rule: 'Intervals stop when leadership ends.',
-    where: 'nest/schedule/leader-intervals',
+    where: 'jobs/nest/leader-intervals',
     edits: [
       [
-        'nest/schedule/leader-intervals.ts',
+        'jobs/nest/leader-intervals.ts',
         '    for (const timer of this.timers) timer.cancel();\n    this.timers.clear();\n',
         '',
       ],

@@ -1,0 +1,55 @@
+import { describe, expect, it } from '@jest/globals';
+import { AppliedState } from '../../group/replicated-log/applied-state.js';
+import { NoStateMachine } from '../../group/replicated-log/no-state-machine.js';
+import { JobLedger } from './job-ledger.js';
+import type { JobState, StoredRow } from './job-record.js';
+
+const state: JobState = {
+  ...{ term: 1, schedule: { kind: 'interval', everyMs: 1000 }, retries: 0, retryDelayMs: 0, historyMax: 1000 },
+  ...{ settledAt: 0, nextDueAt: 1000, paused: false, open: [] },
+};
+
+function rowsOf(count: number, fields: (offset: number) => Partial<StoredRow>): StoredRow[] {
+  return Array.from({ length: count }, (_, dueAt) => ({ dueAt, outcome: 'failed', attempt: 1, ...fields(dueAt) }));
+}
+
+describe('JobLedger, the replicated record of job runs,', () => {
+  it('limits the history to 16 MiB by trimming the jobs with the largest histories', () => {
+    const ledger = new JobLedger();
+    const rows = rowsOf(1000, () => ({ error: '\0'.repeat(500) }));
+    const noisy = [...'abcdef'].map((name) => ({ name, state, rows }));
+
+    ledger.apply(1, { term: 1, sequence: 1, changes: [{ name: 'quiet', state, rows: rows.slice(0, 3) }, ...noisy] });
+
+    expect(JSON.stringify(ledger.snapshot()).length).toBeLessThan(16 * 2 ** 20);
+    expect(ledger.jobs.get('quiet')?.history).toHaveLength(3);
+    expect(ledger.jobs.get('a')?.history.at(-1)).toBe(rows.at(-1));
+  });
+
+  it('remembers the newest 10,000 idempotency keys, even after their history rows are gone and across a snapshot', () => {
+    const [ledger, restored] = [new JobLedger(), new JobLedger()];
+    const rows = rowsOf(10_001, (offset) => ({ key: `k${offset}` }));
+
+    ledger.apply(1, { term: 1, sequence: 1, changes: [{ name: 'a', state, rows }] });
+    restored.restore(ledger.snapshot());
+
+    expect(['k0', 'k1'].map((key) => restored.dueAtOf({ job: 'a', key }))).toEqual([undefined, 1]);
+    expect(restored.dueAtOf({ job: 'b', key: 'k1' })).toBeUndefined();
+  });
+
+  it('ignores an entry that the leader created in one term but that was appended in a later term', () => {
+    const ledger = new JobLedger();
+
+    ledger.apply(2, { term: 1, sequence: 1, changes: [{ name: 'a', state, rows: [] }] });
+
+    expect(ledger.jobs.size).toBe(0);
+  });
+
+  it('adds no bytes to the snapshot of a group that records no job history', () => {
+    const applied = new AppliedState(new NoStateMachine('main'), { resultsMax: 1, resultTtlMs: 1000 });
+
+    applied.jobs.apply(1, undefined);
+
+    expect(applied.snapshot().toString()).not.toContain('jobs');
+  });
+});

@@ -1,0 +1,384 @@
+import { GroupStoppedError, IndeterminateError, UnknownJobError } from '../primitives/errors/leader-errors.js';
+import type { Election } from '../group/election/election.js';
+import { JobPlacement } from './placement/job-placement.js';
+import { Offering } from './placement/leadership-offer.js';
+import type { OwnerProbe } from './reports/owner-probe.js';
+import type { MemberReport, ReportChannel } from './reports/report-channel.js';
+import type { GroupReplica } from '../group/runtime/group-replica.js';
+import { JobLedger } from './core/job-ledger.js';
+import type { AttemptOwner, JobsEntry, StoredRow } from './core/job-record.js';
+import type { JobResponse, JobCaller, JobReceipt, JobRequest } from './core/job-request.js';
+import { type JobTarget, recordName, targetOf } from './core/record-name.js';
+import { JobCalls } from './job-calls.js';
+import { JobLists } from './job-lists.js';
+import type { JobObserver, ObservedRun } from './job-observers.js';
+import { JobRuntime } from './job-runtime.js';
+import type { JobEnded, JobRow, JobStatus } from './job-views.js';
+import { encodeJobsEntry } from './jobs-entry.js';
+import { listJobs } from './list-jobs.js';
+import type { ReportedEnd } from './ownership/attempt-report.js';
+import type { OwnerState } from './ownership/other-owners.js';
+import type { RunnableJob } from './ownership/own-attempts.js';
+import { RejectionLog } from './requests/rejection-log.js';
+import { rejectionOf } from './requests/request-errors.js';
+import type { ServerLog } from './requests/stored-requests.js';
+import { showRow } from './show-job.js';
+import { InitialPause } from './scheduling/initial-pause.js';
+import { sleep } from '../primitives/clock.js';
+
+const defaultSchedulesMax = 20_000;
+const pollMs = 10;
+
+/** The connections through which this process's jobs communicate with other processes. */
+export interface JobLinks {
+  readonly bootId: string;
+  readonly probe: OwnerProbe;
+  /** Carries job outcomes to the leader. Undefined in a non-member process, and with a custom transport. */
+  readonly reports: ReportChannel | undefined;
+  /** The group's log on PostgreSQL or etcd. Undefined with embedded Raft. */
+  readonly server: ServerLog | undefined;
+  isLeaderReluctant(): boolean;
+}
+
+interface Started {
+  readonly replica: GroupReplica;
+  readonly reports: ReportChannel | undefined;
+  readonly runtime: JobRuntime;
+  readonly calls: JobCalls;
+  readonly offering: Offering | undefined;
+}
+
+/**
+ * Manages a group's jobs on one replica: its copy of the job records, its own attempts, and a scheduler while it leads.
+ */
+export class GroupJobs {
+  /** The maximum number of job schedules that can be created at run time. Set it before calling `start`. */
+  schedulesMax = defaultSchedulesMax;
+  private readonly declared = new Map<string, RunnableJob>();
+  private readonly unrecorded = new Set<string>();
+  private readonly names = new Set<string>();
+  private readonly observers: JobObserver[] = [];
+  private initialPause: InitialPause | undefined;
+  private started: Started | undefined;
+  private placement: JobPlacement | undefined;
+
+  constructor(
+    private readonly replica: () => GroupReplica | undefined,
+    private readonly group: string,
+    private readonly election: Pick<Election, 'isLeader'>,
+  ) {}
+
+  /** @param job - Undefined for a job whose runs are not recorded in the replicated log (`record: false`). */
+  declare(name: string, job?: RunnableJob): void {
+    this.names.add(name);
+    if (job === undefined) this.unrecorded.add(name);
+    else this.declared.set(name, job);
+  }
+
+  /** Applies the `pauseJobs` option. Call it before `start`, with the fingerprint of this process's secret. */
+  pauseInitially(fingerprint = 'none'): void {
+    this.initialPause = new InitialPause(fingerprint, (names) =>
+      this.warn(
+        `pausing these jobs, because LEADER_PAUSE_JOBS (pauseJobs) is set: ${names.join(', ')}. Resume them on the jobs page or with LeaderJobs.resume`,
+      ),
+    );
+  }
+
+  get startsPaused(): boolean {
+    return this.initialPause !== undefined;
+  }
+
+  /** Whether this process declares at least one job whose runs are recorded in the log. */
+  get declaresAny(): boolean {
+    return this.declared.size > 0;
+  }
+
+  declares(name: string): boolean {
+    return this.declared.has(name);
+  }
+
+  /** Describes this process to the leader: whether it has a handler for the job, and whether it is running the job. */
+  private callerOf(target: JobTarget): JobCaller {
+    const { own } = this.running.runtime;
+    const name = recordName(target);
+    return {
+      declaresHandler: this.declared.get(target.job)?.handler && true,
+      // Tells the leader that the request may come from the running job itself. A run that has timed out does not
+      // count, because it may hang for days.
+      isRunning: (own.isBusy(name) && !own.isOverrunning(name)) || undefined,
+    };
+  }
+
+  knows(name: string): boolean {
+    return this.declares(name) || this.ledger.jobs.has(name);
+  }
+
+  /** Whether this process declares a job that belongs in the replicated `JobLedger`, but is not in it yet. */
+  get hasUnrecorded(): boolean {
+    return [...this.declared.keys()].some((name) => !this.ledger.jobs.has(name));
+  }
+
+  /** Whether this process's code declares every job that the leader's code declares. */
+  get hasJobsOfLeader(): boolean {
+    return this.ledger.coverage?.has.every((name) => this.names.has(name)) ?? true;
+  }
+
+  /** The jobs that do not run, because the leader's code does not contain them. */
+  get unassigned(): readonly string[] {
+    return this.lists.unassigned();
+  }
+
+  /** Whether the outcome of a job that runs here can still be recorded after this process has lost leadership. */
+  get outlastLeadership(): boolean {
+    const replica = this.replica();
+    return this.started?.reports !== undefined || (replica?.status !== undefined && replica.running.isSole);
+  }
+
+  /** Returns the jobs from this replica's copy of the replicated job state, sorted by name and id. */
+  list(name?: string): readonly JobStatus[] {
+    return listJobs([this.lists], { name });
+  }
+
+  get lists(): JobLists {
+    return new JobLists(this.ledger, this.group, this.replica()?.ports.clock.epochMs() ?? 0);
+  }
+
+  /** Returns a job's run history from this replica's `JobLedger`, or undefined for an unknown schedule. */
+  history(target: JobTarget, limit?: number): readonly JobRow[] | undefined {
+    return this.lists.history(target, limit);
+  }
+
+  observe(observer: JobObserver): void {
+    this.observers.push(observer);
+  }
+
+  /** Calls a job's method, wrapped in the `around` method of each observer. */
+  observed(run: ObservedRun, call: () => Promise<unknown>): Promise<unknown> {
+    return this.observers.reduce((inner, observer) => () => observer.around?.(run, inner) ?? inner(), call)();
+  }
+
+  /** Notifies each `JobObserver` that a job attempt has ended in this process. */
+  attemptEnded(ended: Omit<JobEnded, 'group'>): void {
+    for (const observer of this.observers) observer.ended?.({ group: this.group, ...ended });
+  }
+
+  /** To be called before the replica starts. */
+  start(replica: GroupReplica, { bootId, probe, reports, server, isLeaderReluctant }: JobLinks): void {
+    const { config, ports } = replica;
+    const send = async (report: MemberReport): Promise<void> => {
+      if (reports === undefined) throw replica.notLeader();
+      await reports.send(report);
+    };
+    const probeOwner = async (owner: AttemptOwner, instance: string): Promise<OwnerState> => {
+      const hasEnded = reports === undefined || (await probe.hasEnded(owner, instance));
+      // Read the reports after the liveness check, because a process may report a job's outcome just before it ends.
+      await reports?.sync();
+      return hasEnded ? 'dead' : 'maybeAlive';
+    };
+    const calls = new JobCalls({
+      ...{ replica, server },
+      take: (request, timeoutMs) => this.take(replica, request, timeoutMs),
+      hasUnrecorded: () => this.hasUnrecorded,
+      warn: (text) => this.warn(text),
+    });
+    const rejections = new RejectionLog(ports.clock, (text) => this.warn(text));
+    const runtime = new JobRuntime({
+      requests: calls.requestLog,
+      rejected: (request, response) => {
+        rejections.add(request, response);
+        for (const observer of this.observers) observer.rejected?.(request.job);
+      },
+      instance: config.nodeId,
+      owner: { bootId, url: config.self.url, process: probe.process },
+      clock: ports.clock,
+      ledger: replica.state.jobs,
+      jobs: this.declared,
+      unrecorded: this.unrecorded,
+      schedulesMax: this.schedulesMax,
+      initialPause: this.initialPause,
+      append: (entry, over) => void append(replica, entry).then(over, over),
+      holdsLease: () => this.election.isLeader(),
+      recorded: (name, row) => {
+        const { job, id } = targetOf(name);
+        for (const observer of this.observers) observer.recorded?.(job, showRow(row, id));
+      },
+      send: (report, sent) =>
+        void send(report).then(
+          () => sent(true),
+          () => sent(false),
+        ),
+      probeOwner: (owner, instance, response) =>
+        void probeOwner(owner, instance).then(response, () => response('unknown')),
+      lost: (name, instance, why) =>
+        this.warn(`an attempt of ${describe(name)} on ${instance} was interrupted. ${why}`),
+      warn: (text) => this.warn(text),
+      cameLate: (row, end) => this.warn(lateOutcome(row, end)),
+    });
+    const offering = reports && new Offering({ replica, jobs: this.names, isLeaderReluctant, send });
+    this.started = { replica, reports, runtime, calls, offering };
+  }
+
+  /** To be called when the replica's status has changed, and when it has applied entries. */
+  update(): void {
+    if (this.started === undefined) return;
+    const { replica, reports, runtime } = this.started;
+    const { status, termLed } = replica;
+    runtime.own.ledgerChanged();
+    this.started.calls.ledgerChanged();
+    if (this.placement?.term !== termLed) {
+      this.placement?.end();
+      this.placement = termLed === undefined ? undefined : this.placementIn(termLed, this.started);
+      runtime.follow(undefined);
+      this.placement?.review();
+    }
+    if (termLed === undefined) runtime.follow(status?.role === 'leader' ? undefined : status?.term);
+    else if (this.ledger.jobs.size > 0) runtime.lead(termLed);
+    reports?.setReceiving(termLed !== undefined);
+    this.started.offering?.statusChanged();
+  }
+
+  /**
+   * Re-evaluates job scheduling. Call it when jobs were declared, when this process has become ready, and when it has
+   * begun to serve.
+   */
+  review(): void {
+    this.started?.offering?.reconsider();
+    this.placement?.review();
+    this.started?.runtime.scheduler?.reviewAll();
+  }
+
+  /** Handles another member's report about its jobs. Returns false if this process is not the leader. */
+  received(report: MemberReport): boolean {
+    if (report.kind === 'attempts') this.started?.runtime.others.received(report);
+    else this.placement?.received(report);
+    return this.placement !== undefined;
+  }
+
+  /**
+   * Resolves when all pending job events are recorded or the term is over. Returns undefined if this process cannot
+   * record any.
+   */
+  flush(): Promise<void> | undefined {
+    const scheduler = this.started?.runtime.scheduler;
+    if (scheduler === undefined || (this.replica()?.storeCondition ?? 'writable') !== 'writable') return undefined;
+    return new Promise((resolve) => scheduler.flush(resolve));
+  }
+
+  /**
+   * Called at shutdown. Abandons the job attempts that are still running, and waits until every outcome is in the
+   * replicated log or has been stored durably for the leader.
+   */
+  async finish(): Promise<void> {
+    if (this.started === undefined) return;
+    const { replica, reports, runtime } = this.started;
+    const { clock } = replica.ports;
+    const isStored = (): boolean => reports?.isDurable === true && runtime.reporter.hasDeliveredAll;
+    const canRecord = (): boolean =>
+      replica.status !== undefined && (reports !== undefined || this.placement !== undefined);
+    runtime.own.abandon();
+    const deadline = clock.now() + replica.config.limits.deadlineMs;
+    while (runtime.own.hasOpen && !isStored() && canRecord() && clock.now() < deadline) await sleep(clock, pollMs);
+    for (const { name, outcome } of isStored() ? [] : runtime.own.ends)
+      if (outcome === 'done' || outcome === 'failed')
+        this.warn(
+          `${describe(name)} ended as ${outcome}, but no leader recorded that before the shutdown. The next leader will record it as interrupted`,
+        );
+  }
+
+  async close(): Promise<void> {
+    await this.started?.calls.close();
+  }
+
+  /** Sends a request to the leader, which may be this process. */
+  async request(request: JobRequest): Promise<JobReceipt> {
+    const { calls } = this.running;
+    const caller = this.callerOf(request);
+    const isHandler = caller?.declaresHandler ?? this.ledger.jobs.get(request.job)?.state.isHandler ?? false;
+    // Check the job here: a request queued on PostgreSQL or etcd may be acknowledged before a leader sees it.
+    if (request.kind === 'schedule' && !isHandler) throw new UnknownJobError(request.job, { needsHandler: true });
+    return calls.request({ ...request, caller });
+  }
+
+  /** Waits until this replica has every job change that a leader recorded before the call. Rejects if it cannot. */
+  catchUp(timeoutMs?: number): Promise<void> {
+    return this.running.calls.catchUp(timeoutMs);
+  }
+
+  /**
+   * Handles a job request on the leader, and resolves when it is recorded.
+   *
+   * @throws NotLeaderError, UnknownJobError, JobRefusedError, IndeterminateError
+   */
+  async take(replica: GroupReplica, request: JobRequest, timeoutMs: number): Promise<JobReceipt> {
+    const { runtime } = this.running;
+    // A leader without jobs has no scheduler yet. Start one, because this request may add the first job.
+    if (request.caller?.declaresHandler && replica.termLed !== undefined) runtime.lead(replica.termLed);
+    const { scheduler } = runtime;
+    if (scheduler === undefined && replica.leadership.isServing) throw new UnknownJobError(request.job);
+    if (scheduler === undefined || replica.storeCondition !== 'writable') throw replica.notLeader();
+    const { clock } = replica.ports;
+    const response = await new Promise<JobResponse>((resolve) => {
+      const timer = clock.setTimer(clock.now() + timeoutMs, () => resolve({ kind: 'indeterminate' }));
+      runtime.request(request, (given) => {
+        timer.cancel();
+        resolve(given);
+      });
+    });
+    if (response.kind === 'recorded')
+      return { index: replica.state.appliedIndex, dueAt: response.dueAt, replayed: response.replayed };
+    const { term } = scheduler;
+    if (response.kind === 'indeterminate')
+      throw new IndeterminateError(0, term, replica.termLed === term ? 'deadlinePassed' : 'leadershipLost');
+    throw rejectionOf(request, response) ?? replica.notLeader();
+  }
+
+  private get running(): Started {
+    if (this.started?.replica.isOpen !== true) throw new GroupStoppedError(this.group);
+    return this.started;
+  }
+
+  private get ledger(): JobLedger {
+    return this.replica()?.state.jobs ?? new JobLedger();
+  }
+
+  private placementIn(term: number, { replica, runtime }: Started): JobPlacement {
+    return new JobPlacement(term, {
+      replica,
+      jobs: this.names,
+      publish: (coverage) => {
+        runtime.lead(term);
+        runtime.scheduler?.publish(coverage);
+      },
+      unassigned: () => this.unassigned,
+      warn: (names) =>
+        this.warn(
+          'these jobs do not run, because the leader does not have them and no instance that can lead has all ' +
+            `jobs: ${names.join(', ')}. Use separate groups for applications with different jobs. If a job was ` +
+            'deleted from the code, remove it on the jobs page or with LeaderJobs.remove',
+        ),
+    });
+  }
+
+  private warn(text: string): void {
+    for (const observer of this.observers) observer.warning?.(text);
+  }
+}
+
+async function append(replica: GroupReplica, entry: JobsEntry): Promise<void> {
+  if (replica.storeCondition !== 'writable') return;
+  const deadline = replica.ports.clock.now() + replica.config.limits.deadlineMs;
+  const { running, flights } = replica;
+  const { id, outcome } = flights.begin(undefined, deadline, { isInternal: true });
+  running.submit({ kind: 'propose', proposals: [{ id, data: encodeJobsEntry(entry), kind: 'noop' }] });
+  await outcome;
+}
+
+function lateOutcome({ dueAt, attempt }: StoredRow, { name, outcome }: ReportedEnd): string {
+  const due = new Date(dueAt).toISOString();
+  return `attempt ${attempt} of ${describe(name)} for ${due} ended as ${outcome} after a leader had recorded it as interrupted. The record is unchanged`;
+}
+
+function describe(name: string): string {
+  const { job, id } = targetOf(name);
+  return `job ${JSON.stringify(job)}${id === undefined ? '' : ` (id ${JSON.stringify(id)})`}`;
+}

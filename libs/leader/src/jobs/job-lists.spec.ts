@@ -1,0 +1,79 @@
+import { expect, it } from '@jest/globals';
+import type { StoredRow } from './core/job-record.js';
+import { jobConditions } from './job-conditions.js';
+import { titleOf } from './job-lists.js';
+import type { ListOptions } from './job-views.js';
+import { listJobs } from './list-jobs.js';
+import { type StoredJob, listsWith } from '../../test/jobs/stored-jobs.js';
+
+const now = Date.UTC(2030, 0, 1);
+const hourMs = 3_600_000;
+const failed: StoredRow = { dueAt: now - 9000, outcome: 'failed', attempt: 1, endedAt: now - 8000 };
+const done: StoredRow = { dueAt: now - 2000, outcome: 'done', attempt: 1, endedAt: now - 1000 };
+const queued: StoredRow = { dueAt: now - 5000, outcome: 'waiting', attempt: 0 };
+const running: StoredRow = { dueAt: now - 7000, outcome: 'running', attempt: 1 };
+
+it.each<[string, StoredJob, string[], number?]>([
+  ['succeeded after a failure', { history: [failed, done] }, []],
+  ['failed', { history: [failed] }, ['failing']],
+  ['cannot be evaluated', { problem: 'Unknown time zone', nextDueAt: now - 1 }, ['failing']],
+  ['failed and was removed', { history: [failed], isUnscheduled: true }, []],
+  ['was removed while running', { open: [running], isUnscheduled: true }, ['running']],
+  ['failed permanently 23 hours ago', { history: [failed], retiredAt: now - 23 * hourMs }, ['failing']],
+  ['failed permanently 25 hours ago', { history: [failed], retiredAt: now - 25 * hourMs }, ['failedEarlier']],
+  ['waits for a concurrency slot', { open: [queued] }, ['waiting'], 5000],
+  ['is due without a leader', { nextDueAt: now - 3000 }, ['waiting'], 3000],
+  ['is not due yet', { nextDueAt: now + 1 }, []],
+  ['waits for its retry delay', { open: [{ ...failed, retryAt: now + 1 }] }, ['waiting']],
+  ['waits for a concurrency slot to retry', { open: [{ ...failed, retryAt: now - 40 }] }, ['waiting'], 40],
+  ['is paused with the hold option', { open: [queued], paused: true, isHeld: true }, ['waiting', 'paused']],
+  [
+    'was paused with hold, and resumed by an older version that lacks that option',
+    { open: [queued], isHeld: true },
+    ['waiting'],
+    5000,
+  ],
+  ['is due while paused without hold', { nextDueAt: now - 1, paused: true }, ['paused']],
+])(
+  'the job list counts and filters a schedule under the correct status if the schedule %s',
+  (_, schedule, expected, ...[waitMs]) => {
+    const lists = listsWith({ sync: { isHandler: true }, 'sync/a': schedule, 'sync/b': { history: [done] } }, now);
+
+    const [{ schedules, failing = false } = {}] = lists.summaries();
+
+    expect(jobConditions.filter((condition) => schedules?.[condition] === 1)).toEqual(expected);
+    expect(jobConditions.filter((only) => lists.schedules({ only }).page[0]?.id === 'a')).toEqual(expected);
+    expect(failing).toBe(expected.includes('failing'));
+    expect(schedules?.waitingSince).toEqual(waitMs === undefined ? null : new Date(now - waitMs));
+  },
+);
+
+const groups = [
+  listsWith({ 'a/2': { history: [failed] }, z: {}, a: { isHandler: true }, 'a/1': {} }, now),
+  listsWith({ b: { isHandler: true }, 'b/X': {} }, now, 'mail'),
+];
+
+it.each<[ListOptions, string]>([
+  [{}, 'a, a / 1, a / 2, z, b, b / X'],
+  [{ name: 'a' }, 'a, a / 1, a / 2'],
+  [{ schedules: false }, 'a, z, b'],
+  [{ limit: 4 }, 'a, z, b, a / 1'],
+  [{ limit: 4, offset: 4 }, 'a / 2, b / X'],
+  [{ offset: 5 }, 'b / X'],
+  [{ offset: 6 }, ''],
+  [{ only: 'failing' }, 'a, a / 2'],
+  [{ search: 'x', limit: 1 }, 'b / X'],
+])('listJobs filters and pages jobs and their schedules: the options %j return %p', (options, titles) => {
+  expect(listJobs(groups, options).map(titleOf).join(', ')).toBe(titles);
+});
+
+it('the job list returns the same schedules and history rows with and without paging', () => {
+  const ids = Array.from({ length: 101 }, (_, offset) => (offset * 37) % 101);
+  const records = Object.fromEntries(ids.map((id) => [`a/${id}`, { history: [{ ...done, dueAt: id % 20 }] }]));
+  const lists = listsWith({ a: { isHandler: true }, ...records }, now);
+
+  const pages = Array.from({ length: 15 }, (_, page) => listJobs([lists], { limit: 7, offset: page * 7 }));
+
+  expect(pages.flat()).toEqual(listJobs([lists], {}));
+  expect(lists.history({ job: 'a' }, 7)).toEqual(lists.history({ job: 'a' })?.slice(0, 7));
+});

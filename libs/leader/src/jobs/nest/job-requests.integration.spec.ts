@@ -1,0 +1,249 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import type { INestApplication, INestApplicationContext } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import type { Election, Fence } from '../../group/election/election.js';
+import type { JobRun } from '../job-views.js';
+import { backlogRequestsMax } from '../requests/request-log.js';
+import { MemoryLogStore } from '../../log-store/memory-log-store.js';
+import type { SharedLogEngine } from '../../log-store/shared-log.js';
+import { freePort } from '../../testing/free-port.js';
+import { sharedSecret } from '../../wire/signing/shared-secret.js';
+import { memoryEngine } from '../../../test/http/memory-engine.js';
+import { LeaderModule } from '../../nest/leader.module.js';
+import type { SoleGroupOptions } from '../../nest/leader-module-options.js';
+import { electionToken } from '../../nest/tokens.js';
+import { LeaderJob } from './leader-job.decorator.js';
+import { LeaderJobs } from './leader-jobs.js';
+
+let apps: INestApplicationContext[];
+let sent: string[];
+let warnings: string[];
+let engine: SharedLogEngine;
+
+class Mailer {
+  @LeaderJob('mail')
+  send(_: Fence, __: AbortSignal, { id, data }: JobRun<string>): void {
+    sent.push(`${id} ${data}`);
+  }
+}
+
+beforeEach(() => {
+  [apps, sent, warnings] = [[], [], []];
+  engine = memoryEngine();
+});
+afterEach(() => Promise.all(apps.map((app) => app.close())));
+
+const nextWeek = new Date(Date.now() + 7 * 86_400_000);
+const numbers = (length: number) => Array.from({ length }, (_, number) => number);
+
+async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
+  for (const deadline = performance.now() + 40_000; !(await holds()); await sleep(10))
+    if (performance.now() > deadline) throw new Error(`${holds} did not become true:\n${warnings.join('\n')}`);
+}
+
+/** Starts an instance. Without a `port`, it has no HTTP listener, so nothing responds at its URL. */
+async function start(options: SoleGroupOptions, port?: number) {
+  const logger = { log: () => undefined, warn: (text: string) => warnings.push(text), error: () => undefined };
+  const members = [{ id: `instance-${apps.length}`, url: `http://127.0.0.1:${port ?? (await freePort())}` }];
+  const leader = LeaderModule.forRoot({ engine, members, auth: 'none', metrics: false, logger, ...options });
+  const module = { module: class App {}, imports: [leader], providers: options.lead === false ? [] : [Mailer] };
+  const app = await NestFactory[port === undefined ? 'createApplicationContext' : 'create'](module, { logger: false });
+  apps.push(app);
+  if (port !== undefined) await (app as INestApplication).listen(port, '127.0.0.1');
+  const election = app.get<Election>(electionToken());
+  const stop = async () => void (await apps.splice(apps.indexOf(app), 1)[0]?.close());
+  return { app, jobs: app.get(LeaderJobs), election, stop };
+}
+
+async function startWorker(options: SoleGroupOptions = {}, port?: number) {
+  const worker = await start(options, port);
+  await until(async () => worker.election.isLeader() && (await worker.jobs.list()).length > 0);
+  return worker;
+}
+
+async function startApi(options: SoleGroupOptions = {}) {
+  const api = await start({ lead: false, ...options }, await freePort());
+  await until(async () => (await api.jobs.list()).length > 0);
+  return api;
+}
+
+const requestSlots = async () => (await engine.open('main.requests').read(1, Infinity)).length;
+
+describe('job requests (schedule, pause, run) that instances send to the leader through a queue in the database', () => {
+  it('reach a leader that has no HTTP listener, in order and batched into few database writes', async () => {
+    await startWorker();
+    const { jobs } = await startApi();
+
+    await Promise.all(numbers(128).map((n) => jobs.schedule('mail', { id: `user-${n % 4}`, at: nextWeek, data: n })));
+
+    expect((await jobs.list()).slice(1).map(({ data }) => data)).toEqual([124, 125, 126, 127]);
+    expect(await requestSlots()).toBe(2);
+    expect([await jobs.unschedule('mail', 'user-0'), await jobs.unschedule('mail', 'user-0')]).toEqual([true, false]);
+    await expect(jobs.run('mail')).rejects.toMatchObject({ reason: 'needsId' });
+  });
+
+  it("are applied before the leader's own later requests, even when the leader is slow to read the queue", async () => {
+    const worker = await startWorker();
+    const { jobs } = await startApi({ limits: { deadlineMs: 200 } });
+    const log = engine.open('main.requests');
+    const { read } = log;
+    // Fail only the leader's reads of the job request queue. The leader reads several records at a time, whereas an
+    // instance that submits a request reads only one.
+    log.read = (from, count) => (count > 1 ? Promise.reject(new Error('timed out')) : read(from, count));
+    await jobs.schedule('mail', { id: 'user-1', at: nextWeek });
+
+    const removed = worker.jobs.unschedule('mail', 'user-1');
+    log.read = read;
+
+    expect(await removed).toBe(true);
+  });
+
+  it('keep their order when sent by a new instance that must first read the log to learn that the job exists', async () => {
+    const worker = await startWorker();
+    const log = engine.open('main');
+    const { read } = log;
+    const gate = sleep(1500);
+    // Delay only the reads with which an instance tails the log. They request several records at a time.
+    log.read = async (from, count) => (count > 1 ? gate.then(() => read(from, count)) : read(from, count));
+    const { jobs } = await start({ lead: false }, await freePort());
+
+    await Promise.all(numbers(3).map((data) => jobs.schedule('mail', { id: 'user-1', at: nextWeek, data })));
+
+    expect((await worker.jobs.list()).at(-1)).toMatchObject({ id: 'user-1', data: 2 });
+  });
+
+  it('do not stop the leader if they are corrupted', async () => {
+    const worker = await startWorker();
+    const log = engine.open('main.requests');
+    const damaged = ['{"requ', 'null', '{"requests":[null,{"kind":"schedule","job":"mail","id":"a"}]}'];
+    for (const [before, text] of damaged.entries())
+      await log.append(before + 1, before === 0 ? 'genesis' : `log-${before}`, `log-${before + 1}`, Buffer.from(text));
+
+    await worker.jobs.schedule('mail', { id: 'user-1', at: new Date(), data: 'today' });
+
+    await until(() => sent.includes('user-1 today'));
+    expect(warnings.filter((text) => text.includes('was rejected'))).toHaveLength(4);
+  });
+
+  it('cannot undo the startup option pauseJobs: a resume request that was queued before that startup leaves the job paused', async () => {
+    const worker = await startWorker();
+    const { jobs } = await startApi();
+    await worker.stop();
+    await jobs.resume('mail');
+
+    const next = await startWorker({ pauseJobs: true });
+    await next.jobs.schedule('mail', { id: 'user-1', at: nextWeek });
+
+    expect((await next.jobs.list())[0]).toMatchObject({ name: 'mail', paused: true });
+  });
+
+  it('are stored while no instance can lead, and applied before the next leader runs any job', async () => {
+    const worker = await startWorker();
+    const { jobs } = await startApi();
+    await worker.stop();
+
+    for (const id of ['kept', 'moved', 'removed']) await jobs.schedule('mail', { id, at: new Date(), data: 'today' });
+    for (const n of numbers(70)) await jobs.schedule('mail', { id: `other-${n}`, at: nextWeek });
+    await jobs.schedule('mail', { id: 'moved', at: nextWeek, data: 'next week' });
+    await jobs.unschedule('mail', 'removed');
+    const next = await startWorker();
+    await next.jobs.schedule('mail', { id: 'last', at: new Date(), data: 'today' });
+
+    await until(() => sent.includes('last today'));
+    expect(sent).toEqual(['kept today', 'last today']);
+  });
+
+  it('are not applied again by the next leader', async () => {
+    const worker = await startWorker();
+    const { jobs } = await startApi();
+    await jobs.schedule('mail', { id: 'user-1', at: nextWeek });
+    await worker.jobs.unschedule('mail', 'user-1');
+
+    await worker.stop();
+    const next = await startWorker();
+
+    expect(await next.jobs.unschedule('mail', 'user-1')).toBe(false);
+  });
+
+  it('are stored only once when the response of the server is lost', async () => {
+    await startWorker();
+    const { jobs } = await startApi();
+    const log = engine.open('main.requests');
+    const { append } = log;
+    log.append = async (...write) => {
+      log.append = append;
+      await append(...write);
+      throw new Error('the connection was reset');
+    };
+
+    await jobs.schedule('mail', { id: 'user-1', at: nextWeek });
+
+    expect(await requestSlots()).toBe(1);
+  });
+
+  it('are rejected immediately if the queue is full; if the leader rejects one that is already queued, a warning is logged', async () => {
+    const worker = await startWorker();
+    const { jobs } = await startApi();
+    await worker.stop();
+    await Promise.all(numbers(backlogRequestsMax).map((n) => jobs.schedule('mail', { id: `u${n}`, at: nextWeek })));
+    const slots = await requestSlots();
+
+    await expect(jobs.schedule('mail', { id: 'more', at: nextWeek })).rejects.toMatchObject({ reason: 'backlogFull' });
+    expect(await requestSlots()).toBe(slots);
+
+    await startWorker({ jobs: { schedulesMax: 1 } });
+    await until(() => warnings.some((text) => /stored request schedule\("mail", id "u1"\) was rejected/.test(text)));
+  });
+
+  it('are rejected from a script whose shared secret differs from the leader’s', async () => {
+    await startWorker({ auth: sharedSecret('the-secret-of-production') });
+    const script = await startApi({ observer: true, auth: sharedSecret('the-secret-of-staging') });
+
+    await expect(script.jobs.pause('mail')).rejects.toThrow(/another secret.*Nothing was changed/);
+  });
+
+  it("never reach the production leader from a staging instance, even though staging's copy of the database contains that leader's address", async () => {
+    const production = await startWorker({}, await freePort());
+    await production.jobs.schedule('mail', { id: 'acme', at: nextWeek });
+    const slots = await engine.open('main').read(0, Infinity);
+
+    for (const flag of ['readsRequests', 'unknownToAll_']) {
+      const copy = memoryEngine();
+      for (const [before, { slot, id, record }] of slots.slice(1).entries()) {
+        const bytes = Buffer.from(Buffer.from(record).toString('latin1').replace('readsRequests', flag), 'latin1');
+        await copy.open('main').append(slot, slots[before]?.id ?? '', id, bytes);
+      }
+      const staging = await startApi({ engine: { ...copy, leaseMs: 200 }, limits: { deadlineMs: 300 } });
+
+      await Promise.allSettled([staging.jobs.unschedule('mail', 'acme')]);
+
+      expect(staging.election.state().leaderUrl).toBeUndefined();
+    }
+    expect(await production.jobs.unschedule('mail', 'acme')).toBe(true);
+  });
+});
+
+describe('job requests with embedded Raft', () => {
+  it('are sent to the leader in batches over a persistent connection', async () => {
+    const ports = [await freePort(), await freePort(), await freePort()];
+    const members = ports.map((port) => ({ id: `m${port}`, url: `http://127.0.0.1:${port}` }));
+    const options = { engine: undefined as never, members, electionTimeoutMs: [3000, 4000] as const };
+    const all = await Promise.all(
+      ports.map((port) => start({ ...options, nodeId: `m${port}`, logStore: new MemoryLogStore() }, port)),
+    );
+    await until(() => all.some(({ election }) => election.isLeader()));
+    const [follower, , leader] = all.sort((one, other) => +one.election.isLeader() - +other.election.isLeader());
+    const connections = new Set<unknown>();
+    let calls = 0;
+    (leader?.app as INestApplication).getHttpServer().prependListener('request', (request: Request & { socket: 1 }) => {
+      if (request.url === '/leader/job-requests' && ++calls) connections.add(request.socket);
+    });
+
+    await Promise.all(numbers(128).map((n) => follower?.jobs.schedule('mail', { id: `user-${n}`, at: nextWeek })));
+
+    expect(await follower?.jobs.list()).toHaveLength(129);
+    expect([calls, connections.size].map((count) => count > 0 && count < 10)).toEqual([true, true]);
+    await expect(follower?.jobs.run('mail')).rejects.toMatchObject({ name: 'JobRefusedError', reason: 'needsId' });
+  });
+});

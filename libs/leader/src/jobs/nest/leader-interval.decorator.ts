@@ -1,0 +1,49 @@
+import { markMethod } from '../../nest/decorators/method-marks.js';
+import type { JobDecorator } from './job-method.js';
+import type { JobOptions } from './job-options.js';
+
+export const leaderIntervalMetadata = Symbol.for('@quorumkit/leader:leader-interval');
+
+/** The options of `@LeaderInterval`. All options except `name` and `record` require `record: true`. */
+export type LeaderIntervalOptions = JobOptions;
+
+export interface LeaderIntervalMetadata {
+  readonly group: string | undefined;
+  readonly intervalMs: number;
+  readonly options: LeaderIntervalOptions;
+}
+
+/**
+ * Calls a provider's method every `intervalMs` milliseconds on the serving leader. The first call happens one interval
+ * after the replica starts serving, and calls do not overlap. If the method throws, the error is logged and the
+ * interval continues.
+ *
+ * The interval can be any number above 0, even several months. Other values stop the startup with an
+ * `InvalidOptionsError`.
+ *
+ * The method receives the term's fencing token and a signal that is aborted when leadership ends.
+ *
+ * Across a leader change, the method is not guaranteed to run exactly once per interval. With `record: true`, the job
+ * is instead due at fixed times regardless of which member leads, like a `@LeaderCron` job. An interval of one hour
+ * or more logs a warning at startup unless it sets `record`.
+ */
+export function LeaderInterval(intervalMs: number, options?: LeaderIntervalOptions): JobDecorator;
+/**
+ * Declares an interval job that runs on the leader of the named group. Use this form if several groups are configured.
+ */
+export function LeaderInterval(group: string, intervalMs: number, options?: LeaderIntervalOptions): JobDecorator;
+export function LeaderInterval(
+  ...parts: [number, LeaderIntervalOptions?] | [string, number, LeaderIntervalOptions?]
+): JobDecorator {
+  const namesGroup = parts.length > 1 && typeof parts[1] !== 'object';
+  const [group, intervalMs, options] = (namesGroup ? parts : [undefined, ...parts]) as [
+    string | undefined,
+    number,
+    LeaderIntervalOptions?,
+  ];
+  return markMethod(leaderIntervalMetadata, {
+    group,
+    intervalMs,
+    options: options ?? {},
+  } satisfies LeaderIntervalMetadata);
+}

@@ -1,0 +1,278 @@
+import { randomUUID } from 'node:crypto';
+import { inspect } from 'node:util';
+import { Injectable } from '@nestjs/common';
+import type { JobReceipt, JobRequest } from '../core/job-request.js';
+import type { JobRow, JobStatus, ListOptions, RequestedRun } from '../job-views.js';
+import { listJobs } from '../list-jobs.js';
+import { jobRequestProblem } from '../request-rules.js';
+import {
+  InvalidJobRequestError,
+  JobRefusedError,
+  NoLeaderError,
+  UnknownJobError,
+} from '../../primitives/errors/leader-errors.js';
+import { currentStorableTrace } from '../../primitives/tracing.js';
+import type { HostedGroup } from '../../nest/hosting/hosted-group.js';
+import { LeaderGroups } from '../../nest/hosting/leader-groups.js';
+import { type ScheduleOptions, instantOf, parseScheduleOptions } from './schedule-options.js';
+
+interface InGroup {
+  /** The name of the job's group. It is required only if several groups have a job with the same name. */
+  readonly group?: string | undefined;
+}
+
+interface OfSchedule extends InGroup {
+  /** The id of one schedule of a `@LeaderJob` handler. */
+  readonly id?: string | undefined;
+}
+
+interface PauseOptions extends OfSchedule {
+  /**
+   * If true, the job's waiting runs, retries and one-off runs are kept during the pause, and start after `resume`. By
+   * default, pausing drops them.
+   */
+  readonly hold?: boolean | undefined;
+}
+
+interface RunOptions extends OfSchedule {
+  /** An idempotency key. Requests with the same key result in one run. Default: a random UUID. */
+  readonly key?: string | undefined;
+  /** The due time that the method receives. Set it to repeat a missed or failed run. Default: the current time. */
+  readonly dueAt?: Date | undefined;
+}
+
+/** How far `dueAt` may lie in the future, to allow for clock skew between instances. */
+const clockSkewMsMax = 60_000;
+
+/**
+ * Lists and controls the recorded jobs of all groups. It works on every instance, not only on the leader.
+ *
+ * A read reflects every change that a leader recorded before it. If that cannot be confirmed within one second, the
+ * read returns this instance's local copy instead.
+ *
+ * A method that changes a job resolves when the change is in the log. On PostgreSQL and etcd, it also resolves while
+ * there is no leader: the request is then stored, and the next leader applies it before it starts any run. It is safe to
+ * repeat the call after an `IndeterminateError`, provided that a repeated `run` has the same `key`.
+ *
+ * The calls of one process take effect in the order in which it made them, even if it does not await each one. Every
+ * method accepts the option `group`, which is required if two groups have a job with the same name.
+ *
+ * A stored request resolves once the group has been without a leader for 1.5 s. Until a leader applies it, `list` and
+ * `history` do not show it, and `unschedule` and `cancel` resolve to true. If the leader then rejects it, the leader
+ * logs a warning and increments `leader_job_requests_rejected_total`. At most 20,000 requests can wait for a leader.
+ *
+ * With embedded Raft, requests go to the leader's URL, and fail with `NoLeaderError` if there is no leader for 5 s.
+ */
+@Injectable()
+export class LeaderJobs {
+  /** The pending checks whether a job exists. Concurrent requests for a job share one, so they stay in order. */
+  private readonly lookups = new Map<string, Promise<void>>();
+
+  constructor(private readonly groups: LeaderGroups) {}
+
+  /**
+   * Lists the jobs, sorted by group, name and id, so that each handler is followed by its schedules. A job appears once
+   * a leader has declared it.
+   *
+   * The options filter the list, or select one page of it:
+   *
+   * - `name` selects one job, or one handler and its schedules.
+   * - `search` is text that the name or the schedule's id must contain, in any case.
+   * - `only` is `failing`, `failedEarlier`, `running`, `waiting` or `paused`.
+   * - With `schedules: false`, handlers are listed with their counts but without their schedules.
+   * - `limit` and `offset` select a page of a list in which all jobs and handlers precede all schedules.
+   */
+  async list({ group, ...options }: InGroup & ListOptions = {}): Promise<readonly JobStatus[]> {
+    const groups = this.groupsCalled(group);
+    await catchUp(groups);
+    return listJobs(
+      groups.map(({ jobs }) => jobs.lists),
+      options,
+    );
+  }
+
+  /**
+   * Returns a job's history, with the newest due time first. Without a `limit`, it returns all retained rows. For a
+   * handler without an `id`, it returns the rows of all its schedules.
+   *
+   * @throws `UnknownJobError` if there is no such job or schedule.
+   */
+  async history(
+    name: string,
+    { limit, id, group }: OfSchedule & { readonly limit?: number | undefined } = {},
+  ): Promise<readonly JobRow[]> {
+    if (limit !== undefined && !(Number.isInteger(limit) && limit >= 1))
+      throw new InvalidJobRequestError(`The limit must be a positive integer, got ${inspect(limit)}`);
+    const groups = this.groupsCalled(group);
+    await catchUp(groups);
+    const rows = groupWith(name, groups).jobs.history({ job: name, id }, limit);
+    if (rows === undefined) throw new UnknownJobError(name, { id });
+    return rows;
+  }
+
+  /**
+   * Creates a schedule for a `@LeaderJob` handler, or replaces the schedule with the same id. The call is idempotent.
+   * It replaces a run that has not started. A run that has started keeps its data through all its retries.
+   *
+   * If only `data` changes, a run that is due but has not started gets the new data. If `at` or `cron` changes, that
+   * run is `missed` with the reason `cancelled`, unless its time matches the new `cron`. Such a change also cancels the
+   * retries for which a one-off run is waiting. A recurring run keeps its retries until the next due time. A manual run
+   * that has not started stays queued, and gets the new data unless that data belongs to a new `at`.
+   *
+   * A handler can schedule its own next step under the same `id`. If the attempt then fails, it keeps its retries. A
+   * next step with `at` starts only after those retries have ended, so each retry can safely schedule it again.
+   *
+   * An instance that does not declare the handler can schedule it once an instance that declares it has led.
+   *
+   * @throws `InvalidJobRequestError` if the options are invalid.
+   * @throws `UnknownJobError` if neither this instance nor the group knows the handler.
+   * @throws `JobRefusedError` if the request cannot be carried out at present.
+   * @throws `NoLeaderError` if neither a leader nor the log's server accepted the request. Nothing was changed.
+   * @throws `IndeterminateError` if it is unknown whether the schedule was stored.
+   *
+   * @example
+   * ```ts
+   * await jobs.schedule('digest', { id: user.id, cron: '0 8 * * *', timeZone: 'Europe/Berlin' });
+   * ```
+   */
+  async schedule(name: string, options: ScheduleOptions): Promise<void> {
+    await this.request({ kind: 'schedule', job: name, ...parseScheduleOptions(options) }, options.group);
+  }
+
+  /**
+   * Removes a schedule and its waiting runs. A running attempt may finish, but it is not retried. To abort that
+   * attempt, call `cancel` first. Resolves to false if the schedule did not exist.
+   */
+  async unschedule(name: string, id: string, { group }: InGroup = {}): Promise<boolean> {
+    return !(await this.request({ kind: 'unschedule', job: name, id }, group)).replayed;
+  }
+
+  /**
+   * Runs the job now, or after its current run has ended. The promise resolves when the run has been recorded, not when
+   * it has finished.
+   *
+   * Requests with the same `key` result in one run. The group remembers its 10,000 most recent keys.
+   *
+   * A key has 1–255 visible ASCII characters and is scoped to one job. If the result has `replayed: true`, check its
+   * `outcome`. A job can have at most 16 unfinished runs.
+   *
+   * Pass `dueAt` to repeat a missed or failed run. The method receives that time, and the new run gets its own history
+   * row.
+   *
+   * @throws `UnknownJobError` if the leader has no such job or schedule.
+   * @throws `JobRefusedError` if the request cannot be carried out at present, for example because the job is paused.
+   * @throws `NoLeaderError` if no leader was found. Nothing was changed.
+   * @throws `IndeterminateError` if it is unknown whether the run was recorded. Retry with the same `key`.
+   */
+  async run(name: string, { key = randomUUID(), id, dueAt: given, group }: RunOptions = {}): Promise<RequestedRun> {
+    const requested = given === undefined ? undefined : instantOf('dueAt', given);
+    if (this.groupsCalled(group).some(({ clock }) => (requested ?? 0) > clock.epochMs() + clockSkewMsMax))
+      throw new InvalidJobRequestError('dueAt is in the future: use schedule() with at for a later run');
+    const request = { kind: 'run', job: name, id, key, dueAt: requested, trace: currentStorableTrace() } as const;
+    const { dueAt, replayed } = await this.request(request, group);
+    const rows = this.groupsCalled(group).flatMap(({ jobs }) => jobs.history(request) ?? []);
+    const { outcome = null, reason = null } = rows.find((row) => row.key === key) ?? {};
+    return { key, dueAt: new Date(dueAt), replayed, outcome, reason };
+  }
+
+  /**
+   * Aborts the signal of the running attempt, on whichever instance it runs, and prevents its retries. If no attempt is
+   * running, it cancels the first waiting run. Resolves to false if there was no run to cancel.
+   *
+   * A cancelled run has the outcome `running` until its method returns or throws. A method that ignores its signal runs
+   * to completion, and its outcome is `done`. Future due times are not affected.
+   */
+  async cancel(name: string, { id, group }: OfSchedule = {}): Promise<boolean> {
+    const rows = await this.history(name, { id, group });
+    if (id === undefined && rows.some((row) => row.id !== undefined)) throw new JobRefusedError(name, 'needsId');
+    const row =
+      rows.find(({ outcome }) => outcome === 'running') ?? rows.findLast(({ outcome }) => outcome === 'waiting');
+    if (row === undefined) return false;
+    const request = { kind: 'cancel', job: name, id, dueAt: row.dueAt.getTime(), key: row.key ?? undefined } as const;
+    return !(await this.request(request, group)).replayed;
+  }
+
+  /**
+   * Pauses a job. Once the promise resolves, no attempt starts until `resume` is called. A running attempt may finish,
+   * and waiting runs are ended unless `hold` is set. Pausing a handler pauses all its schedules.
+   *
+   * With `hold: true`, waiting runs, retries and one-off runs that become due are kept, and their `catchUpMs` counts
+   * from `resume`. A pause without `hold` logs how many runs it has dropped, including those that an earlier `hold`
+   * kept. If both a schedule and its handler are paused, the schedule's own pause decides whether runs are kept.
+   */
+  async pause(name: string, { id, hold, group }: PauseOptions = {}): Promise<void> {
+    await this.request({ kind: 'pause', job: name, id, hold: hold === false ? undefined : hold }, group);
+  }
+
+  /**
+   * Resumes a paused job, and starts the runs that `pause` with `hold: true` has kept waiting. Recurring runs that were
+   * due during the pause are skipped.
+   */
+  async resume(name: string, { id, group }: OfSchedule = {}): Promise<void> {
+    await this.request({ kind: 'resume', job: name, id }, group);
+  }
+
+  /**
+   * Deletes the record of a job that was removed from the code, including its history and a handler's schedules.
+   *
+   * @throws `JobRefusedError` if a running instance still declares the job.
+   */
+  async remove(name: string, { group }: InGroup = {}): Promise<void> {
+    await this.request({ kind: 'remove', job: name }, group);
+  }
+
+  private async request(request: JobRequest, groupName: string | undefined): Promise<JobReceipt> {
+    const problem = jobRequestProblem(request);
+    if (problem !== undefined) throw new InvalidJobRequestError(problem);
+    const groups = this.groupsCalled(groupName);
+    const key = JSON.stringify([groupName, request.job]);
+    if (!this.lookups.has(key) && !isKnown(request.job, groups))
+      this.lookups.set(
+        key,
+        lookUp(request.job, groups).finally(() => this.lookups.delete(key)),
+      );
+    if (this.lookups.has(key)) await this.lookups.get(key);
+    const group = groupWith(request.job, groups, { needsHandler: request.kind === 'schedule' });
+    return group.jobs.request(request);
+  }
+
+  private groupsCalled(name: string | undefined): readonly HostedGroup[] {
+    if (name === undefined) return this.groups.all;
+    const group = this.groups.find(name);
+    if (group !== undefined) return [group];
+    throw new InvalidJobRequestError(`There is no group ${inspect(name)}, only ${namesOf(this.groups.all)}`);
+  }
+}
+
+async function catchUp(groups: readonly HostedGroup[]): Promise<void> {
+  await Promise.allSettled(groups.map(({ jobs }) => jobs.catchUp()));
+}
+
+function isKnown(job: string, groups: readonly HostedGroup[]): boolean {
+  return groups.some(({ jobs }) => jobs.knows(job));
+}
+
+/**
+ * Catches up with the groups' logs, because a process that has just started may not have read the job's record yet.
+ *
+ * @throws NoLeaderError if it remains unknown whether the job exists.
+ */
+async function lookUp(job: string, groups: readonly HostedGroup[]): Promise<void> {
+  const results = await Promise.allSettled(groups.map(({ jobs, config }) => jobs.catchUp(config.limits.deadlineMs)));
+  for (const [offset, { config }] of groups.entries()) {
+    const result = results[offset];
+    if (result?.status === 'rejected' && !isKnown(job, groups))
+      throw new NoLeaderError(config.name, config.limits.deadlineMs, { cause: result.reason });
+  }
+}
+
+function groupWith(job: string, groups: readonly HostedGroup[], { needsHandler = false } = {}): HostedGroup {
+  const found = groups.filter(({ jobs }) => jobs.knows(job));
+  if (found[0] === undefined) throw new UnknownJobError(job, { needsHandler });
+  if (found.length === 1) return found[0];
+  throw new InvalidJobRequestError(`Groups ${namesOf(found)} each have a job ${inspect(job)}: specify the group`);
+}
+
+function namesOf(groups: readonly HostedGroup[]): string {
+  return groups.map(({ config }) => config.name).join(', ');
+}

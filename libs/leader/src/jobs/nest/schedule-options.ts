@@ -1,0 +1,87 @@
+import { inspect, types } from 'node:util';
+import type { Schedule } from '../calendar/schedule.js';
+import { InvalidJobRequestError } from '../../primitives/errors/leader-errors.js';
+import { zoneCalled } from './cron-schedule.js';
+
+interface Common {
+  /** The schedule's id, which is unique within the handler. It has 1–200 characters and no control characters. */
+  readonly id: string;
+  /** A value that is passed to each run as `run.data`. Its JSON encoding may have at most 4096 bytes. */
+  readonly data?: unknown;
+  /** The name of the handler's group. It is required only if several groups have a handler with the same name. */
+  readonly group?: string | undefined;
+}
+
+interface Repeating {
+  /**
+   * A cron expression with five fields, or six with the seconds first. It has at most 200 characters, and must match a
+   * date that exists.
+   */
+  readonly cron: string;
+  /** An IANA time zone name. Default: the time zone of the calling process. */
+  readonly timeZone?: string | undefined;
+  readonly at?: undefined;
+}
+
+interface Once {
+  /**
+   * The time of the single run. If it is in the past, the job runs immediately.
+   *
+   * Scheduling the same `id` and `at` again makes a `missed` run due again. It does not repeat a run that has started,
+   * as long as its history is kept.
+   */
+  readonly at: Date;
+  readonly cron?: undefined;
+  readonly timeZone?: undefined;
+}
+
+/**
+ * The options of `LeaderJobs.schedule`, which describe one schedule of a `@LeaderJob` handler. Set either `cron` for a
+ * recurring schedule or `at` for a single run.
+ */
+export type ScheduleOptions = Common & (Repeating | Once);
+
+/**
+ * Converts the options into the form that the log stores. `jobRequestProblem` validates the values later.
+ *
+ * @throws `InvalidJobRequestError` if an option is unknown, has the wrong type, or conflicts with another.
+ */
+export function parseScheduleOptions(options: ScheduleOptions): {
+  readonly id: string;
+  readonly schedule: Schedule;
+  readonly data: string | undefined;
+} {
+  const { id, cron, timeZone, at, data, group: _, ...rest } = options;
+  const [unknown] = Object.keys(rest);
+  if (unknown !== undefined)
+    throw new InvalidJobRequestError(`${inspect(unknown)} is not an option: use id, cron, timeZone, at, data or group`);
+  if ((cron === undefined) === (at === undefined))
+    throw new InvalidJobRequestError('A schedule needs either cron or at');
+  if (at !== undefined && timeZone !== undefined)
+    throw new InvalidJobRequestError('timeZone applies only to cron, because at is an instant: remove it');
+  if (timeZone !== undefined && (typeof timeZone !== 'string' || timeZone === ''))
+    throw new InvalidJobRequestError(`timeZone must be an IANA name such as Europe/Berlin, got ${inspect(timeZone)}`);
+  const schedule: Schedule =
+    cron === undefined
+      ? { kind: 'once', at: instantOf('at', at) }
+      : { kind: 'cron', expression: cron, zone: zoneCalled(timeZone ?? 'local') };
+  return { id, schedule, data: jsonOf(data) };
+}
+
+/**
+ * Returns the time of `date` in ms since 1970.
+ *
+ * @throws `InvalidJobRequestError` if `date` is not a `Date`.
+ */
+export function instantOf(option: string, date: unknown): number {
+  if (types.isDate(date)) return date.getTime();
+  throw new InvalidJobRequestError(`${option} must be a Date, got ${inspect(date, { maxStringLength: 80, depth: 0 })}`);
+}
+
+function jsonOf(data: unknown): string | undefined {
+  try {
+    return JSON.stringify(data);
+  } catch (error) {
+    throw new InvalidJobRequestError(`data cannot be converted to JSON: ${(error as Error).message.split('\n')[0]}`);
+  }
+}

@@ -1,0 +1,216 @@
+import { titleOf } from '../job-lists.js';
+import type { JobCondition, JobRow, JobStatus, ScheduleCounts, WaitReason } from '../job-views.js';
+import { needsAttention } from '../needs-attention.js';
+import { describeOverruns, explainWait } from './explain-waits.js';
+import { countOf, distanceOf, none, numberOf, queryOf, spanOf, timeOf } from './formats.js';
+import { type Markup, markup } from './markup.js';
+
+export const conditionLabels: Readonly<Record<JobCondition, string>> = {
+  failing: 'failing',
+  failedEarlier: 'failed over a day ago',
+  running: 'running',
+  waiting: 'waiting',
+  paused: 'paused',
+};
+
+export interface TableContext {
+  hasLeader(group: string): boolean;
+  readonly namesGroups?: boolean;
+  /** The `@LeaderJob` handler whose schedules the table lists. It is undefined in other tables. */
+  readonly handler?: JobStatus | undefined;
+  schedulesLink?(handler: JobStatus, only?: JobCondition): string;
+  readonly expanded?:
+    { readonly handler: JobStatus; readonly collapseLink: string; readonly content: Markup } | undefined;
+}
+
+/** @param job - The job or schedule whose history is shown, or undefined if the schedule has been removed. */
+export function historyView(job: JobStatus | undefined, rows: readonly JobRow[], context: TableContext): Markup {
+  const history = table('History', rows, {
+    Due: (row) =>
+      markup`${dueOf(row)}${job?.id === null && row.id !== undefined && markup`<small><a href="${queryOf({ name: job.name, id: row.id, group: job.group })}"><bdi>${row.id}</bdi></a></small>`}`,
+    Outcome: outcomeOf,
+    Started: ({ startedAt }) => timeOf(startedAt),
+    Took: durationOf,
+    Instance: ({ instance }) => (instance === null ? none : markup`${instance}`),
+    Actions: (row) => (job === undefined ? none : againButtonOf(job, row)),
+  });
+  return markup`${jobsTable(job === undefined ? [] : [job], { ...context, namesGroups: true })}<h2>History</h2>${rows.length === 0 ? markup`<p class="empty">The job has not been due yet.</p>` : history}`;
+}
+
+export function jobsTable(jobs: readonly JobStatus[], context: TableContext): Markup {
+  const { handler, expanded } = context;
+  const cells: Record<string, (job: JobStatus) => Markup> = {
+    [handler === undefined ? 'Job' : 'Schedule']: (job) => nameOf(job, context),
+    'Last outcome': (job) => lastOutcomeOf(job, context),
+    Now: (job) => (job.schedules === undefined ? activityOf(job, context) : activitiesOf(job, job.schedules, context)),
+    Next: (job) => nextOf(job, context),
+    Actions: buttonsOf,
+  };
+  return table(
+    handler === undefined ? 'Jobs' : 'Schedules',
+    jobs,
+    cells,
+    (job) => job === expanded?.handler && markup`<tr id="schedules"><td colspan="5">${expanded.content}</td></tr>`,
+  );
+}
+
+function nameOf(job: JobStatus, context: TableContext): Markup {
+  const { name, id, data, group, schedule, timeZone, schedules } = job;
+  const link = queryOf({ name, id, group });
+  const collapseLink = context.expanded?.handler === job ? context.expanded.collapseLink : undefined;
+  const kind =
+    schedules === undefined
+      ? markup`<code>${schedule}</code> ${timeZone}`
+      : markup`<a id="open${link}" href="${collapseLink ?? schedulesLinkOf(job, context)}" aria-expanded="${String(collapseLink !== undefined)}">${countOf(schedules.total, 'schedule')}</a>`;
+  return markup`<a id="${link}" href="${link}"><b><bdi>${titleOf(job)}</bdi></b></a><small>${kind}${context.namesGroups === true && ` · ${group}`}</small>${data !== null && markup`<small><code>${excerptOf(JSON.stringify(data))}</code></small>`}`;
+}
+
+function lastOutcomeOf(job: JobStatus, context: TableContext): Markup {
+  const { last, lastSuccessAt, problem, schedules } = job;
+  const success = lastSuccessAt === null ? 'never succeeded' : `last success ${distanceOf(lastSuccessAt)}`;
+  if (problem !== undefined) return markup`<span class="badge wrong">cannot run</span><samp>${problem}</samp>`;
+  if (schedules !== undefined && schedules.failing + schedules.failedEarlier > 0)
+    return markup`${badgeOf(job, 'failing', context)}${badgeOf(job, 'failedEarlier', context)}<small>${success}</small>`;
+  if (last === null) return none;
+  // No schedule of this `@LeaderJob` handler is failing, so its last failure belongs to a removed schedule.
+  if (schedules !== undefined && needsAttention(last)) return markup`none failing<small>${success}</small>`;
+  return markup`${outcomeOf(last)}<small>due ${distanceOf(last.lastDueAt ?? last.dueAt)}${last.outcome !== 'done' && ` · ${success}`}</small>`;
+}
+
+function activityOf(job: JobStatus, { hasLeader, handler = job }: TableContext): Markup {
+  const { group, current, waiting, overrunning } = job;
+  if (!(current ?? waiting ?? overrunning)) return none;
+  const why =
+    waiting !== undefined &&
+    waiting.reason !== 'retryDelay' &&
+    markup`<small>${ageOf(waiting.since)}, ${explainWait(waiting.reason, { hasLeader: hasLeader(group), job: handler })}</small>`;
+  return markup`${[
+    current === null ? waiting !== undefined && markup`<span class="badge waiting">waiting</span>` : outcomeOf(current),
+    why,
+    overrunning === true &&
+      waiting?.reason !== 'timedOutCall' &&
+      markup`<small class="wrong">${describeOverruns(1)}</small>`,
+  ]}`;
+}
+
+function activitiesOf(job: JobStatus, counts: ScheduleCounts, context: TableContext): Markup {
+  const { running, waiting, overrunning, waitingFor, waitingSince } = counts;
+  if (running + waiting + overrunning === 0) return none;
+  const waitContext = { hasLeader: context.hasLeader(job.group), job };
+  const reasons = (Object.entries(waitingFor) as [WaitReason, number][])
+    .filter(([, count]) => count > 0)
+    .map(([reason, count]) => `${numberOf(count)} ${explainWait(reason, waitContext)}`);
+  const overruns = describeOverruns(overrunning);
+  return markup`${[
+    badgeOf(job, 'running', context),
+    badgeOf(job, 'waiting', context),
+    waitingSince && markup`<small>longest wait ${ageOf(waitingSince)}</small>`,
+    reasons.map((reason) => markup`<small>${reason}</small>`),
+    overrunning > 0 &&
+      !reasons.some((reason) => reason.endsWith(overruns)) &&
+      markup`<small class="wrong">${overruns}</small>`,
+  ]}`;
+}
+
+function nextOf(job: JobStatus, context: TableContext): Markup {
+  const { paused, held, stopped, isOnLeader, nextDueAt, schedules } = job;
+  if (!isOnLeader) return markup`<span class="badge wrong">not on the leader</span>`;
+  if (paused)
+    return markup`<span class="badge waiting">paused</span><small>${held ? 'waiting and one-off runs are kept' : 'due runs are dropped'}</small>`;
+  if (stopped) return markup`<span class="badge waiting">disabled</span>`;
+  if (schedules !== undefined) return badgeOf(job, 'paused', context) || none;
+  return markup`${timeOf(nextDueAt)}${nextDueAt && markup`<small>${distanceOf(nextDueAt)}</small>`}`;
+}
+
+/** Renders how many schedules of a `@LeaderJob` handler match the filter `only`, as a link to those schedules. */
+function badgeOf(job: JobStatus, only: JobCondition, context: TableContext): Markup | false {
+  const count = job.schedules?.[only] ?? 0;
+  const style = {
+    failing: 'wrong',
+    failedEarlier: 'missed',
+    running: 'running',
+    waiting: 'waiting',
+    paused: 'waiting',
+  }[only];
+  return (
+    count > 0 &&
+    markup`<a class="badge ${style}" href="${schedulesLinkOf(job, context, only)}">${numberOf(count)} ${conditionLabels[only]}</a> `
+  );
+}
+
+function schedulesLinkOf(job: JobStatus, { schedulesLink }: TableContext, only?: JobCondition): string {
+  return (
+    schedulesLink?.(job, only) ??
+    `${queryOf({ search: `${job.name} / `, open: job.name, openGroup: job.group, only })}#schedules`
+  );
+}
+
+function ageOf(time: Date): string {
+  return spanOf(Math.ceil(Math.max(1, Date.now() - time.getTime()) / 1000) * 1000);
+}
+
+function buttonsOf(job: JobStatus): Markup {
+  const { name, id, group, schedule, paused, current, isOnLeader } = job;
+  const query = queryOf({ name, id, group });
+  const button = (action: string, label: string, { place = action, isDisabled = false } = {}): Markup =>
+    markup` <button id="${place}${query}" name="${action}" value="${query}" aria-label="${label}: ${titleOf(job)}" ${isDisabled && 'disabled'}>${label}</button>`;
+  return markup`${[
+    isOnLeader && schedule !== 'handler' && button('run', 'Run now', { isDisabled: paused }),
+    isOnLeader &&
+      (paused ? button('resume', 'Resume', { place: 'toggle' }) : button('pause', 'Pause', { place: 'toggle' })),
+    current !== null && button('cancel', 'Cancel'),
+    (id !== null || !isOnLeader) && button('remove', 'Remove'),
+  ]}`;
+}
+
+function againButtonOf({ name, group, paused, isOnLeader }: JobStatus, row: JobRow): Markup {
+  if (!isOnLeader || row.outcome === 'running' || row.outcome === 'waiting') return none;
+  const dueAt = (row.lastDueAt ?? row.dueAt).toISOString();
+  const query = queryOf({ name, id: row.id ?? null, group, dueAt });
+  return markup`<button id="again${query}${row.key}" name="run" value="${query}" aria-label="Run again: ${dueAt}" ${paused && 'disabled'}>Run again</button>`;
+}
+
+function excerptOf(text: string): string {
+  return text.length <= 100 ? text : `${text.slice(0, 100)}…`;
+}
+
+function table<T>(
+  label: string,
+  rows: readonly T[],
+  cells: Readonly<Record<string, (row: T) => Markup>>,
+  below: (row: T) => Markup | false = () => false,
+): Markup {
+  const columns = Object.entries(cells);
+  const head = columns.map(([title]) => markup`<th scope="col">${title}</th>`);
+  const body = rows.map(
+    (row) =>
+      markup`<tr>${columns.map(([title, cell]) => markup`<td data-title="${title}"><div>${cell(row)}</div></td>`)}</tr>${below(row)}`,
+  );
+  return markup`<table aria-label="${label}"><thead><tr>${head}</tr></thead><tbody>${body}</tbody></table>`;
+}
+
+function outcomeOf(row: JobRow): Markup {
+  const { outcome, reason, attempt, error, retryAt, startedAt, instance } = row;
+  return markup`<span class="badge ${needsAttention(row) ? 'wrong' : outcome}">${outcome}</span> ${[
+    reason,
+    outcome !== 'waiting' && attempt > 1 && `attempt ${attempt}`,
+    outcome === 'running' && startedAt && markup`<small>on ${instance}, started ${distanceOf(startedAt)}</small>`,
+    retryAt && markup`<small>attempt ${attempt + 1} ${distanceOf(retryAt)}</small>`,
+    error !== null && markup`<samp>${error}</samp>`,
+  ]}`;
+}
+
+function dueOf({ dueAt, lastDueAt, count, key }: JobRow): Markup {
+  return markup`${[
+    timeOf(dueAt),
+    lastDueAt && markup`<small>${count ?? 'all'} times through ${timeOf(lastDueAt)}</small>`,
+    key !== null && markup`<small>requested with key <code>${key}</code></small>`,
+  ]}`;
+}
+
+function durationOf({ startedAt, endedAt, outcome }: JobRow): Markup {
+  // An interrupted attempt has no meaningful duration, because its end time is when the next leader noticed the
+  // interruption.
+  if (startedAt === null || endedAt === null || (outcome !== 'done' && outcome !== 'failed')) return none;
+  return markup`${spanOf(Math.max(0, endedAt.getTime() - startedAt.getTime()))}`;
+}

@@ -1,0 +1,81 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Timer } from '../../primitives/clock.js';
+import type { JobCoverage } from '../core/job-record.js';
+import type { GroupReplica } from '../../group/runtime/group-replica.js';
+import { handOverLeadership } from '../../group/runtime/hand-over.js';
+import { type LeadershipOffer, offerEveryMs } from './leadership-offer.js';
+
+const offerTtlMs = 3 * offerEveryMs;
+const afterFailureMs = 30_000;
+
+interface PlacementPorts {
+  readonly replica: GroupReplica;
+  readonly jobs: ReadonlySet<string>;
+  publish(coverage: JobCoverage): void;
+  /** The jobs that do not run, because the leader's code does not declare them. */
+  unassigned(): readonly string[];
+  warn(names: readonly string[]): void;
+}
+
+/**
+ * The leader's side of job placement, which moves leadership to an instance that has more jobs. One object lasts for
+ * one term.
+ *
+ * A leader that can serve transfers leadership only to an instance that has all of its jobs and at least one more, so
+ * leadership cannot move back and forth.
+ */
+export class JobPlacement {
+  private readonly offers = new Map<string, { readonly jobs: readonly string[]; readonly at: number }>();
+  private published: JobCoverage | undefined;
+  private warnedOf: readonly string[] = [];
+  private notBefore = 0;
+  private timer: Timer | undefined;
+
+  constructor(
+    readonly term: number,
+    private readonly ports: PlacementPorts,
+  ) {}
+
+  /**
+   * Publishes which jobs the leader's code declares and which only other instances declare, if that has changed. Call
+   * it at the start of a term and when jobs are declared.
+   */
+  review(): void {
+    const { replica, jobs } = this.ports;
+    const { clock } = replica.ports;
+    for (const [instance, { at }] of this.offers) if (clock.now() - at > offerTtlMs) this.offers.delete(instance);
+    const offered = new Set([...this.offers.values()].flatMap((offer) => offer.jobs));
+    const coverage = { has: [...jobs], lacks: [...offered].filter((name) => !jobs.has(name)).sort() };
+    const isKnown = isDeepStrictEqual(coverage, this.published ?? { has: [], lacks: [] });
+    if (!isKnown) this.ports.publish((this.published = coverage));
+    if (this.offers.size + replica.state.jobs.jobs.size > 0)
+      this.timer ??= clock.setTimer(clock.now() + offerEveryMs, () => this.check());
+  }
+
+  received({ term, instance, jobs: offered, canLead }: LeadershipOffer): void {
+    const { replica, jobs } = this.ports;
+    const now = replica.ports.clock.now();
+    if (term !== this.term) return;
+    this.offers.set(instance, { jobs: offered, at: now });
+    const theirs = new Set(offered);
+    const hasMore = theirs.size > jobs.size && [...jobs].every((name) => theirs.has(name));
+    if (!canLead || now < this.notBefore || !(hasMore || replica.reluctance !== undefined)) return this.review();
+    this.notBefore = now + afterFailureMs;
+    handOverLeadership(replica, instance).catch((error: unknown) =>
+      replica.user.observer.problem?.(`leadership could not be handed over to ${instance}`, error),
+    );
+  }
+
+  end(): void {
+    this.timer?.cancel();
+  }
+
+  private check(): void {
+    const { isServing } = this.ports.replica.leadership;
+    this.timer = undefined;
+    const names = isServing ? this.ports.unassigned() : [];
+    if (names.some((name) => !this.warnedOf.includes(name))) this.ports.warn(names);
+    this.warnedOf = names;
+    if (this.offers.size > 0 || !isServing) this.review();
+  }
+}

@@ -1,0 +1,180 @@
+import type { Clock, Timer } from '../../primitives/clock.js';
+import type { JobLedger } from '../core/job-ledger.js';
+import type { RequestPosition } from '../core/job-record.js';
+import type { JobResponse, JobRequest } from '../core/job-request.js';
+import { jobRequestProblem } from '../request-rules.js';
+import type { JobScheduler } from '../scheduling/job-scheduler.js';
+import { type StoredBatch, batchLength } from './request-batch.js';
+
+const tryAgainMs = 250;
+/**
+ * If the leader rejects a job request within this time after it was stored, the rejection is not logged, because the
+ * caller is still waiting and receives the error.
+ */
+const awaitedMs = 1000;
+
+/** Reads the log of job requests in PostgreSQL or etcd. A callback receives undefined if there was no response. */
+export interface RequestSource {
+  /** Calls `wake` whenever the log may have grown. Pass undefined to stop. */
+  watch(wake: (() => void) | undefined): void;
+  last(found: (position: RequestPosition | undefined) => void): void;
+  /** Reads consecutive batches of job requests from log position `from` on. The result is empty if there are none. */
+  read(from: number, found: (batches: readonly StoredBatch[] | undefined) => void): void;
+  /** Called when the job requests at these log positions (inclusive) have been applied and can be removed. */
+  applied(from: number, through: number): void;
+}
+
+export interface RequestFeedPorts {
+  readonly clock: Clock;
+  readonly ledger: JobLedger;
+  /** Called when the rejection of a stored job request is committed, if its caller may have stopped waiting. */
+  rejected(request: JobRequest, response: JobResponse): void;
+}
+
+interface Place {
+  /** The next position to read in the log of stored job requests. */
+  next: number;
+  /** The position of the last stored job request when this leader's term began. */
+  readonly backlogEnd: number;
+}
+
+/**
+ * Passes the job requests that are stored in PostgreSQL or etcd to the scheduler of one term, in order. The log entry
+ * with their effects also records the read position, so each request takes effect once, whichever leader applies it.
+ *
+ * A caller may have been told that its request is stored while there was no leader. The scheduler therefore starts no
+ * run, and accepts no other request, until it has applied everything that was stored before its term.
+ */
+export class RequestFeed {
+  /** The read position in the log of job requests. Undefined until PostgreSQL or etcd has responded. */
+  private place: Place | undefined;
+  private unapplied: readonly StoredBatch[] = [];
+  /** Job requests that instances of the previous release sent over HTTP. They wait until stored ones are applied. */
+  private readonly deferred: Parameters<JobScheduler['request']>[] = [];
+  private isBusy = false;
+  private isWoken = false;
+  private isOver = false;
+  private timer: Timer | undefined;
+
+  constructor(
+    private readonly scheduler: JobScheduler,
+    private readonly source: RequestSource,
+    private readonly ports: RequestFeedPorts,
+  ) {
+    scheduler.hasBacklog = true;
+    source.watch(() => this.wake());
+    this.wake();
+  }
+
+  /**
+   * Handles a job request that was sent straight to the leader instead of being stored in PostgreSQL or etcd. The
+   * scheduler receives it only after the backlog of stored requests has been applied.
+   */
+  request(...call: Parameters<JobScheduler['request']>): void {
+    if (this.scheduler.hasBacklog) this.deferred.push(call);
+    else this.scheduler.request(...call);
+  }
+
+  end(): void {
+    this.isOver = true;
+    this.source.watch(undefined);
+    this.timer?.cancel();
+    for (const [, response] of this.deferred.splice(0)) response({ kind: 'refused', why: 'notLeader' });
+  }
+
+  private wake(): void {
+    this.isWoken = true;
+    if (this.isBusy || this.isOver) return;
+    this.timer?.cancel();
+    this.isBusy = true;
+    this.isWoken = false;
+    if (this.place === undefined) this.locate();
+    else this.read(this.place);
+  }
+
+  private locate(): void {
+    this.source.last((last) => {
+      if (this.isOver) return;
+      if (last === undefined) return this.tryAgain();
+      this.place = { next: this.ports.ledger.lastAppliedSlot(last.log) + 1, backlogEnd: last.slot };
+      if (this.place.next > last.slot) this.endBacklog();
+      this.read(this.place);
+    });
+  }
+
+  private read(place: Place): void {
+    this.source.read(place.next, (batches) => {
+      if (this.isOver) return;
+      if (batches === undefined) return this.tryAgain();
+      this.unapplied = batches;
+      if (batches.length > 0) return this.apply(place);
+      this.endBacklog();
+      this.isBusy = false;
+      if (this.isWoken) this.wake();
+    });
+  }
+
+  private apply(place: Place): void {
+    const batches = leadingBatches(this.unapplied);
+    const last = batches.at(-1);
+    if (last === undefined) return this.read(place);
+    this.unapplied = this.unapplied.slice(batches.length);
+    const stored = batches.flatMap(({ requests }) => requests);
+    // Validate the job requests, because a later release may have stored request types that this one does not know.
+    const invalid = new Map(stored.flatMap((request) => problemOf(request)));
+    const valid = stored.filter((request) => !invalid.has(request));
+    const responseTo = (request: JobRequest, responses: readonly JobResponse[]): JobResponse =>
+      invalid.get(request) ?? (responses[valid.indexOf(request)] as JobResponse);
+    this.scheduler.decideTogether({
+      requests: valid,
+      receipt: (responses) => ({
+        log: last.log,
+        slot: last.slot,
+        results: batches.map(({ id, requests }) => ({
+          id,
+          answers: requests.map((each) => responseTo(each, responses)),
+        })),
+      }),
+      applied: (responses) => {
+        const now = this.ports.clock.epochMs();
+        const late = batches.filter(({ slot, storedAt }) => slot <= place.backlogEnd || now - storedAt > awaitedMs);
+        for (const request of late.flatMap(({ requests }) => requests)) {
+          const response = responseTo(request, responses);
+          if (response.kind !== 'recorded') this.ports.rejected(request, response);
+        }
+        this.source.applied(place.next, last.slot);
+        place.next = last.slot + 1;
+        if (place.next > place.backlogEnd) this.endBacklog();
+        this.apply(place);
+      },
+    });
+  }
+
+  private endBacklog(): void {
+    const { scheduler } = this;
+    if (!scheduler.hasBacklog) return;
+    scheduler.hasBacklog = false;
+    for (const call of this.deferred.splice(0)) scheduler.request(...call);
+    scheduler.reviewAll();
+  }
+
+  private tryAgain(): void {
+    const { clock } = this.ports;
+    this.isBusy = false;
+    this.timer = clock.setTimer(clock.now() + tryAgainMs, () => this.wake());
+  }
+}
+
+/** Returns the first batches of job requests that fit into one log entry, and always at least one batch. */
+function leadingBatches(batches: readonly StoredBatch[]): readonly StoredBatch[] {
+  let room = batchLength(batches.flatMap(({ requests }) => requests));
+  const count = batches.findIndex(({ requests }) => (room -= requests.length) < 0);
+  return count < 0 ? batches : batches.slice(0, Math.max(1, count));
+}
+
+function problemOf(request: JobRequest): [JobRequest, JobResponse][] {
+  // Skip validating the schedule's timing: if this Node.js version cannot evaluate it, a later leader's may.
+  const isSchedule = request.kind === 'schedule' && typeof request.schedule?.kind === 'string';
+  const problem = jobRequestProblem(isSchedule ? { ...request, schedule: { kind: 'once', at: 1 } } : request);
+  return problem === undefined ? [] : [[request, { kind: 'invalid', problem }]];
+}

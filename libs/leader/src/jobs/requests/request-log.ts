@@ -1,0 +1,206 @@
+import { randomBytes, randomInt } from 'node:crypto';
+import { lastSlotOf } from '../../log-store/last-slot.js';
+import { type SharedLog, type Slot, genesis } from '../../log-store/shared-log.js';
+import {
+  IndeterminateError,
+  JobRefusedError,
+  LeaderError,
+  NoLeaderError,
+} from '../../primitives/errors/leader-errors.js';
+import { SideLog, type SideLogPlace } from '../reports/side-log.js';
+import type { JobLedger } from '../core/job-ledger.js';
+import type { RequestPosition } from '../core/job-record.js';
+import type { JobRequest } from '../core/job-request.js';
+import { type StoredBatch, batchRequestsMax } from './request-batch.js';
+import type { RequestSource } from './request-feed.js';
+import { parseJsonFields } from '../../primitives/parse-json.js';
+import { sleep } from '../../primitives/clock.js';
+
+/** The maximum number of stored job requests that no leader has applied yet. */
+export const backlogRequestsMax = 20_000;
+const slotsPerRead = 64;
+const trimEverySlots = 100;
+const retryMsMax = 50;
+
+interface StoredRecord {
+  /** The number of requests in all earlier batches of the log. */
+  readonly before: number;
+  readonly storedAt: number;
+  readonly requests: readonly JobRequest[];
+}
+
+/**
+ * A log named `<group>.requests` on the database server. Every instance appends its job requests to it, and the leader
+ * reads them. It is separate from the log in which instances report job results, because release 0.2.0 trims that log
+ * whether or not it has been read.
+ *
+ * Each record's id begins with the log's id. If the group is moved to another database, the saved read position is
+ * therefore not mistaken for a position in the new request log.
+ */
+export class RequestLog implements RequestSource {
+  private readonly log: SideLog;
+  private tailSlot: number = genesis.slot;
+  private isFailing = false;
+
+  /** @param warn - Called once when the leader begins to fail to read the log. */
+  constructor(
+    private readonly place: SideLogPlace,
+    private readonly ledger: JobLedger,
+    private readonly warn: (text: string) => void,
+  ) {
+    this.log = new SideLog(place, 'requests');
+  }
+
+  /**
+   * Appends the requests as one log record, and resolves when they are durable.
+   *
+   * @throws JobRefusedError if the backlog is full, or NoLeaderError if the database did not accept them in time.
+   * Nothing was stored in either case.
+   * @throws IndeterminateError if it is unknown whether they were stored.
+   */
+  async append(requests: readonly JobRequest[], deadline: number): Promise<StoredBatch> {
+    const { clock, group } = this.place;
+    const began = clock.now();
+    try {
+      do {
+        const batch = await this.log.use((log) => this.appendAtEnd(log, requests, deadline));
+        if (batch !== undefined) {
+          this.log.grew();
+          return batch;
+        }
+        // Another instance appended at this position first. The random pause keeps the two from colliding again.
+        await sleep(this.place.clock, randomInt(retryMsMax));
+      } while (clock.now() < deadline);
+      throw new Error('other instances appended first every time');
+    } catch (cause) {
+      throw cause instanceof LeaderError ? cause : new NoLeaderError(group, clock.now() - began, { cause });
+    }
+  }
+
+  /** Returns the stored job requests that have not been applied to the replicated job state yet. */
+  backlog(): Promise<readonly JobRequest[]> {
+    return this.log.use(async (log) => {
+      const tail = await this.tailOf(log);
+      const requests: JobRequest[] = [];
+      for (let next = this.ledger.lastAppliedSlot(logIdOf(tail)) + 1; next <= tail.slot;) {
+        const slots = await log.read(next, slotsPerRead);
+        requests.push(...slots.flatMap((slot) => recordIn(slot).requests));
+        next = (slots.at(-1) ?? tail).slot + 1;
+      }
+      return requests;
+    });
+  }
+
+  watch(poll: (() => void) | undefined): void {
+    this.log.watch(poll);
+  }
+
+  last(found: (position: RequestPosition | undefined) => void): void {
+    this.query(found, async (log) => {
+      const tail = await this.tailOf(log);
+      return { log: logIdOf(tail), slot: tail.slot };
+    });
+  }
+
+  read(from: number, found: (batches: readonly StoredBatch[] | undefined) => void): void {
+    this.query(found, async (log) => (await log.read(from, slotsPerRead)).map(batchIn));
+  }
+
+  applied(from: number, through: number): void {
+    if (Math.floor((from - 1) / trimEverySlots) === Math.floor(through / trimEverySlots)) return;
+    // A failure is ignored, because the next trim removes the same log records.
+    void Promise.allSettled([this.log.use((log) => log.trim(through))]);
+  }
+
+  close(): Promise<void> {
+    return this.log.close();
+  }
+
+  /** Appends the requests at the end of the log. Returns undefined if another instance took that position first. */
+  private async appendAtEnd(
+    log: SharedLog,
+    requests: readonly JobRequest[],
+    deadline: number,
+  ): Promise<StoredBatch | undefined> {
+    const tail = await this.tailOf(log);
+    const before = requestsThrough(tail);
+    if ((await this.backlogLength(log, tail)) + requests.length > backlogRequestsMax)
+      throw new JobRefusedError(requests[0]?.job ?? '', 'backlogFull');
+    const logId = tail.slot === genesis.slot ? randomBytes(4).toString('hex') : logIdOf(tail);
+    const id = `${logId}-${randomBytes(12).toString('hex')}`;
+    const storedAt = this.place.clock.epochMs();
+    const batch = { log: logId, slot: tail.slot + 1, id, requests, storedAt };
+    const record = Buffer.from(JSON.stringify({ before, storedAt, requests } satisfies StoredRecord));
+    // If the outcome of the append is unknown, retry at the same position. Another could store the requests twice.
+    for (;;) {
+      try {
+        return (await log.append(batch.slot, tail.id, batch.id, record)) === 'appended' ? batch : undefined;
+      } catch (cause) {
+        if (this.ledger.resultsOf(batch.id) !== undefined) return batch;
+        if (this.place.clock.now() >= deadline)
+          throw new IndeterminateError(0, 0, 'deadlinePassed', undefined, { cause });
+        await sleep(this.place.clock, retryMsMax);
+      }
+    }
+  }
+
+  /** Counts the stored requests that are not applied yet. Returns 0, to save a query, if the limit is out of reach. */
+  private async backlogLength(log: SharedLog, tail: Slot): Promise<number> {
+    const applied = this.ledger.lastAppliedSlot(logIdOf(tail));
+    if ((tail.slot - applied + 1) * batchRequestsMax <= backlogRequestsMax) return 0;
+    const [first = tail] = await log.read(applied + 1, 1);
+    return requestsThrough(tail) - recordIn(first).before;
+  }
+
+  private async tailOf(log: SharedLog): Promise<Slot> {
+    // If nothing is found from the last known position, search from the start: the database may have lost writes.
+    const tail = (await lastSlotOf(log, this.tailSlot)) ?? (await lastSlotOf(log, genesis.slot));
+    if (tail === undefined) throw new Error('the request log has been removed from the server');
+    this.tailSlot = tail.slot;
+    return tail;
+  }
+
+  private query<Result>(found: (result: Result | undefined) => void, work: (log: SharedLog) => Promise<Result>): void {
+    void this.log.use(work).then(
+      (result) => {
+        this.isFailing = false;
+        found(result);
+      },
+      (error: unknown) => {
+        if (!this.isFailing)
+          this.warn(
+            `the stored job requests cannot be read, and a new leader starts no job before it has read them: ${(error as Error).message}`,
+          );
+        this.isFailing = true;
+        found(undefined);
+      },
+    );
+  }
+}
+
+function logIdOf({ id }: Slot): string {
+  return id.split('-', 1)[0] as string;
+}
+
+/** Parses a log record. Unreadable data becomes an invalid request, which the leader rejects instead of crashing. */
+function recordIn({ slot, record }: Slot): StoredRecord {
+  if (slot === genesis.slot) return { before: 0, storedAt: 0, requests: [] };
+  const { before, storedAt, requests } = parseJsonFields(Buffer.from(record).toString()) as Partial<StoredRecord>;
+  return {
+    before: Number(before) || 0,
+    storedAt: Number(storedAt) || 0,
+    requests: (Array.isArray(requests) ? requests : [undefined]).map((request: Partial<JobRequest> | undefined) =>
+      typeof request?.job === 'string' ? (request as JobRequest) : ({ job: '' } as JobRequest),
+    ),
+  };
+}
+
+function batchIn(slot: Slot): StoredBatch {
+  const { requests, storedAt } = recordIn(slot);
+  return { log: logIdOf(slot), slot: slot.slot, id: slot.id, requests, storedAt };
+}
+
+function requestsThrough(slot: Slot): number {
+  const { before, requests } = recordIn(slot);
+  return before + requests.length;
+}

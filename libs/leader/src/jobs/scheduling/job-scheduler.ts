@@ -1,0 +1,444 @@
+import type { Clock, Timer } from '../../primitives/clock.js';
+import {
+  type DecidingLeader,
+  type DeclaredJob,
+  type JobDecision,
+  decideJob,
+  firstHandlerState,
+} from '../core/decide-job.js';
+import type { JobLedger } from '../core/job-ledger.js';
+import {
+  type AppliedRequests,
+  type AttemptOwner,
+  type JobCoverage,
+  type JobState,
+  type JobsEntry,
+  type StoredRow,
+  bytesOf,
+  dataOf,
+  runningRowOf,
+} from '../core/job-record.js';
+import type { JobResponse, JobRequest } from '../core/job-request.js';
+import { recordName, targetOf } from '../core/record-name.js';
+import type { OtherOwners } from '../ownership/other-owners.js';
+import type { OwnAttempts, RunnableJob } from '../ownership/own-attempts.js';
+import { type CallState, JobAgenda } from './job-agenda.js';
+import { SchedulerWarnings } from './scheduler-warnings.js';
+import { InitialPause } from './initial-pause.js';
+
+/** These three limits bound the size of one log entry, and how long building it blocks the event loop. */
+const changesMax = 100;
+const decisionsMax = 1000;
+const entryBytesMax = 128 * 1024;
+/** The maximum number of queued requests, such as pause or resume, for one job. They are processed as one batch. */
+const requestsMax = 256;
+/**
+ * How often jobs are re-examined without an event. Timers are monotonic but the wall clock may jump, and the
+ * `SchedulerRegistry` changes jobs without notice.
+ */
+const reviewEveryMs = 1000;
+const tryAgainMs = 50;
+
+/** The dependencies of a scheduler. They are the same for all terms of a process. */
+export interface SchedulerPorts {
+  readonly instance: string;
+  readonly owner: AttemptOwner;
+  readonly clock: Clock;
+  /** The job records. All entries from before the scheduler's term have been applied to them. */
+  readonly ledger: JobLedger;
+  /** The jobs that this process declares and whose runs are recorded in the log. More may be added later. */
+  readonly jobs: ReadonlyMap<string, RunnableJob>;
+  /** The names of this process's jobs whose runs are not recorded in the replicated log. */
+  readonly unrecorded: ReadonlySet<string>;
+  readonly schedulesMax: number;
+  readonly initialPause?: InitialPause | undefined;
+  /**
+   * Appends an entry, and calls `over` when it was applied, rejected or timed out. `ledger.hasApplied` tells whether it
+   * was applied.
+   */
+  append(entry: JobsEntry, over: () => void): void;
+  holdsLease(): boolean;
+  /** Called when a run's final outcome, written by this leader, has been applied. */
+  recorded(name: string, row: StoredRow): void;
+  warn(text: string): void;
+}
+
+/** Job requests from the `RequestLog` whose effects go into a single log entry. */
+interface StoredRequests {
+  readonly requests: readonly JobRequest[];
+  /** Returns what to record in the log entry: these job requests' position in the request log, and the responses. */
+  receipt(responses: readonly JobResponse[]): AppliedRequests;
+  applied(responses: readonly JobResponse[]): void;
+}
+
+interface PendingRequest {
+  readonly request: JobRequest;
+  readonly respond: (response: JobResponse) => void;
+}
+
+type Decided = JobDecision & { readonly name: string; readonly pendingRequests: readonly PendingRequest[] };
+
+/** The job changes that are being collected for one log entry. */
+interface Round {
+  readonly leader: DecidingLeader;
+  /**
+   * The job handlers that had a queued request when the scheduler began to build this log entry. No run of these
+   * handlers starts in this entry, because the request may be to pause the handler.
+   */
+  readonly held: ReadonlySet<string>;
+  readonly decided: Decided[];
+  bytes: number;
+}
+
+/**
+ * Schedules jobs for one term of one leader. It decides with `decideJob`, appends the decisions, waits until the entry
+ * is applied, and then acts on them.
+ *
+ * Only one entry is in flight at a time, so each decision is based on all earlier ones. A start therefore cannot
+ * overtake a pause, and no idempotency key is used twice.
+ */
+export class JobScheduler {
+  /**
+   * True until the job requests that were stored before this leader's term are applied. No run becomes due or starts
+   * meanwhile, because such a request may reschedule or cancel it.
+   */
+  hasBacklog = false;
+  private stored: StoredRequests | undefined;
+  private readonly agenda: JobAgenda;
+  private readonly warnings: SchedulerWarnings;
+  private readonly pendingRequests = new Map<string, PendingRequest[]>();
+  private readonly whenIdle: (() => void)[] = [];
+  private pending:
+    { readonly entry: JobsEntry; readonly decided: readonly Decided[]; readonly applied: () => void } | undefined;
+  private coverage: JobCoverage | undefined;
+  private readonly initialPause: InitialPause;
+  /** The jobs whose `initialPause` (see the `pauseJobs` option) must be set or cleared before other scheduling. */
+  private unmarked: readonly string[] = [];
+  private sequence = 0;
+  private reviewAt = 0;
+  private lastNow = -Infinity;
+  private timer: Timer | undefined;
+  private isWoken = false;
+  private isOver = false;
+
+  constructor(
+    readonly term: number,
+    private readonly ports: SchedulerPorts,
+    private readonly own: OwnAttempts,
+    private readonly others: OtherOwners,
+  ) {
+    this.agenda = new JobAgenda(ports.schedulesMax);
+    this.warnings = new SchedulerWarnings(ports);
+    this.initialPause = ports.initialPause ?? new InitialPause();
+    const now = ports.clock.epochMs();
+    const byAge = [...ports.ledger.jobs].sort(
+      ([, one], [, other]) => (one.state.retiredAt ?? 0) - (other.state.retiredAt ?? 0),
+    );
+    for (const [name, { state }] of byAge)
+      this.agenda.decided(name, state, { needsSlot: false }, this.callOf(name, now));
+    this.reviewAll();
+  }
+
+  /** Re-examines all jobs. Call it when this leader begins to serve, and when a job was declared. */
+  reviewAll(): void {
+    const { jobs, ledger } = this.ports;
+    this.agenda.add(jobs.keys());
+    this.agenda.add(this.inDueOrder(''));
+    this.unmarked = this.initialPause.pendingOf([...jobs.keys(), ...ledger.jobs.keys()], ledger, jobs);
+    this.wake();
+  }
+
+  /** Re-examines one job. Call it when there is new information about the job's attempt, such as its end. */
+  review(name: string): void {
+    this.agenda.addUrgent(name);
+    this.wake();
+  }
+
+  request(request: JobRequest, response: PendingRequest['respond']): void {
+    const { jobs, ledger } = this.ports;
+    const name = recordName(request);
+    const waiting = this.pendingRequests.get(name) ?? [];
+    const isKnown = jobs.has(request.job) || ledger.jobs.has(request.job) || request.caller?.declaresHandler;
+    if (!isKnown) return response({ kind: 'refused', why: 'unknown' });
+    if (waiting.length >= requestsMax) return response({ kind: 'refused', why: 'tooManyWaiting' });
+    this.pendingRequests.set(name, [...waiting, { request, respond: response }]);
+    this.review(name);
+  }
+
+  /** Processes these job requests together in the next log entry. Wait for `applied` before passing more. */
+  decideTogether(stored: StoredRequests): void {
+    this.stored = stored;
+    this.wake();
+  }
+
+  publish(coverage: JobCoverage): void {
+    this.coverage = coverage;
+    this.wake();
+  }
+
+  /** Calls `done` when all pending job events are recorded in the log, or when the term is over. */
+  flush(done: () => void): void {
+    this.whenIdle.push(done);
+    this.wake();
+  }
+
+  /**
+   * Ends the scheduler's term. The next leader handles whatever is not in the log. No job's method may be called
+   * afterwards.
+   */
+  end(): void {
+    this.isOver = true;
+    this.warnings.flush();
+    this.timer?.cancel();
+    for (const { name, started, pendingRequests } of this.pending?.decided ?? []) {
+      if (started !== undefined) this.own.skip(name, started);
+      for (const { respond: response } of pendingRequests) response({ kind: 'indeterminate' });
+    }
+    for (const { respond: response } of [...this.pendingRequests.values()].flat())
+      response({ kind: 'refused', why: 'notLeader' });
+    for (const done of this.whenIdle.splice(0)) done();
+  }
+
+  private wake(): void {
+    if (this.isWoken) return;
+    this.isWoken = true;
+    this.ports.clock.defer(() => {
+      this.isWoken = false;
+      this.step();
+    });
+  }
+
+  private step(): void {
+    if (this.isOver || this.pending !== undefined) return;
+    this.timer?.cancel();
+    const { agenda, coverage } = this;
+    const { clock, jobs, ledger, instance, owner } = this.ports;
+    this.unmarked = this.initialPause.pendingOf(this.unmarked, ledger, jobs);
+    const stored = this.isPausing ? undefined : this.stored;
+    const now = clock.epochMs();
+    this.fillAgenda(now);
+    const id = { term: this.term, sequence: this.sequence + 1 };
+    const pendingRequests = (stored?.requests ?? []).map((request): PendingRequest => ({
+      request,
+      respond: () => undefined,
+    }));
+    const decided = this.decideRound({ ledger, entry: id, instance, owner, now }, pendingRequests);
+    // Even a job request that changes nothing goes through the replicated log, so that a deposed leader cannot respond
+    // from stale state.
+    if (decided.length > 0 || coverage !== undefined || stored !== undefined) {
+      const responses = responsesTo(pendingRequests, decided);
+      const changes = decided.flatMap(({ change }) => change ?? []);
+      const entry = { ...id, changes, coverage, requests: stored?.receipt(responses) };
+      this.sequence++;
+      this.coverage = undefined;
+      if (stored !== undefined) this.stored = undefined;
+      this.pending = { entry, decided, applied: () => stored?.applied(responses) };
+      return this.append(entry);
+    }
+    if (!agenda.isEmpty) return this.wake();
+    this.after(Math.min(agenda.wakeAt - now, this.reviewAt - clock.now()), () => this.step());
+    for (const done of this.whenIdle.splice(0)) done();
+  }
+
+  private fillAgenda(now: number): void {
+    const { clock, jobs, ledger } = this.ports;
+    if (now < this.lastNow - reviewEveryMs) this.agenda.add(ledger.jobs.keys());
+    this.lastNow = now;
+    this.agenda.addDue(now);
+    if (clock.now() < this.reviewAt) return;
+    this.reviewAt = clock.now() + reviewEveryMs;
+    this.agenda.add(jobs.keys());
+    this.warnings.review();
+    for (const [job, { handler }] of jobs)
+      if (handler) this.warnings.reviewSlots(job, handler, this.agenda.slotsOf(job));
+  }
+
+  /** @param required - Job requests whose effects must be in the log entry that this call builds. */
+  private decideRound(leader: DecidingLeader, required: readonly PendingRequest[]): readonly Decided[] {
+    const { agenda } = this;
+    for (const pendingRequests of required) {
+      const name = recordName(pendingRequests.request);
+      this.pendingRequests.set(name, [...(this.pendingRequests.get(name) ?? []), pendingRequests]);
+    }
+    const handlers = [...this.ports.jobs].flatMap(([job, { handler }]) => (handler ? { job, handler } : []));
+    const held = new Set(handlers.flatMap(({ job }) => (this.pendingRequests.has(job) ? job : [])));
+    const round: Round = { leader, held, decided: [], bytes: 0 };
+    if (this.isPausing) return this.decideInitialPause(round);
+    const isBelow = (factor: number): boolean =>
+      round.decided.length < factor * changesMax && round.bytes < factor * entryBytesMax;
+
+    for (let name = agenda.surplus; name !== undefined && isBelow(0.5); name = agenda.surplus) {
+      if (this.pendingRequests.has(name)) break;
+      const change = { name, state: null, rows: [] };
+      this.note(round, { name, change, started: undefined, answers: [], pendingRequests: [], needsSlot: false });
+    }
+    for (const name of new Set(required.map(({ request }) => recordName(request)))) this.decide(round, name);
+    for (let count = 0; count < decisionsMax && isBelow(1); count++) {
+      const name = agenda.next();
+      if (name === undefined) break;
+      this.decide(round, name);
+    }
+    // Start the runs that wait for a free concurrency slot. They may fill this log entry to twice its usual size
+    // limits, so that slots do not stay idle when other due jobs have already filled the entry.
+    for (const { job, handler } of handlers) {
+      const slots = agenda.slotsOf(job);
+      for (let name = slots.next; name !== undefined && isBelow(2) && !held.has(job); name = slots.next) {
+        if (!slots.mayStart(name, handler) || round.decided.some((each) => each.name === name)) break;
+        this.decide(round, name);
+      }
+    }
+    return round.decided;
+  }
+
+  /**
+   * Whether to apply the `pauseJobs` option now. The backlog of job requests stored in the database is applied first,
+   * because a stored `resume` would undo the pause.
+   */
+  private get isPausing(): boolean {
+    return this.unmarked.length > 0 && !this.hasBacklog;
+  }
+
+  /** Applies the `pauseJobs` startup option in its own log entry, so that the pause precedes any decision to run. */
+  private decideInitialPause(round: Round): readonly Decided[] {
+    const { initialPause } = this;
+    const { ledger } = this.ports;
+    const names = this.unmarked.slice(0, changesMax);
+    const paused = names.filter((name) => initialPause.pauses(name));
+    if (paused.length > 0) initialPause.announce(paused);
+    for (const job of paused) {
+      const pause: PendingRequest = { request: { kind: 'pause', job, hold: true }, respond: () => undefined };
+      this.pendingRequests.set(job, [pause, ...(this.pendingRequests.get(job) ?? [])]);
+    }
+    for (const name of names) this.decide(round, name, (change) => initialPause.marked(name, change, ledger));
+    return round.decided;
+  }
+
+  private decide(round: Round, name: string, amend = (change: Decided['change']) => change): void {
+    const { jobs, ledger, unrecorded } = this.ports;
+    const { job, id } = targetOf(name);
+    const method = jobs.get(job);
+    const declared = id === undefined || method?.handler !== undefined ? method : undefined;
+    const limits = id === undefined ? undefined : declared?.handler;
+    const pendingRequests = this.pendingRequests.get(name) ?? [];
+    this.pendingRequests.delete(name);
+    const needsHandler = pendingRequests.some(
+      ({ request }) => request.kind === 'schedule' && (declared !== undefined || request.caller?.declaresHandler),
+    );
+    if (needsHandler && this.handlerIn(round, job) === undefined) this.addHandler(round, job);
+    const decision = decideJob(round.leader, {
+      handler: id === undefined ? undefined : this.handlerIn(round, job),
+      isOverrunning: this.own.isOverrunning(name),
+      declared: this.hasBacklog ? notServing(declared) : declared,
+      ...{ name, isUnrecorded: unrecorded.has(name), hasRoom: this.agenda.hasRoom },
+      ...this.updateOfAttempt(name, runningRowOf(ledger.jobs.get(name)?.state), round.leader.now),
+      isBusy: this.own.isBusy(name) || declared?.isFired === true,
+      hasSlot: limits === undefined || (!round.held.has(job) && this.agenda.slotsOf(job).mayStart(name, limits)),
+      requests: pendingRequests.map(({ request }) => request),
+    });
+    this.note(round, { ...decision, change: amend(decision.change), name, pendingRequests });
+  }
+
+  /** Returns the handler's state, including the changes collected so far for the next log entry. */
+  private handlerIn({ decided }: Round, job: string): JobState | undefined {
+    const change = decided.findLast((each) => each.name === job && each.change !== undefined)?.change;
+    return (change ?? this.ports.ledger.jobs.get(job))?.state ?? undefined;
+  }
+
+  /** Adds a handler's initial state to the log entry. The handler is not dequeued, as it may have requests waiting. */
+  private addHandler(round: Round, name: string): void {
+    const change = { name, state: firstHandlerState(round.leader), rows: [] };
+    round.decided.push({ name, change, started: undefined, answers: [], pendingRequests: [], needsSlot: false });
+  }
+
+  private callOf(name: string, now: number): CallState {
+    return { now, isBusy: this.own.isBusy(name), isOverrunning: this.own.isOverrunning(name) };
+  }
+
+  private updateOfAttempt(
+    name: string,
+    running: StoredRow | undefined,
+    now: number,
+  ): ReturnType<OtherOwners['updateOf']> {
+    if (running === undefined) return { ended: undefined, runningAt: -Infinity };
+    if (running.ownership?.owner.bootId !== this.ports.owner.bootId) return this.others.updateOf(name, running, now);
+    const ended = this.own.endOf(name, running.ownership.start);
+    return { ended, runningAt: ended?.outcome === 'notCalled' ? -Infinity : (ended?.endedAt ?? now) };
+  }
+
+  private note(round: Round, decided: Decided): void {
+    const { name, change, pendingRequests } = decided;
+    const state = change === undefined ? (this.ports.ledger.jobs.get(name)?.state ?? null) : change.state;
+    this.agenda.decided(name, state, decided, this.callOf(name, round.leader.now));
+    this.warnings.evaluated(name, state?.problem);
+    if (change === undefined && pendingRequests.length === 0) return;
+    round.decided.push(decided);
+    round.bytes += bytesOf(change?.rows ?? []) + bytesOf(state?.open ?? []) + 2 * (state?.data?.length ?? 0);
+  }
+
+  private append(entry: JobsEntry): void {
+    this.ports.append(entry, () => this.act());
+  }
+
+  private act(): void {
+    if (this.isOver || this.pending === undefined) return;
+    const { entry, decided, applied } = this.pending;
+    // Resend the entry unchanged. The first copy may still be committed, and `JobLedger` then ignores the duplicate.
+    if (!this.ports.ledger.hasApplied(entry)) return this.after(tryAgainMs, () => this.append(entry));
+    // Wait for a valid lease. Without one, every run would be skipped and restarted as fast as the log can commit.
+    if (!this.ports.holdsLease()) return this.after(tryAgainMs, () => this.act());
+    this.pending = undefined;
+    for (const { name, change, started, answers: responses, pendingRequests, dropped = 0 } of decided) {
+      this.warnings.dropped(name, dropped);
+      for (const row of change?.rows ?? []) this.ports.recorded(name, row);
+      if (change?.state === null || change?.state.isHandler) this.reviewSchedulesOf(name);
+      if (started !== undefined) this.call(name, started, dataOf(started, change?.state));
+      responses.forEach((response, offset) => pendingRequests[offset]?.respond(response));
+    }
+    applied();
+    this.step();
+  }
+
+  private reviewSchedulesOf(job: string): void {
+    if (targetOf(job).id !== undefined) return;
+    this.agenda.add(this.inDueOrder(recordName({ job, id: '' })));
+  }
+
+  /**
+   * Returns the names of the jobs and schedules that start with `prefix`, sorted by due time, so that waiting runs keep
+   * their order under a new leader and after a pause.
+   */
+  private inDueOrder(prefix: string): string[] {
+    const records = [...this.ports.ledger.jobs].filter(([name]) => name.startsWith(prefix));
+    return records
+      .map(([name, { state }]) => ({ name, dueAt: state.open[0]?.dueAt ?? state.nextDueAt ?? Number.MAX_VALUE }))
+      .sort((one, other) => one.dueAt - other.dueAt)
+      .map(({ name }) => name);
+  }
+
+  private call(name: string, row: StoredRow, data: string | undefined): void {
+    const job = this.ports.jobs.get(targetOf(name).job) as RunnableJob;
+    // Check the leader lease again. If this process was frozen, or the previous job blocked the event loop, a new
+    // leader may already have recorded this attempt as interrupted.
+    if (job.servedMs === undefined || !this.ports.holdsLease()) this.own.skip(name, row);
+    else this.own.start(job, { name, row, data });
+  }
+
+  private after(delayMs: number, run: () => void): void {
+    const { clock } = this.ports;
+    this.timer = clock.setTimer(clock.now() + delayMs, run);
+  }
+}
+
+function responsesTo(pendingRequests: readonly PendingRequest[], decided: readonly Decided[]): readonly JobResponse[] {
+  if (pendingRequests.length === 0) return [];
+  const responses = new Map(
+    decided.flatMap((each) => each.pendingRequests.map((one, offset) => [one, each.answers[offset]])),
+  );
+  return pendingRequests.map((one) => responses.get(one) as JobResponse);
+}
+
+function notServing(job: DeclaredJob | undefined): DeclaredJob | undefined {
+  if (job === undefined) return undefined;
+  const { schedule, policy, handler, isStopped } = job;
+  return { schedule, policy, handler, isStopped, servedMs: undefined };
+}
