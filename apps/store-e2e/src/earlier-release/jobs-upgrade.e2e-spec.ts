@@ -8,7 +8,7 @@ import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from 
 import { postgres } from '@quorumkit/leader/postgres';
 import { findFreeBasePort, portBlock } from '@toystore/lab';
 import { until } from '../store-under-test.js';
-import { EarlierRelease, previousRelease, release0bb942a } from './earlier-release.js';
+import { EarlierRelease, previousRelease } from './earlier-release.js';
 import { Member } from './upgraded-group.js';
 
 const program = new URL('../../dist/earlier-release/job-member-process.js', import.meta.url);
@@ -38,10 +38,10 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** @param earlierNames - The members that run the earlier release numbered `release`. The others run this build. */
-async function startGroup(release: number, earlierNames: readonly string[]): Promise<[Member, Member, Member]> {
+/** Starts all members on the previous release. */
+async function startGroup(): Promise<[Member, Member, Member]> {
   folder = await mkdtemp(join(tmpdir(), 'upgraded-jobs-'));
-  earlier = await EarlierRelease.install(release, earlierNames);
+  earlier = await EarlierRelease.install(previousRelease, names);
   const urls = portBlock(await findFreeBasePort(), {}).orders.map((port) => `http://127.0.0.1:${port}`);
   const env = { MEMBERS: urls.join(), ENGINE: server?.url ?? '' };
   const programOf = await earlier.build(program);
@@ -124,7 +124,7 @@ for (const [place, isInstalled, startServer] of engines) {
   (isInstalled ? describe : describe.skip)(`scheduled jobs of a replica group with its log on ${place}`, () => {
     it('run while the group mixes the current and the previous release, and keep their schedules through a rollback', async () => {
       server = await startServer?.();
-      const [first, second, old] = await startGroup(previousRelease, names);
+      const [first, second, old] = await startGroup();
       await runsTheJob(old);
       await sendUnder(old, old, '/jobs/idle/pause');
       await sendUnder(old, old, '/schedule/before-upgrade');
@@ -140,8 +140,8 @@ for (const [place, isInstalled, startServer] of engines) {
       await sendUnder(first, first, '/schedule/user-7');
       await sendUnder(first, first, '/jobs/digest/history', /"outcome":"done"/);
       await sendUnder(first, old, '/schedule/to-new-leader');
-      // Create a schedule through an upgraded member, and delete it through an old one. On PostgreSQL or etcd, only the
-      // creation is stored in the log of job requests, so wrongly replaying that log would bring the schedule back.
+      // Create a schedule through an upgraded member, and delete it through an old one. On PostgreSQL or etcd, both
+      // releases append to the same log of job requests.
       await sendUnder(first, second, '/schedule/withdrawn');
       expect(await schedulesUnder(first)).toContain('withdrawn');
       await sendUnder(first, old, '/unschedule/withdrawn');
@@ -177,16 +177,3 @@ for (const [place, isInstalled, startServer] of engines) {
     }, 400_000);
   });
 }
-
-describe('a group whose leader runs a release (0bb942a) that cannot create job schedules at run time', () => {
-  it('rejects a new job schedule with 409, and keeps the existing schedules', async () => {
-    const [tested, , old] = await startGroup(release0bb942a, names.slice(1));
-    await sendUnder(tested, tested, '/schedule/user-7');
-
-    await runsTheJob(old);
-    await sendUnder(old, old, '/jobs/all/list', /^201 .*"tick"/);
-    await sendUnder(old, tested, '/schedule/too-early', /^409 .*after the upgrade/);
-
-    expect(await schedulesUnder(tested)).toEqual(['user-7']);
-  }, 400_000);
-});

@@ -21,7 +21,8 @@ import type { OwnerState } from './ownership/other-owners.js';
 import type { RunnableJob } from './ownership/own-attempts.js';
 import { RejectionLog } from './requests/rejection-log.js';
 import { rejectionOf } from './requests/request-errors.js';
-import type { ServerLog } from './requests/stored-requests.js';
+import type { RequestOutbox } from './requests/request-outbox.js';
+import type { ServerLog } from './requests/request-results.js';
 import { showRow } from './show-job.js';
 import { InitialPause } from './scheduling/initial-pause.js';
 import { sleep } from '../primitives/clock.js';
@@ -176,7 +177,9 @@ export class GroupJobs {
       return hasEnded ? 'dead' : 'maybeAlive';
     };
     const calls = new JobCalls({
-      ...{ replica, server },
+      replica,
+      server,
+      callerOf: (target) => this.callerOf(target),
       take: (request, timeoutMs) => this.take(replica, request, timeoutMs),
       hasUnrecorded: () => this.hasUnrecorded,
       warn: (text) => this.warn(text),
@@ -289,14 +292,9 @@ export class GroupJobs {
     await this.started?.calls.close();
   }
 
-  /** Sends a request to the leader, which may be this process. */
-  async request(request: JobRequest): Promise<JobReceipt> {
-    const { calls } = this.running;
-    const caller = this.callerOf(request);
-    const isHandler = caller?.declaresHandler ?? this.ledger.jobs.get(request.job)?.state.isHandler ?? false;
-    // Check the job here: a request queued on PostgreSQL or etcd may be acknowledged before a leader sees it.
-    if (request.kind === 'schedule' && !isHandler) throw new UnknownJobError(request.job, { needsHandler: true });
-    return calls.request({ ...request, caller });
+  /** @throws GroupStoppedError */
+  get outbox(): RequestOutbox {
+    return this.running.calls.outbox;
   }
 
   /** Waits until this replica has every job change that a leader recorded before the call. Rejects if it cannot. */
@@ -310,16 +308,18 @@ export class GroupJobs {
    * @throws NotLeaderError, UnknownJobError, JobRefusedError, IndeterminateError
    */
   async take(replica: GroupReplica, request: JobRequest, timeoutMs: number): Promise<JobReceipt> {
-    const { runtime } = this.running;
+    const { runtime, calls } = this.running;
     // A leader without jobs has no scheduler yet. Start one, because this request may add the first job.
     if (request.caller?.declaresHandler && replica.termLed !== undefined) runtime.lead(replica.termLed);
     const { scheduler } = runtime;
     if (scheduler === undefined && replica.leadership.isServing) throw new UnknownJobError(request.job);
     if (scheduler === undefined || replica.storeCondition !== 'writable') throw replica.notLeader();
+    // On PostgreSQL and etcd, store the request like any other, so that it cannot overtake a stored one.
+    if (calls.requestLog !== undefined) return calls.outbox.send({ ...request, caller: request.caller ?? {} });
     const { clock } = replica.ports;
     const response = await new Promise<JobResponse>((resolve) => {
       const timer = clock.setTimer(clock.now() + timeoutMs, () => resolve({ kind: 'indeterminate' }));
-      runtime.request(request, (given) => {
+      scheduler.request(request, (given) => {
         timer.cancel();
         resolve(given);
       });

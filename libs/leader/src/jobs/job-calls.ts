@@ -1,11 +1,12 @@
 import { atLeader } from '../group/observing/leader-calls.js';
 import { GroupCalls } from '../group/observing/group-calls.js';
 import type { GroupReplica } from '../group/runtime/group-replica.js';
-import type { JobReceipt, JobRequest } from './core/job-request.js';
+import type { JobCaller, JobReceipt, JobRequest } from './core/job-request.js';
+import type { JobTarget } from './core/record-name.js';
+import { DirectRequests } from './requests/direct-requests.js';
 import { RequestLog } from './requests/request-log.js';
 import { RequestOutbox } from './requests/request-outbox.js';
-import { RequestRoutes } from './requests/request-routes.js';
-import { type ServerLog, StoredRequests } from './requests/stored-requests.js';
+import type { ServerLog } from './requests/request-results.js';
 
 /** How long a read of job state waits for a leader. It is short, because that state is needed most in an outage. */
 const readTimeoutMs = 1000;
@@ -16,34 +17,26 @@ interface JobCallPorts {
   readonly server: ServerLog | undefined;
   /** Handles a job change, such as a pause, locally. It is called when this process is the leader. */
   take(request: JobRequest, timeoutMs: number): Promise<JobReceipt>;
+  callerOf(target: JobTarget): JobCaller;
   /** Whether this process declares a job with run history that no leader has added to the `JobLedger` yet. */
   hasUnrecorded(): boolean;
   warn(text: string): void;
 }
 
-/** Lets `LeaderJobs` in any process send job changes to the leader, and wait for up-to-date job state. */
+/** Owns the connections with which `LeaderJobs` changes jobs and waits for up-to-date job state, in any process. */
 export class JobCalls {
+  readonly outbox: RequestOutbox;
   /** Stores job changes (run, pause, ...) on PostgreSQL or etcd for the leader. Undefined with embedded Raft. */
   readonly requestLog: RequestLog | undefined;
-  private readonly stored: StoredRequests | undefined;
   private readonly calls: GroupCalls;
-  private readonly outbox: RequestOutbox;
 
   constructor(private readonly ports: JobCallPorts) {
-    const { replica, server } = ports;
+    const { replica, server, take, callerOf, warn } = ports;
     const { name: group, auth, sharedLog: engine } = replica.config;
     this.calls = new GroupCalls(group, auth);
-    if (engine !== undefined && server !== undefined) {
-      this.requestLog = new RequestLog({ engine, group, clock: replica.ports.clock }, replica.state.jobs, ports.warn);
-      this.stored = new StoredRequests(replica, this.requestLog, server);
-    }
-    const routes = new RequestRoutes({ ...ports, stored: this.stored, calls: () => this.callsToGroup() });
-    this.outbox = new RequestOutbox(replica, routes);
-  }
-
-  /** Requests a job change, such as a pause. Resolves once it is applied here, or stored for a leader to apply. */
-  request(request: JobRequest): Promise<JobReceipt> {
-    return this.outbox.send(request);
+    this.requestLog = engine && server && new RequestLog(replica, engine, server, warn);
+    const destination = this.requestLog ?? new DirectRequests({ replica, take, calls: () => this.callsToGroup() });
+    this.outbox = new RequestOutbox(replica, destination, callerOf);
   }
 
   /** Waits until this replica has applied every job change that a leader recorded before the call. Rejects if it cannot. */
@@ -64,7 +57,7 @@ export class JobCalls {
   }
 
   ledgerChanged(): void {
-    this.stored?.ledgerChanged();
+    this.requestLog?.results.ledgerChanged();
   }
 
   async close(): Promise<void> {

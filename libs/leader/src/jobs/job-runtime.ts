@@ -44,16 +44,6 @@ export class JobRuntime {
     return this.current;
   }
 
-  /**
-   * Passes a job request that was sent straight to this process, instead of being stored in PostgreSQL or etcd, to the
-   * scheduler. Rejects it if this process is not the leader.
-   */
-  request(...[request, callback]: Parameters<JobScheduler['request']>): void {
-    const receiver = this.feed ?? this.current;
-    if (receiver === undefined) callback({ kind: 'refused', why: 'notLeader' });
-    else receiver.request(request, callback);
-  }
-
   /** Starts the scheduler. Call it when this process leads and has applied all entries of earlier terms. */
   lead(term: number): void {
     if (this.current?.term === term) return;

@@ -1,7 +1,6 @@
 import type { Entry } from '@quorumkit/raft';
-import { neverDue } from './calendar/schedule.js';
 import { positionRecord } from './core/job-ledger.js';
-import type { JobChange, JobsEntry, RequestPosition } from './core/job-record.js';
+import type { JobsEntry } from './core/job-record.js';
 
 const prefix = '{"jobs":';
 
@@ -10,9 +9,7 @@ const prefix = '{"jobs":';
  * persist job state then store and replicate the entry without applying it.
  */
 export function encodeJobsEntry(entry: JobsEntry): Uint8Array {
-  const { changes, requests } = entry;
-  const jobs = requests === undefined ? entry : { ...entry, changes: [...changes, ...positionAsKey(requests)] };
-  return Buffer.from(JSON.stringify({ jobs }));
+  return Buffer.from(JSON.stringify({ jobs: entry }));
 }
 
 /** Returns the job changes in a log entry, or undefined if it is any other kind of entry. */
@@ -22,20 +19,6 @@ export function jobsEntryIn({ kind, data }: Entry): JobsEntry | undefined {
   if (!text.startsWith(prefix)) return undefined;
   const { jobs } = JSON.parse(text) as { readonly jobs: JobsEntry };
   if (jobs.requests === undefined) return jobs;
+  // Release 0.3.0 repeats the position in `requests` as changes that create and delete a fake job.
   return { ...jobs, changes: jobs.changes.filter(({ name }) => name !== positionRecord) };
-}
-
-/**
- * Stores how far the queue of job requests (`RequestLog`) has been applied, in a form that survives release 0.2.0. That
- * release ignores an entry's `requests` field, so after its snapshot the next leader would apply requests again. It
- * does keep idempotency keys, so the returned changes create and delete a dummy job whose key encodes the position.
- * `JobLedger.restore` reads it back.
- */
-function positionAsKey({ log, slot }: RequestPosition): readonly JobChange[] {
-  const counts = { term: 0, retries: 0, retryDelayMs: 0, historyMax: 0, settledAt: 0 };
-  const state = { ...counts, schedule: neverDue, nextDueAt: null, paused: false, open: [] };
-  return [
-    { name: positionRecord, state, rows: [{ key: log, dueAt: slot, outcome: 'done', attempt: 0 }] },
-    { name: positionRecord, state: null, rows: [] },
-  ];
 }

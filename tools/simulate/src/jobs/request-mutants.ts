@@ -23,12 +23,6 @@ export const requestMutants = mutantsIn('libs/leader/dist/jobs', shared, [
     edits: [['scheduling/job-scheduler.js', 'this.hasBacklog ? notServing(declared) : declared', 'declared']],
   },
   {
-    name: 'direct-request-overtakes',
-    description: 'A new leader handles a direct call from the previous release before the stored ones.',
-    rule: 'A direct request waits for the requests from earlier terms.',
-    edits: [[feed, 'if (this.scheduler.hasBacklog)', 'if (false)']],
-  },
-  {
     name: 'handler-and-schedule-together',
     description:
       'A request for a schedule is decided in the same entry as the pause of its handler, and does not see it.',

@@ -17,7 +17,7 @@ export interface Claimant {
   readonly fingerprint?: string | undefined;
   /** Set if the member cannot serve, and leads only because no other process claimed leadership. */
   readonly isReluctant?: true;
-  /** Set if the member applies job changes (run, pause, ...) queued in the database. Release 0.2.0 does not. */
+  /** Always written, because release 0.3.0 stores job requests in the database only for a leader that sets it. */
   readonly readsRequests?: true;
 }
 

@@ -92,11 +92,6 @@ export class SharedLogReplica implements GroupEngine {
     return this.driver?.isLeaderReluctant === true;
   }
 
-  /** The process that wrote the last record, whether or not it still leads. Undefined for a new log. */
-  get lastLeader(): Claimant | undefined {
-    return this.driver?.lastAuthor ?? this.end.record?.by;
-  }
-
   /** The time since which no process has held the lease, or undefined if one may hold it. */
   get vacantSince(): number | undefined {
     return this.driver?.vacantSince;
@@ -106,7 +101,7 @@ export class SharedLogReplica implements GroupEngine {
   get hasOtherSecret(): boolean {
     const auth = this.host?.config.auth;
     const own = auth === 'none' ? [] : auth?.fingerprints;
-    const theirs = this.lastLeader?.fingerprint;
+    const theirs = (this.driver?.lastAuthor ?? this.end.record?.by)?.fingerprint;
     return this.settings.isObserver === true && theirs !== undefined && own?.includes(theirs) === false;
   }
 

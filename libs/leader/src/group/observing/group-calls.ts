@@ -1,7 +1,5 @@
 import { HttpMemberCalls } from '../../wire/calls/member-calls.js';
 import { leaderErrorFrom } from '../../primitives/errors/leader-error-from.js';
-import { JobRefusedError } from '../../primitives/errors/leader-errors.js';
-import type { JobReceipt, JobRequest } from '../../jobs/core/job-request.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import type { MemberOptions } from '../../primitives/member.js';
 import type { ProposalRequest } from '../../wire/calls/observer-requests.js';
@@ -81,34 +79,6 @@ export class GroupCalls extends HttpMemberCalls {
     const head = JSON.stringify({ group: this.name, to: leader.id, ...options });
     const body = Buffer.from(`${head.slice(0, -1)},"command":${commandJson}}`);
     return (await this.send(leader, 'POST', '/leader/proposals', options.timeoutMs, body)) as Outcome<unknown>;
-  }
-
-  /**
-   * Sends the leader a batch of job requests (such as run, pause or cancel), and returns a receipt or an error for
-   * each. Returns undefined if the leader's release does not accept batches.
-   */
-  async requestJobs(
-    leader: MemberOptions,
-    requests: readonly JobRequest[],
-    timeoutMs: number,
-  ): Promise<readonly (JobReceipt | Error)[] | undefined> {
-    const body = Buffer.from(JSON.stringify({ group: this.name, timeoutMs, requests }));
-    const { status, json } = await this.call(leader, 'POST', '/leader/job-requests', body, timeoutMs);
-    if (status === 200) return (json as readonly JobReceipt[]).map((result) => leaderErrorFrom(result) ?? result);
-    const rejection = leaderErrorFrom(json);
-    if (rejection === undefined && [400, 404, 413].includes(status)) return undefined;
-    throw rejection ?? new Error(`${leader.url} responded with ${status} to POST /leader/job-requests`);
-  }
-
-  async requestJob(leader: MemberOptions, request: JobRequest, timeoutMs: number): Promise<JobReceipt> {
-    const body = Buffer.from(JSON.stringify({ group: this.name, timeoutMs, ...request }));
-    const { status, json } = await this.call(leader, 'POST', '/leader/job-requests', body, timeoutMs);
-    if (status === 200) return json as JobReceipt;
-    const rejection = leaderErrorFrom(json);
-    // Release 0.1.2 responds with 400 to fields and kinds that it does not know.
-    if (rejection === undefined && (status === 404 || status === 400))
-      throw new JobRefusedError(request.job, 'earlierRelease');
-    throw rejection ?? new Error(`${leader.url} responded with ${status} to POST /leader/job-requests`);
   }
 
   async report(leader: MemberOptions, report: MemberReport, timeoutMs: number): Promise<void> {

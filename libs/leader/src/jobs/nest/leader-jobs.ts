@@ -233,7 +233,8 @@ export class LeaderJobs {
       );
     if (this.lookups.has(key)) await this.lookups.get(key);
     const group = groupWith(request.job, groups, { needsHandler: request.kind === 'schedule' });
-    return group.jobs.request(request);
+    // `RequestOutbox` batches the requests, and stores them in the `RequestLog` or sends them to the leader.
+    return group.jobs.outbox.send(request);
   }
 
   private groupsCalled(name: string | undefined): readonly HostedGroup[] {

@@ -1,5 +1,5 @@
 import type { RequestPosition } from '../core/job-record.js';
-import type { JobRequest } from '../core/job-request.js';
+import type { JobReceipt, JobRequest } from '../core/job-request.js';
 
 /** The limits of a batch. It must fit into one log entry, and into the body limit of an application's JSON parser. */
 export const batchRequestsMax = 64;
@@ -15,6 +15,12 @@ export interface StoredBatch extends RequestPosition {
   /** When the batch was stored, by the caller's wall clock. It only determines whether the leader logs a rejection. */
   readonly storedAt: number;
 }
+
+/**
+ * The outcome of delivering one job request. A `receipt` means that later requests can no longer overtake this one,
+ * even if the promise has not resolved yet.
+ */
+export type Delivery = { readonly receipt: Promise<JobReceipt> } | { readonly error: unknown };
 
 /**
  * Returns how many requests from the start of the list fit into one log entry, with the same effect as processing them

@@ -43,14 +43,12 @@ interface Place {
  * with their effects also records the read position, so each request takes effect once, whichever leader applies it.
  *
  * A caller may have been told that its request is stored while there was no leader. The scheduler therefore starts no
- * run, and accepts no other request, until it has applied everything that was stored before its term.
+ * run until it has applied everything that was stored before its term.
  */
 export class RequestFeed {
   /** The read position in the log of job requests. Undefined until PostgreSQL or etcd has responded. */
   private place: Place | undefined;
   private unapplied: readonly StoredBatch[] = [];
-  /** Job requests that instances of the previous release sent over HTTP. They wait until stored ones are applied. */
-  private readonly deferred: Parameters<JobScheduler['request']>[] = [];
   private isBusy = false;
   private isWoken = false;
   private isOver = false;
@@ -66,20 +64,10 @@ export class RequestFeed {
     this.wake();
   }
 
-  /**
-   * Handles a job request that was sent straight to the leader instead of being stored in PostgreSQL or etcd. The
-   * scheduler receives it only after the backlog of stored requests has been applied.
-   */
-  request(...call: Parameters<JobScheduler['request']>): void {
-    if (this.scheduler.hasBacklog) this.deferred.push(call);
-    else this.scheduler.request(...call);
-  }
-
   end(): void {
     this.isOver = true;
     this.source.watch(undefined);
     this.timer?.cancel();
-    for (const [, response] of this.deferred.splice(0)) response({ kind: 'refused', why: 'notLeader' });
   }
 
   private wake(): void {
@@ -154,7 +142,6 @@ export class RequestFeed {
     const { scheduler } = this;
     if (!scheduler.hasBacklog) return;
     scheduler.hasBacklog = false;
-    for (const call of this.deferred.splice(0)) scheduler.request(...call);
     scheduler.reviewAll();
   }
 

@@ -1,20 +1,23 @@
 import { randomBytes, randomInt } from 'node:crypto';
+import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import { lastSlotOf } from '../../log-store/last-slot.js';
-import { type SharedLog, type Slot, genesis } from '../../log-store/shared-log.js';
+import { type SharedLog, type SharedLogEngine, type Slot, genesis } from '../../log-store/shared-log.js';
 import {
   IndeterminateError,
+  InvalidOptionsError,
   JobRefusedError,
   LeaderError,
   NoLeaderError,
 } from '../../primitives/errors/leader-errors.js';
-import { SideLog, type SideLogPlace } from '../reports/side-log.js';
+import { SideLog } from '../reports/side-log.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { RequestPosition } from '../core/job-record.js';
 import type { JobRequest } from '../core/job-request.js';
-import { type StoredBatch, batchRequestsMax } from './request-batch.js';
+import { type Delivery, type StoredBatch, batchRequestsMax } from './request-batch.js';
 import type { RequestSource } from './request-feed.js';
+import { RequestResults, type ServerLog } from './request-results.js';
 import { parseJsonFields } from '../../primitives/parse-json.js';
-import { sleep } from '../../primitives/clock.js';
+import { type Clock, sleep } from '../../primitives/clock.js';
 
 /** The maximum number of stored job requests that no leader has applied yet. */
 export const backlogRequestsMax = 20_000;
@@ -30,65 +33,68 @@ interface StoredRecord {
 }
 
 /**
- * A log named `<group>.requests` on the database server. Every instance appends its job requests to it, and the leader
- * reads them. It is separate from the log in which instances report job results, because release 0.2.0 trims that log
- * whether or not it has been read.
+ * A log named `<group>.requests` on PostgreSQL or etcd. Every instance appends its job requests to it, with the
+ * engine's `SharedLog.append`, and the leader's `RequestFeed` reads them. It is separate from the log in which
+ * instances report job results, because that log is trimmed whether or not it has been read.
  *
  * Each record's id begins with the log's id. If the group is moved to another database, the saved read position is
  * therefore not mistaken for a position in the new request log.
  */
 export class RequestLog implements RequestSource {
+  readonly results: RequestResults;
+  private readonly clock: Clock;
+  private readonly ledger: JobLedger;
   private readonly log: SideLog;
   private tailSlot: number = genesis.slot;
   private isFailing = false;
 
   /** @param warn - Called once when the leader begins to fail to read the log. */
   constructor(
-    private readonly place: SideLogPlace,
-    private readonly ledger: JobLedger,
+    private readonly replica: GroupReplica,
+    engine: SharedLogEngine,
+    private readonly server: ServerLog,
     private readonly warn: (text: string) => void,
   ) {
-    this.log = new SideLog(place, 'requests');
+    this.clock = replica.ports.clock;
+    this.ledger = replica.state.jobs;
+    this.log = new SideLog({ engine, group: replica.config.name, clock: this.clock }, 'requests');
+    this.results = new RequestResults(replica, server);
   }
 
   /**
-   * Appends the requests as one log record, and resolves when they are durable.
+   * Appends the requests as one log record. Resolves when they are durable, with the pending result of each.
    *
    * @throws JobRefusedError if the backlog is full, or NoLeaderError if the database did not accept them in time.
    * Nothing was stored in either case.
    * @throws IndeterminateError if it is unknown whether they were stored.
    */
-  async append(requests: readonly JobRequest[], deadline: number): Promise<StoredBatch> {
-    const { clock, group } = this.place;
+  async deliver(given: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]> {
+    const { clock } = this;
+    const group = this.replica.config.name;
+    if (this.server.hasOtherSecret)
+      throw new InvalidOptionsError(`Group ${group}`, [
+        "its instances have another secret, so this process may not change its jobs. Nothing was changed. Check the server's address and LEADER_SECRET",
+      ]);
+    const now = clock.epochMs();
+    // Set a manual run's due time here, because it may be returned to the caller before a leader sees the request.
+    const requests = given.map((request) =>
+      request.kind === 'run' ? { ...request, dueAt: request.dueAt ?? now } : request,
+    );
     const began = clock.now();
     try {
       do {
         const batch = await this.log.use((log) => this.appendAtEnd(log, requests, deadline));
         if (batch !== undefined) {
           this.log.grew();
-          return batch;
+          return this.results.of(batch, deadline);
         }
         // Another instance appended at this position first. The random pause keeps the two from colliding again.
-        await sleep(this.place.clock, randomInt(retryMsMax));
+        await sleep(clock, randomInt(retryMsMax));
       } while (clock.now() < deadline);
       throw new Error('other instances appended first every time');
     } catch (cause) {
       throw cause instanceof LeaderError ? cause : new NoLeaderError(group, clock.now() - began, { cause });
     }
-  }
-
-  /** Returns the stored job requests that have not been applied to the replicated job state yet. */
-  backlog(): Promise<readonly JobRequest[]> {
-    return this.log.use(async (log) => {
-      const tail = await this.tailOf(log);
-      const requests: JobRequest[] = [];
-      for (let next = this.ledger.lastAppliedSlot(logIdOf(tail)) + 1; next <= tail.slot;) {
-        const slots = await log.read(next, slotsPerRead);
-        requests.push(...slots.flatMap((slot) => recordIn(slot).requests));
-        next = (slots.at(-1) ?? tail).slot + 1;
-      }
-      return requests;
-    });
   }
 
   watch(poll: (() => void) | undefined): void {
@@ -128,7 +134,7 @@ export class RequestLog implements RequestSource {
       throw new JobRefusedError(requests[0]?.job ?? '', 'backlogFull');
     const logId = tail.slot === genesis.slot ? randomBytes(4).toString('hex') : logIdOf(tail);
     const id = `${logId}-${randomBytes(12).toString('hex')}`;
-    const storedAt = this.place.clock.epochMs();
+    const storedAt = this.clock.epochMs();
     const batch = { log: logId, slot: tail.slot + 1, id, requests, storedAt };
     const record = Buffer.from(JSON.stringify({ before, storedAt, requests } satisfies StoredRecord));
     // If the outcome of the append is unknown, retry at the same position. Another could store the requests twice.
@@ -137,9 +143,8 @@ export class RequestLog implements RequestSource {
         return (await log.append(batch.slot, tail.id, batch.id, record)) === 'appended' ? batch : undefined;
       } catch (cause) {
         if (this.ledger.resultsOf(batch.id) !== undefined) return batch;
-        if (this.place.clock.now() >= deadline)
-          throw new IndeterminateError(0, 0, 'deadlinePassed', undefined, { cause });
-        await sleep(this.place.clock, retryMsMax);
+        if (this.clock.now() >= deadline) throw new IndeterminateError(0, 0, 'deadlinePassed', undefined, { cause });
+        await sleep(this.clock, retryMsMax);
       }
     }
   }

@@ -1,27 +1,19 @@
-import { IndeterminateError, type LeaderError, NoLeaderError } from '../../primitives/errors/leader-errors.js';
-import { classifyFailure } from '../../wire/calls/classify-failure.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
-import type { JobReceipt, JobRequest } from '../core/job-request.js';
-import { batchLength } from './request-batch.js';
 import { sleep } from '../../primitives/clock.js';
+import {
+  IndeterminateError,
+  type LeaderError,
+  NoLeaderError,
+  UnknownJobError,
+} from '../../primitives/errors/leader-errors.js';
+import { classifyFailure } from '../../wire/calls/classify-failure.js';
+import type { JobCaller, JobReceipt, JobRequest } from '../core/job-request.js';
+import type { JobTarget } from '../core/record-name.js';
+import type { DirectRequests } from './direct-requests.js';
+import { type Delivery, batchLength } from './request-batch.js';
+import type { RequestLog } from './request-log.js';
 
 const tryAgainMs = 50;
-
-/**
- * The outcome of delivering one job request. A `receipt` means that later requests can no longer overtake this one,
- * even if the promise has not resolved yet.
- */
-export type Delivery = { readonly receipt: Promise<JobReceipt> } | { readonly error: unknown };
-
-interface Routes {
-  /**
-   * Makes one attempt to deliver a batch, and returns a result for each request. If the promise rejects, its error
-   * applies to all requests.
-   */
-  deliver(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]>;
-  /** Builds the caller's error for a job request that timed out and certainly had no effect. */
-  explain(request: JobRequest, error: NoLeaderError): LeaderError;
-}
 
 interface Call {
   readonly request: JobRequest;
@@ -36,6 +28,10 @@ interface Call {
 /**
  * Sends the job requests of one process in the order of their calls. Only one batch is in flight, and the calls that
  * arrive in the meantime form the next one. A burst therefore needs one connection and few round trips.
+ *
+ * On PostgreSQL and etcd, `RequestLog.deliver` stores each batch in the database. That includes the batches of the
+ * leader, whose own requests could otherwise overtake a stored one that has been acknowledged. With embedded Raft,
+ * `DirectRequests.deliver` passes each batch to the leader.
  */
 export class RequestOutbox {
   private readonly waiting = new Set<Call>();
@@ -43,12 +39,22 @@ export class RequestOutbox {
 
   constructor(
     private readonly replica: GroupReplica,
-    private readonly routes: Routes,
+    private readonly destination: RequestLog | DirectRequests,
+    private readonly callerOf: (target: JobTarget) => JobCaller,
   ) {}
 
-  send(request: JobRequest): Promise<JobReceipt> {
+  /**
+   * Requests a job change, such as a pause. Resolves once it is applied here, or stored for a leader to apply. A request
+   * without a `caller` counts as this process's own.
+   */
+  async send(request: JobRequest): Promise<JobReceipt> {
+    const { state, ports } = this.replica;
+    const caller = request.caller ?? this.callerOf(request);
+    const isHandler = caller.declaresHandler ?? state.jobs.jobs.get(request.job)?.state.isHandler ?? false;
+    // Check the job here: a request that is stored on PostgreSQL or etcd may be acknowledged before a leader sees it.
+    if (request.kind === 'schedule' && !isHandler) throw new UnknownJobError(request.job, { needsHandler: true });
     return new Promise((resolve, reject) => {
-      this.waiting.add({ request, calledAt: this.replica.ports.clock.now(), resolve, reject });
+      this.waiting.add({ request: { ...request, caller }, calledAt: ports.clock.now(), resolve, reject });
       if (!this.isSending) void this.sendAll();
     });
   }
@@ -89,37 +95,33 @@ export class RequestOutbox {
     for (const call of [...open, ...overdue]) {
       this.waiting.delete(call);
       const error = new NoLeaderError(config.name, clock.now() - call.calledAt, { cause: call.lastFailure ?? cause });
-      call.reject(call.unknownOutcome ?? this.routes.explain(call.request, error));
+      call.reject(call.unknownOutcome ?? error);
     }
   }
 
   /** Settles the calls that need no further attempt, and returns the others. */
   private async attempt(calls: readonly Call[], deadline: number): Promise<readonly Call[]> {
-    const deliveries = await this.routes
-      .deliver([...requestsOf(calls)], deadline)
-      .catch((error: unknown) => calls.map((): Delivery => ({ error })));
+    const { replica, destination } = this;
+    const delivered =
+      replica.status === undefined
+        ? Promise.reject(replica.notLeader())
+        : destination.deliver([...requestsOf(calls)], deadline);
+    const deliveries = await delivered.catch((error: unknown) => calls.map((): Delivery => ({ error })));
     return calls.filter((call, offset) => {
       const delivery = deliveries[offset] as Delivery;
       if ('receipt' in delivery) call.resolve(delivery.receipt);
       else if (classifyFailure(delivery.error) === 'final') call.reject(delivery.error);
-      else return this.failed(call, delivery.error);
+      else return this.noteFailure(call, delivery.error);
       return false;
     });
   }
 
-  private failed(call: Call, cause: unknown): true {
+  private noteFailure(call: Call, cause: unknown): true {
     const { replica } = this;
+    const term = replica.status?.term ?? 0;
     call.lastFailure = cause;
     if (classifyFailure(cause) === 'indeterminate')
-      call.unknownOutcome = new IndeterminateError(
-        0,
-        replica.status?.term ?? 0,
-        'deadlinePassed',
-        replica.leaderRef(),
-        {
-          cause,
-        },
-      );
+      call.unknownOutcome = new IndeterminateError(0, term, 'deadlinePassed', replica.leaderRef(), { cause });
     return true;
   }
 }

@@ -61,8 +61,7 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
   private isCalledByOthers(group: HostedGroup): boolean {
     const { config, isObserver, jobs } = group;
     if (isObserver || config.ports.transport !== undefined) return false;
-    // On PostgreSQL or etcd, job requests go through the database. Only instances of the previous release send them
-    // over HTTP, so a listener is opened for them only if the `listen` option is set.
+    // On PostgreSQL or etcd, job requests go through the database, so jobs get a listener only if `listen` is set.
     const takesJobRequests =
       config.sharedLog !== undefined && jobs.declaresAny && this.groups.options.listen !== undefined;
     return (

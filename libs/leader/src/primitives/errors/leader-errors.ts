@@ -402,7 +402,7 @@ export class UnknownJobError extends LeaderError {
  * - `declared`: the job cannot be removed, because a running instance declares it.
  * - `backlogFull`: too many stored requests are waiting for a leader.
  * - `earlierRelease`: the leader's release does not support the request.
- * - `leaderUnreachable`: the leader runs an earlier release, and cannot be reached at its address.
+ * - `leaderUnreachable`: release 0.3.0 could not reach a leader of release 0.2.0. Later releases do not report it.
  * - `noSecret`: the jobs page has guards, but the group has no secret.
  */
 export type JobRefusal =

@@ -140,7 +140,7 @@ export class HttpMemberCalls implements MemberCalls {
   }
 
   /** @param given - The request body. A `Buffer` is sent as it is, and any other object as JSON. */
-  protected async call(
+  async call(
     member: MemberOptions,
     method: 'GET' | 'POST',
     route: string,

@@ -124,11 +124,6 @@ export class RequestWorld {
       },
     });
     runtime.lead(term);
-    // An instance of the previous release sends its job request directly to the leader, instead of storing it. The
-    // leader must first apply the requests that were stored before its term.
-    runtime.request({ kind: 'cancel', job: 'h', id: 'user-1', dueAt: 1 }, () =>
-      check(this.model.slot >= this.backlog, 'a direct request has overtaken the stored ones'),
-    );
   }
 
   private source(): RequestSource {

@@ -1,16 +1,9 @@
-import {
-  IndeterminateError,
-  InvalidOptionsError,
-  JobRefusedError,
-  UnknownJobError,
-} from '../../primitives/errors/leader-errors.js';
+import { IndeterminateError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import type { JobResponse, JobReceipt, JobRequest } from '../core/job-request.js';
 import { recordName } from '../core/record-name.js';
-import type { StoredBatch } from './request-batch.js';
+import type { Delivery, StoredBatch } from './request-batch.js';
 import { rejectionOf } from './request-errors.js';
-import type { RequestLog } from './request-log.js';
-import type { Delivery } from './request-outbox.js';
 
 /**
  * How long a group may be without a leader before callers stop waiting for one. It is long enough for the election at
@@ -21,8 +14,6 @@ const pollMs = 100;
 
 /** What a member knows about the group's replicated log on PostgreSQL or etcd. */
 export interface ServerLog {
-  /** The process that wrote the last record, whether or not it still leads. Undefined for a new log. */
-  readonly lastLeader: { readonly readsRequests?: true } | undefined;
   /** The time since which no process has held the lease, or undefined if one may hold it. */
   readonly vacantSince: number | undefined;
   /** Whether this process is an observer (not a member) and does not know the last leader's shared secret. */
@@ -31,73 +22,35 @@ export interface ServerLog {
   readEnd(): Promise<number>;
 }
 
-/** Appends job requests (run, pause, schedule) to a log in the database, and waits for a leader's results. */
-export class StoredRequests {
+/** Waits for a leader's results of the job requests that this process has stored in the `RequestLog`. */
+export class RequestResults {
   private readonly sleepers = new Set<() => void>();
 
   constructor(
     private readonly replica: GroupReplica,
-    private readonly log: RequestLog,
     private readonly server: ServerLog,
   ) {}
-
-  /** Whether the current or last leader runs a release that does not read job requests from the database. */
-  get isLedByEarlierRelease(): boolean {
-    const { lastLeader } = this.server;
-    return lastLeader !== undefined && lastLeader.readsRequests !== true;
-  }
 
   ledgerChanged(): void {
     for (const wake of this.sleepers) wake();
   }
 
-  async store(given: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]> {
+  /** Returns the pending result of each request of a batch that has just been stored. */
+  of(batch: StoredBatch, deadline: number): readonly Delivery[] {
     const { config, ports } = this.replica;
-    if (this.server.hasOtherSecret)
-      throw new InvalidOptionsError(`Group ${config.name}`, [
-        "its instances have another secret, so this process may not change its jobs. Nothing was changed. Check the server's address and LEADER_SECRET",
-      ]);
-    const now = ports.clock.epochMs();
-    // Set a manual run's due time here, because it may be returned to the caller before a leader sees the request.
-    const requests = given.map((request) =>
-      request.kind === 'run' ? { ...request, dueAt: request.dueAt ?? now } : request,
-    );
-    const batch = await this.log.append(requests, deadline);
     // Extend the deadline, because a dead leader is known to be gone only when its lease has expired.
     const isSettled = this.untilSettled(batch, deadline + 2 * (config.sharedLog?.leaseMs ?? 0));
     const isDurable = new Promise<true>((resolve) => {
       const timer = ports.clock.setTimer(deadline, () => resolve(true));
       void isSettled.then(() => resolve(true)).finally(() => timer.cancel());
     });
-    return requests.map((request, offset) => ({
+    return batch.requests.map((request, offset) => ({
       // A request to create or change a schedule succeeds once it is durable. Other requests, such as `pause`, wait
       // until they are sure to take effect before the job's next run.
       receipt: (request.kind === 'schedule' ? isDurable : isSettled).then((isCertain) =>
         this.receiptOf(request, this.replica.state.jobs.resultsOf(batch.id)?.[offset], isCertain),
       ),
     }));
-  }
-
-  /**
-   * Handles the job requests that must not be sent directly to a leader of the previous release: stores them for a
-   * later leader, or rejects them. Returns an outcome for each such request, and undefined for those that may be sent.
-   */
-  async withhold(requests: readonly JobRequest[], deadline: number): Promise<readonly (Delivery | undefined)[]> {
-    const backlog = await this.log.backlog();
-    const { jobs } = this.replica.state.jobs;
-    // If the leader does not know a request's job handler, store the request for a later leader. The current one would
-    // reject it, and cannot run the handler anyway.
-    const isForNewHandler = ({ job, caller }: JobRequest): boolean =>
-      caller?.declaresHandler === true && !jobs.has(job);
-    const later = requests.filter(isForNewHandler);
-    if (later.length > 0) await this.log.append(later, deadline);
-    return requests.map((request) => {
-      if (later.includes(request)) return { receipt: this.receiptOf(request, undefined, true) };
-      // Reject the request if an earlier one for the same job and id still waits in the request log. The current leader
-      // does not read that log, so an upgraded leader would apply the earlier request later, and undo this one.
-      const isUndone = backlog.some(({ job, id }) => job === request.job && id === request.id);
-      return isUndone ? { error: new JobRefusedError(request.job, 'earlierRelease') } : undefined;
-    });
   }
 
   /**

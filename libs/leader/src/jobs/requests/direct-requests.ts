@@ -1,0 +1,76 @@
+import type { GroupCalls } from '../../group/observing/group-calls.js';
+import type { GroupReplica } from '../../group/runtime/group-replica.js';
+import { leaderErrorFrom } from '../../primitives/errors/leader-error-from.js';
+import { JobRefusedError } from '../../primitives/errors/leader-errors.js';
+import { classifyFailure } from '../../wire/calls/classify-failure.js';
+import type { JobReceipt, JobRequest } from '../core/job-request.js';
+import type { Delivery } from './request-batch.js';
+
+const path = '/leader/job-requests';
+/** The timeout of one call. The leader may hang, and the next attempt can reach its successor. */
+const attemptMs = 2000;
+
+interface DirectRequestPorts {
+  readonly replica: GroupReplica;
+  /** The keep-alive connections to the other members. */
+  calls(): GroupCalls;
+  /** Handles a request locally. It is called when this process is the leader. */
+  take(request: JobRequest, timeoutMs: number): Promise<JobReceipt>;
+}
+
+/** Delivers job requests with embedded Raft: to the scheduler if this process leads, and otherwise over HTTP. */
+export class DirectRequests {
+  constructor(private readonly ports: DirectRequestPorts) {}
+
+  async deliver(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]> {
+    const { replica, take } = this.ports;
+    if (replica.status?.role !== 'leader')
+      return this.post(requests, deadline).catch((error: unknown) => requests.map(() => ({ error })));
+    const timeoutMs = deadline - replica.ports.clock.now();
+    return Promise.all(
+      requests.map((request) =>
+        take(request, timeoutMs).then(
+          (receipt) => this.onceApplied(receipt, deadline),
+          (error: unknown) => ({ error }),
+        ),
+      ),
+    );
+  }
+
+  private async post(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]> {
+    const { replica, calls } = this.ports;
+    const leader = replica.leaderRef();
+    if (leader === undefined) throw replica.notLeader();
+    const timeoutMs = Math.max(1, Math.min(attemptMs, Math.ceil(deadline - replica.ports.clock.now())));
+    const body = Buffer.from(JSON.stringify({ group: replica.config.name, timeoutMs, requests }));
+    const { status, json } = await calls().call({ ...leader, priority: 1 }, 'POST', path, body, timeoutMs);
+    if (status === 200)
+      return (json as readonly JobReceipt[]).map((result) => {
+        const error = leaderErrorFrom(result);
+        return error === undefined ? this.onceApplied(result, deadline) : { error };
+      });
+    const rejection = leaderErrorFrom(json);
+    if (rejection !== undefined) throw rejection;
+    const isUnsupported = status === 400 || status === 404;
+    if (requests.length > 1 && (isUnsupported || status === 413)) return this.deliverInHalves(requests, deadline);
+    if (isUnsupported) return requests.map(({ job }) => ({ error: new JobRefusedError(job, 'earlierRelease') }));
+    throw new Error(`${leader.url} responded with ${status} to POST ${path}`);
+  }
+
+  /**
+   * Splits a batch that was rejected as a whole, because it exceeds a body limit or contains a request that the leader
+   * cannot parse. If the first half needs another attempt, the second half waits for it, to keep the order.
+   */
+  private async deliverInHalves(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]> {
+    const first = await this.deliver(requests.slice(0, Math.ceil(requests.length / 2)), deadline);
+    const rest = requests.slice(first.length);
+    if (first.some((delivery) => 'error' in delivery && classifyFailure(delivery.error) !== 'final'))
+      return [...first, ...rest.map(() => ({ error: this.ports.replica.notLeader() }))];
+    return [...first, ...(await this.deliver(rest, deadline))];
+  }
+
+  /** Delays the leader's response (`receipt`) until this replica has applied the request too, or until `deadline`. */
+  private onceApplied(receipt: JobReceipt, deadline: number): Delivery {
+    return { receipt: Promise.allSettled([this.ports.replica.applied(receipt.index, deadline)]).then(() => receipt) };
+  }
+}
