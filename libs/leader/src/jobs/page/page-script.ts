@@ -75,11 +75,8 @@ async function press({ id, name: action, value }) {
   say('said', 'Sending the request to the leader …');
   try {
     const url = here + (here.endsWith('/') ? '' : '/') + action + '?' + query;
-    const { replayed, cancelled, held } = await (await ask(url, { method: 'POST', headers: { '${tokenName}': token } })).json();
+    const { replayed, cancelled } = await (await ask(url, { method: 'POST', headers: { '${tokenName}': token } })).json();
     keys.delete(id);
-    // Behind a load balancer, the request can reach an instance that ignores the parameter.
-    if (action === 'pause' && !held)
-      throw new Error('An instance of an earlier release paused ' + title + ' without holding its runs, so due runs are dropped until you resume it.');
     const result = cancelled === false ? 'There was no run to cancel for ' : results[action];
     say('said', (replayed ? 'The earlier click already recorded a run for ' : result) + title + '.');
   } catch (error) {

@@ -63,10 +63,7 @@ export class MemberQueries {
     return role === 'stopped' && commands === 0 ? undefined : commands;
   }
 
-  /**
-   * Queries whether a member reports that it is fit to be the leader. A member of an earlier release without this check
-   * counts as fit. Rejects if there is no usable response.
-   */
+  /** Queries whether a member reports that it is fit to be the leader. Rejects if there is no usable response. */
   async isFit(member: GroupMember, timeoutMs: number, needs: { readonly jobs: boolean }): Promise<boolean> {
     return this.calls.isFit(member, timeoutMs, needs);
   }

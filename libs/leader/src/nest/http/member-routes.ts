@@ -2,7 +2,7 @@ import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { HttpException, Injectable } from '@nestjs/common';
 import { LeaderGroups } from '../hosting/leader-groups.js';
-import { serviceCallPath, serviceCallsHeader } from '../hosting/service-calls/service-call.js';
+import { serviceCallPath } from '../hosting/service-calls/service-call.js';
 import { continueTrace } from '../../primitives/tracing.js';
 import { groupHeader } from '../../wire/group-id/introduction.js';
 import { UnverifiedCallError } from './call-verification.js';
@@ -78,7 +78,6 @@ export class MemberRoutes {
     const body = route.startsWith('POST') ? await contentOf(call) : undefined;
     rejectOtherGroup(this.groups.find(groupNamedIn(query, body)), call.headers[groupHeader], call.method);
     const socket = (call.raw ?? call).socket as Socket;
-    reply.header(serviceCallsHeader, '1');
     try {
       sendJson(reply, 200, await continueTrace(call.headers, () => handler({ query, body, socket })));
     } catch (error) {

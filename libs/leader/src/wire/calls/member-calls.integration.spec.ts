@@ -91,7 +91,6 @@ describe('HttpMemberCalls, the HTTP client that queries the members of a group',
   it.each([
     ['is fit to lead', 200, { id: 'a', fit: true }, true],
     ['is not fit to lead', 200, { id: 'a', fit: false, why: 'no catalog' }, false],
-    ['is fit if it runs an older release that responds with 404', 404, { statusCode: 404 }, true],
   ])(
     'isFit() returns whether a member considers itself fit to lead: the member %s',
     async (_what, statusCode, response, expected) => {
@@ -104,6 +103,7 @@ describe('HttpMemberCalls, the HTTP client that queries the members of a group',
   it.each([
     ['from another member', 200, { id: 'b', fit: true }],
     ['without a result', 200, { id: 'a' }],
+    ['with status 404', 404, { statusCode: 404 }],
     ['with status 500', 500, { id: 'a', fit: true }],
   ])(
     'isFit(), which asks a member whether it is fit to lead, rejects an invalid response, such as one %s',

@@ -92,8 +92,6 @@ export class HttpMemberCalls implements MemberCalls {
     const path = `/leader/fitness?group=${this.group}`;
     const { status, json } = await this.call(member, 'GET', path, undefined, timeoutMs);
     const { id, fit, hasJobs } = (json ?? {}) as Readonly<Record<string, unknown>>;
-    // A member whose release has no `/leader/fitness` route responds with 404, and is assumed to be fit to lead.
-    if (status === 404) return true;
     if (status === 200 && id === member.id && typeof fit === 'boolean')
       return fit && !(needs.jobs && hasJobs === false);
     throw new Error(rejectionIn(status, json, `a body that is not the fitness of ${member.id}`));

@@ -3,12 +3,6 @@ import type { GroupConfig } from '../../../group/options/parse-group-options.js'
 
 export const serviceCallPath = '/leader/service-calls';
 
-/**
- * A response header that advertises support for `/leader/service-calls`. A caller that runs release 0.2.0 assumes that
- * a leader without this header lacks that route.
- */
-export const serviceCallsHeader = 'x-leader-service-calls';
-
 /** One call of a `StreamService`, sent as a POST request because no stream (upgraded HTTP connection) is open. */
 export interface ServiceCall {
   /** Identifies the called `StreamService` by the URL path at which it accepts HTTP upgrades. */
