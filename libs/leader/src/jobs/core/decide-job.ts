@@ -99,7 +99,7 @@ export interface JobDecision {
   readonly change: JobChange | undefined;
   /** The run that this decision starts, if any. The job's method must be called for it once the change is applied. */
   readonly started: StoredRow | undefined;
-  readonly answers: readonly JobResponse[];
+  readonly responses: readonly JobResponse[];
   /** True if a run is ready to start, but its handler has reached the concurrency limit. */
   readonly needsSlot: boolean;
   /** True if a run is ready to start, but a call that has timed out has not settled. */
@@ -129,7 +129,9 @@ export function decideJob(leader: DecidingLeader, inputs: JobInputs): JobDecisio
   settleDueTimes(draft, inputs);
 
   const context = {
-    ...{ ledger, isDeclared: declared !== undefined, hasRoom: inputs.hasRoom },
+    ledger,
+    isDeclared: declared !== undefined,
+    hasRoom: inputs.hasRoom,
     hasHandler: id !== undefined && (declared !== undefined || handler?.isHandler === true),
     catchUpMs: declared?.policy.catchUpMs ?? unknownCatchUpMs,
   };
@@ -153,7 +155,7 @@ export function decideJob(leader: DecidingLeader, inputs: JobInputs): JobDecisio
   const change = state === (recorded?.state ?? null) ? undefined : { name, state, rows, withdrawAfter };
   const needsSlot = ready !== undefined && !inputs.hasSlot && !inputs.isBusy;
   const isBlocked = ready !== undefined && inputs.isOverrunning;
-  return { change, started, answers: responses, needsSlot, isBlocked, expiresAt, dropped };
+  return { change, started, responses, needsSlot, isBlocked, expiresAt, dropped };
 }
 
 /** Returns a `@LeaderJob` handler's initial record. Its schedules need one even if the leader lacks the method. */

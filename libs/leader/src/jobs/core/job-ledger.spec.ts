@@ -5,8 +5,15 @@ import { JobLedger } from './job-ledger.js';
 import type { JobState, StoredRow } from './job-record.js';
 
 const state: JobState = {
-  ...{ term: 1, schedule: { kind: 'interval', everyMs: 1000 }, retries: 0, retryDelayMs: 0, historyMax: 1000 },
-  ...{ settledAt: 0, nextDueAt: 1000, paused: false, open: [] },
+  term: 1,
+  schedule: { kind: 'interval', everyMs: 1000 },
+  retries: 0,
+  retryDelayMs: 0,
+  historyMax: 1000,
+  settledAt: 0,
+  nextDueAt: 1000,
+  paused: false,
+  open: [],
 };
 
 function rowsOf(count: number, fields: (offset: number) => Partial<StoredRow>): StoredRow[] {

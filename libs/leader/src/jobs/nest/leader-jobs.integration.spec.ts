@@ -42,8 +42,14 @@ describe('a job whose runs are recorded in the history', () => {
     expect(await history()).toEqual(['00:00:10 done #3']);
     expect(await finished(jobs.list())).toMatchObject([
       {
-        ...{ group: 'main', name: 'report', schedule: '*/10 * * * * *', timeZone: 'UTC', nextDueAt: at(20_000) },
-        ...{ paused: false, current: null, lastSuccessAt: at(14_500) },
+        group: 'main',
+        name: 'report',
+        schedule: '*/10 * * * * *',
+        timeZone: 'UTC',
+        nextDueAt: at(20_000),
+        paused: false,
+        current: null,
+        lastSuccessAt: at(14_500),
         last: { startedAt: at(14_000), endedAt: at(14_500), instance: 'a', error: null },
       },
     ]);

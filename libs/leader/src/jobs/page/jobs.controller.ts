@@ -90,8 +90,13 @@ export class JobsController implements OnModuleInit {
   list(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
     return sendJson(request, reply, ({ group, name, search, only, schedules, limit, offset }) =>
       this.jobs.list({
-        ...{ group, name, search, only: only as JobCondition | undefined },
-        ...{ schedules: booleanOf('schedules', schedules), limit: numberOf(limit), offset: numberOf(offset) },
+        group,
+        name,
+        search,
+        only: only as JobCondition | undefined,
+        schedules: booleanOf('schedules', schedules),
+        limit: numberOf(limit),
+        offset: numberOf(offset),
       }),
     );
   }

@@ -106,8 +106,12 @@ function schedulesView(source: Source, { handler, match, schedulesLink }: Expans
   const countOf = (condition?: JobCondition): number => match.schedules?.[condition ?? 'total'] ?? 0;
   const pageOffset = pageOffsetOf(selection.part, countOf(only), schedulesPerPage);
   const { page } = source.listsOf(group).schedules({
-    ...{ name, only, search: selection.search, isFailingFirst: true },
-    ...{ offset: pageOffset * schedulesPerPage, limit: schedulesPerPage },
+    name,
+    only,
+    search: selection.search,
+    isFailingFirst: true,
+    offset: pageOffset * schedulesPerPage,
+    limit: schedulesPerPage,
   });
   const filterLinks = [undefined, ...jobConditions]
     .filter((condition) => condition !== 'failedEarlier' || condition === only || countOf(condition) > 0)

@@ -17,7 +17,7 @@ const token = random();
 let shownAt = new Date();
 let refreshes = 0;
 
-async function ask(url, options) {
+async function request(url, options) {
   const response = await fetch(url, { ...options, redirect: 'manual', signal: AbortSignal.timeout(15000) })
     .catch(() => Promise.reject(new Error('The application did not respond.')));
   if (response.ok) return response;
@@ -42,14 +42,14 @@ function patch(old, fresh) {
 }
 
 // A screen reader repeats what is set again.
-function say(id, text) {
+function showText(id, text) {
   if (byId(id).textContent !== text) byId(id).textContent = text;
 }
 
 async function refresh() {
   const own = ++refreshes;
   try {
-    const fresh = new DOMParser().parseFromString(await (await ask(here + location.search)).text(), 'text/html');
+    const fresh = new DOMParser().parseFromString(await (await request(here + location.search)).text(), 'text/html');
     if (own !== refreshes) return;
     if (!fresh.getElementById('stale')) throw new Error('Reload the page to sign in again.');
     const focused = document.activeElement;
@@ -57,9 +57,9 @@ async function refresh() {
     patch(document.querySelector('main'), fresh.querySelector('main'));
     if (!focused.isConnected) byId(focused.id)?.focus({ preventScroll: true });
     shownAt = new Date();
-    say('stale', '');
+    showText('stale', '');
   } catch (error) {
-    if (own === refreshes) say('stale', 'This page was last updated at ' + times.format(shownAt) + '. ' + error.message);
+    if (own === refreshes) showText('stale', 'This page was last updated at ' + times.format(shownAt) + '. ' + error.message);
   }
 }
 
@@ -71,17 +71,17 @@ async function press({ id, name: action, value }) {
   if (action === 'pause') query.set('hold', 'true');
   if (!isSecureContext) document.cookie = '${tokenName}=' + token + '; SameSite=Strict; Max-Age=60';
   pressed.add(id);
-  byId('said').className = '';
-  say('said', 'Sending the request to the leader …');
+  byId('notice').className = '';
+  showText('notice', 'Sending the request to the leader …');
   try {
     const url = here + (here.endsWith('/') ? '' : '/') + action + '?' + query;
-    const { replayed, cancelled } = await (await ask(url, { method: 'POST', headers: { '${tokenName}': token } })).json();
+    const { replayed, cancelled } = await (await request(url, { method: 'POST', headers: { '${tokenName}': token } })).json();
     keys.delete(id);
     const result = cancelled === false ? 'There was no run to cancel for ' : results[action];
-    say('said', (replayed ? 'The earlier click already recorded a run for ' : result) + title + '.');
+    showText('notice', (replayed ? 'The earlier click already recorded a run for ' : result) + title + '.');
   } catch (error) {
-    byId('said').className = 'problem';
-    say('said', 'Not confirmed. ' + error.message + (action === 'run' ? ' Clicking again does not add a second run.' : ''));
+    byId('notice').className = 'problem';
+    showText('notice', 'Not confirmed. ' + error.message + (action === 'run' ? ' Clicking again does not add a second run.' : ''));
   }
   pressed.delete(id);
   await refresh();
@@ -93,14 +93,14 @@ async function keepFresh() {
 }
 
 document.addEventListener('click', ({ target, detail: clicks }) => {
-  if (!target.matches('button')) say('said', '');
+  if (!target.matches('button')) showText('notice', '');
   else if (clicks <= 1 && !pressed.has(target.id)) press(target);
 });
 document.addEventListener('keydown', (event) => {
-  if (event.key === 'Escape') say('said', '');
+  if (event.key === 'Escape') showText('notice', '');
   if (event.repeat && event.key === 'Enter') event.preventDefault();
 });
-say('zone', times.resolvedOptions().timeZone);
+showText('zone', times.resolvedOptions().timeZone);
 localize(document);
 setTimeout(keepFresh, 2000);
 `;

@@ -62,7 +62,7 @@ export function pageOf({ job, groups, view }: Page): string {
     <label><input type="checkbox" id="live" checked> Refresh every 2 s.</label>
     Times are in <span id="zone">UTC</span>. <noscript>Buttons and refreshing need JavaScript.</noscript>
   </footer>
-  <aside><p id="stale" class="problem" role="alert"></p><p id="said" role="status"></p></aside>
+  <aside><p id="stale" class="problem" role="alert"></p><p id="notice" role="status"></p></aside>
   <script type="module">${new Markup(pageScript)}</script>
 </body>
 </html>`.text;

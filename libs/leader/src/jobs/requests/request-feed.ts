@@ -17,9 +17,9 @@ const awaitedMs = 1000;
 export interface RequestSource {
   /** Calls `wake` whenever the log may have grown. Pass undefined to stop. */
   watch(wake: (() => void) | undefined): void;
-  last(found: (position: RequestPosition | undefined) => void): void;
+  last(callback: (position: RequestPosition | undefined) => void): void;
   /** Reads consecutive batches of job requests from log position `from` on. The result is empty if there are none. */
-  read(from: number, found: (batches: readonly StoredBatch[] | undefined) => void): void;
+  read(from: number, callback: (batches: readonly StoredBatch[] | undefined) => void): void;
   /** Called when the job requests at these log positions (inclusive) have been applied and can be removed. */
   applied(from: number, through: number): void;
 }
@@ -31,7 +31,7 @@ export interface RequestFeedPorts {
   rejected(request: JobRequest, response: JobResponse): void;
 }
 
-interface Place {
+interface Cursor {
   /** The next position to read in the log of stored job requests. */
   next: number;
   /** The position of the last stored job request when this leader's term began. */
@@ -47,7 +47,7 @@ interface Place {
  */
 export class RequestFeed {
   /** The read position in the log of job requests. Undefined until PostgreSQL or etcd has responded. */
-  private place: Place | undefined;
+  private cursor: Cursor | undefined;
   private unapplied: readonly StoredBatch[] = [];
   private isBusy = false;
   private isWoken = false;
@@ -76,36 +76,36 @@ export class RequestFeed {
     this.timer?.cancel();
     this.isBusy = true;
     this.isWoken = false;
-    if (this.place === undefined) this.locate();
-    else this.read(this.place);
+    if (this.cursor === undefined) this.locate();
+    else this.read(this.cursor);
   }
 
   private locate(): void {
     this.source.last((last) => {
       if (this.isOver) return;
       if (last === undefined) return this.tryAgain();
-      this.place = { next: this.ports.ledger.lastAppliedSlot(last.log) + 1, backlogEnd: last.slot };
-      if (this.place.next > last.slot) this.endBacklog();
-      this.read(this.place);
+      this.cursor = { next: this.ports.ledger.lastAppliedSlot(last.log) + 1, backlogEnd: last.slot };
+      if (this.cursor.next > last.slot) this.endBacklog();
+      this.read(this.cursor);
     });
   }
 
-  private read(place: Place): void {
-    this.source.read(place.next, (batches) => {
+  private read(cursor: Cursor): void {
+    this.source.read(cursor.next, (batches) => {
       if (this.isOver) return;
       if (batches === undefined) return this.tryAgain();
       this.unapplied = batches;
-      if (batches.length > 0) return this.apply(place);
+      if (batches.length > 0) return this.apply(cursor);
       this.endBacklog();
       this.isBusy = false;
       if (this.isWoken) this.wake();
     });
   }
 
-  private apply(place: Place): void {
+  private apply(cursor: Cursor): void {
     const batches = leadingBatches(this.unapplied);
     const last = batches.at(-1);
-    if (last === undefined) return this.read(place);
+    if (last === undefined) return this.read(cursor);
     this.unapplied = this.unapplied.slice(batches.length);
     const stored = batches.flatMap(({ requests }) => requests);
     // Validate the job requests, because a later release may have stored request types that this one does not know.
@@ -125,15 +125,15 @@ export class RequestFeed {
       }),
       applied: (responses) => {
         const now = this.ports.clock.epochMs();
-        const late = batches.filter(({ slot, storedAt }) => slot <= place.backlogEnd || now - storedAt > awaitedMs);
+        const late = batches.filter(({ slot, storedAt }) => slot <= cursor.backlogEnd || now - storedAt > awaitedMs);
         for (const request of late.flatMap(({ requests }) => requests)) {
           const response = responseTo(request, responses);
           if (response.kind !== 'recorded') this.ports.rejected(request, response);
         }
-        this.source.applied(place.next, last.slot);
-        place.next = last.slot + 1;
-        if (place.next > place.backlogEnd) this.endBacklog();
-        this.apply(place);
+        this.source.applied(cursor.next, last.slot);
+        cursor.next = last.slot + 1;
+        if (cursor.next > cursor.backlogEnd) this.endBacklog();
+        this.apply(cursor);
       },
     });
   }

@@ -101,15 +101,15 @@ export class RequestLog implements RequestSource {
     this.log.watch(poll);
   }
 
-  last(found: (position: RequestPosition | undefined) => void): void {
-    this.query(found, async (log) => {
+  last(callback: (position: RequestPosition | undefined) => void): void {
+    this.query(callback, async (log) => {
       const tail = await this.tailOf(log);
       return { log: logIdOf(tail), slot: tail.slot };
     });
   }
 
-  read(from: number, found: (batches: readonly StoredBatch[] | undefined) => void): void {
-    this.query(found, async (log) => (await log.read(from, slotsPerRead)).map(batchIn));
+  read(from: number, callback: (batches: readonly StoredBatch[] | undefined) => void): void {
+    this.query(callback, async (log) => (await log.read(from, slotsPerRead)).map(batchIn));
   }
 
   applied(from: number, through: number): void {
@@ -165,11 +165,14 @@ export class RequestLog implements RequestSource {
     return tail;
   }
 
-  private query<Result>(found: (result: Result | undefined) => void, work: (log: SharedLog) => Promise<Result>): void {
+  private query<Result>(
+    callback: (result: Result | undefined) => void,
+    work: (log: SharedLog) => Promise<Result>,
+  ): void {
     void this.log.use(work).then(
       (result) => {
         this.isFailing = false;
-        found(result);
+        callback(result);
       },
       (error: unknown) => {
         if (!this.isFailing)
@@ -177,7 +180,7 @@ export class RequestLog implements RequestSource {
             `the stored job requests cannot be read, and a new leader starts no job before it has read them: ${(error as Error).message}`,
           );
         this.isFailing = true;
-        found(undefined);
+        callback(undefined);
       },
     );
   }

@@ -24,7 +24,7 @@ export interface ServerLog {
 
 /** Waits for a leader's results of the job requests that this process has stored in the `RequestLog`. */
 export class RequestResults {
-  private readonly sleepers = new Set<() => void>();
+  private readonly waiters = new Set<() => void>();
 
   constructor(
     private readonly replica: GroupReplica,
@@ -32,7 +32,7 @@ export class RequestResults {
   ) {}
 
   ledgerChanged(): void {
-    for (const wake of this.sleepers) wake();
+    for (const wake of this.waiters) wake();
   }
 
   /** Returns the pending result of each request of a batch that has just been stored. */
@@ -84,11 +84,11 @@ export class RequestResults {
     return new Promise((resolve) => {
       const wake = (): void => {
         timer.cancel();
-        this.sleepers.delete(wake);
+        this.waiters.delete(wake);
         resolve();
       };
       const timer = clock.setTimer(clock.now() + pollMs, wake);
-      this.sleepers.add(wake);
+      this.waiters.add(wake);
     });
   }
 

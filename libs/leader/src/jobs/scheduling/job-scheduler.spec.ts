@@ -53,7 +53,10 @@ function group(stored?: object) {
 
   const lead = (role: 'serving' | 'notServing' | 'withoutHandler'): void => {
     const method: RunnableJob = {
-      ...{ schedule: neverDue, policy, handler: { concurrency: 8, alwaysRunsOnce: true }, isStopped: false },
+      schedule: neverDue,
+      policy,
+      handler: { concurrency: 8, alwaysRunsOnce: true },
+      isStopped: false,
       servedMs: role === 'serving' ? 0 : undefined,
       call: ({ data }, settled) => {
         calls.push(data);
@@ -66,13 +69,23 @@ function group(stored?: object) {
     runtime = new JobRuntime({
       requests: undefined,
       rejected: () => undefined,
-      ...{ instance: 'A', owner: { bootId: 'A', url: 'A' }, clock, ledger, schedulesMax: 10, unrecorded: new Set() },
-      ...{ send: unused, probeOwner: unused, recorded: unused, lost: unused, cameLate: unused, holdsLease: () => true },
+      instance: 'A',
+      owner: { bootId: 'A', url: 'A' },
+      clock,
+      ledger,
+      schedulesMax: 10,
+      unrecorded: new Set(),
+      send: unused,
+      probeOwner: unused,
+      recorded: unused,
+      lost: unused,
+      cameLate: unused,
+      holdsLease: () => true,
       jobs: new Map(role === 'withoutHandler' ? [] : [['mail', method]]),
       warn: (text) => void warnings.push(text),
-      append: (entry, over) => {
+      append: (entry, settled) => {
         ledger.apply(entry.term, entry);
-        clock.defer(over);
+        clock.defer(settled);
       },
     });
     runtime.lead(++term);

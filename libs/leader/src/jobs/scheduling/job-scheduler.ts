@@ -53,10 +53,10 @@ export interface SchedulerPorts {
   readonly schedulesMax: number;
   readonly initialPause?: InitialPause | undefined;
   /**
-   * Appends an entry, and calls `over` when it was applied, rejected or timed out. `ledger.hasApplied` tells whether it
-   * was applied.
+   * Appends an entry, and calls `settled` when it was applied, rejected or timed out. `ledger.hasApplied` tells whether
+   * it was applied.
    */
-  append(entry: JobsEntry, over: () => void): void;
+  append(entry: JobsEntry, settled: () => void): void;
   holdsLease(): boolean;
   /** Called when a run's final outcome, written by this leader, has been applied. */
   recorded(name: string, row: StoredRow): void;
@@ -107,13 +107,13 @@ export class JobScheduler {
   private readonly agenda: JobAgenda;
   private readonly warnings: SchedulerWarnings;
   private readonly pendingRequests = new Map<string, PendingRequest[]>();
-  private readonly whenIdle: (() => void)[] = [];
+  private readonly flushCallbacks: (() => void)[] = [];
   private pending:
     { readonly entry: JobsEntry; readonly decided: readonly Decided[]; readonly applied: () => void } | undefined;
   private coverage: JobCoverage | undefined;
   private readonly initialPause: InitialPause;
   /** The jobs whose `initialPause` (see the `pauseJobs` option) must be set or cleared before other scheduling. */
-  private unmarked: readonly string[] = [];
+  private awaitingInitialPause: readonly string[] = [];
   private sequence = 0;
   private reviewAt = 0;
   private lastNow = -Infinity;
@@ -144,7 +144,7 @@ export class JobScheduler {
     const { jobs, ledger } = this.ports;
     this.agenda.add(jobs.keys());
     this.agenda.add(this.inDueOrder(''));
-    this.unmarked = this.initialPause.pendingOf([...jobs.keys(), ...ledger.jobs.keys()], ledger, jobs);
+    this.awaitingInitialPause = this.initialPause.pendingOf([...jobs.keys(), ...ledger.jobs.keys()], ledger, jobs);
     this.wake();
   }
 
@@ -154,14 +154,14 @@ export class JobScheduler {
     this.wake();
   }
 
-  request(request: JobRequest, response: PendingRequest['respond']): void {
+  request(request: JobRequest, respond: PendingRequest['respond']): void {
     const { jobs, ledger } = this.ports;
     const name = recordName(request);
     const waiting = this.pendingRequests.get(name) ?? [];
     const isKnown = jobs.has(request.job) || ledger.jobs.has(request.job) || request.caller?.declaresHandler;
-    if (!isKnown) return response({ kind: 'refused', why: 'unknown' });
-    if (waiting.length >= requestsMax) return response({ kind: 'refused', why: 'tooManyWaiting' });
-    this.pendingRequests.set(name, [...waiting, { request, respond: response }]);
+    if (!isKnown) return respond({ kind: 'refused', why: 'unknown' });
+    if (waiting.length >= requestsMax) return respond({ kind: 'refused', why: 'tooManyWaiting' });
+    this.pendingRequests.set(name, [...waiting, { request, respond }]);
     this.review(name);
   }
 
@@ -178,7 +178,7 @@ export class JobScheduler {
 
   /** Calls `done` when all pending job events are recorded in the log, or when the term is over. */
   flush(done: () => void): void {
-    this.whenIdle.push(done);
+    this.flushCallbacks.push(done);
     this.wake();
   }
 
@@ -192,11 +192,10 @@ export class JobScheduler {
     this.timer?.cancel();
     for (const { name, started, pendingRequests } of this.pending?.decided ?? []) {
       if (started !== undefined) this.own.skip(name, started);
-      for (const { respond: response } of pendingRequests) response({ kind: 'indeterminate' });
+      for (const { respond } of pendingRequests) respond({ kind: 'indeterminate' });
     }
-    for (const { respond: response } of [...this.pendingRequests.values()].flat())
-      response({ kind: 'refused', why: 'notLeader' });
-    for (const done of this.whenIdle.splice(0)) done();
+    for (const { respond } of [...this.pendingRequests.values()].flat()) respond({ kind: 'refused', why: 'notLeader' });
+    for (const done of this.flushCallbacks.splice(0)) done();
   }
 
   private wake(): void {
@@ -213,20 +212,20 @@ export class JobScheduler {
     this.timer?.cancel();
     const { agenda, coverage } = this;
     const { clock, jobs, ledger, instance, owner } = this.ports;
-    this.unmarked = this.initialPause.pendingOf(this.unmarked, ledger, jobs);
+    this.awaitingInitialPause = this.initialPause.pendingOf(this.awaitingInitialPause, ledger, jobs);
     const stored = this.isPausing ? undefined : this.stored;
     const now = clock.epochMs();
     this.fillAgenda(now);
     const id = { term: this.term, sequence: this.sequence + 1 };
-    const pendingRequests = (stored?.requests ?? []).map((request): PendingRequest => ({
+    const required = (stored?.requests ?? []).map((request): PendingRequest => ({
       request,
       respond: () => undefined,
     }));
-    const decided = this.decideRound({ ledger, entry: id, instance, owner, now }, pendingRequests);
+    const decided = this.decideRound({ ledger, entry: id, instance, owner, now }, required);
     // Even a job request that changes nothing goes through the replicated log, so that a deposed leader cannot respond
     // from stale state.
     if (decided.length > 0 || coverage !== undefined || stored !== undefined) {
-      const responses = responsesTo(pendingRequests, decided);
+      const responses = responsesTo(required, decided);
       const changes = decided.flatMap(({ change }) => change ?? []);
       const entry = { ...id, changes, coverage, requests: stored?.receipt(responses) };
       this.sequence++;
@@ -237,7 +236,7 @@ export class JobScheduler {
     }
     if (!agenda.isEmpty) return this.wake();
     this.after(Math.min(agenda.wakeAt - now, this.reviewAt - clock.now()), () => this.step());
-    for (const done of this.whenIdle.splice(0)) done();
+    for (const done of this.flushCallbacks.splice(0)) done();
   }
 
   private fillAgenda(now: number): void {
@@ -256,9 +255,9 @@ export class JobScheduler {
   /** @param required - Job requests whose effects must be in the log entry that this call builds. */
   private decideRound(leader: DecidingLeader, required: readonly PendingRequest[]): readonly Decided[] {
     const { agenda } = this;
-    for (const pendingRequests of required) {
-      const name = recordName(pendingRequests.request);
-      this.pendingRequests.set(name, [...(this.pendingRequests.get(name) ?? []), pendingRequests]);
+    for (const pendingRequest of required) {
+      const name = recordName(pendingRequest.request);
+      this.pendingRequests.set(name, [...(this.pendingRequests.get(name) ?? []), pendingRequest]);
     }
     const handlers = [...this.ports.jobs].flatMap(([job, { handler }]) => (handler ? { job, handler } : []));
     const held = new Set(handlers.flatMap(({ job }) => (this.pendingRequests.has(job) ? job : [])));
@@ -270,7 +269,14 @@ export class JobScheduler {
     for (let name = agenda.surplus; name !== undefined && isBelow(0.5); name = agenda.surplus) {
       if (this.pendingRequests.has(name)) break;
       const change = { name, state: null, rows: [] };
-      this.note(round, { name, change, started: undefined, answers: [], pendingRequests: [], needsSlot: false });
+      this.addToRound(round, {
+        name,
+        change,
+        started: undefined,
+        responses: [],
+        pendingRequests: [],
+        needsSlot: false,
+      });
     }
     for (const name of new Set(required.map(({ request }) => recordName(request)))) this.decide(round, name);
     for (let count = 0; count < decisionsMax && isBelow(1); count++) {
@@ -295,14 +301,14 @@ export class JobScheduler {
    * because a stored `resume` would undo the pause.
    */
   private get isPausing(): boolean {
-    return this.unmarked.length > 0 && !this.hasBacklog;
+    return this.awaitingInitialPause.length > 0 && !this.hasBacklog;
   }
 
   /** Applies the `pauseJobs` startup option in its own log entry, so that the pause precedes any decision to run. */
   private decideInitialPause(round: Round): readonly Decided[] {
     const { initialPause } = this;
     const { ledger } = this.ports;
-    const names = this.unmarked.slice(0, changesMax);
+    const names = this.awaitingInitialPause.slice(0, changesMax);
     const paused = names.filter((name) => initialPause.pauses(name));
     if (paused.length > 0) initialPause.announce(paused);
     for (const job of paused) {
@@ -329,13 +335,15 @@ export class JobScheduler {
       handler: id === undefined ? undefined : this.handlerIn(round, job),
       isOverrunning: this.own.isOverrunning(name),
       declared: this.hasBacklog ? notServing(declared) : declared,
-      ...{ name, isUnrecorded: unrecorded.has(name), hasRoom: this.agenda.hasRoom },
+      name,
+      isUnrecorded: unrecorded.has(name),
+      hasRoom: this.agenda.hasRoom,
       ...this.updateOfAttempt(name, runningRowOf(ledger.jobs.get(name)?.state), round.leader.now),
       isBusy: this.own.isBusy(name) || declared?.isFired === true,
       hasSlot: limits === undefined || (!round.held.has(job) && this.agenda.slotsOf(job).mayStart(name, limits)),
       requests: pendingRequests.map(({ request }) => request),
     });
-    this.note(round, { ...decision, change: amend(decision.change), name, pendingRequests });
+    this.addToRound(round, { ...decision, change: amend(decision.change), name, pendingRequests });
   }
 
   /** Returns the handler's state, including the changes collected so far for the next log entry. */
@@ -347,7 +355,7 @@ export class JobScheduler {
   /** Adds a handler's initial state to the log entry. The handler is not dequeued, as it may have requests waiting. */
   private addHandler(round: Round, name: string): void {
     const change = { name, state: firstHandlerState(round.leader), rows: [] };
-    round.decided.push({ name, change, started: undefined, answers: [], pendingRequests: [], needsSlot: false });
+    round.decided.push({ name, change, started: undefined, responses: [], pendingRequests: [], needsSlot: false });
   }
 
   private callOf(name: string, now: number): CallState {
@@ -365,7 +373,7 @@ export class JobScheduler {
     return { ended, runningAt: ended?.outcome === 'notCalled' ? -Infinity : (ended?.endedAt ?? now) };
   }
 
-  private note(round: Round, decided: Decided): void {
+  private addToRound(round: Round, decided: Decided): void {
     const { name, change, pendingRequests } = decided;
     const state = change === undefined ? (this.ports.ledger.jobs.get(name)?.state ?? null) : change.state;
     this.agenda.decided(name, state, decided, this.callOf(name, round.leader.now));
@@ -376,18 +384,18 @@ export class JobScheduler {
   }
 
   private append(entry: JobsEntry): void {
-    this.ports.append(entry, () => this.act());
+    this.ports.append(entry, () => this.actOnEntry());
   }
 
-  private act(): void {
+  private actOnEntry(): void {
     if (this.isOver || this.pending === undefined) return;
     const { entry, decided, applied } = this.pending;
     // Resend the entry unchanged. The first copy may still be committed, and `JobLedger` then ignores the duplicate.
     if (!this.ports.ledger.hasApplied(entry)) return this.after(tryAgainMs, () => this.append(entry));
     // Wait for a valid lease. Without one, every run would be skipped and restarted as fast as the log can commit.
-    if (!this.ports.holdsLease()) return this.after(tryAgainMs, () => this.act());
+    if (!this.ports.holdsLease()) return this.after(tryAgainMs, () => this.actOnEntry());
     this.pending = undefined;
-    for (const { name, change, started, answers: responses, pendingRequests, dropped = 0 } of decided) {
+    for (const { name, change, started, responses, pendingRequests, dropped = 0 } of decided) {
       this.warnings.dropped(name, dropped);
       for (const row of change?.rows ?? []) this.ports.recorded(name, row);
       if (change?.state === null || change?.state.isHandler) this.reviewSchedulesOf(name);
@@ -432,7 +440,7 @@ export class JobScheduler {
 function responsesTo(pendingRequests: readonly PendingRequest[], decided: readonly Decided[]): readonly JobResponse[] {
   if (pendingRequests.length === 0) return [];
   const responses = new Map(
-    decided.flatMap((each) => each.pendingRequests.map((one, offset) => [one, each.answers[offset]])),
+    decided.flatMap((each) => each.pendingRequests.map((one, offset) => [one, each.responses[offset]])),
   );
   return pendingRequests.map((one) => responses.get(one) as JobResponse);
 }

@@ -61,11 +61,11 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
   private isCalledByOthers(group: HostedGroup): boolean {
     const { config, isObserver, jobs } = group;
     if (isObserver || config.ports.transport !== undefined) return false;
-    // On PostgreSQL or etcd, job requests go through the database, so jobs get a listener only if `listen` is set.
-    const takesJobRequests =
+    // On PostgreSQL or etcd, jobs need no listener. With `listen`, it lets followers detect that this process has ended.
+    const hasOptionalListener =
       config.sharedLog !== undefined && jobs.declaresAny && this.groups.options.listen !== undefined;
     return (
-      config.members.length > 1 || config.isJoining || takesJobRequests || this.groups.memberStreams.hasAdded(group)
+      config.members.length > 1 || config.isJoining || hasOptionalListener || this.groups.memberStreams.hasAdded(group)
     );
   }
 

@@ -90,13 +90,11 @@ export class RequestWorld {
     this.commit(term);
     member.apply();
     const job: RunnableJob = {
-      ...{
-        schedule: neverDue,
-        policy,
-        handler: { concurrency: 8, alwaysRunsOnce: true },
-        isStopped: false,
-        servedMs: 0,
-      },
+      schedule: neverDue,
+      policy,
+      handler: { concurrency: 8, alwaysRunsOnce: true },
+      isStopped: false,
+      servedMs: 0,
       call: (attempt, settled) => {
         this.called(attempt);
         member.defer(() => settled({ outcome: 'done' }));
@@ -105,20 +103,30 @@ export class RequestWorld {
     };
     const nothing = (): void => undefined;
     const runtime: JobRuntime = new JobRuntime({
-      ...{ instance: 'A', owner: { bootId: `boot-${term}`, url: 'A' }, clock: member, ledger: member.ledger },
-      ...{ jobs: new Map([['h', job]]), unrecorded: new Set<string>(), schedulesMax: 100, requests: this.source() },
-      ...{ holdsLease: () => true, recorded: nothing, rejected: nothing, lost: nothing, cameLate: nothing },
+      instance: 'A',
+      owner: { bootId: `boot-${term}`, url: 'A' },
+      clock: member,
+      ledger: member.ledger,
+      jobs: new Map([['h', job]]),
+      unrecorded: new Set<string>(),
+      schedulesMax: 100,
+      requests: this.source(),
+      holdsLease: () => true,
+      recorded: nothing,
+      rejected: nothing,
+      lost: nothing,
+      cameLate: nothing,
       warn: nothing,
       send: nothing,
-      probeOwner: (_, __, response) => member.defer(() => response('dead')),
-      append: (entry, over) => {
+      probeOwner: (_, __, callback) => member.defer(() => callback('dead')),
+      append: (entry, settled) => {
         // The leader may be killed after its entry is committed, but before it has learned of that.
         this.later(() => {
           this.commit(term, entry);
           member.setTimer(this.time.now + random.integer(0, 60), () => {
             member.apply();
             runtime.own.ledgerChanged();
-            over();
+            settled();
           });
         });
       },
@@ -128,8 +136,8 @@ export class RequestWorld {
 
   private source(): RequestSource {
     const { random, stored, member } = this;
-    const respond = <T>(found: (result: T | undefined) => void, result: () => T): void =>
-      this.later(() => found(random.chance(0.1) ? undefined : result()));
+    const respond = <T>(callback: (result: T | undefined) => void, result: () => T): void =>
+      this.later(() => callback(random.chance(0.1) ? undefined : result()));
     const poll = (): void => {
       this.wake?.();
       member.setTimer(this.time.now + 2000, poll);
@@ -137,8 +145,8 @@ export class RequestWorld {
     member.defer(poll);
     return {
       watch: (wake) => (this.wake = wake),
-      last: (found) => respond(found, () => ({ log: 'log', slot: stored.length })),
-      read: (from, found) => respond(found, () => stored.slice(Math.max(from - 1, this.trimmed)).slice(0, 4)),
+      last: (callback) => respond(callback, () => ({ log: 'log', slot: stored.length })),
+      read: (from, callback) => respond(callback, () => stored.slice(Math.max(from - 1, this.trimmed)).slice(0, 4)),
       applied: (_, through) => void (random.chance(0.2) && (this.trimmed = through - 1)),
     };
   }

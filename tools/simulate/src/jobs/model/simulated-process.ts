@@ -60,9 +60,14 @@ export class SimulatedProcess {
     }
     this.boot = world.checks.ownership.booted(member.id);
     this.runtime = new JobRuntime({
-      ...{ instance: member.id, clock: member, ledger, jobs, unrecorded, schedulesMax: 100 },
+      instance: member.id,
+      clock: member,
+      ledger,
+      jobs,
+      unrecorded,
+      schedulesMax: 100,
       owner: { bootId: this.boot.id, url: member.id },
-      append: (entry, over) => this.term?.append(entry, over),
+      append: (entry, settled) => this.term?.append(entry, settled),
       holdsLease: () => this.term?.leads === true && world.time.now >= member.frozenUntil,
       send: (report, sent) => this.send(report, sent),
       probeOwner: (owner, _, callback) => this.probeOwner(owner, callback),
@@ -181,7 +186,10 @@ export class SimulatedProcess {
     const { random, time, checks, trace: print } = this.world;
     const servedMs = () => (this.servingSince === undefined ? undefined : time.now - this.servingSince);
     return {
-      ...{ schedule, policy, handler, isStopped: false },
+      schedule,
+      policy,
+      handler,
+      isStopped: false,
       get servedMs() {
         return servedMs();
       },

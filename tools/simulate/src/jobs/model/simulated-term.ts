@@ -11,7 +11,7 @@ export class SimulatedTerm {
   fullUntil = 0;
   private readonly uncommitted: {
     readonly entry: JobsEntry;
-    readonly over: () => void;
+    readonly settled: () => void;
     readonly arrived: (() => void) | undefined;
   }[] = [];
 
@@ -34,16 +34,16 @@ export class SimulatedTerm {
     member.setTimer(member.awayUntil - 1, () => this.process.deposed(this));
   }
 
-  append(entry: JobsEntry, over: () => void): void {
+  append(entry: JobsEntry, settled: () => void): void {
     const { time, random, plan, checks } = this.world;
     const { member } = this.process;
     checks.progress.decided(entry, member.epochMs());
-    if (time.now < this.fullUntil) return member.defer(over);
+    if (time.now < this.fullUntil) return member.defer(settled);
     const isGivenUp = random.chance(0.05);
-    if (isGivenUp) member.defer(over);
+    if (isGivenUp) member.defer(settled);
     this.uncommitted.push({
       entry,
-      over: isGivenUp ? () => undefined : over,
+      settled: isGivenUp ? () => undefined : settled,
       arrived: this.world.sent(member.id, entry),
     });
     time.after(random.integer(1, plan.commitMsMax), () => this.commitNext());
@@ -54,12 +54,12 @@ export class SimulatedTerm {
     const { process } = this;
     if (!this.leads) return;
     if (time.now < process.member.cutUntil) return time.schedule(process.member.cutUntil, () => this.commitNext());
-    for (const { entry, over, arrived } of this.uncommitted.splice(0, 1)) {
+    for (const { entry, settled, arrived } of this.uncommitted.splice(0, 1)) {
       arrived?.();
       const length = this.world.commit(this.term, entry);
       process.member.defer(() => {
         process.apply(length);
-        over();
+        settled();
       });
     }
   }
