@@ -1,7 +1,9 @@
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { INestApplication, INestApplicationContext } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
+import { decodeRecord } from '../../engines/shared-log/log-record.js';
 import type { Election, Fence } from '../../group/election/election.js';
 import type { JobRun } from '../job-views.js';
 import { backlogRequestsMax } from '../requests/request-log.js';
@@ -68,7 +70,12 @@ async function startApi(options: SoleGroupOptions = {}) {
   return api;
 }
 
-const requestSlots = async () => (await engine.open('main.requests').read(1, Infinity)).length;
+/** Counts the records of the request log. It reads one at a time, like an instance that submits a request. */
+async function requestSlots(): Promise<number> {
+  let count = 0;
+  while ((await engine.open('main.requests').read(count + 1, 1)).length > 0) count++;
+  return count;
+}
 
 describe('job requests (schedule, pause, run) that instances send to the leader through a queue in the database', () => {
   it('reach a leader that has no HTTP listener, in order and batched into few database writes', async () => {
@@ -92,8 +99,11 @@ describe('job requests (schedule, pause, run) that instances send to the leader 
     // instance that submits a request reads only one.
     log.read = (from, count) => (count > 1 ? Promise.reject(new Error('timed out')) : read(from, count));
     await jobs.schedule('mail', { id: 'user-1', at: nextWeek });
+    await until(() => warnings.some((text) => text.includes('cannot be read')));
+    expect(await worker.jobs.list()).toHaveLength(1);
 
     const removed = worker.jobs.unschedule('mail', 'user-1');
+    await until(async () => (await requestSlots()) === 2);
     log.read = read;
 
     expect(await removed).toBe(true);
@@ -103,12 +113,16 @@ describe('job requests (schedule, pause, run) that instances send to the leader 
     const worker = await startWorker();
     const log = engine.open('main');
     const { read } = log;
-    const gate = sleep(1500);
+    let openGate = (): void => undefined;
+    const gate = new Promise<void>((resolve) => (openGate = resolve));
     // Delay only the reads with which an instance tails the log. They request several records at a time.
     log.read = async (from, count) => (count > 1 ? gate.then(() => read(from, count)) : read(from, count));
     const { jobs } = await start({ lead: false }, await freePort());
 
-    await Promise.all(numbers(3).map((data) => jobs.schedule('mail', { id: 'user-1', at: nextWeek, data })));
+    const scheduled = numbers(3).map((data) => jobs.schedule('mail', { id: 'user-1', at: nextWeek, data }));
+    expect(await jobs.list()).toEqual([]);
+    openGate();
+    await Promise.all(scheduled);
 
     expect((await worker.jobs.list()).at(-1)).toMatchObject({ id: 'user-1', data: 2 });
   });
@@ -157,13 +171,16 @@ describe('job requests (schedule, pause, run) that instances send to the leader 
   it('are not applied again by the next leader', async () => {
     const worker = await startWorker();
     const { jobs } = await startApi();
+    // If this request were applied again, the schedule would exist by then, and the run would be accepted.
+    await expect(jobs.run('mail', { id: 'user-1' })).rejects.toMatchObject({ name: 'UnknownJobError' });
     await jobs.schedule('mail', { id: 'user-1', at: nextWeek });
-    await worker.jobs.unschedule('mail', 'user-1');
 
     await worker.stop();
     const next = await startWorker();
+    await next.jobs.schedule('mail', { id: 'last', at: new Date(), data: 'today' });
 
-    expect(await next.jobs.unschedule('mail', 'user-1')).toBe(false);
+    await until(() => sent.includes('last today'));
+    expect(await next.jobs.history('mail', { id: 'user-1' })).toEqual([]);
   });
 
   it('are stored only once when the response of the server is lost', async () => {
@@ -171,15 +188,39 @@ describe('job requests (schedule, pause, run) that instances send to the leader 
     const { jobs } = await startApi();
     const log = engine.open('main.requests');
     const { append } = log;
+    const lostResponses: string[] = [];
     log.append = async (...write) => {
       log.append = append;
-      await append(...write);
+      lostResponses.push(await append(...write));
       throw new Error('the connection was reset');
     };
 
     await jobs.schedule('mail', { id: 'user-1', at: nextWeek });
 
+    expect(lostResponses).toEqual(['appended']);
     expect(await requestSlots()).toBe(1);
+  });
+
+  it('are stored too if a caller posts them to the leader, so that they cannot overtake stored ones', async () => {
+    const port = await freePort();
+    const worker = await startWorker({}, port);
+
+    const response = await fetch(`http://127.0.0.1:${port}/leader/job-requests`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ group: 'main', timeoutMs: 30_000, kind: 'pause', job: 'mail' }),
+    });
+
+    expect([response.status, await requestSlots()]).toEqual([200, 1]);
+    expect(await worker.jobs.list()).toMatchObject([{ name: 'mail', paused: true }]);
+  });
+
+  it('are announced as supported in the records of the leader, without which release 0.3.0 would not store them', async () => {
+    await startWorker();
+
+    const [claim] = await engine.open('main').read(1, 1);
+
+    expect(claim && decodeRecord(claim.record).by).toMatchObject({ readsRequests: true });
   });
 
   it('are rejected immediately if the queue is full; if the leader rejects one that is already queued, a warning is logged', async () => {
@@ -207,25 +248,21 @@ describe('job requests (schedule, pause, run) that instances send to the leader 
     const production = await startWorker({}, await freePort());
     await production.jobs.schedule('mail', { id: 'acme', at: nextWeek });
     const slots = await engine.open('main').read(0, Infinity);
+    const copy = memoryEngine();
+    for (const [before, { slot, id, record }] of slots.slice(1).entries())
+      await copy.open('main').append(slot, slots[before]?.id ?? '', id, record);
+    const staging = await startApi({ engine: { ...copy, leaseMs: 200 }, limits: { deadlineMs: 300 } });
 
-    for (const flag of ['readsRequests', 'unknownToAll_']) {
-      const copy = memoryEngine();
-      for (const [before, { slot, id, record }] of slots.slice(1).entries()) {
-        const bytes = Buffer.from(Buffer.from(record).toString('latin1').replace('readsRequests', flag), 'latin1');
-        await copy.open('main').append(slot, slots[before]?.id ?? '', id, bytes);
-      }
-      const staging = await startApi({ engine: { ...copy, leaseMs: 200 }, limits: { deadlineMs: 300 } });
+    await Promise.allSettled([staging.jobs.unschedule('mail', 'acme')]);
 
-      await Promise.allSettled([staging.jobs.unschedule('mail', 'acme')]);
-
-      expect(staging.election.state().leaderUrl).toBeUndefined();
-    }
+    expect(await copy.open('main.requests').read(1, Infinity)).toHaveLength(1);
+    expect(staging.election.state().leaderUrl).toBeUndefined();
     expect(await production.jobs.unschedule('mail', 'acme')).toBe(true);
   });
 });
 
 describe('job requests with embedded Raft', () => {
-  it('are sent to the leader in batches over a persistent connection', async () => {
+  async function startGroup() {
     const ports = [await freePort(), await freePort(), await freePort()];
     const members = ports.map((port) => ({ id: `m${port}`, url: `http://127.0.0.1:${port}` }));
     const options = { engine: undefined as never, members, electionTimeoutMs: [3000, 4000] as const };
@@ -234,9 +271,31 @@ describe('job requests with embedded Raft', () => {
     );
     await until(() => all.some(({ election }) => election.isLeader()));
     const [follower, , leader] = all.sort((one, other) => +one.election.isLeader() - +other.election.isLeader());
+    return { follower, leaderServer: (leader?.app as INestApplication<Server>).getHttpServer() };
+  }
+
+  it('are split, and keep their order, if a proxy rejects the body of their batch as too large', async () => {
+    const { follower, leaderServer } = await startGroup();
+    const [application] = leaderServer.listeners('request');
+    let rejections = 0;
+    leaderServer.removeAllListeners('request').on('request', (request: IncomingMessage, response: ServerResponse) => {
+      const isTooLarge = request.url === '/leader/job-requests' && Number(request.headers['content-length']) > 500;
+      if (!isTooLarge) return void application?.(request, response);
+      rejections++;
+      response.writeHead(413).end();
+    });
+
+    await Promise.all(numbers(16).map((data) => follower?.jobs.schedule('mail', { id: 'user-1', at: nextWeek, data })));
+
+    expect(rejections).toBeGreaterThan(0);
+    expect((await follower?.jobs.list())?.at(-1)).toMatchObject({ id: 'user-1', data: 15 });
+  });
+
+  it('are sent to the leader in batches over a persistent connection', async () => {
+    const { follower, leaderServer } = await startGroup();
     const connections = new Set<unknown>();
     let calls = 0;
-    (leader?.app as INestApplication).getHttpServer().prependListener('request', (request: Request & { socket: 1 }) => {
+    leaderServer.prependListener('request', (request: IncomingMessage) => {
       if (request.url === '/leader/job-requests' && ++calls) connections.add(request.socket);
     });
 
