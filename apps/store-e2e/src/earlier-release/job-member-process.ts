@@ -1,14 +1,23 @@
 import 'reflect-metadata';
 import { once } from 'node:events';
 import { Controller, Module, Param, Post } from '@nestjs/common';
-import { ModuleRef, NestFactory } from '@nestjs/core';
-// A namespace import, because an earlier release (commit 0bb942a) lacks some of the exports.
-import * as leader from '@quorumkit/leader';
+import { NestFactory } from '@nestjs/core';
+import {
+  type Election,
+  type Fence,
+  type GroupOptions,
+  InjectElection,
+  LeaderCron,
+  LeaderJob,
+  LeaderJobs,
+  LeaderModule,
+  raft,
+  sharedSecret,
+} from '@quorumkit/leader';
 import { etcd } from '@quorumkit/leader/etcd';
 import { postgres } from '@quorumkit/leader/postgres';
 
 const { MEMBERS = '', NODE_ID = '', LEADER_URL = '', DATA_DIR = '', ENGINE = '' } = process.env;
-const Handler = 'LeaderJob' in leader ? leader.LeaderJob : () => () => undefined;
 const never = '0 0 29 2 *';
 
 @Controller()
@@ -16,28 +25,24 @@ class JobsController {
   private ticks = 0;
 
   constructor(
-    @leader.InjectElection() private readonly election: leader.Election,
-    private readonly providers: ModuleRef,
+    @InjectElection() private readonly election: Election,
+    private readonly jobs: LeaderJobs,
   ) {}
 
-  private get jobs(): leader.LeaderJobs {
-    return this.providers.get(leader.LeaderJobs, { strict: false });
-  }
-
-  @leader.LeaderCron('* * * * * *', { name: 'tick', historyMax: 1000 })
+  @LeaderCron('* * * * * *', { name: 'tick', historyMax: 1000 })
   tick(): void {
     this.ticks++;
   }
 
-  @leader.LeaderCron(never, { name: 'idle' })
+  @LeaderCron(never, { name: 'idle' })
   idle(): void {}
 
-  @Handler('digest', { historyMax: 1000 })
+  @LeaderJob('digest', { historyMax: 1000 })
   digest(): void {}
 
   /** On `member-1`, this job runs until it is aborted. On the other members, it finishes immediately. */
-  @leader.LeaderCron(never, { name: 'report', retries: 100, retryDelayMs: 0 })
-  async report(_: leader.Fence, signal: AbortSignal): Promise<void> {
+  @LeaderCron(never, { name: 'report', retries: 100, retryDelayMs: 0 })
+  async report(_: Fence, signal: AbortSignal): Promise<void> {
     if (NODE_ID === 'member-1') await once(signal, 'abort');
     signal.throwIfAborted();
   }
@@ -71,19 +76,19 @@ class JobsController {
 }
 
 const members = MEMBERS.split(',').map((url, place) => ({ id: `member-${place + 1}`, url, priority: 1 }));
-const options: leader.GroupOptions = {
+const options: GroupOptions = {
   name: 'main',
   nodeId: NODE_ID,
   members: members.filter(({ id }) => ENGINE === '' || id === NODE_ID),
   dataDir: DATA_DIR,
-  auth: leader.sharedSecret('a-secret-for-tests'),
-  engine: ENGINE === '' ? leader.raft() : (ENGINE.startsWith('etcd') ? etcd : postgres)(ENGINE),
+  auth: sharedSecret('a-secret-for-tests'),
+  engine: ENGINE === '' ? raft() : (ENGINE.startsWith('etcd') ? etcd : postgres)(ENGINE),
   // With frequent snapshots, a member that restarts on a different release must read the previous one's snapshot.
   limits: { snapshotEveryEntries: 4 },
 };
 
 @Module({
-  imports: [leader.LeaderModule.forRoot({ metrics: false, groups: [options] })],
+  imports: [LeaderModule.forRoot({ metrics: false, groups: [options] })],
   controllers: [JobsController],
 })
 class MemberModule {}
