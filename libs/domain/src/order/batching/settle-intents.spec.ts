@@ -90,7 +90,9 @@ describe('an order leader whose catalog runs a release that is too old for the c
     const result = await one.place(orderOf('a'));
 
     expect(result).toMatchObject({ kind: 'unavailable' });
-    expect(warn).toHaveBeenCalledWith(expect.stringMatching('a catalog is too old.*or are stopped first'));
+    expect(warn).toHaveBeenCalledWith(
+      expect.stringMatching(/a catalog is too old.*previous release \(0\.3\.0\).*or are stopped first/),
+    );
     expect(group.entries).toEqual([]);
     catalog.knownVersion = 5;
     await untilSessionIsOpen(one);
