@@ -2,7 +2,6 @@
 
 export type { Attempt, CallOptions, DirectoryEvent, Leader } from './directory/directory-options.js';
 export type { DirectoryPorts } from './directory/leader-directory.js';
-export { OfflineGroup } from './engines/moving/offline-group.js';
 export { readStoppedMember, type StoppedMember } from './engines/moving/stopped-member.js';
 export type { GroupLimits, PortDecorators } from './group/options/group-options.js';
 export type { RaftTuning } from './group/options/raft-engine.js';
@@ -13,6 +12,7 @@ export type { StoreCondition } from './log-store/log-store.js';
 export { nodeFileOps } from './log-store/node-file-ops.js';
 export { writeFileAtomically } from './log-store/write-file-atomically.js';
 export type { ReplicaStatus } from './nest/hosting/replica-status.js';
+export { OfflineGroup } from './offline/offline-group.js';
 export { type Clock, SystemClock, type Timer } from './primitives/clock.js';
 export type { GroupMember } from './primitives/member.js';
 export { classifyFailure, type FailureKind } from './wire/calls/classify-failure.js';

@@ -1,9 +1,10 @@
 import { GroupStoppedError, IndeterminateError, UnknownJobError } from '../primitives/errors/leader-errors.js';
 import type { Election } from '../group/election/election.js';
 import { JobPlacement } from './placement/job-placement.js';
-import { Offering } from './placement/leadership-offer.js';
+import { LeadershipOffers } from './placement/leadership-offer.js';
 import type { OwnerProbe } from './reports/owner-probe.js';
 import type { MemberReport, ReportChannel } from './reports/report-channel.js';
+import type { GroupExtension } from '../group/runtime/group-extension.js';
 import type { GroupReplica } from '../group/runtime/group-replica.js';
 import { JobLedger } from './core/job-ledger.js';
 import type { AttemptOwner, JobsEntry, StoredRow } from './core/job-record.js';
@@ -19,6 +20,7 @@ import { listJobs } from './list-jobs.js';
 import type { ReportedEnd } from './ownership/attempt-report.js';
 import type { OwnerState } from './ownership/other-owners.js';
 import type { RunnableJob } from './ownership/own-attempts.js';
+import { replicatedJobs } from './replicated-jobs.js';
 import { RejectionLog } from './requests/rejection-log.js';
 import { rejectionOf } from './requests/request-errors.js';
 import type { RequestOutbox } from './requests/request-outbox.js';
@@ -30,15 +32,21 @@ import { sleep } from '../primitives/clock.js';
 const defaultSchedulesMax = 20_000;
 const pollMs = 10;
 
+export interface GroupJobsOptions {
+  /** The maximum number of job schedules that can be created at run time. */
+  readonly schedulesMax?: number | undefined;
+  /** Set if the `pauseJobs` option is set. It marks the jobs that were paused (see `InitialPause`). */
+  readonly pauseMark?: string | undefined;
+}
+
 /** The connections through which this process's jobs communicate with other processes. */
 export interface JobLinks {
   readonly bootId: string;
   readonly probe: OwnerProbe;
-  /** Carries job outcomes to the leader. Undefined in a non-member process, and with a custom transport. */
-  readonly reports: ReportChannel | undefined;
+  /** Creates the channel for job outcomes. Undefined in a non-member process, and with a custom transport. */
+  readonly openReports?: ((replica: GroupReplica) => ReportChannel) | undefined;
   /** The group's log on PostgreSQL or etcd. Undefined with embedded Raft. */
-  readonly server: ServerLog | undefined;
-  isLeaderReluctant(): boolean;
+  readonly server?: ServerLog & { readonly isLeaderReluctant: boolean };
 }
 
 interface Started {
@@ -46,20 +54,18 @@ interface Started {
   readonly reports: ReportChannel | undefined;
   readonly runtime: JobRuntime;
   readonly calls: JobCalls;
-  readonly offering: Offering | undefined;
+  readonly offers: LeadershipOffers | undefined;
 }
 
 /**
  * Manages a group's jobs on one replica: its copy of the job records, its own attempts, and a scheduler while it leads.
  */
 export class GroupJobs {
-  /** The maximum number of job schedules that can be created at run time. Set it before calling `start`. */
-  schedulesMax = defaultSchedulesMax;
+  private readonly ledger = new JobLedger();
   private readonly declared = new Map<string, RunnableJob>();
   private readonly unrecorded = new Set<string>();
   private readonly names = new Set<string>();
   private readonly observers: JobObserver[] = [];
-  private initialPause: InitialPause | undefined;
   private started: Started | undefined;
   private placement: JobPlacement | undefined;
 
@@ -67,6 +73,7 @@ export class GroupJobs {
     private readonly replica: () => GroupReplica | undefined,
     private readonly group: string,
     private readonly election: Pick<Election, 'isLeader'>,
+    private readonly options: GroupJobsOptions = {},
   ) {}
 
   /** @param job - Undefined for a job whose runs are not recorded in the replicated log (`record: false`). */
@@ -76,17 +83,8 @@ export class GroupJobs {
     else this.declared.set(name, job);
   }
 
-  /** Applies the `pauseJobs` option. Call it before `start`, with the fingerprint of this process's secret. */
-  pauseInitially(fingerprint = 'none'): void {
-    this.initialPause = new InitialPause(fingerprint, (names) =>
-      this.warn(
-        `pausing these jobs, because LEADER_PAUSE_JOBS (pauseJobs) is set: ${names.join(', ')}. Resume them on the jobs page or with LeaderJobs.resume`,
-      ),
-    );
-  }
-
   get startsPaused(): boolean {
-    return this.initialPause !== undefined;
+    return this.options.pauseMark !== undefined;
   }
 
   /** Whether this process declares at least one job whose runs are recorded in the log. */
@@ -163,9 +161,21 @@ export class GroupJobs {
     for (const observer of this.observers) observer.ended?.({ group: this.group, ...ended });
   }
 
-  /** To be called before the replica starts. */
-  start(replica: GroupReplica, { bootId, probe, reports, server, isLeaderReluctant }: JobLinks): void {
+  /** Returns the extension through which a replica replicates, drives and stops these jobs. */
+  extension(links: JobLinks): GroupExtension {
+    return {
+      state: replicatedJobs(this.ledger),
+      attach: (replica) => this.attach(replica, links),
+      update: () => this.update(),
+      finish: () => this.finish(),
+      close: () => this.close(),
+    };
+  }
+
+  private attach(replica: GroupReplica, { bootId, probe, openReports, server }: JobLinks): void {
     const { config, ports } = replica;
+    const { ledger } = this;
+    const reports = openReports?.(replica);
     const send = async (report: MemberReport): Promise<void> => {
       if (reports === undefined) throw replica.notLeader();
       await reports.send(report);
@@ -178,6 +188,7 @@ export class GroupJobs {
     };
     const calls = new JobCalls({
       replica,
+      ledger,
       server,
       callerOf: (target) => this.callerOf(target),
       take: (request, timeoutMs) => this.take(replica, request, timeoutMs),
@@ -194,11 +205,15 @@ export class GroupJobs {
       instance: config.nodeId,
       owner: { bootId, url: config.self.url, process: probe.process },
       clock: ports.clock,
-      ledger: replica.state.jobs,
+      ledger,
       jobs: this.declared,
       unrecorded: this.unrecorded,
-      schedulesMax: this.schedulesMax,
-      initialPause: this.initialPause,
+      schedulesMax: this.options.schedulesMax ?? defaultSchedulesMax,
+      initialPause: new InitialPause(this.options.pauseMark, (names) =>
+        this.warn(
+          `pausing these jobs, because LEADER_PAUSE_JOBS (pauseJobs) is set: ${names.join(', ')}. Resume them on the jobs page or with LeaderJobs.resume`,
+        ),
+      ),
       append: (entry, over) => void append(replica, entry).then(over, over),
       holdsLease: () => this.election.isLeader(),
       recorded: (name, row) => {
@@ -217,12 +232,12 @@ export class GroupJobs {
       warn: (text) => this.warn(text),
       cameLate: (row, end) => this.warn(lateOutcome(row, end)),
     });
-    const offering = reports && new Offering({ replica, jobs: this.names, isLeaderReluctant, send });
-    this.started = { replica, reports, runtime, calls, offering };
+    const isLeaderReluctant = (): boolean => server?.isLeaderReluctant === true;
+    const offers = reports && new LeadershipOffers({ replica, ledger, jobs: this.names, isLeaderReluctant, send });
+    this.started = { replica, reports, runtime, calls, offers };
   }
 
-  /** To be called when the replica's status has changed, and when it has applied entries. */
-  update(): void {
+  private update(): void {
     if (this.started === undefined) return;
     const { replica, reports, runtime } = this.started;
     const { status, termLed } = replica;
@@ -237,7 +252,7 @@ export class GroupJobs {
     if (termLed === undefined) runtime.follow(status?.role === 'leader' ? undefined : status?.term);
     else if (this.ledger.jobs.size > 0) runtime.lead(termLed);
     reports?.setReceiving(termLed !== undefined);
-    this.started.offering?.statusChanged();
+    this.started.offers?.statusChanged();
   }
 
   /**
@@ -245,7 +260,7 @@ export class GroupJobs {
    * begun to serve.
    */
   review(): void {
-    this.started?.offering?.reconsider();
+    this.started?.offers?.reconsider();
     this.placement?.review();
     this.started?.runtime.scheduler?.reviewAll();
   }
@@ -271,7 +286,7 @@ export class GroupJobs {
    * Called at shutdown. Abandons the job attempts that are still running, and waits until every outcome is in the
    * replicated log or has been stored durably for the leader.
    */
-  async finish(): Promise<void> {
+  private async finish(): Promise<void> {
     if (this.started === undefined) return;
     const { replica, reports, runtime } = this.started;
     const { clock } = replica.ports;
@@ -288,7 +303,8 @@ export class GroupJobs {
         );
   }
 
-  async close(): Promise<void> {
+  private async close(): Promise<void> {
+    await this.started?.reports?.close();
     await this.started?.calls.close();
   }
 
@@ -337,13 +353,10 @@ export class GroupJobs {
     return this.started;
   }
 
-  private get ledger(): JobLedger {
-    return this.replica()?.state.jobs ?? new JobLedger();
-  }
-
   private placementIn(term: number, { replica, runtime }: Started): JobPlacement {
     return new JobPlacement(term, {
       replica,
+      ledger: this.ledger,
       jobs: this.names,
       publish: (coverage) => {
         runtime.lead(term);

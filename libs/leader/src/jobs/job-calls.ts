@@ -1,6 +1,7 @@
 import { atLeader } from '../group/observing/leader-calls.js';
 import { GroupCalls } from '../group/observing/group-calls.js';
 import type { GroupReplica } from '../group/runtime/group-replica.js';
+import type { JobLedger } from './core/job-ledger.js';
 import type { JobCaller, JobReceipt, JobRequest } from './core/job-request.js';
 import type { JobTarget } from './core/record-name.js';
 import { DirectRequests } from './requests/direct-requests.js';
@@ -13,6 +14,7 @@ const readTimeoutMs = 1000;
 
 interface JobCallPorts {
   readonly replica: GroupReplica;
+  readonly ledger: JobLedger;
   /** The group's log on PostgreSQL or etcd. Undefined with embedded Raft. */
   readonly server: ServerLog | undefined;
   /** Handles a job change, such as a pause, locally. It is called when this process is the leader. */
@@ -31,12 +33,12 @@ export class JobCalls {
   private readonly calls: GroupCalls;
 
   constructor(private readonly ports: JobCallPorts) {
-    const { replica, server, take, callerOf, warn } = ports;
+    const { replica, ledger, server, take, callerOf, warn } = ports;
     const { name: group, auth, sharedLog: engine } = replica.config;
     this.calls = new GroupCalls(group, auth);
-    this.requestLog = engine && server && new RequestLog(replica, engine, server, warn);
+    this.requestLog = engine && server && new RequestLog(replica, ledger, engine, server, warn);
     const destination = this.requestLog ?? new DirectRequests({ replica, take, calls: () => this.callsToGroup() });
-    this.outbox = new RequestOutbox(replica, destination, callerOf);
+    this.outbox = new RequestOutbox(replica, ledger, destination, callerOf);
   }
 
   /** Waits until this replica has applied every job change that a leader recorded before the call. Rejects if it cannot. */

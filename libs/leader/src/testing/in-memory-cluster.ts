@@ -17,6 +17,7 @@ import { type Clock, sleep } from '../primitives/clock.js';
 import type { PeerHistory } from '../group/runtime/first-start.js';
 import { GroupReplica } from '../group/runtime/group-replica.js';
 import type { ReplicaObserver } from '../group/runtime/replica-observer.js';
+import { replicatedJobs } from '../jobs/replicated-jobs.js';
 import { InMemoryNetwork } from './in-memory-network.js';
 
 /** The options of an `InMemoryCluster`. */
@@ -193,6 +194,7 @@ export class InMemoryCluster<M extends StateMachine = StateMachine> {
         observer: this.options.observer?.(id) ?? {},
         onFatal: (error) => this.fatalErrors.push(error),
       },
+      { state: replicatedJobs() },
     );
     part.replica = replica;
     replica.changes.on(() => part.election.announce());

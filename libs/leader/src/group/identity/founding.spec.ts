@@ -6,6 +6,7 @@ import { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import { Founding } from './founding.js';
 import { encodeFounding, foundingIn } from '../../wire/group-id/founding-entry.js';
 import { GroupIdentity } from '../../wire/group-id/group-identity.js';
+import { noExtensionState } from '../../../test/no-extension-state.js';
 
 const founding = (index: number, groupId: string): Entry => ({
   index: index as LogIndex,
@@ -71,7 +72,7 @@ describe('the id of a group', () => {
 
   it('is stored in a log entry that the state machine never sees and that no other entry is mistaken for', () => {
     const notes = new Notes();
-    const state = new AppliedState(notes, { resultsMax: 1, resultTtlMs: 1 });
+    const state = new AppliedState(notes, { resultsMax: 1, resultTtlMs: 1 }, noExtensionState);
     const before = JSON.stringify(notes.snapshot());
 
     expect(state.apply(founding(1, 'a'))).toEqual({ kind: 'internal' });

@@ -4,7 +4,6 @@ import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js
 import type { MemberOptions } from '../../primitives/member.js';
 import type { ProposalRequest } from '../../wire/calls/observer-requests.js';
 import { encodeIntroduction } from '../../wire/group-id/introduction.js';
-import type { MemberReport } from '../../jobs/reports/report-channel.js';
 import type { Outcome } from '../replicated-log/replicated-log.js';
 import { type LogResponse, parseLogResponse } from './log-response.js';
 
@@ -60,15 +59,13 @@ export class GroupCalls extends HttpMemberCalls {
    * index.
    */
   async readIndex(leader: MemberOptions, timeoutMs: number): Promise<number> {
-    const body = Buffer.from(JSON.stringify({ group: this.name, to: leader.id }));
-    const { index } = (await this.send(leader, 'POST', '/leader/read-index', timeoutMs, body)) as { index: number };
-    return index;
+    const response = await this.post(leader, '/leader/read-index', { to: leader.id }, timeoutMs);
+    return (response as { readonly index: number }).index;
   }
 
   /** Makes the leader confirm its leadership by requesting a read index. The call is excluded from tracing. */
   async prompt(leader: MemberOptions, timeoutMs: number): Promise<void> {
-    const body = Buffer.from(JSON.stringify({ group: this.name, to: leader.id }));
-    await this.send(leader, 'POST', `/leader/read-index?group=${this.name}`, timeoutMs, body);
+    await this.post(leader, `/leader/read-index?group=${this.name}`, { to: leader.id }, timeoutMs);
   }
 
   async propose(
@@ -81,9 +78,9 @@ export class GroupCalls extends HttpMemberCalls {
     return (await this.send(leader, 'POST', '/leader/proposals', options.timeoutMs, body)) as Outcome<unknown>;
   }
 
-  async report(leader: MemberOptions, report: MemberReport, timeoutMs: number): Promise<void> {
-    const body = Buffer.from(JSON.stringify({ group: this.name, report }));
-    await this.send(leader, 'POST', '/leader/reports', timeoutMs, body);
+  /** Sends `fields` and the group's name as a JSON body. Extensions use it for their own routes. */
+  post(member: MemberOptions, path: string, fields: object, timeoutMs: number): Promise<unknown> {
+    return this.send(member, 'POST', path, timeoutMs, Buffer.from(JSON.stringify({ group: this.name, ...fields })));
   }
 
   private async send(

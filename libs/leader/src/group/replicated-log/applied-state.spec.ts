@@ -3,6 +3,7 @@ import type { Entry, LogIndex, Term } from '@quorumkit/raft';
 import { AppliedState } from './applied-state.js';
 import { encodeCommand } from './command-envelope.js';
 import type { CommittedEntry } from './state-machine.js';
+import { noExtensionState } from '../../../test/no-extension-state.js';
 
 const minute = 60_000;
 const noon = Date.UTC(2030, 0, 1, 12);
@@ -15,7 +16,7 @@ function newState(commands = 0) {
     snapshot: () => seen.length,
     restore: () => undefined,
   };
-  return { state: new AppliedState(machine, { resultsMax: 10, resultTtlMs: 10 * minute }), seen };
+  return { state: new AppliedState(machine, { resultsMax: 10, resultTtlMs: 10 * minute }, noExtensionState), seen };
 }
 
 /** @param leadingMs - How long the leader of `term` has led, by its own clock. */

@@ -1,6 +1,4 @@
 import type { Entry, Snapshot } from '@quorumkit/raft';
-import { JobLedger, type JobsSnapshot } from '../../jobs/core/job-ledger.js';
-import { jobsEntryIn } from '../../jobs/jobs-entry.js';
 import { decodeCommand } from './command-envelope.js';
 import { commandsOf, LaterCommandError } from './later-command.js';
 import { type LogTime, advanceLogTime, advanceToWallClock, beforeTheFirstEntry } from './log-time.js';
@@ -18,6 +16,19 @@ export type Applied =
   /** A command with the same idempotency key was applied before, so the state machine did not receive this one. */
   | { readonly kind: 'replayed'; readonly index: number; readonly term: number; readonly outcome: RecordedOutcome };
 
+/**
+ * The replicated state of a `GroupExtension`. `AppliedState` has no default for it, because a process that compacted or
+ * exported a log without it would lose that state.
+ */
+export interface ExtensionState {
+  /** Receives every entry that is not a command. */
+  apply(entry: Entry): void;
+  /** Returns the fields to append to a snapshot of any version. */
+  snapshot(): object;
+  /** Receives all fields of a snapshot. */
+  restore(fields: object): void;
+}
+
 interface SnapshotContents {
   /**
    * The snapshot format. Version 1 lacks `leadership`, version 3 has `parts`, and version 4 has `needs` and may have
@@ -33,8 +44,6 @@ interface SnapshotContents {
   readonly parts?: readonly string[];
   /** The highest command version (`ProposeOptions.needs`) that any command in the snapshot requires. */
   readonly needs?: number;
-  /** The state of scheduled jobs. Any snapshot version may have it, because earlier releases ignore the field. */
-  readonly jobs?: JobsSnapshot;
 }
 
 /** Returns the names of the separately stored byte arrays (`SnapshotParts`) that an encoded snapshot refers to. */
@@ -44,11 +53,10 @@ export function partsOf(data: Uint8Array): readonly string[] {
 
 /**
  * The replicated state of one group: the application's state machine, log time, the results of commands with an
- * idempotency key, and the job records. It changes only through `apply` and `restore`, so the log alone determines it.
+ * idempotency key, and the extension's state. Only `apply` and `restore` change it, so the log alone determines it.
  */
 export class AppliedState {
   readonly results: ResultTable;
-  readonly jobs = new JobLedger();
   private index = 0;
   private time: LogTime = beforeTheFirstEntry;
   private needs = 0;
@@ -56,6 +64,7 @@ export class AppliedState {
   constructor(
     private readonly stateMachine: StateMachine,
     limits: { readonly resultsMax: number; readonly resultTtlMs: number },
+    private readonly extension: ExtensionState,
     private readonly held = new HeldParts(),
   ) {
     this.results = new ResultTable(limits);
@@ -79,7 +88,7 @@ export class AppliedState {
   apply(entry: Entry): Applied {
     if (entry.index !== this.index + 1) throw new RangeError(`entry ${entry.index} cannot follow entry ${this.index}`);
     if (entry.kind !== 'command') {
-      this.jobs.apply(entry.term, jobsEntryIn(entry));
+      this.extension.apply(entry);
       this.index = entry.index;
       return { kind: 'internal' };
     }
@@ -144,7 +153,7 @@ export class AppliedState {
     this.stateMachine.restore(contents.state, reader);
     this.held.hold(snapshot.data, reader.parts);
     this.results.replaceBy(contents.results);
-    this.jobs.restore(contents.jobs);
+    this.extension.restore(contents);
     this.time = { ms: time, term: leadership?.term ?? 0, leadingMs: leadership?.ms ?? 0 };
     this.index = snapshot.index;
     this.needs = needs;
@@ -158,7 +167,6 @@ export class AppliedState {
     const { ms, term, leadingMs } = this.time;
     const state = this.stateMachine.snapshot(collected);
     const parts = [...(collected?.parts.keys() ?? [])];
-    const jobs = this.jobs.snapshot();
     return {
       version: this.needs > 0 ? 4 : parts.length > 0 ? 3 : 2,
       time: ms,
@@ -167,7 +175,7 @@ export class AppliedState {
       state,
       ...(parts.length > 0 && { parts }),
       ...(this.needs > 0 && { needs: this.needs }),
-      ...(jobs && { jobs }),
+      ...this.extension.snapshot(),
     };
   }
 

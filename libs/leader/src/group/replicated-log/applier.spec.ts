@@ -4,6 +4,7 @@ import { ManualClock } from '../../testing/manual-clock.js';
 import { AppliedState } from './applied-state.js';
 import { Applier } from './applier.js';
 import { encodeCommand } from './command-envelope.js';
+import { noExtensionState } from '../../../test/no-extension-state.js';
 
 function setUp(costMs = 0) {
   const clock = new ManualClock();
@@ -17,7 +18,7 @@ function setUp(costMs = 0) {
     snapshot: () => 0,
     restore: () => undefined,
   };
-  const state = new AppliedState(machine, { resultsMax: 10, resultTtlMs: 1000 });
+  const state = new AppliedState(machine, { resultsMax: 10, resultTtlMs: 1000 }, noExtensionState);
   let progress = 0;
   const applier = new Applier(state, clock, 8, {
     applied: () => undefined,

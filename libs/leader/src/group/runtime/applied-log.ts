@@ -1,7 +1,7 @@
 import type { Entry, Input, Snapshot } from '@quorumkit/raft';
 import { isOutOfSpace } from '../../log-store/errors.js';
 import type { GroupConfig } from '../options/parse-group-options.js';
-import { type Applied, AppliedState } from '../replicated-log/applied-state.js';
+import { type Applied, AppliedState, type ExtensionState } from '../replicated-log/applied-state.js';
 import { Applier } from '../replicated-log/applier.js';
 import type { Callers } from '../replicated-log/callers.js';
 import { CommittedFeed } from '../replicated-log/committed-feed.js';
@@ -18,6 +18,7 @@ export interface AppliedLogOwner {
   readonly config: GroupConfig;
   readonly ports: ReplicaPorts;
   readonly user: ReplicaUser;
+  readonly extensionState: ExtensionState;
   readonly callers: Callers;
   /** Returns undefined while the replica is not participating in the group. */
   readonly driver: () => GroupDriver | undefined;
@@ -43,7 +44,7 @@ export class AppliedLog {
       held,
       persistence: new PartPersistence(held, () => (ports.fetchPart ? ports.store.parts : undefined)),
     };
-    this.state = new AppliedState(user.stateMachine, config.limits, held);
+    this.state = new AppliedState(user.stateMachine, config.limits, owner.extensionState, held);
     this.applier = new Applier(this.state, ports.clock, config.limits.applySliceMs, {
       applied: (entry, applied) => this.applied(entry, applied),
       progressed: () => this.progressed(),
@@ -58,7 +59,10 @@ export class AppliedLog {
       ports.engine === undefined
         ? new SnapshotTaking(this.state, schedule, this.parts, ports.clock, { observer, taken, failed })
         : new SharedSnapshotTaking(this.state, schedule, ports.clock, {
-            ...{ observer, taken, failed, driver: owner.driver },
+            observer,
+            taken,
+            failed,
+            driver: owner.driver,
             applier: () => this.applier,
             compacted: () => this.compacted(),
           });

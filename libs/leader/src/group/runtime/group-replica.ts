@@ -18,6 +18,7 @@ import { TimeStamps } from '../replicated-log/time-stamps.js';
 import { AppliedLog } from './applied-log.js';
 import type { DriverListener, GroupDriver } from './group-driver.js';
 import type { GroupEngine } from './group-engine.js';
+import type { GroupExtension } from './group-extension.js';
 import { LeadershipTransfer } from './leadership-transfer.js';
 import { MemberList } from './member-list.js';
 import { obstacleOf, storeObstacles } from './obstacle.js';
@@ -64,6 +65,7 @@ export class GroupReplica {
     readonly config: GroupConfig,
     readonly ports: ReplicaPorts,
     readonly user: ReplicaUser,
+    readonly extension: GroupExtension,
   ) {
     const { clock } = ports;
     this.reluctant = user.reluctance;
@@ -82,10 +84,11 @@ export class GroupReplica {
       config,
       ports,
       user,
+      extensionState: extension.state,
       callers: this.callers,
       driver: () => this.driver,
       progressed: () => {
-        user.applied?.();
+        extension.update?.();
         this.candidacy.reconsider();
       },
       failed: (error) => this.fail(error),
@@ -102,6 +105,8 @@ export class GroupReplica {
     this.unfitStepDown = new UnfitStepDown(this, this.leadershipTransfer.fitness);
     this.memberList = new MemberList(config.members);
     this.founding = ports.peerIdentities && new Founding(ports.peerIdentities);
+    extension.attach?.(this);
+    this.changes.on(() => extension.update?.());
   }
 
   get state(): AppliedState {

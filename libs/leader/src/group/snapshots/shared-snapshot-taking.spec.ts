@@ -7,6 +7,7 @@ import { SnapshotSchedule } from './snapshot-schedule.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import type { GroupDriver } from '../runtime/group-driver.js';
 import { SharedSnapshotTaking } from './shared-snapshot-taking.js';
+import { noExtensionState } from '../../../test/no-extension-state.js';
 
 const everyEntries = 100;
 
@@ -22,6 +23,7 @@ function setUp({ leads = false, cells = 1, newest = (): number | undefined => un
       restore: () => undefined,
     },
     { resultsMax: 10, resultTtlMs: 1000 },
+    noExtensionState,
   );
   const taken: { readonly index: number; readonly rows: number }[] = [];
   const failures: unknown[] = [];

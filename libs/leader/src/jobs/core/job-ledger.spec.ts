@@ -1,6 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
+import type { LogIndex, Term } from '@quorumkit/raft';
 import { AppliedState } from '../../group/replicated-log/applied-state.js';
 import { NoStateMachine } from '../../group/replicated-log/no-state-machine.js';
+import { replicatedJobs } from '../replicated-jobs.js';
 import { JobLedger } from './job-ledger.js';
 import type { JobState, StoredRow } from './job-record.js';
 
@@ -53,9 +55,13 @@ describe('JobLedger, the replicated record of job runs,', () => {
   });
 
   it('adds no bytes to the snapshot of a group that records no job history', () => {
-    const applied = new AppliedState(new NoStateMachine('main'), { resultsMax: 1, resultTtlMs: 1000 });
+    const applied = new AppliedState(
+      new NoStateMachine('main'),
+      { resultsMax: 1, resultTtlMs: 1000 },
+      replicatedJobs(),
+    );
 
-    applied.jobs.apply(1, undefined);
+    applied.apply({ kind: 'noop', index: 1 as LogIndex, term: 1 as Term, data: new Uint8Array() });
 
     expect(applied.snapshot().toString()).not.toContain('jobs');
   });

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Timer } from '../../primitives/clock.js';
+import type { JobLedger } from '../core/job-ledger.js';
 import type { JobCoverage } from '../core/job-record.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import { handOverLeadership } from '../../group/runtime/hand-over.js';
@@ -10,6 +11,7 @@ const afterFailureMs = 30_000;
 
 interface PlacementPorts {
   readonly replica: GroupReplica;
+  readonly ledger: JobLedger;
   readonly jobs: ReadonlySet<string>;
   publish(coverage: JobCoverage): void;
   /** The jobs that do not run, because the leader's code does not declare them. */
@@ -41,14 +43,14 @@ export class JobPlacement {
    * it at the start of a term and when jobs are declared.
    */
   review(): void {
-    const { replica, jobs } = this.ports;
+    const { replica, ledger, jobs } = this.ports;
     const { clock } = replica.ports;
     for (const [instance, { at }] of this.offers) if (clock.now() - at > offerTtlMs) this.offers.delete(instance);
     const offered = new Set([...this.offers.values()].flatMap((offer) => offer.jobs));
     const coverage = { has: [...jobs], lacks: [...offered].filter((name) => !jobs.has(name)).sort() };
     const isKnown = isDeepStrictEqual(coverage, this.published ?? { has: [], lacks: [] });
     if (!isKnown) this.ports.publish((this.published = coverage));
-    if (this.offers.size + replica.state.jobs.jobs.size > 0)
+    if (this.offers.size + ledger.jobs.size > 0)
       this.timer ??= clock.setTimer(clock.now() + offerEveryMs, () => this.check());
   }
 

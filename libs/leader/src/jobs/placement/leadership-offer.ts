@@ -1,5 +1,6 @@
 import type { Timer } from '../../primitives/clock.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
+import type { JobLedger } from '../core/job-ledger.js';
 
 /**
  * A follower's offer to take over leadership, because its code declares jobs that the leader's does not, or because it
@@ -22,13 +23,14 @@ const cooldownMs = 5000;
 
 interface OfferPorts {
   readonly replica: GroupReplica;
+  readonly ledger: JobLedger;
   readonly jobs: ReadonlySet<string>;
   isLeaderReluctant(): boolean;
   send(offer: LeadershipOffer): Promise<void>;
 }
 
 /** Runs on a follower, and keeps offering to take over while the leader lacks one of its jobs or cannot serve. */
-export class Offering {
+export class LeadershipOffers {
   private following: string | undefined;
   private leads = false;
   private ledAt = -Infinity;
@@ -54,16 +56,16 @@ export class Offering {
   }
 
   private async offer(): Promise<void> {
-    const { replica, jobs } = this.ports;
+    const { replica, ledger, jobs } = this.ports;
     const { status, config, reluctance } = replica;
     if (status === undefined || reluctance === 'starting' || reluctance === 'stopping') return;
-    const has = new Set(replica.state.jobs.coverageIn(status.term)?.has);
+    const has = new Set(ledger.coverageIn(status.term)?.has);
     const hasMore = [...jobs].some((name) => !has.has(name));
     if (!hasMore && !(reluctance === undefined && this.ports.isLeaderReluctant())) return;
     this.reconsider(offerEveryMs);
-    const isRested = replica.ports.clock.now() - this.ledAt >= cooldownMs;
+    const hasCooledDown = replica.ports.clock.now() - this.ledAt >= cooldownMs;
     const isVoter = status.voters.includes(status.id);
-    const canLead = isRested && isVoter && (await replica.unfitReason()) === undefined;
+    const canLead = hasCooledDown && isVoter && (await replica.unfitReason()) === undefined;
     const offer = { kind: 'offer', term: status.term, instance: config.nodeId, jobs: [...jobs], canLead } as const;
     // A failure is ignored, because the offer to take over leadership is repeated.
     await Promise.allSettled([this.ports.send(offer)]);

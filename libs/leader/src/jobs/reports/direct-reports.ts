@@ -19,7 +19,7 @@ export class DirectReports implements ReportChannel {
   async send(report: MemberReport): Promise<void> {
     const leader = this.replica.leaderRef();
     if (leader === undefined) throw this.replica.notLeader();
-    await this.calls.report({ ...leader, priority: 1 }, report, timeoutMs);
+    await this.calls.post({ ...leader, priority: 1 }, '/leader/reports', { report }, timeoutMs);
   }
 
   setReceiving(): void {

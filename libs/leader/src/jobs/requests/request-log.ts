@@ -43,7 +43,6 @@ interface StoredRecord {
 export class RequestLog implements RequestSource {
   readonly results: RequestResults;
   private readonly clock: Clock;
-  private readonly ledger: JobLedger;
   private readonly log: SideLog;
   private tailSlot: number = genesis.slot;
   private isFailing = false;
@@ -51,14 +50,14 @@ export class RequestLog implements RequestSource {
   /** @param warn - Called once when the leader begins to fail to read the log. */
   constructor(
     private readonly replica: GroupReplica,
+    private readonly ledger: JobLedger,
     engine: SharedLogEngine,
     private readonly server: ServerLog,
     private readonly warn: (text: string) => void,
   ) {
     this.clock = replica.ports.clock;
-    this.ledger = replica.state.jobs;
     this.log = new SideLog({ engine, group: replica.config.name, clock: this.clock }, 'requests');
-    this.results = new RequestResults(replica, server);
+    this.results = new RequestResults(replica, ledger, server);
   }
 
   /**

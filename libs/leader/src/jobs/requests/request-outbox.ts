@@ -7,6 +7,7 @@ import {
   UnknownJobError,
 } from '../../primitives/errors/leader-errors.js';
 import { classifyFailure } from '../../wire/calls/classify-failure.js';
+import type { JobLedger } from '../core/job-ledger.js';
 import type { JobCaller, JobReceipt, JobRequest } from '../core/job-request.js';
 import type { JobTarget } from '../core/record-name.js';
 import type { DirectRequests } from './direct-requests.js';
@@ -39,6 +40,7 @@ export class RequestOutbox {
 
   constructor(
     private readonly replica: GroupReplica,
+    private readonly ledger: JobLedger,
     private readonly destination: RequestLog | DirectRequests,
     private readonly callerOf: (target: JobTarget) => JobCaller,
   ) {}
@@ -48,9 +50,9 @@ export class RequestOutbox {
    * without a `caller` counts as this process's own.
    */
   async send(request: JobRequest): Promise<JobReceipt> {
-    const { state, ports } = this.replica;
+    const { ports } = this.replica;
     const caller = request.caller ?? this.callerOf(request);
-    const isHandler = caller.declaresHandler ?? state.jobs.jobs.get(request.job)?.state.isHandler ?? false;
+    const isHandler = caller.declaresHandler ?? this.ledger.jobs.get(request.job)?.state.isHandler ?? false;
     // Check the job here: a request that is stored on PostgreSQL or etcd may be acknowledged before a leader sees it.
     if (request.kind === 'schedule' && !isHandler) throw new UnknownJobError(request.job, { needsHandler: true });
     return new Promise((resolve, reject) => {

@@ -1,5 +1,6 @@
 import { IndeterminateError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
+import type { JobLedger } from '../core/job-ledger.js';
 import type { JobResponse, JobReceipt, JobRequest } from '../core/job-request.js';
 import { recordName } from '../core/record-name.js';
 import type { Delivery, StoredBatch } from './request-batch.js';
@@ -28,6 +29,7 @@ export class RequestResults {
 
   constructor(
     private readonly replica: GroupReplica,
+    private readonly ledger: JobLedger,
     private readonly server: ServerLog,
   ) {}
 
@@ -48,7 +50,7 @@ export class RequestResults {
       // A request to create or change a schedule succeeds once it is durable. Other requests, such as `pause`, wait
       // until they are sure to take effect before the job's next run.
       receipt: (request.kind === 'schedule' ? isDurable : isSettled).then((isCertain) =>
-        this.receiptOf(request, this.replica.state.jobs.resultsOf(batch.id)?.[offset], isCertain),
+        this.receiptOf(request, this.ledger.resultsOf(batch.id)?.[offset], isCertain),
       ),
     }));
   }
@@ -60,7 +62,7 @@ export class RequestResults {
   private async untilSettled({ log, slot }: StoredBatch, deadline: number): Promise<boolean> {
     const { replica } = this;
     const { clock } = replica.ports;
-    while (replica.state.jobs.lastAppliedSlot(log) < slot) {
+    while (this.ledger.lastAppliedSlot(log) < slot) {
       if (replica.status === undefined || clock.now() >= deadline) return false;
       if (this.isVacant && (await this.catchUp(deadline)) && this.isVacant) break;
       await this.ledgerChange();
@@ -104,7 +106,7 @@ export class RequestResults {
     if (response !== undefined) throw rejectionOf(request, response) ?? new UnknownJobError(request.job);
     if (!isCertain) throw new IndeterminateError(0, status?.term ?? 0, 'deadlinePassed', this.replica.leaderRef());
     const earlier =
-      request.kind === 'run' ? state.jobs.dueAtOf({ job: recordName(request), key: request.key }) : undefined;
+      request.kind === 'run' ? this.ledger.dueAtOf({ job: recordName(request), key: request.key }) : undefined;
     const dueAt = earlier ?? ('dueAt' in request ? request.dueAt : undefined) ?? 0;
     return { index: state.appliedIndex, dueAt, replayed: earlier !== undefined };
   }

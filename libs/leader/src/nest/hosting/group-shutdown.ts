@@ -1,11 +1,9 @@
 import type { Election } from '../../group/election/election.js';
-import type { GroupJobs } from '../../jobs/group-jobs.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
 
 interface StoppingGroup {
   readonly replica: GroupReplica | undefined;
   readonly election: Election;
-  readonly jobs: GroupJobs;
 }
 
 type Report = (what: string, error: unknown) => void;
@@ -29,13 +27,13 @@ export class GroupShutdown {
   private async handOverOnce(report: Report): Promise<void> {
     for (const work of this.before)
       await work().catch((error: unknown) => report('a task that runs before the shutdown failed', error));
-    const { replica, jobs } = this.group;
+    const { replica } = this.group;
     if (replica?.status === undefined) return;
     const { term } = replica.status;
     replica.stopServing();
     await this.passOn(replica, report);
     await Promise.all(this.after.map((finished) => finished()));
-    await jobs.finish();
+    await replica.extension.finish?.();
     // While its jobs finished, this process may have been re-elected because no member took over. Hand over again.
     if (replica.status?.term !== term) await this.passOn(replica, report);
     replica.quiesce();

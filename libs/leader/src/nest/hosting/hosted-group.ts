@@ -11,7 +11,7 @@ import { type GroupConfig, parseGroupOptions } from '../../group/options/parse-g
 import { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import { GroupIdentity } from '../../wire/group-id/group-identity.js';
 import { IdentityFile } from '../../group/identity/identity-file.js';
-import { GroupJobs } from '../../jobs/group-jobs.js';
+import { GroupJobs, type GroupJobsOptions } from '../../jobs/group-jobs.js';
 import { FileLogStore } from '../../log-store/file-log-store.js';
 import { nodeFileOps } from '../../log-store/node-file-ops.js';
 import type { StoreTrace } from '../../log-store/store-trace.js';
@@ -34,7 +34,7 @@ import { GroupReplica } from '../../group/runtime/group-replica.js';
 import { notBegun } from '../../group/runtime/obstacle.js';
 import type { Obstacle } from '../../wire/calls/member-status.js';
 import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
-import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
+import type { ReplicaPorts, ReplicaUser } from '../../group/runtime/replica-ports.js';
 import { SharedLogReplica } from '../../engines/shared-log/shared-log-replica.js';
 import { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
 import { MemberRejections } from '../../wire/transport/member-rejections.js';
@@ -84,13 +84,15 @@ export class HostedGroup {
   private current: GroupReplica | undefined;
   private readonly shutdown = new GroupShutdown(this);
   private readonly probe: OwnerProbe;
-  private reports: ReportChannel | undefined;
   private isCommand: boolean;
   private neighbour: Neighbour | undefined;
   private readonly calls: GroupCalls;
   private readonly leaderCalls: LeaderCalls;
 
-  constructor(private options: GroupOptions & { readonly observer?: boolean }) {
+  constructor(
+    private options: GroupOptions & { readonly observer?: boolean },
+    jobOptions?: GroupJobsOptions,
+  ) {
     this.parsed = parseGroupOptions(options, this.seed);
     this.clock = this.config.ports.clock ?? new SystemClock();
     const { name, nodeId } = this.config;
@@ -105,7 +107,7 @@ export class HostedGroup {
       () => (this.isObserver ? this.leaderCalls : undefined),
     );
     this.membership = new GroupMembership(() => this.current, name);
-    this.jobs = new GroupJobs(() => this.current, name, this.election);
+    this.jobs = new GroupJobs(() => this.current, name, this.election, jobOptions);
     this.refusals = new MemberRejections(
       () => this.clock.now(),
       (rejection) => this.observer?.memberRejects?.(rejection),
@@ -199,7 +201,7 @@ export class HostedGroup {
   async start(given: ReplicaUser): Promise<void> {
     const { config, clock, bootId } = this;
     const reluctance = this.options.lead === false ? 'configured' : given.reluctance;
-    const user: ReplicaUser = { ...given, reluctance, applied: () => this.jobs.update() };
+    const user: ReplicaUser = { ...given, reluctance };
     this.observer = user.observer;
     if (config.sharedLog !== undefined) {
       const settings = {
@@ -213,7 +215,7 @@ export class HostedGroup {
         { ...settings, sighted: (...found) => this.probe.sighted(...found) },
         config.name,
       );
-      await this.run(new GroupReplica(config, { clock, engine: this.sharedLog }, user));
+      await this.run(config, { clock, engine: this.sharedLog }, user);
       await this.neighbour?.run();
     } else {
       const mayBeCommand = this.isStandalone && config.ports.logStore === undefined;
@@ -244,9 +246,7 @@ export class HostedGroup {
     // An observer (a process that uses the group without being a member) stores no log, so it needs no snapshots.
     const limits = { ...config.limits, snapshotEveryEntries: 0, snapshotEveryBytes: 0 };
     const engine = new ObserverEngine(this.calls, clock, config.self);
-    await this.run(
-      new GroupReplica({ ...config, nodeId: `${config.nodeId}-observer`, limits }, { clock, engine }, user),
-    );
+    await this.run({ ...config, nodeId: `${config.nodeId}-observer`, limits }, { clock, engine }, user);
   }
 
   /**
@@ -316,7 +316,7 @@ export class HostedGroup {
         onCondition: (condition) => this.current?.storeConditionChanged(condition),
       });
     const { http } = this;
-    const replica = new GroupReplica(
+    await this.run(
       config,
       {
         clock,
@@ -333,26 +333,25 @@ export class HostedGroup {
       },
       user,
     );
-    await this.run(replica);
     this.storeIdentity(observer, identity);
   }
 
-  private async run(replica: GroupReplica): Promise<void> {
-    this.current = replica;
+  private async run(config: GroupConfig, ports: ReplicaPorts, user: ReplicaUser): Promise<void> {
     const { bootId, probe } = this;
-    const reports = (this.reports = this.isCommand ? undefined : this.reportChannelOf(replica));
-    const isLeaderReluctant = (): boolean => this.sharedLog?.isLeaderReluctant === true;
-    this.jobs.start(replica, { bootId, probe, reports, server: this.sharedLog, isLeaderReluctant });
-    replica.changes.on(() => this.jobs.update());
+    const hasReports = !this.isCommand && (this.sharedLog ?? this.http) !== undefined;
+    const openReports = hasReports ? (replica: GroupReplica) => this.reportChannelOf(replica) : undefined;
+    const extension = this.jobs.extension({ bootId, probe, openReports, server: this.sharedLog });
+    const replica = new GroupReplica(config, ports, user, extension);
+    this.current = replica;
     replica.changes.on(() => this.election.announce());
     await replica.start().catch((error: unknown) => {
       throw withRestoreAdvice(error, this.config);
     });
   }
 
-  private reportChannelOf(replica: GroupReplica): ReportChannel | undefined {
+  private reportChannelOf(replica: GroupReplica): ReportChannel {
     const { sharedLog: engine, name: group } = this.config;
-    if (engine === undefined) return this.http && new DirectReports(replica, this.calls);
+    if (engine === undefined) return new DirectReports(replica, this.calls);
     return new StoredReports({ engine, group, clock: this.clock }, (report) => this.jobs.received(report));
   }
 
@@ -397,8 +396,7 @@ export class HostedGroup {
 
   async stop(): Promise<void> {
     await this.current?.stop();
-    await this.reports?.close();
-    await this.jobs.close();
+    await this.current?.extension.close?.();
     await this.folder?.idle();
     await this.memberQueries.close();
     await this.calls.close();

@@ -13,6 +13,8 @@ import { take } from 'rxjs';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import { completeGroup } from '../../group/options/group-settings.js';
+import type { GroupOptions } from '../../group/options/group-options.js';
+import type { GroupJobsOptions } from '../../jobs/group-jobs.js';
 import type { JobEnded } from '../../jobs/job-views.js';
 import { pathBeforeRoutes } from '../http/path-of-routes.js';
 import type { LeaderModuleOptions } from '../leader-module-options.js';
@@ -81,10 +83,7 @@ export class LeaderGroups
     if (problems.length > 0) throw new InvalidOptionsError('LeaderModule', problems);
     const completed = options.groups.map((group) => completeGroup(group));
     this.openByDefault = completed.filter(({ isOpenByDefault }) => isOpenByDefault).map(({ name }) => name);
-    this.groups = new Map(completed.map((group) => [group.name, new HostedGroup(group)]));
-    for (const { name, auth, pauseJobs } of completed)
-      if (pauseJobs === true)
-        this.find(name)?.jobs.pauseInitially(auth === 'none' ? undefined : auth.fingerprints?.[0]);
+    this.groups = new Map(completed.map((group) => [group.name, new HostedGroup(group, jobOptionsOf(group, options))]));
     this.logger = options.logger ?? new Logger('LeaderModule');
     this.metrics = options.metrics === false ? undefined : new LeaderMetrics(options.metrics);
   }
@@ -243,7 +242,6 @@ export class LeaderGroups
     this.metrics?.watch(group);
     group.jobs.observe(jobSpans(name));
     group.jobs.observe({ warning: (text) => this.logger.warn(`[${name}] ${text}`) });
-    group.jobs.schedulesMax = this.options.jobs?.schedulesMax ?? group.jobs.schedulesMax;
     await group.start({
       reluctance: this.waitsForListener ? 'starting' : undefined,
       stateMachine,
@@ -343,6 +341,11 @@ export class LeaderGroups
     );
     process.exit(1);
   }
+}
+
+function jobOptionsOf({ auth, pauseJobs }: GroupOptions, { jobs }: LeaderModuleOptions): GroupJobsOptions {
+  const fingerprint = auth === 'none' ? undefined : auth.fingerprints?.[0];
+  return { schedulesMax: jobs?.schedulesMax, pauseMark: pauseJobs === true ? (fingerprint ?? 'none') : undefined };
 }
 
 /** Returns advice on the usual cause when a member's URL responds with this status. */

@@ -1,11 +1,12 @@
 import type { LogIndex, Term } from '@quorumkit/raft';
-import { defaultLimits } from '../../group/options/parse-group-options.js';
-import { AppliedState } from '../../group/replicated-log/applied-state.js';
-import { encodeCommand } from '../../group/replicated-log/command-envelope.js';
-import type { StateMachine } from '../../group/replicated-log/state-machine.js';
-import { HeldParts } from '../../group/snapshots/held-parts.js';
-import { decodeExport, encodeExport } from './exported-state.js';
-import type { StoppedMember } from './stopped-member.js';
+import { defaultLimits } from '../group/options/parse-group-options.js';
+import { AppliedState } from '../group/replicated-log/applied-state.js';
+import { encodeCommand } from '../group/replicated-log/command-envelope.js';
+import type { StateMachine } from '../group/replicated-log/state-machine.js';
+import { HeldParts } from '../group/snapshots/held-parts.js';
+import { replicatedJobs } from '../jobs/replicated-jobs.js';
+import { decodeExport, encodeExport } from '../engines/moving/exported-state.js';
+import type { StoppedMember } from '../engines/moving/stopped-member.js';
 
 /** The state of a group in memory only, as a group of one whose whole log is committed. It has the default limits. */
 export class OfflineGroup<C> {
@@ -17,7 +18,7 @@ export class OfflineGroup<C> {
     private readonly term: number,
     stateMachine: StateMachine<C>,
   ) {
-    this.state = new AppliedState(stateMachine, defaultLimits, this.held);
+    this.state = new AppliedState(stateMachine, defaultLimits, replicatedJobs(), this.held);
   }
 
   /** Applies a member's snapshot and all of its entries to `stateMachine`, which must be new. */

@@ -1,0 +1,15 @@
+import type { ExtensionState } from '../replicated-log/applied-state.js';
+import type { GroupReplica } from './group-replica.js';
+
+/** A feature, such as jobs, that is built on a group. The replica calls it, and knows nothing else about it. */
+export interface GroupExtension {
+  readonly state: ExtensionState;
+  /** Called once, when the replica has been created. */
+  attach?(replica: GroupReplica): void;
+  /** Called when the replica's status has changed, and when it has applied entries. */
+  update?(): void;
+  /** The extension's shutdown step. It runs after leadership has been handed over, while the replica still runs. */
+  finish?(): Promise<void>;
+  /** Called after the replica has stopped. */
+  close?(): Promise<void>;
+}
