@@ -16,10 +16,11 @@ export class Fitness {
   constructor(
     private readonly checks: readonly FitnessCheck[],
     private readonly settings: { readonly clock: Clock; readonly timeoutMs: number },
+    private readonly builtIn: readonly FitnessCheck[] = [],
   ) {}
 
   get hasChecks(): boolean {
-    return this.checks.length > 0;
+    return this.builtIn.length + this.checks.length > 0;
   }
 
   /**
@@ -28,7 +29,8 @@ export class Fitness {
    * With `fresh`, the methods are called again instead of sharing the results of calls that are already running.
    */
   async unfitReason({ fresh = false } = {}): Promise<string | undefined> {
-    const reasons = await Promise.all(this.checks.map((check) => this.runnerOf(check).unfitReason({ fresh })));
+    const checks = [...this.builtIn, ...this.checks];
+    const reasons = await Promise.all(checks.map((check) => this.runnerOf(check).unfitReason({ fresh })));
     return reasons.find((reason) => reason !== undefined);
   }
   private runnerOf(check: FitnessCheck): FitnessCheckRunner {

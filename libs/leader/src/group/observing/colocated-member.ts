@@ -24,6 +24,6 @@ export async function colocatedMember(
   const { bootId, url } = (await new IdentityFile(nodeFileOps, dataDir, name).read(nodeId)) ?? {};
   if (bootId === undefined || url === undefined) return undefined;
   const reply = await calls.status({ ...self, url }, requestTimeoutMs);
-  const isIt = reply.kind === 'status' && reply.status.bootId === bootId && reply.status.standalone === false;
-  return isIt ? url : undefined;
+  const isSameProcess = reply.kind === 'status' && reply.status.bootId === bootId && reply.status.standalone === false;
+  return isSameProcess ? url : undefined;
 }

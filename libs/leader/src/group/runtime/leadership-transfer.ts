@@ -40,7 +40,8 @@ export class LeadershipTransfer {
 
   constructor(private readonly replica: GroupReplica) {
     const { config, ports, user } = replica;
-    this.fitness = new Fitness(user.fitness ?? [], { clock: ports.clock, timeoutMs: config.limits.fitnessTimeoutMs });
+    const settings = { clock: ports.clock, timeoutMs: config.limits.fitnessTimeoutMs };
+    this.fitness = new Fitness(user.fitness ?? [], settings, ports.builtInChecks);
   }
 
   statusChanged(before: RaftStatus | undefined, { role }: RaftStatus): void {

@@ -19,6 +19,8 @@ export type ReplicaPorts = RaftPorts | EnginePorts;
 
 interface CommonPorts {
   readonly clock: Clock;
+  /** Checks that must pass in addition to the application's `@FitToLead` methods. */
+  readonly builtInChecks?: readonly FitnessCheck[];
   /**
    * Queries whether a member's application is fit to lead. It may reject. If it is omitted, every member counts as fit.
    */

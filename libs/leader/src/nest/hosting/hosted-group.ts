@@ -1,50 +1,34 @@
 import { randomInt, randomUUID } from 'node:crypto';
-import { join } from 'node:path';
 import type { ReplicaId, Term } from '@quorumkit/raft';
+import { encodeExport } from '../../engines/moving/exported-state.js';
 import type { FitnessCheck } from '../../group/election/fitness.js';
 import { GroupElection } from '../../group/election/group-election.js';
-import { GroupStoppedError, MemberInUseError } from '../../primitives/errors/leader-errors.js';
-import type { GroupOptions } from '../../group/options/group-options.js';
-import type { MemberOptions } from '../../primitives/member.js';
-import { splitMemberUrl } from '../../primitives/member-rules.js';
-import { type GroupConfig, parseGroupOptions } from '../../group/options/parse-group-options.js';
-import { PeerIdentities } from '../../wire/group-id/peer-identities.js';
-import { GroupIdentity } from '../../wire/group-id/group-identity.js';
-import { IdentityFile } from '../../group/identity/identity-file.js';
-import { GroupJobs, type GroupJobsOptions } from '../../jobs/group-jobs.js';
-import { FileLogStore } from '../../log-store/file-log-store.js';
-import { nodeFileOps } from '../../log-store/node-file-ops.js';
-import type { StoreTrace } from '../../log-store/store-trace.js';
 import { GroupMembership } from '../../group/membership/group-membership.js';
-import { settledConfigurationOf } from '../../wire/calls/settled-configuration.js';
+import { ColocatedApplicationCheck } from '../../group/observing/colocated-application-check.js';
 import { GroupCalls } from '../../group/observing/group-calls.js';
 import { LeaderCalls } from '../../group/observing/leader-calls.js';
-import { colocatedMember } from '../../group/observing/colocated-member.js';
-import { Neighbour } from '../../group/observing/neighbour.js';
-import { ObserverEngine } from '../../group/observing/observer-engine.js';
-import { partsOf } from '../../group/replicated-log/applied-state.js';
-import { DirectReports } from '../../jobs/reports/direct-reports.js';
-import { OwnerProbe } from '../../jobs/reports/owner-probe.js';
-import type { ReportChannel } from '../../jobs/reports/report-channel.js';
-import { StoredReports } from '../../jobs/reports/stored-reports.js';
+import type { GroupOptions } from '../../group/options/group-options.js';
+import type { GroupConfig } from '../../group/options/parse-group-options.js';
 import { GroupLog } from '../../group/replicated-log/group-log.js';
 import { commandsOf } from '../../group/replicated-log/later-command.js';
-import { type Clock, SystemClock } from '../../primitives/clock.js';
-import { GroupReplica } from '../../group/runtime/group-replica.js';
+import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import { notBegun } from '../../group/runtime/obstacle.js';
+import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
+import { GroupJobs, type GroupJobsOptions } from '../../jobs/group-jobs.js';
+import { type Clock, SystemClock } from '../../primitives/clock.js';
+import { GroupStoppedError } from '../../primitives/errors/leader-errors.js';
 import type { Obstacle } from '../../wire/calls/member-status.js';
-import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
-import type { ReplicaPorts, ReplicaUser } from '../../group/runtime/replica-ports.js';
-import { SharedLogReplica } from '../../engines/shared-log/shared-log-replica.js';
-import { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
+import { settledConfigurationOf } from '../../wire/calls/settled-configuration.js';
+import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
+import type { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
 import { MemberRejections } from '../../wire/transport/member-rejections.js';
-import { encodeExport } from '../../engines/moving/exported-state.js';
-import { peerStreamSecret } from '../../wire/transport/peer-stream.js';
 import { isColocated, processSocketOf } from '../http/process-socket.js';
+import { type AssembledGroup, type GroupParts, assembleGroup, observerChecks } from './assemble-group.js';
 import { catchUpAtStart } from './catch-up-at-start.js';
+import { clusterWorkerProblem } from './cluster-worker.js';
+import { type GroupDeclaration, configOf } from './group-declaration.js';
 import { GroupShutdown } from './group-shutdown.js';
 import { MemberQueries } from './member-queries.js';
-import { clusterWorkerProblem } from './cluster-worker.js';
 import type { ReplicaFitness, ReplicaStatus } from './replica-status.js';
 import { withRestoreAdvice } from './restore-advice.js';
 
@@ -59,60 +43,51 @@ export class HostedGroup {
   readonly log: GroupLog<unknown, unknown>;
   /** The group's `Membership`, which `@InjectMembership` also provides. */
   readonly membership: GroupMembership;
-  /** The group's jobs, for use within this package. Applications use `LeaderJobs`. */
+  /** @internal Applications use `LeaderJobs`. */
   readonly jobs: GroupJobs;
   /** A random id that identifies this run of the process. It changes with every restart. */
   readonly bootId = randomUUID();
   readonly clock: Clock;
-  /** Whether the application has no HTTP server of its own. It must be set before `start` is called. */
+  /** @internal Whether the application has no HTTP server of its own. */
   isStandalone = false;
-  /** The HTTP transport to the other members. It is undefined if the options supply a custom transport. */
+  /** @internal The transport to the other members. Only embedded Raft without a custom transport has it. */
   http: HttpPeerTransport | undefined;
-  /**
-   * Tracks the group ids of this member and its peers. It is undefined if the options supply a custom transport, which
-   * does not exchange group ids.
-   */
+  /** @internal Tracks the group ids of this member and its peers. It is defined whenever `http` is. */
   peerIdentities: PeerIdentities | undefined;
-  private sharedLog: SharedLogReplica | undefined;
-  private folder: IdentityFile | undefined;
-  /** Tracks the members whose URL is served by something else, such as an unrelated server. */
+  /** @internal Tracks the members whose URL is served by something else, such as an unrelated server. */
   readonly refusals: MemberRejections;
-  private readonly seed = randomInt(2 ** 47);
-  private readonly memberQueries: MemberQueries;
-  private parsed: GroupConfig;
-  private observer: ReplicaObserver | undefined;
-  private current: GroupReplica | undefined;
+  private readonly parts: GroupParts;
   private readonly shutdown = new GroupShutdown(this);
-  private readonly probe: OwnerProbe;
-  private isCommand: boolean;
-  private neighbour: Neighbour | undefined;
-  private readonly calls: GroupCalls;
-  private readonly leaderCalls: LeaderCalls;
+  private declared: GroupDeclaration;
+  private parsed: GroupConfig;
+  private assembled: AssembledGroup | undefined;
 
-  constructor(
-    private options: GroupOptions & { readonly observer?: boolean },
-    jobOptions?: GroupJobsOptions,
-  ) {
-    this.parsed = parseGroupOptions(options, this.seed);
-    this.clock = this.config.ports.clock ?? new SystemClock();
-    const { name, nodeId } = this.config;
-    this.election = new GroupElection(() => this.current, name, nodeId);
-    this.calls = new GroupCalls(name, this.config.auth);
-    this.leaderCalls = new LeaderCalls(this.calls);
-    this.probe = new OwnerProbe(this.calls, { id: nodeId, ownsUrl: this.config.sharedLog === undefined });
-    this.isCommand = options.observer === true;
-    this.log = new GroupLog(
-      () => this.current,
-      name,
-      () => (this.isObserver ? this.leaderCalls : undefined),
-    );
-    this.membership = new GroupMembership(() => this.current, name);
-    this.jobs = new GroupJobs(() => this.current, name, this.election, jobOptions);
+  /** @internal */
+  constructor(options: GroupOptions & { readonly observer?: boolean }, jobOptions?: GroupJobsOptions) {
+    this.declared = { options, seed: randomInt(2 ** 47), isStandalone: false, basePath: '' };
+    this.parsed = configOf(this.declared);
+    const { name, nodeId, auth, ports } = this.config;
+    const replica = (): GroupReplica | undefined => this.replica;
+    const calls = new GroupCalls(name, auth);
+    const leaderCalls = new LeaderCalls(calls);
+    this.clock = ports.clock ?? new SystemClock();
+    this.election = new GroupElection(replica, name, nodeId);
+    this.log = new GroupLog(replica, name, () => (this.isObserver ? leaderCalls : undefined));
+    this.membership = new GroupMembership(replica, name);
+    this.jobs = new GroupJobs(replica, name, this.election, jobOptions);
     this.refusals = new MemberRejections(
       () => this.clock.now(),
-      (rejection) => this.observer?.memberRejects?.(rejection),
+      (rejection) => this.replica?.user.observer.memberRejects?.(rejection),
     );
-    this.memberQueries = new MemberQueries(name, this.config.auth, () => this.peerIdentities, this.refusals);
+    this.parts = {
+      clock: this.clock,
+      bootId: this.bootId,
+      jobs: this.jobs,
+      calls,
+      queries: new MemberQueries(name, auth, () => this.peerIdentities, this.refusals),
+      rejections: this.refusals,
+      applicationCheck: new ColocatedApplicationCheck(replica, calls),
+    };
   }
 
   /** @deprecated Use `peerIdentities`. */
@@ -124,42 +99,30 @@ export class HostedGroup {
     return this.parsed;
   }
 
-  /**
-   * Sets the application's base path, and must be called before `start`. All members run the same application, so the
-   * path is appended to every member URL that has no path.
-   */
+  /** @internal An alternative to passing `basePath` to `start`. */
   servedBelow(path: string): void {
-    if (path === '') return;
-    const below = (member: MemberOptions): MemberOptions =>
-      splitMemberUrl(member.url).path === '' ? { ...member, url: member.url.replace(/\/$/, '') + path } : member;
-    const { members, joining } = this.options;
-    this.parsed = parseGroupOptions(
-      { ...this.options, members: members.map(below), ...(joining && { joining: below(joining) }) },
-      this.seed,
-    );
+    if (path !== '') this.declare({ basePath: path });
   }
 
-  /**
-   * Declares that the application uses the group for nothing but jobs, which lets the engine choose a longer lease. It
-   * must be called before `servedBelow` and `start`.
-   */
+  /** @internal An alternative to passing `onlyJobs` to `start`. */
   usedOnlyForJobs({ hasJobs }: { readonly hasJobs: boolean }): void {
-    const engine = this.config.sharedLog?.forJobs;
-    // A process without jobs that may lead evidently wants leader election, so it keeps the shorter default lease.
-    if (engine === undefined || (!hasJobs && this.options.lead !== false)) return;
-    this.options = { ...this.options, engine };
-    this.parsed = parseGroupOptions(this.options, this.seed);
+    this.declare({ onlyJobs: { hasJobs } });
   }
 
-  /** The leader's `bootId` if it shares this process's URL, as cluster workers on one port do, or else undefined. */
+  /** @internal Returns the checks that keep an observer from leading. `start` adds them itself. */
+  objections(): readonly FitnessCheck[] {
+    return observerChecks({ ...this.declared, isStandalone: this.isStandalone }, this.parts);
+  }
+
+  /** @internal The leader's `bootId` if it shares this process's URL, as cluster workers on one port do. */
   get leaderBehindOwnUrl(): string | undefined {
-    const leader = this.sharedLog?.leader;
+    const leader = this.assembled?.server?.leader;
     return leader?.url === this.config.self.url ? leader.bootId : undefined;
   }
 
   /**
-   * Returns the path of the leader's IPC socket if the leader is another process on this machine with the same URL, as
-   * with cluster workers on one port. Unlike the URL, the socket reaches only the leader. It does not use TLS.
+   * @internal Returns the path of the leader's IPC socket if the leader is another process on this machine with the
+   * same URL. Unlike the URL, the socket reaches only the leader. It does not use TLS.
    */
   async leaderSocket(): Promise<string | undefined> {
     const bootId = this.leaderBehindOwnUrl;
@@ -169,11 +132,12 @@ export class HostedGroup {
 
   /** Whether a failover of the database that stores the log could lose acknowledged writes; undefined if unknown. */
   get serverRisksLoss(): boolean | undefined {
-    return this.sharedLog?.risksLoss;
+    return this.assembled?.server?.risksLoss;
   }
 
+  /** @internal */
   get replica(): GroupReplica | undefined {
-    return this.current;
+    return this.assembled?.replica;
   }
 
   /**
@@ -181,188 +145,33 @@ export class HostedGroup {
    * receives no calls.
    */
   get isObserver(): boolean {
-    return this.isCommand || this.neighbour?.leadsInstead === true;
+    return this.assembled?.isObserver() ?? this.declared.options.observer === true;
   }
 
-  /**
-   * Returns the built-in checks that, like the application's `@FitToLead` methods, can keep this process from leading.
-   * They fail for an observer (a non-member, such as a script). Only PostgreSQL and etcd need them, because with
-   * embedded Raft an observer does not take part in elections.
-   */
-  objections(): readonly FitnessCheck[] {
-    if (this.config.sharedLog === undefined) return [];
-    if (this.isCommand)
-      return [{ name: 'the check that neither the observer option nor LEADER_OBSERVER is set', run: () => false }];
-    if (!this.isStandalone) return [];
-    this.neighbour = new Neighbour(() => this.current, this.calls);
-    return [this.neighbour];
-  }
-
-  async start(given: ReplicaUser): Promise<void> {
-    const { config, clock, bootId } = this;
-    const reluctance = this.options.lead === false ? 'configured' : given.reluctance;
-    const user: ReplicaUser = { ...given, reluctance };
-    this.observer = user.observer;
-    if (config.sharedLog !== undefined) {
-      const settings = {
-        engine: config.sharedLog,
-        clock,
-        bootId,
-        acceptedSecrets: this.acceptedSecrets,
-        isObserver: this.isCommand,
-      };
-      this.sharedLog = new SharedLogReplica(
-        { ...settings, sighted: (...found) => this.probe.sighted(...found) },
-        config.name,
-      );
-      await this.run(config, { clock, engine: this.sharedLog }, user);
-      await this.neighbour?.run();
-    } else {
-      const mayBeCommand = this.isStandalone && config.ports.logStore === undefined;
-      const colocated = mayBeCommand ? await colocatedMember(config, this.calls) : undefined;
-      if (colocated !== undefined) this.servedBelow(splitMemberUrl(colocated).path);
-      this.isCommand ||= colocated !== undefined;
-      await (this.isCommand ? this.observe(user) : this.startOnRaft(user)).catch((error: unknown) => {
-        const rejection = clusterWorkerProblem(error);
-        if (rejection !== undefined) user.observer.problem?.(rejection, error);
-        throw error;
-      });
-    }
-    if (this.canCatchUp) await catchUpAtStart(this.current as GroupReplica, this.log, this.sharedLog);
-  }
-
-  /**
-   * Hashes of the authentication secrets that this process accepts, to compare with the group's secret. Undefined skips
-   * the comparison, as for `replaceSecret` and for an observer (a non-member), which can never take over the group.
-   */
-  private get acceptedSecrets(): readonly string[] | undefined {
-    const { auth } = this.config;
-    if (this.isCommand || this.options.replaceSecret === true) return undefined;
-    return auth === 'none' ? [] : auth.fingerprints;
-  }
-
-  private async observe(user: ReplicaUser): Promise<void> {
-    const { config, clock } = this;
-    // An observer (a process that uses the group without being a member) stores no log, so it needs no snapshots.
-    const limits = { ...config.limits, snapshotEveryEntries: 0, snapshotEveryBytes: 0 };
-    const engine = new ObserverEngine(this.calls, clock, config.self);
-    await this.run({ ...config, nodeId: `${config.nodeId}-observer`, limits }, { clock, engine }, user);
-  }
-
-  /**
-   * Whether startup can wait for this process to catch up with the log without deadlocking. It would deadlock if
-   * catching up needs other members, which can connect only after startup, or a test clock that is advanced later.
-   */
-  private get canCatchUp(): boolean {
-    const { sharedLog, members, isJoining, ports } = this.config;
-    const isAlone = sharedLog !== undefined || (members.length === 1 && !isJoining);
-    return this.isObserver || (this.isStandalone && isAlone && ports.clock === undefined);
-  }
-
-  private async startOnRaft(user: ReplicaUser): Promise<void> {
-    const { config, clock } = this;
-    const { name, nodeId, members, auth, dataDir, ports } = config;
-    const { observer } = user;
-    this.folder = ports.logStore === undefined ? new IdentityFile(nodeFileOps, dataDir, name) : undefined;
-    const stored = await this.folder?.read(nodeId);
-    const onSettled = (groupId: string): void => {
-      observer.groupFounded?.(groupId);
-      this.storeIdentity(observer, identity);
-    };
-    const identity = new GroupIdentity(stored?.groupId, onSettled, stored?.origin);
-    const peerIdentities = new PeerIdentities(
-      identity,
-      config.self.url,
-      () => clock.now(),
-      (found) => observer.otherGroup?.(found),
-      members.length,
-    );
-    this.peerIdentities = ports.transport === undefined ? peerIdentities : undefined;
-    this.http =
-      ports.transport === undefined
-        ? new HttpPeerTransport({
-            group: name,
-            self: nodeId,
-            members,
-            auth,
-            streamSecret: peerStreamSecret(auth, name),
-            clock,
-            bootId: this.bootId,
-            peerIdentities,
-            refusals: this.refusals,
-            onSecondProcess: (found) => user.observer.secondProcess?.(found),
-            controlTimeoutMs: config.raft.electionTimeoutMaxMs,
-          })
-        : undefined;
-    if (this.http !== undefined) await this.rejectSecondProcess();
-    const transport = ports.transport ?? (this.http as HttpPeerTransport);
-    const { decorate } = ports;
-    const files = decorate?.files?.(nodeFileOps);
-    const onTrace = (event: StoreTrace): void => {
-      if (event.kind === 'setAside')
-        user.observer.storeLost?.(`it was damaged and is kept in ${join(dataDir, event.folder)}: ${event.why}`);
-    };
-    const onDamage = config.onDamage === 'refetch' ? 'setAside' : 'refuse';
-    const store =
-      ports.logStore ??
-      new FileLogStore({
-        onDamage,
-        trace: onTrace,
-        dataDir,
-        groupName: name,
-        partsOf,
-        ...(files && { files }),
-        onFailure: (error) => this.current?.fail(error),
-        onCondition: (condition) => this.current?.storeConditionChanged(condition),
-      });
-    const { http } = this;
-    await this.run(
-      config,
-      {
-        clock,
-        store: decorate?.store?.(store) ?? store,
-        transport: decorate?.transport?.(transport) ?? transport,
-        bootId: this.bootId,
-        ...(http && {
-          peerIdentities,
-          queryHistory: (member) => this.memberQueries.queryHistory(member),
-          queryFitness: (member, needs) => this.memberQueries.isFit(member, 2 * config.limits.fitnessTimeoutMs, needs),
-          reach: (members) => http.reach(members),
-          fetchPart: (member, name) => this.memberQueries.snapshotPart(member, name),
-        }),
-      },
-      user,
-    );
-    this.storeIdentity(observer, identity);
-  }
-
-  private async run(config: GroupConfig, ports: ReplicaPorts, user: ReplicaUser): Promise<void> {
-    const { bootId, probe } = this;
-    const hasReports = !this.isCommand && (this.sharedLog ?? this.http) !== undefined;
-    const openReports = hasReports ? (replica: GroupReplica) => this.reportChannelOf(replica) : undefined;
-    const extension = this.jobs.extension({ bootId, probe, openReports, server: this.sharedLog });
-    const replica = new GroupReplica(config, ports, user, extension);
-    this.current = replica;
-    replica.changes.on(() => this.election.announce());
-    await replica.start().catch((error: unknown) => {
-      throw withRestoreAdvice(error, this.config);
+  /** @internal Assembles the group from what the application declares, and starts it. */
+  async start(user: ReplicaUser, declared: Partial<GroupDeclaration> = {}): Promise<void> {
+    this.declare(declared);
+    const reluctance = this.declared.options.lead === false ? 'configured' : user.reluctance;
+    const group = await assembleGroup(this.declared, this.parts, { ...user, reluctance });
+    this.assembled = group;
+    this.parsed = group.config;
+    this.http = group.http;
+    this.peerIdentities = group.peerIdentities;
+    group.replica.changes.on(() => this.election.announce());
+    await group.start().catch((error: unknown) => {
+      const problem = clusterWorkerProblem(error);
+      if (problem !== undefined) user.observer.problem?.(problem, error);
+      throw withRestoreAdvice(error, group.config);
     });
+    // Waiting would deadlock if it needs other members, or a test clock that is advanced only after startup.
+    const canWait = !group.needsPeers && group.config.ports.clock === undefined;
+    if (this.isObserver || (this.isStandalone && canWait)) await catchUpAtStart(group.replica, this.log, group.server);
   }
 
-  private reportChannelOf(replica: GroupReplica): ReportChannel {
-    const { sharedLog: engine, name: group } = this.config;
-    if (engine === undefined) return new DirectReports(replica, this.calls);
-    return new StoredReports({ engine, group, clock: this.clock }, (report) => this.jobs.received(report));
-  }
-
-  // Saves this member's ids to its data folder without waiting. The log store also reports a disk that rejects writes.
-  private storeIdentity(observer: ReplicaObserver, { id, isSettled, origin }: GroupIdentity): void {
-    const groupId = isSettled ? id : undefined;
-    this.folder
-      ?.write({ member: this.config.nodeId, origin, groupId, bootId: this.bootId, url: this.config.self.url })
-      .catch((error: unknown) =>
-        observer.problem?.('the identity of this member could not be written to its folder', error),
-      );
+  private declare(declared: Partial<GroupDeclaration>): void {
+    this.isStandalone = declared.isStandalone ?? this.isStandalone;
+    this.declared = { ...this.declared, ...declared, isStandalone: this.isStandalone };
+    this.parsed = configOf(this.declared);
   }
 
   /**
@@ -387,26 +196,27 @@ export class HostedGroup {
   }
 
   /**
-   * Registers a function that `handOver` awaits after leadership has moved, so that running jobs can finish. No timeout
-   * applies, so `finished` must resolve by itself.
+   * @internal Registers a function that `handOver` awaits after leadership has moved, so that running jobs can finish.
+   * No timeout applies, so `finished` must resolve by itself.
    */
   afterHandOver(finished: () => Promise<void>): void {
     this.shutdown.after.push(finished);
   }
 
+  /** @internal */
   async stop(): Promise<void> {
-    await this.current?.stop();
-    await this.current?.extension.close?.();
-    await this.folder?.idle();
-    await this.memberQueries.close();
-    await this.calls.close();
+    await this.replica?.stop();
+    await this.replica?.extension.close?.();
+    await this.assembled?.identityFile?.idle();
+    await this.parts.queries.close();
+    await this.parts.calls.close();
   }
 
   /** Returns this replica's current status, which is also the response to `GET /leader/status`. */
   status(): ReplicaStatus {
     const state = this.election.state();
     const { leader, leaderUrl } = state;
-    const age = this.current?.status === undefined ? Infinity : this.current.running.leaderContactAgeMs();
+    const age = this.replica?.status === undefined ? Infinity : this.replica.running.leaderContactAgeMs();
     return {
       group: state.group,
       id: state.id,
@@ -415,28 +225,28 @@ export class HostedGroup {
       role: state.role,
       leader: leader === undefined || leaderUrl === undefined ? null : { id: leader, url: leaderUrl },
       inOffice: state.inOffice,
-      firstLogIndex: this.current?.status === undefined ? 1 : this.current.running.status().firstLogIndex,
+      firstLogIndex: this.replica?.status === undefined ? 1 : this.replica.running.status().firstLogIndex,
       lastLogIndex: state.lastLogIndex,
       lastLogTerm: state.lastLogTerm,
       commitIndex: state.commitIndex,
       appliedIndex: state.appliedIndex,
       bootId: this.bootId,
       leaderContactAgeMs: Number.isFinite(age) ? Math.round(age) : null,
-      storage: this.current?.storeCondition ?? 'writable',
+      storage: this.replica?.storeCondition ?? 'writable',
       obstacle: this.obstacle() ?? null,
-      history: this.current?.history ?? 'unknown',
-      beganWith: this.current?.beganWith ?? [],
+      history: this.replica?.history ?? 'unknown',
+      beganWith: this.replica?.beganWith ?? [],
       groupId: this.peerIdentities?.own.isSettled === true ? (this.peerIdentities.own.id ?? null) : null,
       sharesLog: this.config.sharedLog !== undefined,
-      digest: this.current?.state.digest() ?? null,
+      digest: this.replica?.state.digest() ?? null,
       commands: this.commands,
       commandsNeeded: this.commandsNeeded,
       standalone: this.isStandalone,
       // Omit the member list on PostgreSQL and etcd, where no process knows all members and no client needs the list.
       configuration:
-        this.current?.status === undefined || this.config.sharedLog !== undefined
+        this.replica?.status === undefined || this.config.sharedLog !== undefined
           ? null
-          : settledConfigurationOf(this.current.running.status()),
+          : settledConfigurationOf(this.replica.running.status()),
     };
   }
 
@@ -446,7 +256,7 @@ export class HostedGroup {
    * @param lagMax - How many committed entries may be waiting to be applied. Default: 1000.
    */
   obstacle(lagMax?: number): Obstacle | undefined {
-    return this.current === undefined ? notBegun : this.current.obstacle(lagMax);
+    return this.replica === undefined ? notBegun : this.replica.obstacle(lagMax);
   }
 
   /**
@@ -459,9 +269,9 @@ export class HostedGroup {
    * @throws `GroupStoppedError` if the group is not running.
    */
   exportState(): Uint8Array {
-    const { current, config } = this;
-    if (current?.isOpen !== true) throw new GroupStoppedError(config.name);
-    const { state, running } = current;
+    const { replica, config } = this;
+    if (replica?.isOpen !== true) throw new GroupStoppedError(config.name);
+    const { state, running } = replica;
     const head = { group: config.name, index: state.appliedIndex, term: running.status().term };
     return encodeExport({ ...head, data: state.snapshot() });
   }
@@ -481,10 +291,10 @@ export class HostedGroup {
    */
   commandsOfOthers(): Promise<readonly { readonly id: string; readonly commands: number | undefined }[]> {
     const { self, members, sharedLog } = this.config;
-    const all = sharedLog === undefined ? (this.current?.members ?? members) : members;
+    const all = sharedLog === undefined ? (this.replica?.members ?? members) : members;
     const others = all.filter(({ id }) => id !== self.id);
     return Promise.all(
-      others.map(async (member) => ({ id: member.id, commands: await this.memberQueries.commandsOf(member) })),
+      others.map(async (member) => ({ id: member.id, commands: await this.parts.queries.commandsOf(member) })),
     );
   }
 
@@ -493,44 +303,31 @@ export class HostedGroup {
    * that support only a lower version have stopped.
    */
   get commandsNeeded(): number {
-    return this.current?.state.commandsNeeded ?? 0;
+    return this.replica?.state.commandsNeeded ?? 0;
   }
 
   private get commands(): number {
-    return this.current === undefined ? 0 : commandsOf(this.current.user.stateMachine);
+    return this.replica === undefined ? 0 : commandsOf(this.replica.user.stateMachine);
   }
 
-  /** Runs this replica's fitness checks and returns the response to `GET /leader/fitness`. */
+  /** @internal Runs this replica's fitness checks and returns the response to `GET /leader/fitness`. */
   async fitness(): Promise<ReplicaFitness> {
-    const { current } = this;
-    if (current?.isOpen !== true) throw new GroupStoppedError(this.config.name);
-    const unfitReason = await current.unfitReason();
+    const { replica } = this;
+    if (replica?.isOpen !== true) throw new GroupStoppedError(this.config.name);
+    const unfitReason = await replica.unfitReason();
     const { name: group, nodeId: id } = this.config;
     const jobs = !this.jobs.hasJobsOfLeader && { hasJobs: false as const };
     return { group, id, fit: unfitReason === undefined, why: unfitReason ?? null, ...jobs };
   }
 
-  /** Handles a request that `nominee` start an election. Returns why it was rejected, or undefined if accepted. */
+  /** @internal Handles a request that `nominee` start an election. Returns the reason if it is rejected. */
   nominated(nomination: { readonly observedTerm: number; readonly nominee: string }): string | undefined {
-    const { current } = this;
-    if (current?.isOpen !== true) throw new GroupStoppedError(this.config.name);
+    const { replica } = this;
+    if (replica?.isOpen !== true) throw new GroupStoppedError(this.config.name);
     const observedTerm = nomination.observedTerm as Term;
-    return current.hint({
+    return replica.hint({
       kind: (nomination.nominee as ReplicaId) === this.config.nodeId ? 'nominate' : 'forgetLeader',
       observedTerm,
     });
-  }
-
-  /**
-   * Throws if another process already runs as this member. This process is not listening yet, so any response from its
-   * address comes from another process.
-   *
-   * The check is best effort. It misses a process that is paused or starts at the same moment. In that case, the other
-   * members receive messages from both processes and log an error.
-   */
-  private async rejectSecondProcess(): Promise<void> {
-    const { name, self } = this.config;
-    const boot = await this.memberQueries.processAt(self);
-    if (boot !== undefined && boot !== this.bootId) throw new MemberInUseError(name, self.id, self.url, boot);
   }
 }

@@ -21,6 +21,7 @@ import type { LeaderModuleOptions } from '../leader-module-options.js';
 import { jobSpans } from '../monitoring/job-spans.js';
 import { LeaderMetrics } from '../monitoring/leader-metrics.js';
 import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
+import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
 import { jobSettingsProblems } from '../../jobs/nest/job-settings.js';
 import { ScheduledJobs } from '../../jobs/nest/scheduled-jobs.js';
 import { findSchedulerRegistry } from '../../jobs/nest/scheduler-registry.js';
@@ -135,20 +136,11 @@ export class LeaderGroups
           `jobs.overrides names ${JSON.stringify(name)}, but no loaded module has such a job. The jobs are: ${userCode.jobNames.join(', ')}`,
         );
     this.accept(userCode);
-    for (const group of this.all) {
-      // Despite its type, `httpAdapter` is null in an application without HTTP.
-      group.isStandalone = !this.adapterHost.httpAdapter;
-      const { needsLeader, jobs } = codes.get(group.config.name) as GroupUserCode;
-      if (!needsLeader && !this.memberStreams.hasAdded(group))
-        group.usedOnlyForJobs({ hasJobs: [jobs.intervals, jobs.crons, jobs.handlers ?? []].flat().length > 0 });
-      group.servedBelow(this.basePath);
-    }
     // Register the hooks and jobs of all groups before any group starts, so that lazily loaded modules can add theirs.
     for (const group of this.all) {
       const { name, limits } = group.config;
       const first = this.workOf(group, codes.get(name) as GroupUserCode);
-      const fitness = [...group.objections(), ...first.fitness];
-      this.work.set(name, new LeaderWork({ ...first, fitness }, limits.hookTimeoutMs / 2));
+      this.work.set(name, new LeaderWork(first, limits.hookTimeoutMs / 2));
     }
     for (const group of this.all) await this.startGroup(group, codes.get(group.config.name) as GroupUserCode);
     this.signalStarted();
@@ -236,19 +228,26 @@ export class LeaderGroups
     return { ...code, jobs: scheduled };
   }
 
-  private async startGroup(group: HostedGroup, { stateMachine }: GroupUserCode): Promise<void> {
+  private async startGroup(group: HostedGroup, { stateMachine, needsLeader, jobs }: GroupUserCode): Promise<void> {
     const { name } = group.config;
     const work = this.work.get(name) as LeaderWork;
     this.metrics?.watch(group);
     group.jobs.observe(jobSpans(name));
     group.jobs.observe({ warning: (text) => this.logger.warn(`[${name}] ${text}`) });
-    await group.start({
+    const user: ReplicaUser = {
       reluctance: this.waitsForListener ? 'starting' : undefined,
       stateMachine,
       hooks: work,
       fitness: work.fitness,
       observer: this.observer(group),
       onFatal: (error) => this.fatal(name, error),
+    };
+    const hasJobs = [jobs.intervals, jobs.crons, jobs.handlers ?? []].flat().length > 0;
+    await group.start(user, {
+      // Despite its type, `httpAdapter` is null in an application without HTTP.
+      isStandalone: !this.adapterHost.httpAdapter,
+      basePath: this.basePath,
+      onlyJobs: needsLeader || this.memberStreams.hasAdded(group) ? undefined : { hasJobs },
     });
     const tables = group.config.sharedLog?.tablesOf?.(name);
     const ormWarning = tables && mikroOrmWarning(this.discovery, tables);

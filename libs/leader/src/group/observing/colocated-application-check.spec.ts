@@ -3,10 +3,10 @@ import type { MemberReply, MemberStatus } from '../../wire/calls/member-status.j
 import type { GroupReplica } from '../runtime/group-replica.js';
 import { StatusWatch } from '../runtime/status-watch.js';
 import { ManualClock } from '../../testing/manual-clock.js';
-import { Neighbour } from './neighbour.js';
+import { ColocatedApplicationCheck } from './colocated-application-check.js';
 
 /** Sets up a CLI script whose member URL is already served by an application with the global prefix `/api`. */
-function command({ isFit = true, leader = 'web' } = {}) {
+function script({ isFit = true, leader = 'web' } = {}) {
   const clock = new ManualClock();
   const application = { answers: true };
   const replica = {
@@ -24,20 +24,20 @@ function command({ isFit = true, leader = 'web' } = {}) {
     status: (member: { readonly url: string }) => Promise.resolve(status(member)),
     isFit: () => Promise.resolve(isFit),
   };
-  return { clock, application, neighbour: new Neighbour(() => replica, calls) };
+  return { clock, application, check: new ColocatedApplicationCheck(() => replica, calls) };
 }
 
 it("a CLI script that shares an application's member URL may lead only once the application has been down for 30 s, longer than a restart takes", async () => {
-  const { clock, application, neighbour } = command();
+  const { clock, application, check } = script();
 
-  const mayLead = [await neighbour.run()];
+  const mayLead = [await check.run()];
   application.answers = false;
   for (const ms of [20_000, 9_000, 2_000]) {
     await clock.advance(ms);
-    mayLead.push(await neighbour.run());
+    mayLead.push(await check.run());
   }
   application.answers = true;
-  mayLead.push(await neighbour.run());
+  mayLead.push(await check.run());
 
   expect(mayLead).toEqual([false, false, false, true, true]);
 });
@@ -48,8 +48,8 @@ it.each([
 ])(
   'a CLI script, which normally leaves leadership to the running application at the same member URL, may lead if that application %s',
   async (_, circumstances) => {
-    const { neighbour } = command(circumstances);
+    const { check } = script(circumstances);
 
-    expect([await neighbour.run(), neighbour.leadsInstead]).toEqual([true, false]);
+    expect([await check.run(), check.isObserver]).toEqual([true, false]);
   },
 );

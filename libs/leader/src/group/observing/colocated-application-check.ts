@@ -21,7 +21,7 @@ const goneMs = 30_000;
  * If the application is not running, or has been gone for `goneMs`, this process permanently becomes an ordinary
  * member.
  */
-export class Neighbour implements FitnessCheck {
+export class ColocatedApplicationCheck implements FitnessCheck {
   private seenAt = -Infinity;
   private isGone = false;
 
@@ -30,7 +30,7 @@ export class Neighbour implements FitnessCheck {
     private readonly calls: Pick<GroupCalls, 'responds' | 'status' | 'isFit'>,
   ) {}
 
-  get leadsInstead(): boolean {
+  get isObserver(): boolean {
     return !this.isGone;
   }
 

@@ -1,0 +1,246 @@
+import { join } from 'node:path';
+import { SharedLogReplica } from '../../engines/shared-log/shared-log-replica.js';
+import type { FitnessCheck } from '../../group/election/fitness.js';
+import { IdentityFile } from '../../group/identity/identity-file.js';
+import type { ColocatedApplicationCheck } from '../../group/observing/colocated-application-check.js';
+import { colocatedMember } from '../../group/observing/colocated-member.js';
+import type { GroupCalls } from '../../group/observing/group-calls.js';
+import { ObserverEngine } from '../../group/observing/observer-engine.js';
+import type { GroupConfig } from '../../group/options/parse-group-options.js';
+import { partsOf } from '../../group/replicated-log/applied-state.js';
+import { GroupReplica } from '../../group/runtime/group-replica.js';
+import type { RaftPorts, ReplicaUser } from '../../group/runtime/replica-ports.js';
+import type { GroupJobs } from '../../jobs/group-jobs.js';
+import { DirectReports } from '../../jobs/reports/direct-reports.js';
+import { OwnerProbe } from '../../jobs/reports/owner-probe.js';
+import { StoredReports } from '../../jobs/reports/stored-reports.js';
+import { FileLogStore } from '../../log-store/file-log-store.js';
+import { nodeFileOps } from '../../log-store/node-file-ops.js';
+import type { SharedLogEngine } from '../../log-store/shared-log.js';
+import type { Clock } from '../../primitives/clock.js';
+import { MemberInUseError } from '../../primitives/errors/leader-errors.js';
+import { splitMemberUrl } from '../../primitives/member-rules.js';
+import { GroupIdentity } from '../../wire/group-id/group-identity.js';
+import { PeerIdentities } from '../../wire/group-id/peer-identities.js';
+import { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
+import type { MemberRejections } from '../../wire/transport/member-rejections.js';
+import { peerStreamSecret } from '../../wire/transport/peer-stream.js';
+import { type GroupDeclaration, configOf } from './group-declaration.js';
+import type { MemberQueries } from './member-queries.js';
+
+/** The objects that a group has in every mode, and that exist before it is assembled. */
+export interface GroupParts {
+  readonly clock: Clock;
+  readonly bootId: string;
+  readonly jobs: GroupJobs;
+  readonly calls: GroupCalls;
+  readonly queries: MemberQueries;
+  readonly rejections: MemberRejections;
+  readonly applicationCheck: ColocatedApplicationCheck;
+}
+
+/** A group that has been built for its mode, but has not started. */
+export interface AssembledGroup {
+  readonly config: GroupConfig;
+  readonly replica: GroupReplica;
+  readonly server?: SharedLogReplica;
+  readonly http?: HttpPeerTransport;
+  readonly peerIdentities?: PeerIdentities;
+  readonly identityFile?: IdentityFile;
+  /** Whether catching up needs other members, which can connect only after startup. */
+  readonly needsPeers: boolean;
+  isObserver(): boolean;
+  start(): Promise<void>;
+}
+
+/** Chooses a group's mode, and builds the group: on PostgreSQL or etcd, on embedded Raft, or as an observer of Raft. */
+export async function assembleGroup(
+  declared: GroupDeclaration,
+  parts: GroupParts,
+  user: ReplicaUser,
+): Promise<AssembledGroup> {
+  const config = configOf(declared);
+  if (config.sharedLog !== undefined) return onServer(config.sharedLog, declared, parts, user);
+  const mayBeScript = declared.isStandalone && config.ports.logStore === undefined;
+  const colocated = mayBeScript ? await colocatedMember(config, parts.calls) : undefined;
+  if (colocated === undefined && declared.options.observer !== true) return onRaft(config, parts, user);
+  const basePath = (colocated && splitMemberUrl(colocated).path) || declared.basePath;
+  return asObserver(configOf({ ...declared, basePath }), parts, user);
+}
+
+/**
+ * Returns the built-in fitness checks that keep an observer from leading. Only PostgreSQL and etcd need them, because
+ * with embedded Raft an observer does not take part in elections.
+ */
+export function observerChecks({ options, isStandalone }: GroupDeclaration, parts: GroupParts): FitnessCheck[] {
+  if (options.engine?.kind !== 'sharedLog') return [];
+  if (options.observer === true)
+    return [{ name: 'the check that neither the observer option nor LEADER_OBSERVER is set', run: () => false }];
+  return isStandalone ? [parts.applicationCheck] : [];
+}
+
+function onServer(
+  engine: SharedLogEngine,
+  declared: GroupDeclaration,
+  parts: GroupParts,
+  user: ReplicaUser,
+): AssembledGroup {
+  const { clock, bootId, jobs, calls, applicationCheck } = parts;
+  const config = configOf(declared);
+  const { name: group, auth } = config;
+  const isObserver = declared.options.observer === true;
+  const ownSecrets = auth === 'none' ? [] : auth.fingerprints;
+  // An observer can never take over the group, so its secrets need not match the group's.
+  const acceptedSecrets = isObserver || declared.options.replaceSecret === true ? undefined : ownSecrets;
+  const probe = new OwnerProbe(calls, { id: config.nodeId, ownsUrl: false });
+  const server = new SharedLogReplica(
+    { engine, clock, bootId, acceptedSecrets, isObserver, sighted: (...found) => probe.sighted(...found) },
+    group,
+  );
+  const openReports = (): StoredReports =>
+    new StoredReports({ engine, group, clock }, (report) => jobs.received(report));
+  const extension = jobs.extension({ bootId, probe, server, openReports: isObserver ? undefined : openReports });
+  const builtInChecks = observerChecks(declared, parts);
+  const mayBeScript = builtInChecks.includes(applicationCheck);
+  const replica = new GroupReplica(config, { clock, engine: server, builtInChecks }, user, extension);
+  return {
+    config,
+    replica,
+    server,
+    needsPeers: false,
+    isObserver: () => isObserver || (mayBeScript && applicationCheck.isObserver),
+    start: async () => {
+      await replica.start();
+      if (mayBeScript) await applicationCheck.run();
+    },
+  };
+}
+
+function asObserver(config: GroupConfig, parts: GroupParts, user: ReplicaUser): AssembledGroup {
+  const { clock, bootId, jobs, calls } = parts;
+  // An observer stores no log, so it needs no snapshots.
+  const limits = { ...config.limits, snapshotEveryEntries: 0, snapshotEveryBytes: 0 };
+  const replica = new GroupReplica(
+    { ...config, nodeId: `${config.nodeId}-observer`, limits },
+    { clock, engine: new ObserverEngine(calls, clock, config.self) },
+    user,
+    jobs.extension({ bootId, probe: new OwnerProbe(calls, { id: config.nodeId, ownsUrl: true }) }),
+  );
+  return { config, replica, needsPeers: false, isObserver: () => true, start: () => replica.start() };
+}
+
+async function onRaft(config: GroupConfig, parts: GroupParts, user: ReplicaUser): Promise<AssembledGroup> {
+  const { name, nodeId, self, members, dataDir, ports } = config;
+  const { clock, bootId, jobs, calls } = parts;
+  const { observer } = user;
+  const identityFile = ports.logStore === undefined ? new IdentityFile(nodeFileOps, dataDir, name) : undefined;
+  const stored = await identityFile?.read(nodeId);
+  // Nothing waits for this write. The log store also reports a disk that rejects writes.
+  const storeIdentity = (): void => {
+    const groupId = identity.isSettled ? identity.id : undefined;
+    identityFile
+      ?.write({ member: nodeId, origin: identity.origin, groupId, bootId, url: self.url })
+      .catch((error: unknown) =>
+        observer.problem?.('the identity of this member could not be written to its folder', error),
+      );
+  };
+  const onSettled = (groupId: string): void => {
+    observer.groupFounded?.(groupId);
+    storeIdentity();
+  };
+  const identity = new GroupIdentity(stored?.groupId, onSettled, stored?.origin);
+  const network: Network =
+    ports.transport === undefined ? overHttp(config, parts, user, identity) : { transport: ports.transport };
+  const { http, peerIdentities } = network;
+  const files = ports.decorate?.files?.(nodeFileOps);
+  const store =
+    ports.logStore ??
+    new FileLogStore({
+      onDamage: config.onDamage === 'refetch' ? 'setAside' : 'refuse',
+      trace: (event) => {
+        if (event.kind === 'setAside')
+          observer.storeLost?.(`it was damaged and is kept in ${join(dataDir, event.folder)}: ${event.why}`);
+      },
+      dataDir,
+      groupName: name,
+      partsOf,
+      ...(files && { files }),
+      onFailure: (error) => replica.fail(error),
+      onCondition: (condition) => replica.storeConditionChanged(condition),
+    });
+  const probe = new OwnerProbe(calls, { id: nodeId, ownsUrl: true });
+  const replica: GroupReplica = new GroupReplica(
+    config,
+    {
+      ...network,
+      clock,
+      bootId,
+      store: ports.decorate?.store?.(store) ?? store,
+      transport: ports.decorate?.transport?.(network.transport) ?? network.transport,
+    },
+    user,
+    jobs.extension({ bootId, probe, openReports: http && ((sender) => new DirectReports(sender, calls)) }),
+  );
+  return {
+    config,
+    replica,
+    http,
+    peerIdentities,
+    identityFile,
+    needsPeers: members.length > 1 || config.isJoining,
+    isObserver: () => false,
+    start: async () => {
+      if (http !== undefined) await rejectSecondProcess(config, parts);
+      await replica.start();
+      storeIdentity();
+    },
+  };
+}
+
+type Network = Omit<RaftPorts, 'clock' | 'store'> & { readonly http?: HttpPeerTransport };
+
+function overHttp(config: GroupConfig, parts: GroupParts, { observer }: ReplicaUser, identity: GroupIdentity): Network {
+  const { name, nodeId, members, auth } = config;
+  const { clock, bootId, queries } = parts;
+  const peerIdentities = new PeerIdentities(
+    identity,
+    config.self.url,
+    () => clock.now(),
+    (found) => observer.otherGroup?.(found),
+    members.length,
+  );
+  const http = new HttpPeerTransport({
+    group: name,
+    self: nodeId,
+    members,
+    auth,
+    streamSecret: peerStreamSecret(auth, name),
+    clock,
+    bootId,
+    peerIdentities,
+    refusals: parts.rejections,
+    onSecondProcess: (found) => observer.secondProcess?.(found),
+    controlTimeoutMs: config.raft.electionTimeoutMaxMs,
+  });
+  return {
+    http,
+    transport: http,
+    peerIdentities,
+    queryHistory: (member) => queries.queryHistory(member),
+    queryFitness: (member, needs) => queries.isFit(member, 2 * config.limits.fitnessTimeoutMs, needs),
+    reach: (current) => http.reach(current),
+    fetchPart: (member, part) => queries.snapshotPart(member, part),
+  };
+}
+
+/**
+ * Throws if another process already runs as this member. This process is not listening yet, so any response from its
+ * address comes from another process.
+ *
+ * The check is best effort. It misses a process that is paused or starts at the same moment. In that case, the other
+ * members receive messages from both processes and log an error.
+ */
+async function rejectSecondProcess({ name, self }: GroupConfig, { queries, bootId }: GroupParts): Promise<void> {
+  const boot = await queries.processAt(self);
+  if (boot !== undefined && boot !== bootId) throw new MemberInUseError(name, self.id, self.url, boot);
+}
