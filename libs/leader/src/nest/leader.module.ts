@@ -32,6 +32,7 @@ import {
   soleGroupName,
   withGroups,
 } from './leader-module-options.js';
+import { JobRoutes } from '../jobs/nest/job-routes.js';
 import { LeaderJobs } from '../jobs/nest/leader-jobs.js';
 import { electionToken, membershipToken, replicatedLogToken } from './tokens.js';
 
@@ -154,6 +155,7 @@ export class LeaderModule implements NestModule {
         LaterModules,
         CallVerification,
         MemberRoutes,
+        JobRoutes,
         OwnListener,
         ProcessSockets,
         VerifiedCalls,

@@ -40,3 +40,10 @@ function declarerOf(instance: object, name: string): object {
   const prototype = Object.getPrototypeOf(instance) as object;
   return Object.hasOwn(prototype, name) ? prototype : declarerOf(prototype, name);
 }
+
+/** Something that a decorator declares. `where` names the decorator and its place, for error messages. */
+export interface Found<T> {
+  readonly where: string;
+  readonly group: string | undefined;
+  readonly value: T;
+}

@@ -18,7 +18,7 @@ import type { GroupJobsOptions } from '../../jobs/group-jobs.js';
 import type { JobEnded } from '../../jobs/job-views.js';
 import { pathBeforeRoutes } from '../http/path-of-routes.js';
 import type { LeaderModuleOptions } from '../leader-module-options.js';
-import { jobSpans } from '../monitoring/job-spans.js';
+import { jobSpans } from '../../jobs/monitoring/job-spans.js';
 import { LeaderMetrics } from '../monitoring/leader-metrics.js';
 import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
 import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
@@ -131,9 +131,9 @@ export class LeaderGroups
         `[${name}] calls are not authenticated: any client that can reach this process can change the leader and the membership. Set LEADER_SECRET on all members, or set the auth option ('none' if only members can reach each other)`,
       );
     for (const name of Object.keys(this.options.jobs?.overrides ?? {}))
-      if (!userCode.jobNames.includes(name))
+      if (!userCode.jobs.names.includes(name))
         this.logger.warn(
-          `jobs.overrides names ${JSON.stringify(name)}, but no loaded module has such a job. The jobs are: ${userCode.jobNames.join(', ')}`,
+          `jobs.overrides names ${JSON.stringify(name)}, but no loaded module has such a job. The jobs are: ${userCode.jobs.names.join(', ')}`,
         );
     this.accept(userCode);
     // Register the hooks and jobs of all groups before any group starts, so that lazily loaded modules can add theirs.

@@ -1,4 +1,3 @@
-import { inspect } from 'node:util';
 import type { DiscoveryService, MetadataScanner } from '@nestjs/core';
 import { STATIC_CONTEXT } from '@nestjs/core/injector/constants.js';
 import { fitToLeadMetadata } from '../decorators/fit-to-lead.decorator.js';
@@ -13,16 +12,11 @@ import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import { NoStateMachine } from '../../group/replicated-log/no-state-machine.js';
 import { stateMachineMetadata } from '../decorators/replicated-state-machine.decorator.js';
 import type { StateMachine } from '../../group/replicated-log/state-machine.js';
-import { type LeaderCronMetadata, leaderCronMetadata } from '../../jobs/nest/leader-cron.decorator.js';
-import { type LeaderIntervalMetadata, leaderIntervalMetadata } from '../../jobs/nest/leader-interval.decorator.js';
-import { cronJobOf } from '../../jobs/nest/cron-job.js';
-import { type LeaderJobMetadata, handlerProblems, leaderJobMetadata } from '../../jobs/nest/leader-job.decorator.js';
-import { type JobSettings, withSettings } from '../../jobs/nest/job-settings.js';
-import { type JobOptions, jobOptionProblems, longIntervalWarning } from '../../jobs/nest/job-options.js';
-import type { JobsOfGroup, ScheduledHandler, ScheduledMethod } from '../../jobs/nest/scheduled-method.js';
-import { marksOf, parameterCountOf } from '../decorators/method-marks.js';
+import { DeclaredJobs, jobDecorators } from '../../jobs/nest/declared-jobs.js';
+import type { JobSettings } from '../../jobs/nest/job-settings.js';
+import type { JobsOfGroup } from '../../jobs/nest/scheduled-method.js';
+import { type Found, marksOf } from '../decorators/method-marks.js';
 import { type JobEndedMethod, onJobEndedMetadata } from '../../jobs/nest/on-job-ended.decorator.js';
-import { CronCalendar } from '../../jobs/calendar/cron-calendar.js';
 import { duplicatedProviders } from './duplicated-providers.js';
 import { type Declaration, declarationOf } from './foreign-providers.js';
 import { logUserMetadata } from '../tokens.js';
@@ -31,7 +25,7 @@ import { forwardToLeaderMetadata } from '../http/forward-to-leader.decorator.js'
 import { uselessForwarding } from '../http/forwarding-without-route.js';
 import { uselessLeaderOnly } from './guards-that-never-run.js';
 
-const jobMetadata = [leaderIntervalMetadata, leaderCronMetadata, leaderJobMetadata];
+const jobMetadata = jobDecorators.map(([metadata]) => metadata);
 const routeMetadata = [leaderOnlyMetadata, forwardToLeaderMetadata];
 const leadershipMetadata = [onElectedMetadata, onDeposedMetadata, onJobEndedMetadata, ...jobMetadata];
 
@@ -40,9 +34,7 @@ const calledWithoutRequest: readonly (readonly [metadata: symbol, decorator: str
   [onElectedMetadata, '@OnElected'],
   [onDeposedMetadata, '@OnDeposed'],
   [fitToLeadMetadata, '@FitToLead'],
-  [leaderIntervalMetadata, '@LeaderInterval'],
-  [leaderCronMetadata, '@LeaderCron'],
-  [leaderJobMetadata, '@LeaderJob'],
+  ...jobDecorators,
   [onJobEndedMetadata, '@OnJobEnded'],
 ];
 
@@ -60,12 +52,6 @@ export interface GroupUserCode {
   readonly jobListeners: readonly JobEndedMethod[];
 }
 
-interface Found<T> {
-  readonly where: string;
-  readonly group: string | undefined;
-  readonly value: T;
-}
-
 /** Finds decorated providers and methods. */
 export class UserCode {
   private readonly stateMachines: Found<StateMachine>[] = [];
@@ -74,12 +60,8 @@ export class UserCode {
   private readonly elected: Found<Method>[] = [];
   private readonly deposed: Found<Method>[] = [];
   private readonly fitness: Found<FitnessCheck>[] = [];
-  private readonly intervals: Found<JobsOfGroup['intervals'][number]>[] = [];
-  private readonly crons: Found<JobsOfGroup['crons'][number]>[] = [];
-  private readonly handlers: Found<ScheduledHandler>[] = [];
   private readonly jobListeners: Found<JobEndedMethod>[] = [];
-  /** The `Class.method` name of each job, by provider. */
-  private readonly jobsOf = new Map<object, string[]>();
+  readonly jobs: DeclaredJobs;
   private readonly problems: string[] = [];
   /** Whether any class or method has `@LeaderOnly` or `@ForwardToLeader`. */
   private hasLeaderRoutes = false;
@@ -92,8 +74,9 @@ export class UserCode {
     discovery: DiscoveryService,
     scanner: MetadataScanner,
     known = new WeakSet<object>(),
-    private readonly settings: JobSettings = {},
+    settings: JobSettings = {},
   ) {
+    this.jobs = new DeclaredJobs(settings);
     for (const wrapper of [...discovery.getProviders(), ...discovery.getControllers()]) {
       const instance = wrapper.instance as Record<string, unknown> | null | undefined;
       // The same instance can be provided under several tokens.
@@ -107,11 +90,8 @@ export class UserCode {
       if (isStatic) this.collect(instance, declaration);
       else this.warnOfRequestScope(instance, declaration);
     }
-    this.problems.push(...duplicatedProviders(discovery, this.jobsOf));
-    for (const { where, value } of this.intervals) {
-      const warning = longIntervalWarning(value);
-      if (warning !== undefined) this.warnings.push(`${where} ${warning}`);
-    }
+    this.problems.push(...duplicatedProviders(discovery, this.jobs.byProvider));
+    this.warnings.push(...this.jobs.warnings);
   }
 
   /**
@@ -120,7 +100,7 @@ export class UserCode {
    * @throws `InvalidOptionsError` with a list of everything that does not match the configured groups.
    */
   forGroups(names: readonly string[]): ReadonlyMap<string, GroupUserCode> {
-    return this.fitted(
+    return this.validated(
       names,
       names.flatMap((name) => this.stateMachineProblems(name, names.length === 1)),
     );
@@ -132,7 +112,7 @@ export class UserCode {
    * @throws `InvalidOptionsError` if the module has a state machine, or does not match the configured groups.
    */
   forRunningGroups(names: readonly string[]): ReadonlyMap<string, GroupUserCode> {
-    return this.fitted(
+    return this.validated(
       names,
       this.stateMachines.map(
         ({ where }) =>
@@ -141,25 +121,12 @@ export class UserCode {
     );
   }
 
-  /** The names of all jobs, which are the valid keys of the `jobs.overrides` option. */
-  get jobNames(): readonly string[] {
-    return [...this.intervals, ...this.crons, ...this.handlers].map(({ value }) => value.registeredAs ?? value.name);
-  }
-
-  private fitted(
+  private validated(
     names: readonly string[],
     stateMachineProblems: readonly string[],
   ): ReadonlyMap<string, GroupUserCode> {
     const problems = [...this.problems, ...stateMachineProblems];
-    const everything = [
-      this.stateMachines,
-      this.elected,
-      this.deposed,
-      this.fitness,
-      this.intervals,
-      this.crons,
-      this.handlers,
-    ];
+    const everything = [this.stateMachines, this.elected, this.deposed, this.fitness, this.jobs.all];
     const listenersOfOneGroup = this.jobListeners.filter(({ group }) => group !== undefined);
     for (const { where, group } of [...everything.flat(), ...listenersOfOneGroup] as readonly Found<unknown>[]) {
       if (group === undefined && names.length !== 1)
@@ -169,19 +136,7 @@ export class UserCode {
           `${where} specifies group ${group}, which is not among the configured groups: ${names.join(', ')}`,
         );
     }
-    for (const { where, value } of this.intervals) {
-      const intervalMs: unknown = value.intervalMs;
-      if (!(Number.isFinite(intervalMs) && value.intervalMs > 0))
-        problems.push(`${where} needs a number of milliseconds above 0, got ${inspect(intervalMs)}`);
-    }
-    for (const { where, value } of this.crons) {
-      const problem = cronProblem(value);
-      if (problem !== undefined) problems.push(`${where} cannot be scheduled: ${problem}`);
-    }
-    for (const { where, value } of [...this.intervals, ...this.crons, ...this.handlers])
-      problems.push(...jobOptionProblems(value).map((problem) => `${where} ${problem}`));
-    for (const { where, value } of this.handlers)
-      problems.push(...handlerProblems(value).map((problem) => `${where} ${problem}`));
+    problems.push(...this.jobs.problems);
     if (problems.length > 0) throw new InvalidOptionsError('LeaderModule', problems);
     return new Map(names.map((name) => [name, this.forGroup(name, names.length === 1)]));
   }
@@ -201,6 +156,7 @@ export class UserCode {
     const machines = valuesOf(this.stateMachines);
     const elected = valuesOf(this.elected);
     const deposed = valuesOf(this.deposed);
+    const { intervals, crons, handlers } = this.jobs;
     return {
       stateMachine: machines[0] ?? new NoStateMachine(name),
       hooks: {
@@ -216,7 +172,7 @@ export class UserCode {
       fitness: valuesOf(this.fitness),
       hasDeposedHooks: deposed.length > 0,
       needsLeader: this.hasLeaderRoutes || machines.length + elected.length + deposed.length > 0,
-      jobs: { intervals: valuesOf(this.intervals), crons: valuesOf(this.crons), handlers: valuesOf(this.handlers) },
+      jobs: { intervals: valuesOf(intervals), crons: valuesOf(crons), handlers: valuesOf(handlers) },
       jobListeners: ofGroup(this.jobListeners, name, true).map(({ value }) => value),
     };
   }
@@ -248,7 +204,7 @@ export class UserCode {
       collectHook(onJobEndedMetadata, '@OnJobEnded', this.jobListeners, bound);
       const check: FitnessCheck = { name: where, run: async () => (await bound()) === true };
       collectHook(fitToLeadMetadata, '@FitToLead', this.fitness, check);
-      if (jobMetadata.some(isMarked)) this.collectJobs(instance, name, where, bound);
+      if (jobMetadata.some(isMarked)) this.problems.push(...this.jobs.collect(instance, name, where, bound));
     }
   }
 
@@ -263,26 +219,6 @@ export class UserCode {
     const { problems, warnings } = uselessForwarding(type, methods);
     this.problems.push(...problems);
     this.warnings.push(...warnings);
-  }
-
-  private collectJobs(instance: object, name: string, where: string, run: Method): void {
-    this.jobsOf.set(instance, [...(this.jobsOf.get(instance) ?? []), where]);
-    const method = { name: where, run, takesSignal: parameterCountOf(instance, name) >= 2 };
-    const found = <M extends { readonly group: string | undefined; readonly options: JobOptions }>(
-      metadata: symbol,
-      decorator: string,
-    ): Found<ScheduledMethod & Omit<M, 'group'>>[] =>
-      marksOf<M>(metadata, instance, name).map(({ group, ...timing }) => {
-        const declared = { ...method, ...timing, registeredAs: timing.options.name } as ScheduledMethod &
-          Omit<M, 'group'>;
-        const { job, problems } = withSettings(declared, this.settings);
-        this.problems.push(...problems.map((problem) => `${decorator} on ${where} ${problem}`));
-        const isOverridden = this.settings.overrides?.[declared.registeredAs ?? where] !== undefined;
-        return { where: `${decorator} on ${where}${isOverridden ? ', with jobs.overrides,' : ''}`, group, value: job };
-      });
-    this.intervals.push(...found<LeaderIntervalMetadata>(leaderIntervalMetadata, '@LeaderInterval'));
-    this.crons.push(...found<LeaderCronMetadata>(leaderCronMetadata, '@LeaderCron'));
-    this.handlers.push(...found<LeaderJobMetadata>(leaderJobMetadata, '@LeaderJob'));
   }
 
   private collectLogUser(type: { readonly name: string }): void {
@@ -309,15 +245,4 @@ export class UserCode {
 
 function ofGroup<T>(found: readonly Found<T>[], name: string, isOnly: boolean): readonly Found<T>[] {
   return found.filter(({ group }) => group === name || (group === undefined && isOnly));
-}
-
-function cronProblem(cron: JobsOfGroup['crons'][number]): string | undefined {
-  try {
-    cronJobOf(cron, () => undefined);
-    const isNeverDue = typeof cron.expression === 'string' && new CronCalendar(cron.expression, 0).next(0) === Infinity;
-    if (!isNeverDue || cron.options.disabled === true) return undefined;
-    return `${inspect(cron.expression)} names a date that does not exist. For a job that runs only on request, set disabled: true`;
-  } catch (error) {
-    return `${inspect(cron.expression)}: ${(error as Error).message}`;
-  }
 }

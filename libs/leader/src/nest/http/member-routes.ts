@@ -30,7 +30,7 @@ type RouteHandler = (request: RouteRequest) => unknown;
  */
 @Injectable()
 export class MemberRoutes {
-  private readonly handlers: ReadonlyMap<string, RouteHandler>;
+  private readonly handlers: Map<string, RouteHandler>;
   private readonly peers: PeerMessages;
 
   constructor(private readonly groups: LeaderGroups) {
@@ -50,13 +50,16 @@ export class MemberRoutes {
       ['GET /leader/log', ({ query }) => observers.log(query.group, query.after)],
       ['POST /leader/read-index', ({ body }) => observers.readIndex(body)],
       ['POST /leader/proposals', ({ body }) => observers.propose(body)],
-      ['POST /leader/job-requests', ({ body }) => observers.requestJob(body)],
-      ['POST /leader/reports', ({ body }) => observers.report(body)],
       [
         `POST ${serviceCallPath}`,
         ({ query, body, socket }) => groups.memberStreams.posted.handle(groups.find(query.group), body, socket),
       ],
     ]);
+  }
+
+  /** Registers the handler of an extension's route. `LeaderController` must declare the route too. */
+  add(route: string, handler: RouteHandler): void {
+    this.handlers.set(route, handler);
   }
 
   /** @param route - The method and path, without any prefix that the application or a proxy has added. */

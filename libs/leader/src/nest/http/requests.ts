@@ -1,9 +1,4 @@
 import { BadRequestException, NotFoundException } from '@nestjs/common';
-import type { JobRequest } from '../../jobs/core/job-request.js';
-import { jobRequestProblem } from '../../jobs/request-rules.js';
-import { batchRequestsMax } from '../../jobs/requests/request-batch.js';
-import { type MemberReport, parseMemberReport } from '../../jobs/reports/report-channel.js';
-import { storableTrace } from '../../primitives/tracing.js';
 import type { LeaderQuery, ProposalRequest } from '../../wire/calls/observer-requests.js';
 import { problemDetails } from './problem-details.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
@@ -80,47 +75,6 @@ export function parseProposal(body: unknown): ProposalRequest {
   });
 }
 
-export type JobCall = JobRequest & { readonly group: string | undefined; readonly timeoutMs: number };
-
-export function parseJobCall(body: unknown): JobCall {
-  const call = parse<JobCall>(body, {
-    group: 'optionalName',
-    timeoutMs: 'term',
-    kind: 'name',
-    job: 'any',
-    key: 'any',
-    trace: 'any',
-    id: 'any',
-    dueAt: 'any',
-    schedule: 'any',
-    data: 'any',
-    hold: 'any',
-    caller: 'any',
-  });
-  const problem = jobRequestProblem(call);
-  if (problem !== undefined) throw badRequest([problem]);
-  if (call.kind !== 'run') return call;
-  // Unusable trace headers are dropped, so that they cannot make the request fail.
-  return { ...call, trace: storableTrace(call.trace ?? {}) };
-}
-
-/** Parses the body of `POST /leader/job-requests` if it is a batch. Returns undefined for a single request. */
-export function parseJobCalls(body: unknown): readonly JobCall[] | undefined {
-  if (!Object.hasOwn(Object(body) as object, 'requests')) return undefined;
-  const fields = { group: 'optionalName', timeoutMs: 'term', requests: 'any' } as const;
-  const { requests, ...common } = parse<{ requests: unknown }>(body, fields);
-  if (!Array.isArray(requests) || requests.length > batchRequestsMax)
-    throw badRequest([`requests: must be a list of at most ${batchRequestsMax} requests`]);
-  return requests.map((request: object) => parseJobCall({ ...request, ...common }));
-}
-
-export function parseReportCall(body: unknown): { readonly group: string | undefined; readonly report: MemberReport } {
-  const call = parse<{ group: string | undefined; report: unknown }>(body, { group: 'optionalName', report: 'any' });
-  const report = parseMemberReport(call.report);
-  if (report === undefined) throw badRequest(['report: must be a report of attempts or an offer']);
-  return { group: call.group, report };
-}
-
 const changes = ['addLearner', 'promote', 'demote', 'remove'];
 
 export function parseMemberChange(body: unknown): MemberChange {
@@ -143,7 +97,7 @@ export function parseMemberChange(body: unknown): MemberChange {
 
 // Validation is written by hand, because a few small bodies need no library and these routes must stay fast under heavy
 // load.
-function parse<T>(body: unknown, fields: Fields): T {
+export function parse<T>(body: unknown, fields: Fields): T {
   if (typeof body !== 'object' || body === null || Array.isArray(body))
     throw badRequest(['the body must be a JSON object']);
   const values = body as Record<string, unknown>;

@@ -2,7 +2,7 @@ import { statfs } from 'node:fs/promises';
 import { Counter, Gauge, Histogram, type Registry, register as defaultRegistry } from 'prom-client';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
-import { JobMetrics } from './job-metrics.js';
+import { JobMetrics } from '../../jobs/monitoring/job-metrics.js';
 
 const labelNames = ['group', 'node'] as const;
 const seconds = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5];

@@ -1,6 +1,8 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
-import type { JobOutcome, JobStatus } from '../../jobs/job-views.js';
-import type { HostedGroup } from '../hosting/hosted-group.js';
+import type { GroupConfig } from '../../group/options/parse-group-options.js';
+import type { Clock } from '../../primitives/clock.js';
+import type { GroupJobs } from '../group-jobs.js';
+import type { JobOutcome, JobStatus } from '../job-views.js';
 
 // The label is `name` because Prometheus uses the label `job` for its scrape targets.
 const labelNames = ['group', 'node', 'name'];
@@ -10,6 +12,7 @@ const outcomes: readonly JobOutcome[] = ['done', 'failed', 'interrupted', 'misse
 const uncountedTimes = 1000;
 const runsName = 'leader_job_runs_total';
 
+type WatchedGroup = { readonly config: GroupConfig; readonly jobs: GroupJobs; readonly clock: Clock };
 type Labels = Record<'group' | 'node' | 'name', string>;
 type Visit = (labels: Labels, job: JobStatus, now: number) => void;
 
@@ -18,7 +21,7 @@ type Visit = (labels: Labels, job: JobStatus, now: number) => void;
  * they survive restarts and leader changes.
  */
 export class JobMetrics {
-  private readonly groups = new Set<HostedGroup>();
+  private readonly groups = new Set<WatchedGroup>();
   private readonly runs: Counter;
   private readonly rejections: Counter;
   private readonly lateness: Histogram;
@@ -99,7 +102,7 @@ export class JobMetrics {
     });
   }
 
-  watch(group: HostedGroup): void {
+  watch(group: WatchedGroup): void {
     this.groups.add(group);
     group.jobs.observe({
       around: ({ job, dueAt, attempt, recorded }, call) => {
@@ -155,6 +158,6 @@ export class JobMetrics {
   }
 }
 
-function labelsOf({ config }: HostedGroup, name: string): Labels {
+function labelsOf({ config }: WatchedGroup, name: string): Labels {
   return { group: config.name, node: config.nodeId, name };
 }

@@ -1,4 +1,4 @@
-import type { JobObserver } from '../../jobs/job-observers.js';
+import type { JobObserver } from '../job-observers.js';
 import { inSpan, isTracing } from '../../primitives/tracing.js';
 
 /**
