@@ -183,7 +183,7 @@ export class GroupJobs {
     const probeOwner = async (owner: AttemptOwner, instance: string): Promise<OwnerState> => {
       const hasEnded = reports === undefined || (await probe.hasEnded(owner, instance));
       // Read the reports after the liveness check, because a process may report a job's outcome just before it ends.
-      await reports?.sync();
+      await reports?.sync?.();
       return hasEnded ? 'dead' : 'maybeAlive';
     };
     const calls = new JobCalls({
@@ -251,7 +251,7 @@ export class GroupJobs {
     }
     if (termLed === undefined) runtime.follow(status?.role === 'leader' ? undefined : status?.term);
     else if (this.ledger.jobs.size > 0) runtime.lead(termLed);
-    reports?.setReceiving(termLed !== undefined);
+    reports?.setReceiving?.(termLed !== undefined);
     this.started.offers?.statusChanged();
   }
 
@@ -304,7 +304,7 @@ export class GroupJobs {
   }
 
   private async close(): Promise<void> {
-    await this.started?.reports?.close();
+    await this.started?.reports?.close?.();
     await this.started?.calls.close();
   }
 

@@ -1,7 +1,6 @@
 import type { Term } from '@quorumkit/raft';
 import { BehaviorSubject, type Observable, distinctUntilChanged, map } from 'rxjs';
-import { GroupStoppedError } from '../../primitives/errors/leader-errors.js';
-import type { GroupReplica } from '../runtime/group-replica.js';
+import { type GroupReplica, requireOpen } from '../runtime/group-replica.js';
 import { handOverLeadership } from '../runtime/hand-over.js';
 import { Election, type ElectionState, type Fence } from './election.js';
 
@@ -84,7 +83,7 @@ export class GroupElection extends Election {
   }
 
   async verifyLeader(options: { readonly deadline?: number } = {}): Promise<Fence> {
-    const replica = this.started();
+    const replica = requireOpen(this.replica(), this.group);
     if (replica.status?.role !== 'leader') throw replica.notLeader();
     const deadline = options.deadline ?? replica.ports.clock.now() + replica.config.limits.deadlineMs;
     const { term } = await replica.confirmLeadership(deadline);
@@ -92,16 +91,16 @@ export class GroupElection extends Election {
   }
 
   nominate(): void {
-    const replica = this.started();
+    const replica = requireOpen(this.replica(), this.group);
     replica.hint({ kind: 'nominate', observedTerm: replica.status?.term ?? (0 as Term) });
   }
 
   async transferLeadership(to?: string): Promise<void> {
-    await handOverLeadership(this.started(), to);
+    await handOverLeadership(requireOpen(this.replica(), this.group), to);
   }
 
   async resign(reason = 'it was asked to resign'): Promise<void> {
-    const replica = this.started();
+    const replica = requireOpen(this.replica(), this.group);
     if (replica.status?.role !== 'leader') return;
     await replica.leadership.release();
     replica.stepDown(reason);
@@ -110,11 +109,5 @@ export class GroupElection extends Election {
 
   private urlOf({ members }: GroupReplica, id: string | undefined): string | undefined {
     return members.find((member) => member.id === id)?.url;
-  }
-
-  private started(): GroupReplica {
-    const replica = this.replica();
-    if (replica?.isOpen !== true) throw new GroupStoppedError(this.group);
-    return replica;
   }
 }

@@ -1,8 +1,8 @@
 import type { ReplicaId } from '@quorumkit/raft';
 import type { MembershipChange } from '@quorumkit/raft/internal';
-import { GroupStoppedError, MembershipRefusedError } from '../../primitives/errors/leader-errors.js';
+import { MembershipRefusedError } from '../../primitives/errors/leader-errors.js';
 import { membersProblems } from '../options/parse-group-options.js';
-import type { GroupReplica } from '../runtime/group-replica.js';
+import { type GroupReplica, requireOpen } from '../runtime/group-replica.js';
 import { type ChangeOptions, Membership } from './membership.js';
 import type { GroupMember } from '../../primitives/member.js';
 
@@ -15,7 +15,7 @@ export class GroupMembership extends Membership {
   }
 
   members(): readonly GroupMember[] {
-    return this.started().members;
+    return requireOpen(this.replica(), this.group).members;
   }
 
   addLearner({ id, url, priority }: Omit<GroupMember, 'kind'>, options?: ChangeOptions): Promise<void> {
@@ -38,13 +38,7 @@ export class GroupMembership extends Membership {
   }
 
   private async change(change: MembershipChange, { deadline }: ChangeOptions = {}): Promise<void> {
-    const replica = this.started();
+    const replica = requireOpen(this.replica(), this.group);
     await replica.changeMembers(change, deadline ?? replica.ports.clock.now() + replica.config.limits.deadlineMs);
-  }
-
-  private started(): GroupReplica {
-    const replica = this.replica();
-    if (replica?.isOpen !== true) throw new GroupStoppedError(this.group);
-    return replica;
   }
 }

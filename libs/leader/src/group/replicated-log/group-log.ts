@@ -1,8 +1,8 @@
 import type { Observable } from 'rxjs';
-import { BackpressureError, GroupStoppedError, ProposalRejectedError } from '../../primitives/errors/leader-errors.js';
+import { BackpressureError, ProposalRejectedError } from '../../primitives/errors/leader-errors.js';
 import { inSpan, isTracing } from '../../primitives/tracing.js';
 import type { LeaderCalls } from '../observing/leader-calls.js';
-import type { GroupReplica } from '../runtime/group-replica.js';
+import { type GroupReplica, requireOpen } from '../runtime/group-replica.js';
 import { encodeCommand, isIdempotencyKey } from './command-envelope.js';
 import { recordedResult } from './flights.js';
 import { commandsOf } from './later-command.js';
@@ -40,7 +40,7 @@ export class GroupLog<C, R> extends ReplicatedLog<C, R> {
 
   private submit(command: C, options: ProposeOptions): Promise<Outcome<R>> {
     try {
-      const replica = this.started();
+      const replica = requireOpen(this.replica(), this.group);
       const outcome =
         this.leader()?.propose(replica, toJson(command), options, this.deadline(options.deadline)) ??
         this.begin(replica, command, options);
@@ -56,7 +56,7 @@ export class GroupLog<C, R> extends ReplicatedLog<C, R> {
   ): Promise<T> {
     const { consistency } = options;
     if (consistency === 'stale') return fn();
-    const replica = this.started();
+    const replica = requireOpen(this.replica(), this.group);
     const deadline = this.deadline(options.deadline);
     const index = consistency === 'linearizable' ? await this.readIndex(replica, deadline) : consistency.minIndex;
     await this.waitFor(index, { deadline });
@@ -64,11 +64,11 @@ export class GroupLog<C, R> extends ReplicatedLog<C, R> {
   }
 
   async waitFor(index: number, options: { readonly deadline?: number } = {}): Promise<void> {
-    await this.started().applied(index, this.deadline(options.deadline));
+    await requireOpen(this.replica(), this.group).applied(index, this.deadline(options.deadline));
   }
 
   committed$(options: { readonly from?: number } = {}): Observable<CommittedEntry<C>> {
-    return this.started().feed.from(options.from) as Observable<CommittedEntry<C>>;
+    return requireOpen(this.replica(), this.group).feed.from(options.from) as Observable<CommittedEntry<C>>;
   }
 
   private async readIndex(replica: GroupReplica, deadline: number): Promise<number> {
@@ -78,14 +78,8 @@ export class GroupLog<C, R> extends ReplicatedLog<C, R> {
     return (await replica.confirmLeadership(deadline)).index;
   }
 
-  private started(): GroupReplica {
-    const replica = this.replica();
-    if (replica?.isOpen !== true) throw new GroupStoppedError(this.group);
-    return replica;
-  }
-
   private deadline(given: number | undefined): number {
-    const { ports, config } = this.started();
+    const { ports, config } = requireOpen(this.replica(), this.group);
     return given ?? ports.clock.now() + config.limits.deadlineMs;
   }
 

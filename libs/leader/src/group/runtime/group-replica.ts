@@ -1,6 +1,7 @@
 import type { Input, PersistBatch, RaftStatus, ReplicaId, TraceEvent } from '@quorumkit/raft';
 import type { MembershipChange, Proposal } from '@quorumkit/raft/internal';
 import { GroupStoppedError, type LeaderRef, NotLeaderError } from '../../primitives/errors/leader-errors.js';
+import { sleep } from '../../primitives/clock.js';
 import { Candidacy } from '../election/candidacy.js';
 import type { GroupMember } from '../../primitives/member.js';
 import { Leadership } from '../election/leadership.js';
@@ -350,10 +351,8 @@ export class GroupReplica {
 
   /** Resolves when no proposal is waiting for its outcome, or at the deadline. */
   async idle(deadline: number): Promise<void> {
-    while (this.flights.size > 0 && this.ports.clock.now() < deadline) {
-      const nextCheck = Math.min(deadline, this.ports.clock.now() + 5);
-      await new Promise<void>((resolve) => this.ports.clock.setTimer(nextCheck, resolve));
-    }
+    const { clock } = this.ports;
+    while (this.flights.size > 0 && clock.now() < deadline) await sleep(clock, 5, deadline);
   }
 
   private listener(): DriverListener {
@@ -441,4 +440,10 @@ export class GroupReplica {
     this.feed.complete();
     this.changes.announce();
   }
+}
+
+/** @throws GroupStoppedError if the group has not started, or has stopped. */
+export function requireOpen(replica: GroupReplica | undefined, group: string): GroupReplica {
+  if (replica?.isOpen !== true) throw new GroupStoppedError(group);
+  return replica;
 }

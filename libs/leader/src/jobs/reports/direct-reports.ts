@@ -21,16 +21,4 @@ export class DirectReports implements ReportChannel {
     if (leader === undefined) throw this.replica.notLeader();
     await this.calls.post({ ...leader, priority: 1 }, '/leader/reports', { report }, timeoutMs);
   }
-
-  setReceiving(): void {
-    // Receiving needs no enabling: `POST /leader/reports` is always served, and rejects reports on a non-leader.
-  }
-
-  sync(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  close(): Promise<void> {
-    return Promise.resolve();
-  }
 }

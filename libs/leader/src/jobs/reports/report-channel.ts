@@ -10,11 +10,11 @@ export interface ReportChannel {
   readonly isDurable: boolean;
   /** Sends a message to the leader. Rejects if it may not have been delivered. */
   send(report: MemberReport): Promise<void>;
-  /** Starts or stops receiving the messages that other processes send to the leader. */
-  setReceiving(isReceiving: boolean): void;
+  /** Starts or stops receiving. Only a channel that the leader must read has this method and the following ones. */
+  setReceiving?(isReceiving: boolean): void;
   /** Resolves when this process has received every report that was delivered to the channel before the call. */
-  sync(): Promise<void>;
-  close(): Promise<void>;
+  sync?(): Promise<void>;
+  close?(): Promise<void>;
 }
 
 /** Returns `json` as a `MemberReport`, or undefined if it is invalid or of a kind from a later release. */

@@ -18,7 +18,6 @@ import { FileLogStore } from '../../log-store/file-log-store.js';
 import { nodeFileOps } from '../../log-store/node-file-ops.js';
 import type { SharedLogEngine } from '../../log-store/shared-log.js';
 import type { Clock } from '../../primitives/clock.js';
-import { MemberInUseError } from '../../primitives/errors/leader-errors.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
 import { GroupIdentity } from '../../wire/group-id/group-identity.js';
 import { PeerIdentities } from '../../wire/group-id/peer-identities.js';
@@ -190,7 +189,7 @@ async function onRaft(config: GroupConfig, parts: GroupParts, user: ReplicaUser)
     needsPeers: members.length > 1 || config.isJoining,
     isObserver: () => false,
     start: async () => {
-      if (http !== undefined) await rejectSecondProcess(config, parts);
+      if (http !== undefined) await parts.queries.rejectSecondProcess(self, bootId);
       await replica.start();
       storeIdentity();
     },
@@ -231,16 +230,4 @@ function overHttp(config: GroupConfig, parts: GroupParts, { observer }: ReplicaU
     reach: (current) => http.reach(current),
     fetchPart: (member, part) => queries.snapshotPart(member, part),
   };
-}
-
-/**
- * Throws if another process already runs as this member. This process is not listening yet, so any response from its
- * address comes from another process.
- *
- * The check is best effort. It misses a process that is paused or starts at the same moment. In that case, the other
- * members receive messages from both processes and log an error.
- */
-async function rejectSecondProcess({ name, self }: GroupConfig, { queries, bootId }: GroupParts): Promise<void> {
-  const boot = await queries.processAt(self);
-  if (boot !== undefined && boot !== bootId) throw new MemberInUseError(name, self.id, self.url, boot);
 }

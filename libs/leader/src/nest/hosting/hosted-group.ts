@@ -11,12 +11,11 @@ import type { GroupOptions } from '../../group/options/group-options.js';
 import type { GroupConfig } from '../../group/options/parse-group-options.js';
 import { GroupLog } from '../../group/replicated-log/group-log.js';
 import { commandsOf } from '../../group/replicated-log/later-command.js';
-import type { GroupReplica } from '../../group/runtime/group-replica.js';
+import { type GroupReplica, requireOpen } from '../../group/runtime/group-replica.js';
 import { notBegun } from '../../group/runtime/obstacle.js';
 import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
 import { GroupJobs, type GroupJobsOptions } from '../../jobs/group-jobs.js';
 import { type Clock, SystemClock } from '../../primitives/clock.js';
-import { GroupStoppedError } from '../../primitives/errors/leader-errors.js';
 import type { Obstacle } from '../../wire/calls/member-status.js';
 import { settledConfigurationOf } from '../../wire/calls/settled-configuration.js';
 import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
@@ -269,11 +268,9 @@ export class HostedGroup {
    * @throws `GroupStoppedError` if the group is not running.
    */
   exportState(): Uint8Array {
-    const { replica, config } = this;
-    if (replica?.isOpen !== true) throw new GroupStoppedError(config.name);
-    const { state, running } = replica;
-    const head = { group: config.name, index: state.appliedIndex, term: running.status().term };
-    return encodeExport({ ...head, data: state.snapshot() });
+    const { name: group } = this.config;
+    const { state, running } = requireOpen(this.replica, group);
+    return encodeExport({ group, index: state.appliedIndex, term: running.status().term, data: state.snapshot() });
   }
 
   /**
@@ -312,20 +309,16 @@ export class HostedGroup {
 
   /** @internal Runs this replica's fitness checks and returns the response to `GET /leader/fitness`. */
   async fitness(): Promise<ReplicaFitness> {
-    const { replica } = this;
-    if (replica?.isOpen !== true) throw new GroupStoppedError(this.config.name);
-    const unfitReason = await replica.unfitReason();
     const { name: group, nodeId: id } = this.config;
+    const unfitReason = await requireOpen(this.replica, group).unfitReason();
     const jobs = !this.jobs.hasJobsOfLeader && { hasJobs: false as const };
     return { group, id, fit: unfitReason === undefined, why: unfitReason ?? null, ...jobs };
   }
 
   /** @internal Handles a request that `nominee` start an election. Returns the reason if it is rejected. */
   nominated(nomination: { readonly observedTerm: number; readonly nominee: string }): string | undefined {
-    const { replica } = this;
-    if (replica?.isOpen !== true) throw new GroupStoppedError(this.config.name);
     const observedTerm = nomination.observedTerm as Term;
-    return replica.hint({
+    return requireOpen(this.replica, this.config.name).hint({
       kind: (nomination.nominee as ReplicaId) === this.config.nodeId ? 'nominate' : 'forgetLeader',
       observedTerm,
     });

@@ -1,4 +1,5 @@
 import { HttpMemberCalls } from '../../wire/calls/member-calls.js';
+import { MemberInUseError } from '../../primitives/errors/leader-errors.js';
 import type { MemberOptions, GroupMember } from '../../primitives/member.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
@@ -21,7 +22,7 @@ export class MemberQueries {
   private readonly partCalls: HttpMemberCalls;
 
   constructor(
-    group: string,
+    private readonly group: string,
     auth: CallAuthenticator | 'none',
     private readonly peerIdentities: () => PeerIdentities | undefined,
     rejections: MemberRejections,
@@ -44,12 +45,16 @@ export class MemberQueries {
   }
 
   /**
-   * Returns the boot id of the process that responds as this member at its address, or undefined if none does. It is
-   * called before this process starts listening.
+   * Throws if another process already runs as this member. This process is not listening yet, so any response from its
+   * address comes from another process.
+   *
+   * The check is best effort. It misses a process that is paused or starts at the same moment. In that case, the other
+   * members receive messages from both processes and log an error.
    */
-  async processAt(member: MemberOptions): Promise<string | undefined> {
-    const reply = await this.calls.status(member, ownAddressTimeoutMs);
-    return reply.kind === 'status' ? reply.status.bootId : undefined;
+  async rejectSecondProcess(self: MemberOptions, bootId: string): Promise<void> {
+    const reply = await this.calls.status(self, ownAddressTimeoutMs);
+    const boot = reply.kind === 'status' ? reply.status.bootId : undefined;
+    if (boot !== undefined && boot !== bootId) throw new MemberInUseError(this.group, self.id, self.url, boot);
   }
 
   /**

@@ -1,8 +1,16 @@
 import { NotFoundException } from '@nestjs/common';
+import type { GroupMember } from '../../primitives/member.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import type { ReplicaFitness, ReplicaStatus } from '../hosting/replica-status.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
-import { badRequest, parseLeaderHint, parseNomination, parseTransferRequest, requestedGroup } from './requests.js';
+import {
+  badRequest,
+  parseLeaderHint,
+  parseMemberChange,
+  parseNomination,
+  parseTransferRequest,
+  requestedGroup,
+} from './requests.js';
 import { problemDetails } from './problem-details.js';
 
 /**
@@ -18,9 +26,12 @@ interface HintResponse {
   readonly leader: ReplicaStatus['leader'];
 }
 
-/**
- * Handles the `/leader` routes for status and leadership, which external directories, operators and other members call.
- */
+interface MembersResponse {
+  readonly group: string;
+  readonly members: readonly GroupMember[];
+}
+
+/** Handles the routes for status, leadership and membership, which directories, operators and other members call. */
 export class LeaderHandlers {
   constructor(private readonly groups: LeaderGroups) {}
 
@@ -86,6 +97,23 @@ export class LeaderHandlers {
     return respond(group, undefined);
   }
 
+  /** Returns the members according to this replica's log. */
+  members(group?: string): MembersResponse {
+    return membersOf(requestedGroup(this.groups, group));
+  }
+
+  /**
+   * Changes the membership, and responds with the new members once the change is committed. Replicas other than the
+   * leader respond with 421.
+   */
+  async changeMembers(body: unknown): Promise<MembersResponse> {
+    const { group: name, change, id, url = '', priority = 0 } = parseMemberChange(body);
+    const group = requestedGroup(this.groups, name);
+    if (change === 'addLearner') await group.membership.addLearner({ id, url, priority });
+    else await group.membership[change](id);
+    return membersOf(group);
+  }
+
   private checkMember(group: HostedGroup, property: string, id: string): void {
     const members = group.replica?.members ?? group.config.members;
     if (!members.some((member) => member.id === id))
@@ -96,4 +124,8 @@ export class LeaderHandlers {
 function respond(group: HostedGroup, why: string | undefined): HintResponse {
   const { id, term, role, leader } = group.status();
   return { id, accepted: why === undefined, why: why ?? null, term, role, leader };
+}
+
+function membersOf(group: HostedGroup): MembersResponse {
+  return { group: group.config.name, members: group.membership.members() };
 }

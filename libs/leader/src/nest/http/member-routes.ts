@@ -8,7 +8,6 @@ import { groupHeader } from '../../wire/group-id/introduction.js';
 import { UnverifiedCallError } from './call-verification.js';
 import { LeaderHandlers } from './leader-handlers.js';
 import { type MemberCall, type MemberReply, contentOf, groupNamedIn } from './member-call.js';
-import { MembershipHandlers } from './membership-handlers.js';
 import { ObserverHandlers } from './observer-handlers.js';
 import { NodeReply } from './node-reply.js';
 import { rejectOtherGroup } from './other-group.js';
@@ -35,7 +34,6 @@ export class MemberRoutes {
 
   constructor(private readonly groups: LeaderGroups) {
     const leader = new LeaderHandlers(groups);
-    const membership = new MembershipHandlers(groups);
     const observers = new ObserverHandlers(groups);
     this.peers = new PeerMessages(groups);
     this.handlers = new Map<string, RouteHandler>([
@@ -45,8 +43,8 @@ export class MemberRoutes {
       ['POST /leader/nominations', ({ body }) => leader.nominate(body)],
       ['POST /leader/hints', ({ body }) => leader.hint(body)],
       ['POST /leader/transfers', ({ body }) => leader.transfer(body)],
-      ['GET /leader/members', ({ query }) => membership.members(query.group)],
-      ['POST /leader/members', ({ body }) => membership.change(body)],
+      ['GET /leader/members', ({ query }) => leader.members(query.group)],
+      ['POST /leader/members', ({ body }) => leader.changeMembers(body)],
       ['GET /leader/log', ({ query }) => observers.log(query.group, query.after)],
       ['POST /leader/read-index', ({ body }) => observers.readIndex(body)],
       ['POST /leader/proposals', ({ body }) => observers.propose(body)],

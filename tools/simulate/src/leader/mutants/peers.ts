@@ -111,7 +111,7 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     description: 'A member starts twice.',
     rule: 'A member does not start if another process responds at its address.',
     where: 'nest/hosting/second-process.integration',
-    edits: [['nest/hosting/assemble-group.ts', 'if (boot !== undefined && boot !== bootId)', 'if (false)']],
+    edits: [['nest/hosting/member-queries.ts', 'if (boot !== undefined && boot !== bootId)', 'if (false)']],
   },
   {
     name: 'second-process-unheard',
