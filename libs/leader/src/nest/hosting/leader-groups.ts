@@ -50,14 +50,14 @@ export class LeaderGroups
   private readonly logger: LoggerService;
   private readonly metrics: LeaderMetrics | undefined;
   private readonly openByDefault: readonly string[];
-  /** Accepts the streams (upgraded HTTP connections) that other members open to this process. */
+  /** @internal Accepts the streams (upgraded HTTP connections) that other members open to this process. */
   readonly memberStreams = new MemberStreams(
     () => this.all,
     (error) => this.report('handling a message from another member failed', error),
   );
-  /** Whether the jobs page is protected by guards. The controller of `LeaderJobsModule` sets it. */
+  /** @internal Whether the jobs page is protected by guards. The controller of `LeaderJobsModule` sets it. */
   hasGuardedJobsPage = false;
-  /** Whether any provider has a leadership hook or a job. */
+  /** @internal Whether any provider has a leadership hook or a job. */
   hasLeaderWork = false;
   private readonly knownProviders = new WeakSet<object>();
   /** The hooks and jobs of each group that has begun to start, by group name. */
@@ -103,14 +103,14 @@ export class LeaderGroups
   }
 
   /**
-   * Returns whether other processes may send this group requests to schedule, pause or run jobs. Without a shared
-   * secret, a client could pose as a member and so bypass the guards of the jobs dashboard.
+   * @internal Returns whether other processes may send this group requests to schedule, pause or run jobs. Without a
+   * shared secret, a client could pose as a member and so bypass the guards of the jobs dashboard.
    */
   acceptsJobRequests({ config }: HostedGroup): boolean {
     return !(this.hasGuardedJobsPage && this.openByDefault.includes(config.name));
   }
 
-  /** The path prefix that this application adds to the routes of its controllers. */
+  /** @internal The path prefix that this application adds to the routes of its controllers. */
   get basePath(): string {
     return pathBeforeRoutes(this.application);
   }
@@ -166,18 +166,18 @@ export class LeaderGroups
     await Promise.all(this.all.map((group) => group.stop()));
   }
 
-  /** Writes a warning to the module's logger. */
+  /** @internal Writes a warning to the module's logger. */
   warn(line: string): void {
     this.logger.warn(line);
   }
 
-  /** Writes an error to the module's logger. `what` describes the operation that failed. */
+  /** @internal Writes an error to the module's logger. `what` describes the operation that failed. */
   report(what: string, error: unknown): void {
     this.logger.error(`${what}: ${messageOf(error)}`, error instanceof Error ? error.stack : undefined);
   }
 
   /**
-   * Discovers and registers the hooks and jobs of modules that `LazyModuleLoader` has loaded since the last call.
+   * @internal Registers the hooks and jobs of modules that `LazyModuleLoader` has loaded since the last call.
    * Before startup, this method does nothing, because startup discovers all modules that are loaded by then.
    */
   modulesLoaded(): void {
