@@ -8,7 +8,12 @@ import { parseCacheOptions } from '../serving/parse-cache-options.js';
 
 export interface InstanceInMemory {
   readonly cache: CoherentCache;
-  readonly instance: Pick<CacheInstance, 'handleCall' | 'handlePeerCall' | 'leaderChanged' | 'leave' | 'stop'>;
+  readonly instance: Pick<CacheInstance, 'handleCall' | 'handlePeerCall' | 'leaderChanged' | 'leave' | 'stop'> & {
+    /** @deprecated Use `handleCall`. */
+    readonly answer: CacheInstance['handleCall'];
+    /** @deprecated Use `handlePeerCall`. */
+    readonly answerPeer: CacheInstance['handlePeerCall'];
+  };
 }
 
 /**
@@ -24,5 +29,6 @@ export function createInstanceInMemory(
   const instance = new CacheInstance(runtime, group, parseInstanceOptions(options), scheduler);
   runtime.instances = instance;
   instance.start();
-  return { cache: new CoherentCache(runtime), instance };
+  const aliases = { answer: instance.handleCall.bind(instance), answerPeer: instance.handlePeerCall.bind(instance) };
+  return { cache: new CoherentCache(runtime), instance: Object.assign(instance, aliases) };
 }

@@ -13,6 +13,7 @@ import { GroupLog } from '../../group/replicated-log/group-log.js';
 import { commandsOf } from '../../group/replicated-log/later-command.js';
 import { type GroupReplica, requireOpen } from '../../group/runtime/group-replica.js';
 import { notBegun } from '../../group/runtime/obstacle.js';
+import { reportRejection } from '../../group/runtime/replica-observer.js';
 import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
 import { GroupJobs, type GroupJobsOptions } from '../../jobs/group-jobs.js';
 import { type Clock, SystemClock } from '../../primitives/clock.js';
@@ -76,7 +77,7 @@ export class HostedGroup {
     this.jobs = new GroupJobs(replica, name, this.election, jobOptions);
     this.refusals = new MemberRejections(
       () => this.clock.now(),
-      (rejection) => this.replica?.user.observer.memberRejects?.(rejection),
+      (rejection) => reportRejection(this.replica?.user.observer, rejection),
     );
     this.parts = {
       clock: this.clock,
