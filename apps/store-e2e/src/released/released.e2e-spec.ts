@@ -1,7 +1,8 @@
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
+import { ExportedMembers, type Members } from './exported-members.js';
 
 const root = new URL('../../../../', import.meta.url);
 const read = (path: string | URL): string => readFileSync(new URL(path, root), 'utf8');
@@ -69,6 +70,28 @@ describe('backward compatibility with earlier releases', () => {
       expect(JSON.parse(stdout)).toMatchObject(Object.fromEntries(wanted));
     },
   );
+});
+
+describe('the exported types', () => {
+  let current: ExportedMembers;
+  beforeAll(() => void (current = new ExportedMembers(fileURLToPath(root))));
+
+  it.each(Object.entries(listed<Members[string]>('members.json')))(
+    'of %s still have every member that they have had in a release',
+    (entry, members) => {
+      expect(current.missing(entry, members)).toEqual([]);
+    },
+  );
+
+  it('are reported as incomplete if an export, a member or a nested member is missing', () => {
+    const members = { Gone: 'a', Election: 'state gone', 'LeaderJobs.pause(1)': 'hold gone' };
+
+    expect(current.missing('@quorumkit/leader', members)).toEqual([
+      'Gone.a',
+      'Election.gone',
+      'LeaderJobs.pause(1).gone',
+    ]);
+  });
 });
 
 describe('an unknown command-line flag', () => {
