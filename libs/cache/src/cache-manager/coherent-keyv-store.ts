@@ -15,6 +15,7 @@ interface KeyvEnvelope {
   readonly expires?: number;
 }
 
+/** The options of `coherentCacheManagerOptions` and `createCoherentKeyv`. */
 export interface CoherentKeyvOptions {
   /**
    * The capacity that values from `set` count against. With `private`, they count against `privateCapacity`, so they

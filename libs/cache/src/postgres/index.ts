@@ -1,2 +1,3 @@
 export type { FollowPostgresOptions } from './follow-options.js';
 export { followPostgres, installSql, uninstallSql } from './follow-postgres.js';
+export type { TableSelection } from './sql/table-selection.js';

@@ -9,7 +9,7 @@ export {
 export { describeLogStore, type LogStoreUnderTest } from './log-store-conformance.js';
 export type { TestRunner } from './describe-behaviours.js';
 export { describePeerTransport, type TransportsUnderTest } from './peer-transport-conformance.js';
-export { LeaderTestingModule } from './leader-testing.module.js';
+export { LeaderTestingModule, type LeaderTestingOptions } from './leader-testing.module.js';
 export { describeSharedLog, type SharedLogsUnderTest } from './shared-log-conformance.js';
 export { InMemoryNetwork } from './in-memory-network.js';
 

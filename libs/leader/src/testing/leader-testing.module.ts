@@ -7,6 +7,7 @@ import { MemoryLogStore } from '../log-store/memory-log-store.js';
 import { type Clock, SystemClock } from '../primitives/clock.js';
 import { InMemoryNetwork } from './in-memory-network.js';
 
+/** The options of `LeaderTestingModule`. */
 export interface LeaderTestingOptions {
   /**
    * The names of the groups that the application under test uses. The default is `main`, the name of an unnamed group.

@@ -5,7 +5,7 @@ export { checkLinearizable, type Verdict } from './linearizability/check-lineari
 export type { Model, Operation } from './linearizability/model.js';
 export { drawPlan, type DrawLimits } from './schedule/draw-plan.js';
 export type { SchedulePlan, GroupPlan } from './schedule/plan.js';
-export { runPlan } from './schedule/run-plan.js';
+export { runPlan, type RunOptions } from './schedule/run-plan.js';
 export { shrinkPlan, type ShrunkPlan } from './schedule/shrink-plan.js';
 export { SimulatedCluster, type ClusterOptions, type ClusterEvent } from './simulated-cluster.js';
 export type {

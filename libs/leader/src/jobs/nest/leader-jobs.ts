@@ -16,17 +16,20 @@ import type { HostedGroup } from '../../nest/hosting/hosted-group.js';
 import { LeaderGroups } from '../../nest/hosting/leader-groups.js';
 import { type ScheduleOptions, instantOf, parseScheduleOptions } from './schedule-options.js';
 
-interface InGroup {
+/** Selects the group of a job. */
+export interface JobGroupOptions {
   /** The name of the job's group. It is required only if several groups have a job with the same name. */
   readonly group?: string | undefined;
 }
 
-interface OfSchedule extends InGroup {
+/** Selects a job, or one schedule of a `@LeaderJob` handler. */
+export interface JobTargetOptions extends JobGroupOptions {
   /** The id of one schedule of a `@LeaderJob` handler. */
   readonly id?: string | undefined;
 }
 
-interface PauseOptions extends OfSchedule {
+/** The options of `LeaderJobs.pause`. */
+export interface PauseOptions extends JobTargetOptions {
   /**
    * If true, the job's waiting runs, retries and one-off runs are kept during the pause, and start after `resume`. By
    * default, pausing drops them.
@@ -34,7 +37,8 @@ interface PauseOptions extends OfSchedule {
   readonly hold?: boolean | undefined;
 }
 
-interface RunOptions extends OfSchedule {
+/** The options of `LeaderJobs.run`. */
+export interface RunOptions extends JobTargetOptions {
   /** An idempotency key. Requests with the same key result in one run. Default: a random UUID. */
   readonly key?: string | undefined;
   /** The due time that the method receives. Set it to repeat a missed or failed run. Default: the current time. */
@@ -82,7 +86,7 @@ export class LeaderJobs {
    * - With `schedules: false`, handlers are listed with their counts but without their schedules.
    * - `limit` and `offset` select a page of a list in which all jobs and handlers precede all schedules.
    */
-  async list({ group, ...options }: InGroup & ListOptions = {}): Promise<readonly JobStatus[]> {
+  async list({ group, ...options }: JobGroupOptions & ListOptions = {}): Promise<readonly JobStatus[]> {
     const groups = this.groupsCalled(group);
     await catchUp(groups);
     return listJobs(
@@ -99,7 +103,7 @@ export class LeaderJobs {
    */
   async history(
     name: string,
-    { limit, id, group }: OfSchedule & { readonly limit?: number | undefined } = {},
+    { limit, id, group }: JobTargetOptions & { readonly limit?: number | undefined } = {},
   ): Promise<readonly JobRow[]> {
     if (limit !== undefined && !(Number.isInteger(limit) && limit >= 1))
       throw new InvalidJobRequestError(`The limit must be a positive integer, got ${inspect(limit)}`);
@@ -143,7 +147,7 @@ export class LeaderJobs {
    * Removes a schedule and its waiting runs. A running attempt may finish, but it is not retried. To abort that
    * attempt, call `cancel` first. Resolves to false if the schedule did not exist.
    */
-  async unschedule(name: string, id: string, { group }: InGroup = {}): Promise<boolean> {
+  async unschedule(name: string, id: string, { group }: JobGroupOptions = {}): Promise<boolean> {
     return !(await this.request({ kind: 'unschedule', job: name, id }, group)).replayed;
   }
 
@@ -182,7 +186,7 @@ export class LeaderJobs {
    * A cancelled run has the outcome `running` until its method returns or throws. A method that ignores its signal runs
    * to completion, and its outcome is `done`. Future due times are not affected.
    */
-  async cancel(name: string, { id, group }: OfSchedule = {}): Promise<boolean> {
+  async cancel(name: string, { id, group }: JobTargetOptions = {}): Promise<boolean> {
     const rows = await this.history(name, { id, group });
     if (id === undefined && rows.some((row) => row.id !== undefined)) throw new JobRefusedError(name, 'needsId');
     const row =
@@ -208,7 +212,7 @@ export class LeaderJobs {
    * Resumes a paused job, and starts the runs that `pause` with `hold: true` has kept waiting. Recurring runs that were
    * due during the pause are skipped.
    */
-  async resume(name: string, { id, group }: OfSchedule = {}): Promise<void> {
+  async resume(name: string, { id, group }: JobTargetOptions = {}): Promise<void> {
     await this.request({ kind: 'resume', job: name, id }, group);
   }
 
@@ -217,7 +221,7 @@ export class LeaderJobs {
    *
    * @throws `JobRefusedError` if a running instance still declares the job.
    */
-  async remove(name: string, { group }: InGroup = {}): Promise<void> {
+  async remove(name: string, { group }: JobGroupOptions = {}): Promise<void> {
     await this.request({ kind: 'remove', job: name }, group);
   }
 

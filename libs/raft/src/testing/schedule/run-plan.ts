@@ -19,7 +19,8 @@ import type { ScheduleFailure, ScheduleOutcome, ScheduleReport } from './outcome
 import type { SchedulePlan } from './plan.js';
 import { SequenceRecorder } from './record-sequence.js';
 
-interface RunOptions {
+/** The options of `runPlan`. */
+export interface RunOptions {
   /** If true, the events of the run are recorded in the outcome's `sequence`. */
   readonly record?: boolean;
   /** Another Raft implementation to run instead of this library's core. */
