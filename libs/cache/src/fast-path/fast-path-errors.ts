@@ -41,12 +41,10 @@ export class UnknownFastRouteError extends Error {
   readonly code = 'cache_fast_route_unknown';
   readonly definite = true;
 
-  /**
-   * @param prefix - The prefix that matched no route.
-   * @param paths - The paths of all routes with `@Cached`.
-   */
   constructor(
+    /** The prefix that matched no route. */
     readonly prefix: string,
+    /** The paths of all routes with `@Cached`. */
     readonly paths: readonly string[],
   ) {
     super(

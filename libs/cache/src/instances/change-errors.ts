@@ -29,19 +29,15 @@ export class ChangeRefusedError extends HttpException {
  * Do not repeat the write. Other instances may serve the old value until this instance reaches a leader and sends the
  * invalidation.
  *
- * `result` contains the value that the write function returned.
+ * `result` contains the value that the write function returned, and `cause` is the reason why no leader confirmed it.
  */
 export class ChangeUnacknowledgedError extends HttpException {
   override readonly name = 'ChangeUnacknowledgedError';
   readonly code = 'cache_change_unacknowledged';
   readonly definite = false;
 
-  /**
-   * @param keys - The keys of the write.
-   * @param result - The value that the write function returned.
-   * @param cause - The reason why no leader confirmed the write.
-   */
   constructor(
+    /** The keys of the write. */
     readonly keys: readonly string[],
     readonly result: unknown,
     cause: Error,

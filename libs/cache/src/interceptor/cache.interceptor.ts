@@ -85,9 +85,12 @@ export class CacheInterceptor implements NestInterceptor {
   /**
    * If set, the interceptor serves only the routes with these `@Cached` options objects. The module sets this for its
    * automatic binding, and applications should not.
+   *
+   * @internal
    */
   onlyRoutes?: ReadonlySet<object>;
 
+  /** @internal */
   constructor(
     readonly cache: CoherentCache,
     private readonly adapterHost: HttpAdapterHost,

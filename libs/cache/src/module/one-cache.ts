@@ -10,8 +10,10 @@ export class SecondCacheError extends Error {
   readonly code = 'cache_stands_twice';
   readonly definite = true;
 
-  /** @param of - Describes the data for which two caches were registered. It appears in the message. */
-  constructor(readonly of: string) {
+  constructor(
+    /** Describes the data for which two caches were registered. It appears in the message. */
+    readonly of: string,
+  ) {
     super(
       `CoherentCacheModule is registered twice in this application for ${of}, each time with its own options. That creates two caches, and a write would invalidate only one of them. ` +
         'Call forRoot once with isGlobal: true, or import the module that it returned wherever the cache is needed. ' +

@@ -295,7 +295,7 @@ export class CachePublisher implements OnApplicationShutdown {
     return { ...decision, epoch: ledger.epoch };
   }
 
-  /** Ends a subscriber's session. The module's controller calls this method for `DELETE /subscribers/:id`. */
+  /** @internal Ends a subscriber's session. The module's controller calls this method for `DELETE /subscribers/:id`. */
   unsubscribe(session: string): void {
     unsubscribe(this.openedLedger(), session);
     this.settle();

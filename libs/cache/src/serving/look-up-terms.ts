@@ -16,18 +16,30 @@ export interface LookUp extends DatabaseTerms {
    * passed to the caller.
    */
   readonly mayHide?: ((error: unknown) => boolean) | undefined;
-  /** The cache miss that the HTTP fast path has already found for this request. Only `CacheInterceptor` sets this. */
+  /**
+   * The cache miss that the HTTP fast path has already found for this request. Only `CacheInterceptor` sets this.
+   *
+   * @internal
+   */
   readonly miss?: Miss | undefined;
-  /** True if the load never uses its abort signal, which is expensive to create. Only the interceptor sets this. */
+  /**
+   * True if the load never uses its abort signal, which is expensive to create. Only the interceptor sets this.
+   *
+   * @internal
+   */
   readonly ignoresSignal?: boolean | undefined;
-  /** The Node.js request that the load serves. Only the interceptor sets this. */
+  /** @internal The Node.js request that the load serves. Only the interceptor sets this. */
   readonly request?: object | undefined;
-  /** When the request arrived, on the logical clock of loads and invalidations. Only the interceptor sets this. */
+  /**
+   * When the request arrived, on the logical clock of loads and invalidations. Only the interceptor sets this.
+   *
+   * @internal
+   */
   readonly since?: number | undefined;
-  /** The name of the route, as `Controller.method`. Only the interceptor sets this. */
+  /** @internal The name of the route, as `Controller.method`. Only the interceptor sets this. */
   readonly route?: string | undefined;
-  /** The route's `@Cached` options. Only the interceptor sets this. */
+  /** @internal The route's `@Cached` options. Only the interceptor sets this. */
   readonly routeOptions?: RouteOptions | undefined;
-  /** True if a value that cannot be copied may be stored in its JSON form. Only the interceptor sets this. */
+  /** @internal True if a value that cannot be copied may be stored in its JSON form. Only the interceptor sets this. */
   readonly mayKeepJson?: boolean | undefined;
 }

@@ -97,7 +97,11 @@ export class StorageDamagedError extends Error {
     super(`${path} is damaged at offset ${offset}: ${detail}. Nothing was changed. ${advice}`, options);
   }
 
-  /** Returns a copy of this error with different recovery advice, for callers that can give more specific advice. */
+  /**
+   * Returns a copy of this error with different recovery advice, for callers that can give more specific advice.
+   *
+   * @internal
+   */
   withAdvice(advice: string): StorageDamagedError {
     return new StorageDamagedError(this.reason, this.path, this.offset, this.detail, { cause: this }, advice);
   }

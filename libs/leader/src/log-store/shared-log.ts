@@ -153,12 +153,18 @@ export interface SharedLogEngine {
   /**
    * Whether members keep a session open on the server (`SharedLog.holdPresence`), so that followers need not wait for
    * the lease of a leader that was killed.
+   *
+   * @internal
    */
   readonly holdsPresence?: boolean;
-  /** A variant of this engine with different lease settings, for a process that uses the group only for jobs. */
+  /**
+   * A variant of this engine with different lease settings, for a process that uses the group only for jobs.
+   *
+   * @internal
+   */
   readonly forJobs?: SharedLogEngine;
   open(group: string): SharedLog;
-  /** Returns where the group's tables are. Only an engine for an SQL database has this method. */
+  /** @internal Returns where the group's tables are. Only an engine for an SQL database has this method. */
   tablesOf?(group: string): TableLocation;
 }
 

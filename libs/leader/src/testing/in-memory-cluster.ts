@@ -52,9 +52,11 @@ export interface InMemoryClusterOptions<M extends StateMachine> {
   /**
    * Provides the `PeerIdentities` with which a member checks the group ids of its peers. It is called each time a
    * member starts. By default, members have none, and the group has no id.
+   *
+   * @internal
    */
   readonly peerIdentities?: (id: string, url: string) => PeerIdentities | undefined;
-  /** Alias of `peerIdentities`. */
+  /** @deprecated Use `peerIdentities`. */
   readonly acquaintances?: (id: string, url: string) => PeerIdentities | undefined;
 }
 
@@ -75,6 +77,7 @@ export interface ClusterMember<M extends StateMachine> {
   /** The member's current state machine, or the last one that it had if it is stopped. */
   readonly stateMachine: M;
   readonly isRunning: boolean;
+  /** @internal */
   readonly replica: GroupReplica | undefined;
 }
 

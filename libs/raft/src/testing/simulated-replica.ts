@@ -241,7 +241,7 @@ export class SimulatedReplica {
     });
   }
 
-  /** Sets the timer again after the local clock has jumped or changed speed. */
+  /** @internal Sets the timer again after the local clock has jumped or changed speed. */
   rearmTimer(): void {
     this.wakeAt = Number.POSITIVE_INFINITY;
     this.armTimer();
