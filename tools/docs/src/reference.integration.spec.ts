@@ -30,13 +30,30 @@ describe('the generated reference in docs/reference', () => {
       throw new Error(`Out of date in docs/reference: ${stale.join(', ')}. Run: npx nx run docs:reference`);
   });
 
-  it.each(['leader', 'cache', 'raft'])('has a heading for every supported export of %s', (name) => {
-    const supported = JSON.parse(read(committed, '../../tools/packing/src/public-api/supported.json')) as object;
-    const names = Object.entries(supported).flatMap(([entry, list]) => (entry.split('/')[1] === name ? list : []));
+  it.each(['leader', 'cache', 'raft'])(
+    'has a heading for every supported export of %s, and for nothing else',
+    (name) => {
+      const supported = JSON.parse(read(committed, '../../tools/packing/src/public-api/supported.json')) as object;
+      const names = Object.entries(supported).flatMap(([entry, list]) => (entry.split('/')[1] === name ? list : []));
 
-    const headings = read(generated, `${name}.md`).match(/(?<=^### )\w+/gm);
+      const headings = read(generated, `${name}.md`).match(/(?<=^### )\w+/gm);
 
-    expect(headings).toEqual(expect.arrayContaining(names));
+      expect(new Set(headings)).toEqual(new Set(names));
+    },
+  );
+
+  it.each([
+    ['leader', 'LeaderModule'],
+    ['cache', 'CoherentCacheModule'],
+  ])('starts the page of %s with %s, followed by the other modules and the decorators', (name, module) => {
+    const page = read(generated, `${name}.md`);
+
+    expect(page.match(/(?<=^### )\w+/m)?.[0]).toBe(module);
+    expect(page.match(/(?<=^## ).+/gm)?.slice(0, 2)).toEqual(['Modules', 'Decorators']);
+  });
+
+  it('omits members that are marked as internal', () => {
+    expect(read(generated, 'cache.md')).not.toMatch(/@internal|onlyRoutes|CachePublisher\.unsubscribe/);
   });
 
   it('does not contain the absolute path of the repository', () => {

@@ -3,12 +3,14 @@ import { commentBefore } from './doc-comment.js';
 import { declarationsOf, type Sources } from './sources.js';
 
 /** Methods that only Nest calls. */
-const lifecycleHook = /^(onModule|onApplication|beforeApplication|configure$)/;
+const lifecycleHook = /^(onModule|onApplication|beforeApplication|(configure|intercept|catch)$)/;
 
 /** The public, supported members of a class or an object type, including the inherited ones. */
 export function membersOf(symbol: ts.Symbol, { checker }: Sources): readonly ts.Declaration[] {
   const isClass = (symbol.flags & ts.SymbolFlags.Class) !== 0;
   if (!isClass && !declarationsOf(symbol).some(isObjectType)) return [];
+  // An intersection that contains a union has no single list of members.
+  if (checker.getDeclaredTypeOfSymbol(symbol).isUnion()) return [];
   const statics = isClass ? checker.getTypeOfSymbol(symbol).getProperties() : [];
   const constructor = symbol.members?.get(ts.InternalSymbolName.Constructor);
   const members = [...statics, ...checker.getDeclaredTypeOfSymbol(symbol).getProperties()];
@@ -29,9 +31,9 @@ function isObjectType(node: ts.Node): boolean {
 
 function isSupported(member: ts.Declaration): boolean {
   const comment = commentBefore(member);
-  if (isPrivate(member) || /^@(internal|deprecated)\b/m.test(comment)) return false;
+  if (isPrivate(member) || /(^|\s)@(internal|deprecated)\b/.test(comment)) return false;
   if (ts.isParameter(member))
-    return isErrorClass(member.parent.parent) || !/^@internal/m.test(commentBefore(member.parent));
+    return isErrorClass(member.parent.parent) || !commentBefore(member.parent).includes('@internal');
   if (ts.isConstructorDeclaration(member)) {
     // Omit undocumented constructors that users do not call: those of errors, providers, and classes with private
     // dependencies.
@@ -47,7 +49,9 @@ function isPrivate(member: ts.Declaration): boolean {
 }
 
 export function isErrorClass(node: ts.Node): boolean {
-  return ts.isClassDeclaration(node) && /^extends \w*Error\b/.test(node.heritageClauses?.[0]?.getText() ?? '');
+  return (
+    ts.isClassDeclaration(node) && /^extends \w*(Error|Exception)\b/.test(node.heritageClauses?.[0]?.getText() ?? '')
+  );
 }
 
 export function nameOf(node: ts.Declaration): string {
@@ -80,7 +84,12 @@ export function typeOf(member: ts.Declaration, { checker }: Sources): string {
     // Dependencies are not parsed, so their types are inferred as `any`. Show an ellipsis instead.
     return inferred === 'any' ? '…' : inferred;
   }
-  return textOf(type)
+  return oneLine(textOf(type));
+}
+
+/** Source text on one line, without comments. */
+export function oneLine(text: string): string {
+  return text
     .replaceAll(/\/\*\*[^]*?\*\/|^ *\/\/.*|\breadonly (?=\w+\??:)/gm, '')
     .replaceAll(/(?<=[(<])\n\s*|,?\n\s*(?=[)>])|;(?=\s*\})|^\| /g, '')
     .replaceAll(/\s+/g, ' ');
@@ -88,7 +97,7 @@ export function typeOf(member: ts.Declaration, { checker }: Sources): string {
 
 /** The documented members of the object types that are written inside a property's type. */
 export function nestedMembersOf(node: ts.Node): readonly ts.Declaration[] {
-  if (ts.isTypeLiteralNode(node)) return node.members.filter((member) => commentBefore(member) !== '');
+  if (ts.isTypeLiteralNode(node)) return node.members.filter((it) => commentBefore(it) !== '' && isSupported(it));
   return visibleChildrenOf(node).flatMap(nestedMembersOf);
 }
 
@@ -104,6 +113,7 @@ export function typesMentionedIn(node: ts.Node, sources: Sources): readonly ts.S
 
 function visibleChildrenOf(node: ts.Node): readonly ts.Node[] {
   if (ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)) return [];
+  if (ts.isTypeLiteralNode(node)) return node.members.filter(isSupported);
   const children: ts.Node[] = [];
   ts.forEachChild(node, (child) => void children.push(child));
   const isHidden = (child: ts.Node): boolean =>

@@ -1,19 +1,31 @@
 import { posix } from 'node:path';
 import ts from 'typescript';
-import { isErrorClass, membersOf, overloadsOf, typesMentionedIn } from './declarations.js';
+import { isErrorClass } from './declarations.js';
 import { anchorOf } from './markdown.js';
 import { declarationsOf, type Sources } from './sources.js';
 import { readText } from './workspace.js';
 
-export const sections = ['Options', 'Decorators', 'Classes', 'Functions and constants', 'Errors', 'Types', 'Testing'];
+export const sections = [
+  'Modules',
+  'Decorators',
+  'Classes',
+  'Functions and constants',
+  'Options',
+  'Errors',
+  'Types',
+  'Testing',
+];
 
-/** An item with its own heading in the API reference: a supported export, or a type that such an export mentions. */
+/** The export with which each package's page starts. */
+const startingPoints = ['LeaderModule', 'CoherentCacheModule', 'createRaft'];
+
+/** A supported export, which has its own heading in the API reference. */
 export interface Entry {
   readonly name: string;
   readonly heading: string;
   readonly section: string;
   readonly symbol: ts.Symbol;
-  /** The package entry points that export this item. Empty for a type that only appears in a signature. */
+  /** The package entry points that export this item. */
   readonly specifiers: readonly string[];
 }
 
@@ -37,54 +49,43 @@ export function entryPointsOf(folder: string): readonly EntryPoint[] {
   });
 }
 
-/** The items of a package's API reference in alphabetical order, each with a heading whose anchor is unique. */
+/** The items of a package's API reference in the order of the page, each with a heading whose anchor is unique. */
 export function entriesOf(folder: string, sources: Sources): readonly Entry[] {
-  const found = new Map<ts.Symbol, { name: string; specifiers: string[]; isForTests: boolean }>();
-  const points = entryPointsOf(folder);
-  for (const isForTests of [false, true]) {
-    for (const { specifier, path, names } of points.filter((it) => it.specifier.endsWith('/testing') === isForTests))
-      for (const name of names) {
-        const symbol = sources.exported(path, name);
-        const known = found.get(symbol);
-        if (known?.specifiers.length) known.specifiers.push(specifier);
-        else found.set(symbol, { name, specifiers: [specifier], isForTests });
-      }
-    // Map iteration includes keys that are added meanwhile, so this loop finds the mentioned types transitively.
-    for (const symbol of found.keys())
-      for (const node of [...overloadsOf(symbol), ...membersOf(symbol, sources)])
-        for (const type of typesMentionedIn(node, sources))
-          if (!found.has(type) && isTypeOf(folder, type))
-            found.set(type, { name: type.name, specifiers: [], isForTests });
-  }
+  const found = new Map<ts.Symbol, { name: string; specifiers: string[] }>();
+  for (const { specifier, path, names } of entryPointsOf(folder))
+    for (const name of names) {
+      const symbol = sources.exported(path, name);
+      found.set(symbol, { name, specifiers: [...(found.get(symbol)?.specifiers ?? []), specifier] });
+    }
 
   const anchors = new Set(sections.map(anchorOf));
-  // If two names differ only in case, an exported name gets the plain anchor before an unexported one, and a value
-  // before a type.
-  const rank = (symbol: ts.Symbol): number =>
-    (found.get(symbol)?.specifiers.length ? 0 : 2) + (symbol.flags & ts.SymbolFlags.Type ? 1 : 0);
+  // If two names differ only in case, a value gets the plain anchor before a type.
+  const rank = (symbol: ts.Symbol): number => (symbol.flags & ts.SymbolFlags.Type ? 1 : 0);
+  const sortKey = ({ section, name, heading }: Entry): string =>
+    `${sections.indexOf(section)} ${startingPoints.includes(name) ? '' : anchorOf(heading)}`;
   return [...found]
     .sort(([left], [right]) => rank(left) - rank(right))
-    .map(([symbol, { name, specifiers, isForTests }]) => {
+    .map(([symbol, { name, specifiers }]): Entry => {
       let heading = name;
       for (let n = 1; anchors.has(anchorOf(heading)); n++) heading = `${name} (type${n > 1 ? ` ${n}` : ''})`;
       anchors.add(anchorOf(heading));
+      const isForTests = specifiers.every((specifier) => specifier.endsWith('/testing'));
       return { name, heading, symbol, specifiers, section: isForTests ? 'Testing' : sectionOf(name, symbol) };
     })
-    .sort((left, right) => (anchorOf(left.heading) < anchorOf(right.heading) ? -1 : 1));
+    .sort((left, right) => (sortKey(left) < sortKey(right) ? -1 : 1));
 }
 
-function isType(symbol: ts.Symbol): boolean {
+export function isType(symbol: ts.Symbol): boolean {
   return !(symbol.flags & ts.SymbolFlags.Value);
 }
 
-/** A class that is not exported is an implementation detail, even if a signature mentions it. */
-function isTypeOf(folder: string, symbol: ts.Symbol): boolean {
-  const isInPackage = (node: ts.Node): boolean => node.getSourceFile().fileName.includes(`/libs/${folder}/src/`);
-  return isType(symbol) && declarationsOf(symbol).some(isInPackage);
+export function hasOptionsName(name: string): boolean {
+  return /(Options|OptionsInput|Settings|Limits|Tuning)$/.test(name);
 }
 
 function sectionOf(name: string, symbol: ts.Symbol): string {
-  if (isType(symbol)) return /(Options|OptionsInput|Settings|Limits|Tuning)$/.test(name) ? 'Options' : 'Types';
-  if (symbol.flags & ts.SymbolFlags.Class) return declarationsOf(symbol).some(isErrorClass) ? 'Errors' : 'Classes';
+  if (isType(symbol)) return hasOptionsName(name) ? 'Options' : 'Types';
+  if (declarationsOf(symbol).some(isErrorClass)) return 'Errors';
+  if (symbol.flags & ts.SymbolFlags.Class) return name.endsWith('Module') ? 'Modules' : 'Classes';
   return /^[A-Z]/.test(name) ? 'Decorators' : 'Functions and constants';
 }
