@@ -2,17 +2,14 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/glo
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { UndiciTransport } from '@toystore/contracts';
 
-import { HealthModule } from '../health/health.module.js';
-import { Readiness } from '../health/readiness.js';
-import { createServiceApp } from '../http/service-app.js';
 import { createJsonLogger } from '../log/json-logger.js';
+import { bootService, clusterSecret as secret } from '../testing/boot-service.js';
 import { CollectingSink } from '../testing/collecting-sink.js';
 import { sendRaw } from '../testing/raw-http.js';
 import { portOf, TinyInternalModule, tinyState } from '../testing/tiny-store.js';
 
 import { HmacAuthenticator, type HmacAuthenticatorOptions } from './hmac-authenticator.js';
 
-const secret = 'a cluster secret of at least thirty-two characters';
 const deletion = '/cache/products/tux';
 
 describe('an app for service-to-service calls, which requires HMAC signatures', () => {
@@ -22,14 +19,9 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
   let port: number;
 
   beforeAll(async () => {
-    class Root {}
-    app = await createServiceApp(
-      { module: Root, imports: [TinyInternalModule, HealthModule.forRoot(new Readiness())] },
-      {
-        kind: 'internal',
-        auth: new HmacAuthenticator({ self: 'frontend-1', secret }),
-        logger: createJsonLogger({ level: 'debug', worker: 'frontend-1', sink }),
-      },
+    app = await bootService(
+      { imports: [TinyInternalModule] },
+      { kind: 'internal', logger: createJsonLogger({ level: 'debug', worker: 'frontend-1', sink }) },
     );
     await app.listen(0, '127.0.0.1');
     port = portOf(app);
@@ -218,14 +210,9 @@ describe('an app for service-to-service calls, which requires HMAC signatures', 
 describe('an app that requires HMAC signatures, with a library that registers its own body parser', () => {
   it('verifies the signature against the body that the library’s parser returns', async () => {
     const caller = new HmacAuthenticator({ self: 'order-1', secret });
-    class Root {}
-    const app = await createServiceApp(
-      { module: Root, imports: [TinyInternalModule] },
-      {
-        kind: 'internal',
-        auth: new HmacAuthenticator({ self: 'order-2', secret }),
-        logger: createJsonLogger({ level: 'debug', worker: 'order-2', sink: new CollectingSink() }),
-      },
+    const app = await bootService(
+      { imports: [TinyInternalModule] },
+      { kind: 'internal', logger: createJsonLogger({ level: 'debug', worker: 'order-2', sink: new CollectingSink() }) },
     );
     const parseAs = { parseAs: 'buffer' } as const;
     app

@@ -3,16 +3,14 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { FaultClient, type Fault, UndiciTransport } from '@toystore/contracts';
 
 import { HmacAuthenticator } from '../auth/hmac-authenticator.js';
-import { createServiceApp } from '../http/service-app.js';
 import { createJsonLogger } from '../log/json-logger.js';
+import { bootService, clusterSecret as secret } from '../testing/boot-service.js';
 import { CollectingSink } from '../testing/collecting-sink.js';
 import { portOf, TinyInternalModule } from '../testing/tiny-store.js';
 
 import type { DiskFaults } from './disk-faults.js';
 import { FaultBoard } from './fault-board.js';
-import { FaultsModule } from './faults.module.js';
-
-const secret = 'a cluster secret of at least thirty-two characters';
+import { FaultsController } from './faults.controller.js';
 
 class NotedDisk implements DiskFaults {
   readonly done: string[] = [];
@@ -56,11 +54,11 @@ describe('a process with fault injection', () => {
       kill: () => died.push(sink.lines.at(-1) ?? ''),
       block: (ms) => blockedMs.push(ms),
     });
-    class Root {}
-    const auth = new HmacAuthenticator({ self: 'order-1', secret });
     const lab = new HmacAuthenticator({ self: 'lab', secret });
-    const imports = [TinyInternalModule, FaultsModule.forRoot(board)];
-    app = await createServiceApp({ module: Root, imports }, { kind: 'internal', auth, logger });
+    app = await bootService(
+      { controllers: [FaultsController], providers: [{ provide: FaultBoard, useValue: board }] },
+      { kind: 'internal', logger },
+    );
     await app.listen(0, '127.0.0.1');
     const baseUrl = `http://127.0.0.1:${portOf(app)}`;
     transport = new UndiciTransport({ baseUrl, receiver: 'order-1', connections: 1, sign: (call) => lab.sign(call) });
@@ -144,12 +142,14 @@ describe('a process with fault injection', () => {
 describe('a process without fault injection', () => {
   it('has no /faults route, so FaultClient returns not_injectable', async () => {
     const logger = createJsonLogger({ level: 'silent', worker: 'order-1' });
-    const app = await createServiceApp(TinyInternalModule, { kind: 'internal', auth: 'none', logger });
+    const app = await bootService({ imports: [TinyInternalModule] }, { kind: 'internal', logger });
     await app.listen(0, '127.0.0.1');
+    const lab = new HmacAuthenticator({ self: 'lab', secret });
     const transport = new UndiciTransport({
       baseUrl: `http://127.0.0.1:${portOf(app)}`,
-      receiver: 'x',
+      receiver: 'order-1',
       connections: 1,
+      sign: (call) => lab.sign(call),
     });
 
     const response = await new FaultClient(transport).arm({ kind: 'sync-error' });

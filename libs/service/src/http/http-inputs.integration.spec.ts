@@ -2,11 +2,10 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/glo
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 
 import { createJsonLogger } from '../log/json-logger.js';
+import { bootService } from '../testing/boot-service.js';
 import { CollectingSink } from '../testing/collecting-sink.js';
 import { exchangeRaw, openSocket, type RawResponse } from '../testing/raw-http.js';
 import { portOf, TinyPublicModule, tinyState } from '../testing/tiny-store.js';
-
-import { createServiceApp } from './service-app.js';
 
 const host = 'Host: toys.example\r\n';
 const order = '{"name":"tux","quantity":3}';
@@ -214,10 +213,10 @@ describe('a public HTTP app that receives raw requests', () => {
   let port: number;
 
   beforeAll(async () => {
-    app = await createServiceApp(TinyPublicModule, {
-      kind: 'public',
-      logger: createJsonLogger({ level: 'info', worker: 'tiny', sink }),
-    });
+    app = await bootService(
+      { imports: [TinyPublicModule] },
+      { kind: 'public', logger: createJsonLogger({ level: 'info', worker: 'tiny', sink }) },
+    );
     await app.listen(0, '127.0.0.1');
     port = portOf(app);
   });

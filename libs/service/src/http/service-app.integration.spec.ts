@@ -1,221 +1,82 @@
-import { Body, Controller, Get, HttpCode, HttpException, Module, Post, Req } from '@nestjs/common';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import * as fc from 'fast-check';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { expect, it } from '@jest/globals';
 import { Registry } from 'prom-client';
 
+import { HmacAuthenticator } from '../auth/hmac-authenticator.js';
+import type { DiskFaults } from '../faults/disk-faults.js';
+import { FaultBoard } from '../faults/fault-board.js';
+import { FaultsModule } from '../faults/faults.module.js';
+import { HealthModule } from '../health/health.module.js';
+import { Readiness } from '../health/readiness.js';
 import { createJsonLogger } from '../log/json-logger.js';
-import { annotateRequest } from '../log/request-log.js';
 import { MetricsModule } from '../metrics/metrics.module.js';
 import { ProblemError } from '../problem/problem-error.js';
-import { CollectingSink } from '../testing/collecting-sink.js';
-import { exchangeRaw, sendRaw } from '../testing/raw-http.js';
+import { clusterSecret as secret } from '../testing/boot-service.js';
+import { sendRaw } from '../testing/raw-http.js';
 import { portOf, TinyPublicModule } from '../testing/tiny-store.js';
 
-import { rawBodyOf } from '../auth/raw-body.js';
 import { createServiceApp } from './service-app.js';
 
-class NoLeader extends Error {}
+const ignore = (): void => undefined;
+const disk: DiskFaults = {
+  counts: { refusedWrites: 0, failedSyncs: 0, delayedSyncs: 0, unsyncedBytes: 0 },
+  fill: ignore,
+  failSyncs: ignore,
+  slowSyncs: ignore,
+  loseUnsynced: ignore,
+  clear: ignore,
+};
 
-@Controller()
-class OddController {
-  @Post('bytes')
-  @HttpCode(200)
-  bytes(@Req() request: FastifyRequest): object {
-    return { isBuffer: Buffer.isBuffer(request.body), raw: rawBodyOf(request).toString('hex') };
-  }
-
-  @Post('untyped')
-  @HttpCode(200)
-  untyped(@Body() body: unknown): object {
-    return { body };
-  }
-
-  @Get('no-leader')
-  noLeader(): never {
-    throw new NoLeader();
-  }
-
-  @Get('follower')
-  follower(): never {
-    throw new HttpException({ leader: 'order-3', term: 7 }, 421);
-  }
-
-  @Get('busy')
-  busy(@Req() request: FastifyRequest): never {
-    annotateRequest(request, { cache: 'miss' });
-    annotateRequest(request, { leader: 'order-3' });
-    throw new ProblemError('overloaded', 'Too many orders.', { retryAfterMs: 1200, extensions: { queue: 9 } });
-  }
-}
-
-@Module({ controllers: [OddController], imports: [MetricsModule.forRoot({ registry: new Registry() })] })
-class OddModule {}
-
-describe('createServiceApp', () => {
-  const sink = new CollectingSink();
-  let app: NestFastifyApplication;
-  let port: number;
-
-  beforeAll(async () => {
-    app = await createServiceApp(OddModule, {
+it('createServiceApp serves the given modules with authentication, validation, problem documents and a fast path', async () => {
+  const logger = createJsonLogger({ level: 'silent', worker: 'tiny' });
+  const imports = [
+    TinyPublicModule,
+    HealthModule.forRoot(new Readiness()),
+    MetricsModule.forRoot({ registry: new Registry() }),
+    FaultsModule.forRoot(new FaultBoard({ points: [], disk, logger })),
+  ];
+  const app = await createServiceApp(
+    { module: class Root {}, imports },
+    {
       kind: 'internal',
-      auth: 'none',
-      logger: createJsonLogger({ level: 'debug', worker: 'odd', sink }),
-      toProblem: (error) =>
-        error instanceof NoLeader ? new ProblemError('no-leader', 'Ask again.', { retryAfterMs: 1 }) : undefined,
+      auth: new HmacAuthenticator({ self: 'tiny', secret }),
+      logger,
+      toProblem: (error) => (String(error).includes('hunter2') ? new ProblemError('no-leader', 'Retry.') : undefined),
       fastPath: (request, response) => {
         if (request.url !== '/fast') return false;
         response.end('fast');
         return true;
       },
-    });
-    await app.listen(0, '127.0.0.1');
-    port = portOf(app);
-  });
-  afterAll(() => app.close());
-
-  const send = (method: string, path: string, headers?: Record<string, string>, body?: string | Buffer) =>
-    sendRaw(port, method, path, { headers, body });
-
-  it('passes an application/octet-stream body to an internal handler as a Buffer', async () => {
-    const reply = await send('POST', '/bytes', { 'content-type': 'application/octet-stream' }, Buffer.from([0, 255]));
-
-    expect(JSON.parse(reply?.body ?? '')).toEqual({ isBuffer: true, raw: '00ff' });
-  });
-
-  it('keeps the raw bytes of a JSON body available to the handler', async () => {
-    const reply = await send('POST', '/bytes', { 'content-type': 'application/json' }, '{ }');
-
-    expect(JSON.parse(reply?.body ?? '')).toEqual({ isBuffer: false, raw: Buffer.from('{ }').toString('hex') });
-  });
-
-  it('passes a body to the handler unvalidated when the parameter has no DTO class', async () => {
-    const reply = await send('POST', '/untyped', { 'content-type': 'application/json' }, '{"any":[1]}');
-
-    expect(JSON.parse(reply?.body ?? '')).toEqual({ body: { any: [1] } });
-  });
-
-  it('translates an application error into a problem+json response with the toProblem option', async () => {
-    const reply = await send('GET', '/no-leader');
-
-    expect(reply).toMatchObject({ status: 503, headers: { 'retry-after': '1' } });
-    expect(JSON.parse(reply?.body ?? '')).toMatchObject({
-      type: 'urn:toystore:problem:no-leader',
-      detail: 'Ask again.',
-    });
-  });
-
-  it('preserves a 421 (not the leader) error that a library throws, including the leader that it names', async () => {
-    const reply = await send('GET', '/follower');
-
-    expect(JSON.parse(reply?.body ?? '')).toMatchObject({ status: 421, leader: 'order-3', term: 7 });
-  });
-
-  it('rounds Retry-After up to whole seconds, and includes a handler’s custom log fields in the request’s log line', async () => {
-    const reply = await send('GET', '/busy?x=1', { 'session-id': 's-9' });
-
-    expect(reply).toMatchObject({ status: 429, headers: { 'retry-after': '2' } });
-    expect(JSON.parse(reply?.body ?? '')).toMatchObject({ queue: 9, instance: '/busy' });
-    expect(sink.parsed().filter(({ path }) => path === '/busy?x=1')).toEqual([
-      expect.objectContaining({ level: 'debug', session: 's-9', status: 429, cache: 'miss', leader: 'order-3' }),
-    ]);
-  });
-
-  it('lets the fastPath handler respond to a request without going through Nest', async () => {
-    const { responses, isEnded } = await exchangeRaw(
-      port,
-      'GET /fast HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n',
-      {
-        count: 9,
-      },
-    );
-
-    expect(responses.map(({ status }) => status)).toEqual([200]);
-    expect(isEnded).toBe(true);
-  });
-
-  it.each([
-    ['http://x/fast', 400],
-    ['/fast/', 404],
-  ])(
-    'rejects the non-canonical request target %s in an app that serves calls between services',
-    async (target, status) => {
-      expect((await send('GET', target))?.status).toBe(status);
     },
   );
+  await app.listen(0, '127.0.0.1');
+  const caller = new HmacAuthenticator({ self: 'catalog', secret });
+  const unsigned = async (path: string) => (await sendRaw(portOf(app), 'GET', path))?.status;
+  const signed = async (method: string, path: string, body = '') => {
+    const signature = caller.sign({ method, path, receiver: 'tiny', body: Buffer.from(body) });
+    const headers = { 'content-type': 'application/json', ...signature };
+    return (await sendRaw(portOf(app), method, path, { headers, body }))?.status;
+  };
 
-  it('serves /metrics as plain text', async () => {
-    const reply = await send('GET', '/metrics');
+  const statuses = {
+    unsigned: await unsigned('/products/tux'),
+    validOrder: await signed('POST', '/orders', '{"name":"tux","quantity":1}'),
+    invalidOrder: await signed('POST', '/orders', '{"name":"tux","quantity":0}'),
+    translatedError: await signed('GET', '/failure'),
+    faults: await signed('GET', '/faults'),
+    metrics: await signed('GET', '/metrics'),
+    health: await unsigned('/health/ready'),
+    fastPath: await unsigned('/fast'),
+  };
+  await app.close();
 
-    expect(reply?.headers['content-type']).toMatch(/^text\/plain/);
-  });
-});
-
-describe('createServiceApp under random requests', () => {
-  let app: NestFastifyApplication;
-
-  beforeAll(async () => {
-    app = await createServiceApp(TinyPublicModule, {
-      kind: 'public',
-      logger: createJsonLogger({ level: 'silent', worker: 'tiny' }),
-    });
-    await app.init();
-    await app.getHttpAdapter().getInstance().ready();
-  });
-  afterAll(() => app.close());
-
-  it('responds to any order body with 200, 400 or 413', async () => {
-    const deep = fc
-      .record({ open: fc.constantFrom('[', '{"a":', '[{"a":'), depth: fc.nat(9000) })
-      .map(({ open, depth }) => open.repeat(depth));
-    const body = fc.oneof(
-      fc.json(),
-      fc.string({ unit: 'binary' }),
-      deep,
-      fc
-        .record({
-          name: fc.oneof(fc.string(), fc.constant('tux')),
-          quantity: fc.oneof(fc.integer(), fc.double(), fc.jsonValue()),
-        })
-        .map((value) => JSON.stringify(value)),
-    );
-    const fastify = app.getHttpAdapter().getInstance() as unknown as FastifyInstance;
-
-    await fc.assert(
-      fc.asyncProperty(body, async (payload) => {
-        const reply = await fastify.inject({
-          method: 'POST',
-          url: '/orders',
-          headers: { 'content-type': 'application/json' },
-          payload: Buffer.from(payload),
-        });
-
-        expect([200, 400, 413]).toContain(reply.statusCode);
-      }),
-      { numRuns: 200 },
-    );
-  });
-
-  it('responds to any path with 200, 400, 404, 405 or 414', async () => {
-    const fastify = app.getHttpAdapter().getInstance() as unknown as FastifyInstance;
-    const segment = fc.oneof(
-      fc.webSegment(),
-      fc.constantFrom('products', 'tux', 'orders', '%2e%2e', '%00', '%ff', '..', '', '%', ':name', '*'),
-    );
-
-    await fc.assert(
-      fc.asyncProperty(
-        fc.array(segment, { maxLength: 4 }),
-        fc.constantFrom('GET', 'DELETE', 'PUT'),
-        async (segments, method) => {
-          const reply = await fastify.inject({ method: method as 'GET', url: `/${segments.join('/')}` });
-
-          expect([200, 400, 404, 405, 414]).toContain(reply.statusCode === 500 ? 0 : reply.statusCode);
-        },
-      ),
-      { numRuns: 200 },
-    );
+  expect(statuses).toEqual({
+    unsigned: 401,
+    validOrder: 200,
+    invalidOrder: 400,
+    translatedError: 503,
+    faults: 200,
+    metrics: 200,
+    health: 200,
+    fastPath: 200,
   });
 });

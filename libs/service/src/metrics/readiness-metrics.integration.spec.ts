@@ -5,7 +5,10 @@ import { Registry } from 'prom-client';
 
 import { HealthModule } from '../health/health.module.js';
 import { Readiness } from '../health/readiness.js';
+import { createJsonLogger } from '../log/json-logger.js';
+import { bootService } from '../testing/boot-service.js';
 
+import { METRICS_REGISTRY } from './metrics.controller.js';
 import { MetricsModule } from './metrics.module.js';
 
 async function startWith(readiness: Readiness | undefined, registry: Registry) {
@@ -26,12 +29,13 @@ const checksIn = async (registry: Registry): Promise<string[]> =>
 
 describe('the toystore_readiness_check metric', () => {
   it('is 0 for each check that /health/ready reports as failing, even if the process stays ready', async () => {
-    const registry = new Registry();
-    const readiness = new Readiness();
+    const app = await bootService({}, { kind: 'public', logger: createJsonLogger({ level: 'silent', worker: 'w' }) });
+    const registry = app.get<Registry>(METRICS_REGISTRY);
+    const readiness = app.get(Readiness);
     let leader: { ready: true; lacks?: string } = { ready: true };
     readiness.register('leader', () => leader);
     readiness.register('catalog', () => ({ ready: false, reason: 'no lease' }));
-    const app = await startWith(readiness, registry);
+    await app.init();
 
     const before = await checksIn(registry);
     leader = { ready: true, lacks: 'there is none' };
@@ -43,7 +47,9 @@ describe('the toystore_readiness_check metric', () => {
     expect(await checksIn(registry)).toContain('toystore_readiness_check{check="leader"} 0');
     await app.close();
   });
+});
 
+describe('the toystore_readiness_check metric of MetricsModule', () => {
   it('reports only the current application’s checks when an earlier application used the same registry', async () => {
     const registry = new Registry();
     const [first, second] = [new Readiness(), new Readiness()];

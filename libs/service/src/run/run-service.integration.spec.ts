@@ -1,12 +1,12 @@
-import { Controller, Get, Module, Res } from '@nestjs/common';
+import { Controller, Get, type INestApplication, Res } from '@nestjs/common';
 import { describe, expect, it } from '@jest/globals';
 import type { FastifyReply } from 'fastify';
 
 import { ConfigError } from '../config/config-error.js';
-import { HealthModule } from '../health/health.module.js';
 import { endOnShutdown } from '../http/drain.js';
-import { createServiceApp } from '../http/service-app.js';
 import { createJsonLogger } from '../log/json-logger.js';
+import { BeforeShutdown } from '../module/before-shutdown.js';
+import { bootService } from '../testing/boot-service.js';
 import { CollectingSink } from '../testing/collecting-sink.js';
 import { exchangeRaw, openSocket } from '../testing/raw-http.js';
 
@@ -91,10 +91,13 @@ class SlowController {
   }
 }
 
-@Module({ controllers: [SlowController] })
-class SlowModule {}
+interface StartOptions {
+  readonly bootstrap?: (service: ServiceRun, app: INestApplication) => void;
+  readonly shutdownDelayMs?: number;
+  readonly options?: RunServiceOptions;
+}
 
-async function started(more: { bootstrap?: (service: ServiceRun) => void; options?: RunServiceOptions } = {}) {
+async function started(more: StartOptions = {}) {
   gate = new Gate();
   const process = new FakeProcess();
   const sink = new CollectingSink();
@@ -102,11 +105,10 @@ async function started(more: { bootstrap?: (service: ServiceRun) => void; option
   let port = 0;
   await runService(
     async (service) => {
-      service.useLogger(logger);
-      class Root {}
-      const module = { module: Root, imports: [SlowModule, HealthModule.forRoot(service.readiness)] };
-      const app = await createServiceApp(module, { kind: 'public', logger });
-      more.bootstrap?.(service);
+      const { shutdownDelayMs } = more;
+      const app = await bootService({ controllers: [SlowController] }, { kind: 'public', logger, shutdownDelayMs });
+      service.attach(app);
+      more.bootstrap?.(service, app);
       port = Number(new URL(await service.listen(app, { host: '127.0.0.1', port: 0 })).port);
     },
     { graceMs: 60_000, process, ...more.options },
@@ -179,8 +181,8 @@ describe('runService', () => {
   it('serves requests while a beforeShutdown step runs, but reports not ready and closes each connection', async () => {
     const handover = new Gate();
     const { process, port } = await started({
-      bootstrap: (service) =>
-        service.beforeShutdown('hand over', async () => {
+      bootstrap: (_service, app) =>
+        app.get(BeforeShutdown).add('hand over', async () => {
           handover.arrive();
           await handover.opened;
         }),
@@ -205,10 +207,8 @@ describe('runService', () => {
     const waits: number[] = [];
     let isHandedOver = false;
     const { process, port } = await started({
-      bootstrap: (service) => {
-        service.useShutdownDelay(250);
-        service.beforeShutdown('hand over', () => void (isHandedOver = true));
-      },
+      shutdownDelayMs: 250,
+      bootstrap: (_service, app) => app.get(BeforeShutdown).add('hand over', () => void (isHandedOver = true)),
       options: {
         wait: async (ms) => {
           waits.push(ms);
@@ -235,7 +235,7 @@ describe('runService', () => {
   it('skips the shutdown delay after SIGINT, so that a user who presses Ctrl+C does not have to wait', async () => {
     const waits: number[] = [];
     const { process } = await started({
-      bootstrap: (service) => service.useShutdownDelay(60_000),
+      shutdownDelayMs: 60_000,
       options: { wait: async (ms) => void waits.push(ms) },
     });
 
