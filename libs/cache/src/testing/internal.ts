@@ -7,5 +7,5 @@ export type { InstanceGroup, PeerConnection } from '../instances/instance-group.
 export { createPublisherInMemory, createSubscriberInMemory, type Endpoint } from './callers-in-memory.js';
 export { createInstanceInMemory, type InstanceInMemory } from './instance-in-memory.js';
 export { settled } from './manual-scheduler.js';
-export { type Mutant, theAlgorithm } from './simulation/mutants.js';
+export { type Mutant, type PlantedBug, theAlgorithm } from './simulation/mutants.js';
 export { simulate } from './simulation/sim-world.js';

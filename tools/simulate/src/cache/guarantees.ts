@@ -11,3 +11,16 @@ export const cacheGuarantees = {
   'Newest Kept': 'an older value or invalidation never displaces a newer value',
   'One Session': 'the owner keeps one session for each process',
 };
+
+/** Maps the violation names of the cache's test models to the guarantee names that the simulator reports. */
+export const guaranteeOfViolation: Readonly<Record<string, keyof typeof cacheGuarantees>> = {
+  'S1 acknowledged invalidation': 'Fresh Reads',
+  'S2 acknowledged order': 'Fresh Reads',
+  'S4 own order': 'Fresh Reads',
+  'order wait': 'Bounded Wait',
+  'waits of a cut': 'One Wait a Cut',
+  'newest kept': 'Newest Kept',
+  sessions: 'One Session',
+  bounds: 'Bounds',
+  liveness: 'Liveness',
+};

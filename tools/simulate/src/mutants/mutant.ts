@@ -15,6 +15,8 @@ export interface Mutant {
   /** The name of the guarantee that the bug violates, such as `Durability`. */
   readonly breaks: string;
   readonly edits: readonly Edit[];
+  /** The source file that contains the rule, if it is not the file of the first edit. */
+  readonly file?: string;
   /** What detects the bug: the name of a simulation variant, or the spec files that must fail. */
   readonly where?: string;
   /** The seed of a simulation run that has detected the mutant before. `--quick` tries it first. */

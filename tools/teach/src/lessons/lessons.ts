@@ -99,7 +99,7 @@ export async function findLesson(typed: string, signal?: AbortSignal): Promise<L
 function ruleOf({
   subject,
   campaign,
-  mutant: { name, rule, source, description, breaks, edits },
+  mutant: { name, rule, source, file, description, breaks, edits },
   chapter,
 }: Taught): Rule {
   const promise = chapter?.harm ?? breaks;
@@ -108,7 +108,7 @@ function ruleOf({
     subject: chapter === undefined ? `${subject.title}: further rules` : subject.title,
     sentence: rule,
     source,
-    file: (edits[0]?.[0] ?? '').replace('/dist/', '/src/').replace(/\.js$/, '.ts'),
+    file: file ?? (edits[0]?.[0] ?? '').replace('/dist/', '/src/').replace(/\.js$/, '.ts'),
     without: description,
     promise: `${promise}: ${campaignCalled(campaign).guarantees[promise]}`,
   };

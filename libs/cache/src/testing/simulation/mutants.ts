@@ -19,6 +19,16 @@ export interface Mutant {
   readonly breaks: RegExp;
 }
 
+interface Explanation {
+  /** What the code does with the bug in it. */
+  readonly description: string;
+  /** The protocol rule that the bug removes. */
+  readonly rule: string;
+}
+
+/** A mutant that a simulation must detect. `npm run simulate` and the lessons list it with its explanation. */
+export interface PlantedBug extends Mutant, Explanation {}
+
 interface Change {
   readonly breaks: RegExp;
   readonly model?: Mutant['model'];
@@ -38,137 +48,247 @@ export function mutant(name: string, change: Change): Mutant {
   };
 }
 
+export function plantedBug(name: string, { description, rule, ...change }: Change & Explanation): PlantedBug {
+  return { ...mutant(name, change), description, rule };
+}
+
 export const theAlgorithm: Mutant = mutant('the algorithm', { breaks: /^$/ });
 
 /** Matches the violations in which a value from before an acknowledged write was served. */
 const stale = /^S\d/;
 
-export const mutants: readonly Mutant[] = [
-  mutant('stores whatever a load brings, whether an invalidation overtook it or not', {
+export const mutants: readonly PlantedBug[] = [
+  plantedBug('stores whatever a load brings, whether an invalidation overtook it or not', {
+    description: 'A cache stores a value that was read before the sale.',
+    rule: 'A cache does not store a value that was invalidated while it was loading.',
     frontend: { mayStore: ({ ticket }) => (ticket.shared ? 'stored' : 'private'), mayAnswer: () => true },
     breaks: stale,
   }),
-  mutant('knows a load by the placeholder under the key, not by its own identity', {
+  plantedBug('knows a load by the placeholder under the key, not by its own identity', {
+    description: 'An invalidated load is mistaken for a later load of the same key.',
+    rule: 'A cache checks each load by its own ticket, not by its key.',
     frontend: {
       mayStore: ({ ticket, placeholderUnderKey }) => (ticket.shared && placeholderUnderKey ? 'stored' : 'floor'),
       mayAnswer: () => true,
     },
     breaks: stale,
   }),
-  mutant('lets those who come after an invalidation join the load from before it', {
+  plantedBug('lets those who come after an invalidation join the load from before it', {
+    description: 'A request that arrives after the sale shares a load from before the sale.',
+    rule: 'A request does not join a load that has been invalidated.',
     frontend: { invalidationEndsFlight: () => false, mayAnswer: () => true },
     breaks: stale,
   }),
-  mutant('counts the lease from the arrival of the answer', {
+  plantedBug('counts the lease from the arrival of the answer', {
+    description: 'A delayed response extends the lease by the length of the delay.',
+    rule: 'A lease starts when the cache requested it, not when the response arrived.',
     frontend: { leaseCountsFrom: (_sentAt, receivedAt) => receivedAt },
     breaks: stale,
   }),
-  mutant('acknowledges right after a restart of the owner', { flaws: { noGrace: true }, breaks: stale }),
-  mutant('keeps the entries when it registers anew', {
+  plantedBug('acknowledges right after a restart of the owner', {
+    description: 'The owner acknowledges sales while caches that it has forgotten still serve their entries.',
+    rule: 'A restarted owner waits until the leases from before the restart have expired.',
+    flaws: { noGrace: true },
+    breaks: stale,
+  }),
+  plantedBug('keeps the entries when it registers anew', {
+    description: 'A cache keeps entries whose invalidations were lost between two sessions.',
+    rule: 'A cache that registers again starts empty.',
     frontend: { newSessionStartsEmpty: () => false },
     breaks: stale,
   }),
-  mutant('joins loads without a lease', {
+  plantedBug('joins loads without a lease', {
+    description: 'A cache without a lease lets a request share a stale load.',
+    rule: 'A request joins a running load only while the cache has a lease.',
     frontend: { mayJoin: (_lease, ticket) => ticket.fate === 'live' },
     breaks: stale,
   }),
-  mutant('joins private loads that are under way', { frontend: { mayJoinPrivate: () => true }, breaks: stale }),
-  mutant('keeps no margin for clocks of different rates', { frontend: { leaseMargin: () => 0 }, breaks: stale }),
-  mutant('acknowledges what heartbeats bring without applying it', {
+  plantedBug('joins private loads that are under way', {
+    description: 'A request shares a load that no invalidation can reach.',
+    rule: 'Without a lease, a request can join a load only before the load starts.',
+    frontend: { mayJoinPrivate: () => true },
+    breaks: stale,
+  }),
+  plantedBug('keeps no margin for clocks of different rates', {
+    description: 'A cache with a slow clock still serves entries after the owner has stopped waiting for it.',
+    rule: 'A cache ends its lease early, by a margin for clock drift.',
+    frontend: { leaseMargin: () => 0 },
+    breaks: stale,
+  }),
+  plantedBug('acknowledges what heartbeats bring without applying it', {
+    description: 'The owner stops waiting for a cache that still has the entry.',
+    rule: 'A cache applies an invalidation before it acknowledges the invalidation.',
     frontend: { appliesAnswers: () => false },
     breaks: stale,
   }),
-  mutant('serves entries without a lease', { frontend: { mayServe: () => true }, breaks: stale }),
-  mutant('takes the version when the answer is sent', { flaws: { versionAtSend: true }, breaks: stale }),
-  mutant('sends the DELETE before the commit', { flaws: { deleteBeforeCommit: true }, breaks: stale }),
-  mutant('acknowledges orders without waiting for the caches', { owner: { mustWaitFor: () => false }, breaks: stale }),
-  mutant('has no epochs', { flaws: { noEpochs: true }, breaks: /^(S\d|liveness)/ }),
-  mutant('forgets floors without raising the global floor', {
+  plantedBug('serves entries without a lease', {
+    description: 'A partitioned cache keeps serving its entries.',
+    rule: 'A cache serves its entries only while it has a lease.',
+    frontend: { mayServe: () => true },
+    breaks: stale,
+  }),
+  plantedBug('takes the version when the answer is sent', {
+    description: 'An old value is labelled with a new version.',
+    rule: 'A value and its version are read in the same turn of the event loop.',
+    flaws: { versionAtSend: true },
+    breaks: stale,
+  }),
+  plantedBug('sends the DELETE before the commit', {
+    description: 'A cache loads the old value again after its DELETE.',
+    rule: 'The owner commits a write before it sends the invalidation.',
+    flaws: { deleteBeforeCommit: true },
+    breaks: stale,
+  }),
+  plantedBug('acknowledges orders without waiting for the caches', {
+    description: 'A sale is acknowledged while its DELETE requests are still in flight.',
+    rule: 'A write waits until each cache has acknowledged the invalidation or its lease has expired.',
+    owner: { mustWaitFor: () => false },
+    breaks: stale,
+  }),
+  plantedBug('has no epochs', {
+    description: 'A restarted owner reuses version numbers.',
+    rule: 'The owner’s epoch increases with each restart.',
+    flaws: { noEpochs: true },
+    breaks: /^(S\d|liveness)/,
+  }),
+  plantedBug('forgets floors without raising the global floor', {
+    description: 'A cache forgets an invalidation when its table of floors (minimum versions) is full.',
+    rule: 'When a cache evicts the floor (minimum version) of a key, it raises the floor of all keys.',
     frontend: { mergeFloor: (global) => global },
     breaks: stale,
   }),
-  mutant('forgets that groups have floors', {
+  plantedBug('forgets that groups have floors', {
+    description: 'A cache stores a value that was read before its group was invalidated.',
+    rule: 'The floor (minimum version) of a group applies to each of its keys.',
     frontend: { floorOf: (floors, key) => floorOf(floors, key) },
     breaks: stale,
   }),
-  mutant('lets those who come after the invalidation of a group join a load from before it', {
+  plantedBug('lets those who come after the invalidation of a group join a load from before it', {
+    description: 'A request shares a load that began before its group was invalidated.',
+    rule: 'Invalidating a group invalidates every load in flight.',
     frontend: { groupEndsFlights: () => false, mayAnswer: () => true },
     breaks: stale,
   }),
-  mutant('leaves the variants of an invalidated key behind', {
+  plantedBug('leaves the variants of an invalidated key behind', {
+    description: 'A cache still serves another variant of the old response.',
+    rule: 'An invalidation removes every variant of its key.',
     frontend: { reachesVariants: () => false },
     breaks: stale,
   }),
-  mutant('serves what was invalidated while it is loaded anew', {
+  plantedBug('serves what was invalidated while it is loaded anew', {
+    description: 'An invalidated entry is treated as merely expired.',
+    rule: 'A cache removes an invalidated entry immediately.',
     frontend: { invalidatedMayLinger: () => true },
     breaks: stale,
   }),
-  mutant('serves what has outlived its time without a lease', {
+  plantedBug('serves what has outlived its time without a lease', {
+    description: 'A partitioned cache falls back on expired entries.',
+    rule: 'A cache serves even expired entries only while it has a lease.',
     frontend: { mayServeStale: () => true },
     breaks: stale,
   }),
-  mutant('serves entries older than what the client has seen acknowledged', {
+  plantedBug('serves entries older than what the client has seen acknowledged', {
+    description: 'A buyer sees the stock from before their own order.',
+    rule: 'A cache serves an entry only if it is at least as new as the version that the client requires.',
     frontend: { meetsMinimum: () => true },
     breaks: stale,
   }),
-  mutant('lets a client that has seen a change join a load from before it', {
+  plantedBug('lets a client that has seen a change join a load from before it', {
+    description: 'A buyer shares a load that began before their own order.',
+    rule: 'A shared load must be at least as new as the version that the client requires.',
     frontend: { joinedMeetsMinimum: () => true },
     breaks: stale,
   }),
-  mutant('renews leases past an outstanding invalidation', { owner: { mayRenew: () => true }, breaks: /^order wait/ }),
-  mutant('orders versions by sequence alone', {
+  plantedBug('renews leases past an outstanding invalidation', {
+    description: 'A cache that receives no DELETE requests blocks sales forever.',
+    rule: 'The owner does not renew a lease while an invalidation is overdue.',
+    owner: { mayRenew: () => true },
+    breaks: /^order wait/,
+  }),
+  plantedBug('orders versions by sequence alone', {
+    description: 'The values from a restarted owner appear to be old.',
+    rule: 'Versions are compared by epoch first.',
     frontend: coherenceRulesOver((a, b) => a.sequence - b.sequence),
     breaks: /^(S\d|liveness)/,
   }),
-  mutant('stores what is below the floor', {
+  plantedBug('stores what is below the floor', {
+    description: 'A slow load restores a value that a DELETE has removed.',
+    rule: 'A cache does not store a value that is older than the last invalidation of its key.',
     frontend: { mayStore: storeRule(compareVersions, ['floor']) },
     breaks: stale,
   }),
-  mutant('stores in one session what belongs to another', {
+  plantedBug('stores in one session what belongs to another', {
+    description: 'A cache stores a value whose invalidation was lost between two sessions.',
+    rule: 'A cache stores a value only in the session in which its load began.',
     frontend: { mayStore: storeRule(compareVersions, ['session']) },
     breaks: stale,
   }),
-  mutant('begins a session below what was announced before its first lease', {
+  plantedBug('begins a session below what was announced before its first lease', {
+    description: 'A new session accepts values whose invalidation it has missed.',
+    rule: 'The first lease of a session raises the floor (minimum version) of all keys.',
     frontend: { firstLeaseRaisesFloor: () => false },
     breaks: stale,
   }),
-  mutant('puts older values in the place of newer ones', {
+  plantedBug('puts older values in the place of newer ones', {
+    description: 'The slower of two loads overwrites the newer value.',
+    rule: 'A value replaces only an older one.',
     frontend: { mayStore: storeRule(compareVersions, ['older-than-held']) },
     breaks: /^newest kept/,
   }),
-  mutant('drops newer values for late invalidations', {
+  plantedBug('drops newer values for late invalidations', {
+    description: 'A delayed DELETE removes a value that is newer than the DELETE.',
+    rule: 'An invalidation removes only older values.',
     frontend: { outlives: () => false },
     breaks: /^newest kept/,
   }),
-  mutant('counts an acknowledgement for later changes too', { owner: { covers: () => true }, breaks: stale }),
-  mutant('goes on waiting for who has missed something', {
+  plantedBug('counts an acknowledgement for later changes too', {
+    description: 'The acknowledgement of one DELETE also releases the next sale.',
+    rule: 'An acknowledgement covers only the writes up to its version.',
+    owner: { covers: () => true },
+    breaks: stale,
+  }),
+  plantedBug('goes on waiting for who has missed something', {
+    description: 'Writes wait repeatedly for the same partitioned cache.',
+    rule: 'A session ends when its lease expires while an invalidation is unacknowledged.',
     owner: { forgetsWhoMissed: () => false },
     breaks: /^waits of a cut/,
   }),
-  mutant('grants a lease to whoever registers', {
+  plantedBug('grants a lease to whoever registers', {
+    description: 'Sales wait for leases that the cache never received.',
+    rule: 'The owner grants a lease only to a cache that has received a response from it.',
     owner: { registrationGetsLease: () => true },
     breaks: /^waits of a cut/,
   }),
-  mutant('takes a copy of a registration for the one that found the cache empty', {
+  plantedBug('takes a copy of a registration for the one that found the cache empty', {
+    description: 'A delayed duplicate of a registration revives a session that has missed invalidations.',
+    rule: 'A heartbeat must identify the grant that its registration received.',
     owner: { recognises: () => true },
     breaks: stale,
   }),
-  mutant('renews leases although more is outstanding than is remembered', {
+  plantedBug('renews leases although more is outstanding than is remembered', {
+    description: 'A sale waits for a cache that can no longer catch up.',
+    rule: 'The owner does not renew a lease after that cache’s queue of invalidations has overflowed.',
     model: 'ledger',
     owner: { mayRenewCondemned: () => true },
     breaks: /^order wait/,
   }),
-  mutant('knows several sessions of one process', {
+  plantedBug('knows several sessions of one process', {
+    description: 'The owner keeps sessions that the cache has abandoned.',
+    rule: 'A registration ends the earlier sessions of its process.',
     model: 'ledger',
     owner: { registrationEnds: () => false },
     breaks: /^sessions/,
   }),
-  mutant('takes the answer of another process for the end of a session', {
+  plantedBug('takes the answer of another process for the end of a session', {
+    description: 'The owner stops waiting for a process that still serves its entries.',
+    rule: 'Only the process that owns a session can end it early.',
     model: 'ledger',
     owner: { answerEnds: () => true },
     breaks: stale,
   }),
-  mutant('waits for a session although a later one of its process has answered', {
+  plantedBug('waits for a session although a later one of its process has answered', {
+    description: 'The owner waits for a session that has ended.',
+    rule: 'A response from a later session of a process ends its earlier session.',
     model: 'ledger',
     owner: { answerEnds: () => false },
     breaks: /^sessions/,

@@ -1,6 +1,6 @@
 import { storeRule } from '../../core/coherence-rules.js';
 import { compareVersions } from '../../core/version.js';
-import { mutant, type Mutant } from './mutants.js';
+import { mutant, type Mutant, type PlantedBug, plantedBug } from './mutants.js';
 
 /**
  * A rule of the cache protocol that a second rule backs up. Removing it alone causes no violation in any simulated run,
@@ -13,24 +13,28 @@ export interface RedundantRule {
   readonly together: Mutant;
 }
 
-type Change = Parameters<typeof mutant>[1];
+type Change = Omit<Parameters<typeof mutant>[1], 'breaks'>;
+type Bug = Parameters<typeof plantedBug>[1];
+type ExplainedRule = RedundantRule & { readonly together: PlantedBug };
 
-function redundant(rule: string, change: Omit<Change, 'breaks'>, behind: string, both: Change): RedundantRule {
+function redundant(rule: string, change: Change, behind: string, both: Bug): ExplainedRule {
   return {
     alone: mutant(rule, { ...change, breaks: /./ }),
     behind,
-    together: mutant(`${rule}, and without the rule behind it`, both),
+    together: plantedBug(`${rule}, and without the rule behind it`, both),
   };
 }
 
 const stale = /^S\d/;
 
-export const redundantRules: readonly RedundantRule[] = [
+export const redundantRules: readonly ExplainedRule[] = [
   redundant(
     'stores loads that began without a lease',
     { frontend: { mayStore: storeRule(compareVersions, ['private']) } },
     'the floor of the first lease',
     {
+      description: 'A cache stores a value that was read before its first lease.',
+      rule: 'A load without a lease is not stored, and the first lease raises the floor (minimum version).',
       frontend: { mayStore: storeRule(compareVersions, ['private']), firstLeaseRaisesFloor: () => false },
       breaks: stale,
     },
@@ -39,42 +43,79 @@ export const redundantRules: readonly RedundantRule[] = [
     'stores loads that were under way when the cache was emptied',
     { frontend: { mayStore: storeRule(compareVersions, ['void']) } },
     'a load stores only in its own session',
-    { frontend: { mayStore: storeRule(compareVersions, ['void', 'session']) }, breaks: stale },
+    {
+      description: 'A load from before the cache was cleared stores its value.',
+      rule: 'A cache does not store the result of a voided load, or of a load from another session.',
+      frontend: { mayStore: storeRule(compareVersions, ['void', 'session']) },
+      breaks: stale,
+    },
   ),
   redundant(
     'lets loads live on when it is emptied',
     { frontend: { flushVoidsLoads: () => false } },
     'a load stores only in its own session',
-    { frontend: { flushVoidsLoads: () => false, mayStore: storeRule(compareVersions, ['session']) }, breaks: stale },
+    {
+      description: 'Clearing the cache leaves its running loads valid.',
+      rule: 'Clearing the cache voids all loads, and a load is stored only in its own session.',
+      frontend: { flushVoidsLoads: () => false, mayStore: storeRule(compareVersions, ['session']) },
+      breaks: stale,
+    },
   ),
   redundant(
     'stores values of another life of the owner',
     { frontend: { mayStore: storeRule(compareVersions, ['epoch']) } },
     'the version floors for earlier epochs, and the grace period for later ones',
-    { frontend: { mayStore: storeRule(compareVersions, ['epoch', 'floor']) }, breaks: stale },
+    {
+      description: 'A cache stores a value of any version.',
+      rule: 'A value must have the epoch of the lease, and must not be below the floor (minimum version).',
+      frontend: { mayStore: storeRule(compareVersions, ['epoch', 'floor']) },
+      breaks: stale,
+    },
   ),
   redundant(
     'answers with a load that was overtaken instead of repeating it',
     { frontend: { mayAnswer: () => true } },
     'no later request joins the load',
-    { frontend: { mayAnswer: () => true, groupEndsFlights: () => false }, breaks: stale },
+    {
+      description: 'An invalidated load is served to requests that arrived after the write.',
+      rule: 'A cache repeats an invalidated load, and no request joins it.',
+      frontend: { mayAnswer: () => true, groupEndsFlights: () => false },
+      breaks: stale,
+    },
   ),
   redundant(
     'takes answers that an earlier session was given',
     { frontend: { isOfThisSession: () => true } },
     'they are of the epoch of the registration, or their lease is over',
-    { frontend: { isOfThisSession: () => true, isOfThisEpoch: () => true }, breaks: /^(S\d|liveness)/ },
+    {
+      description: 'A cache uses the lease of an earlier session.',
+      rule: 'A response counts only in its own session and epoch.',
+      frontend: { isOfThisSession: () => true, isOfThisEpoch: () => true },
+      breaks: /^(S\d|liveness)/,
+    },
   ),
   redundant(
     'takes answers of another life of the owner',
     { frontend: { isOfThisEpoch: () => true } },
     'the owner ignores heartbeats for another epoch',
-    { frontend: { isOfThisEpoch: () => true }, owner: { isOfThisLife: () => true }, breaks: /^(S\d|liveness)/ },
+    {
+      description: 'A session outlives a restart of the owner.',
+      rule: 'The cache checks the epoch of each response, and the owner checks the epoch of each heartbeat.',
+      frontend: { isOfThisEpoch: () => true },
+      owner: { isOfThisLife: () => true },
+      breaks: /^(S\d|liveness)/,
+    },
   ),
   redundant(
     'has an owner that knows heartbeats meant for another life',
     { owner: { isOfThisLife: () => true } },
     'the cache begins a new session when a response has a different epoch',
-    { owner: { isOfThisLife: () => true }, frontend: { isOfThisEpoch: () => true }, breaks: /^(S\d|liveness)/ },
+    {
+      description: 'A restarted owner renews a lease from before the restart.',
+      rule: 'The owner checks the epoch of each heartbeat, and the cache checks the epoch of each response.',
+      owner: { isOfThisLife: () => true },
+      frontend: { isOfThisEpoch: () => true },
+      breaks: /^(S\d|liveness)/,
+    },
   ),
 ];

@@ -145,6 +145,12 @@ const wiring = mutantsIn(
 
 const ofCore = (name: string): Mutant => mutantCalled(cacheMutants, name);
 
+/** Plants a bug of the core's simulated owner in the real modules, where it needs other edits. */
+function ofCoreWith(name: string, edits: Mutant['edits']): Mutant {
+  const { file: _, ...mutant } = ofCore(name);
+  return { ...mutant, edits };
+}
+
 /**
  * The planted bugs that the simulation of the cache's real Nest modules must catch. Some are shared with the simulation
  * of the cache's core. Bugs in the service that owns the data are planted in this simulation's stand-in for it.
@@ -154,30 +160,25 @@ export const moduleMutants: readonly Mutant[] = [
   ofCore('knows a load by the placeholder under the key, not by its own identity'),
   ofCore('lets those who come after an invalidation join the load from before it'),
   ofCore('counts the lease from the arrival of the answer'),
-  {
-    ...ofCore('acknowledges right after a restart of the owner'),
-    edits: [['libs/cache/dist/core/owner-rules.js', 'now < graceEndsAt', 'false']],
-  },
+  ofCoreWith('acknowledges right after a restart of the owner', [
+    ['libs/cache/dist/core/owner-rules.js', 'now < graceEndsAt', 'false'],
+  ]),
   ofCore('keeps the entries when it registers anew'),
   ofCore('joins loads without a lease'),
   ofCore('joins private loads that are under way'),
   ofCore('serves entries without a lease'),
-  {
-    ...ofCore('takes the version when the answer is sent'),
-    edits: [[service, 'resolve(present ?', '(version.sequence = owner.sequence, resolve)(present ?']],
-  },
-  {
-    ...ofCore('sends the DELETE before the commit'),
-    edits: [
-      [
-        service,
-        '.mutate(keys, commit, { mode: how.mode })',
-        '.invalidate(keys, owner.sequence + 1, { mode: how.mode }).then(() => ({ version: { epoch: owner.epoch, sequence: commit().sequence }, waitedMs: 0 }))',
-      ],
+  ofCoreWith('takes the version when the answer is sent', [
+    [service, 'resolve(present ?', '(version.sequence = owner.sequence, resolve)(present ?'],
+  ]),
+  ofCoreWith('sends the DELETE before the commit', [
+    [
+      service,
+      '.mutate(keys, commit, { mode: how.mode })',
+      '.invalidate(keys, owner.sequence + 1, { mode: how.mode }).then(() => ({ version: { epoch: owner.epoch, sequence: commit().sequence }, waitedMs: 0 }))',
     ],
-  },
+  ]),
   ofCore('acknowledges orders without waiting for the caches'),
-  { ...ofCore('has no epochs'), edits: [[service, 'const epoch = this.incarnations;', 'const epoch = 1;']] },
+  ofCoreWith('has no epochs', [[service, 'const epoch = this.incarnations;', 'const epoch = 1;']]),
   ofCore('forgets floors without raising the global floor'),
   ofCore('renews leases past an outstanding invalidation'),
   ofCore('counts an acknowledgement for later changes too'),

@@ -16,6 +16,7 @@ import {
 import type { Recorder } from '../../recording/recorder.js';
 import type { Breach } from '../../campaign/campaign.js';
 import type { moduleGuarantees } from '../guarantees.js';
+import { rulesUnderTest } from '../rules-under-test.js';
 import { PooledNetwork } from './pooled-network.js';
 import { Revisions } from './revisions.js';
 import { names as productNames } from './themes.js';
@@ -237,7 +238,7 @@ export class RealStore {
     const epoch = this.incarnations;
     const options = { leaseMs, renewGuardMs, heartbeatMs: 250, mutationsWaitingMax: limits.mutationsWaitingMax };
     const callerOf = (id: string) => this.network.callerTo('owner', id, () => this.endpointOf(id));
-    const ports = { scheduler: this.scheduler, callerOf };
+    const ports = { scheduler: this.scheduler, callerOf, rules: rulesUnderTest.owner };
     const { publisher, endpoint } = createPublisherInMemory(options, ports);
     await publisher.openRecorded(epoch, this.leases, this.incarnations === 1 ? { unrecordedMs: 0 } : {});
     this.owner = { epoch, publisher, endpoint, sequence: 0 };
@@ -254,7 +255,7 @@ export class RealStore {
     };
     const subscriber = createSubscriberInMemory(
       { subscriberId: name, ...options, negative },
-      { scheduler: this.scheduler, owner },
+      { scheduler: this.scheduler, owner, rules: rulesUnderTest.frontend },
     );
     const adapterHost = { httpAdapter: { setHeader: () => undefined, status: () => undefined } };
     const interceptor = new CacheInterceptor(
