@@ -9,7 +9,7 @@ import type { Version } from './version.js';
  *   after that write.
  * - `void`: the cache was emptied, or the key was invalidated without a version. The result is never stored.
  */
-export type TicketFate = 'live' | 'overtaken' | 'void';
+export type TicketState = 'live' | 'overtaken' | 'void';
 
 /**
  * Identifies one load. Whether a result may be stored depends on the load's own ticket.
@@ -38,7 +38,7 @@ export interface FillTicket {
    * (`forget`) prevents the result from being stored.
    */
   readonly since?: number | undefined;
-  fate: TicketFate;
+  fate: TicketState;
 }
 
 /**

@@ -10,11 +10,11 @@ export interface OwnerRules {
   /** Whether the number in a cache's heartbeat (`echoed`) matches the one it was given on subscribing (`granted`). */
   recognises(granted: number, echoed: number): boolean;
   /** Whether a cache's heartbeat is meant for the data owner's current run (`epoch`), not one before a restart. */
-  isOfThisLife(epoch: number, echoed: number): boolean;
+  isCurrentEpoch(epoch: number, echoed: number): boolean;
   /** Whether a lease may be renewed while the subscriber's oldest unacknowledged invalidation has this age. */
   mayRenew(oldestOutstandingMs: number | undefined, renewGuardMs: number): boolean;
   /** Whether a lease may be renewed after a subscriber's unacknowledged keys have exceeded `pendingKeysMax`. */
-  mayRenewCondemned(): boolean;
+  mayRenewAfterOverflow(): boolean;
   /** Whether leases that the data owner granted before it restarted may still be valid. */
   graceHolds(graceEndsAt: number, now: number): boolean;
   /** Whether a mutation must wait for a subscriber whose lease expires at `leaseEndsAt`. */
@@ -27,7 +27,14 @@ export interface OwnerRules {
   answerEnds(responder: Session, addressee: Session): boolean;
   /** Whether a cache's acknowledgement of write number `acknowledged` also covers write number `announced`. */
   covers(acknowledged: number, announced: number): boolean;
+  /** @deprecated Use `isCurrentEpoch`. */
+  isOfThisLife(epoch: number, echoed: number): boolean;
+  /** @deprecated Use `mayRenewAfterOverflow`. */
+  mayRenewCondemned(): boolean;
 }
+
+const isCurrentEpoch: OwnerRules['isCurrentEpoch'] = (epoch, echoed) => epoch === echoed;
+const mayRenewAfterOverflow: OwnerRules['mayRenewAfterOverflow'] = () => false;
 
 export const ownerRules: OwnerRules = Object.freeze<OwnerRules>({
   // A cache that receives no responses subscribes again and again. If each attempt obtained a lease, writes would wait
@@ -38,14 +45,16 @@ export const ownerRules: OwnerRules = Object.freeze<OwnerRules>({
   // duplicate of its request could revive an ended subscription, although the cache has missed an invalidation.
   recognises: (granted, echoed) => granted === echoed,
 
-  isOfThisLife: (epoch, echoed) => epoch === echoed,
+  isCurrentEpoch,
+  isOfThisLife: isCurrentEpoch,
 
   // Stop renewing once an invalidation is unacknowledged for over `renewGuardMs`. Otherwise a subscriber could block
   // mutations forever if its heartbeats arrive but its invalidations or acknowledgements are lost.
   mayRenew: (oldestOutstandingMs, renewGuardMs) =>
     oldestOutstandingMs === undefined || oldestOutstandingMs <= renewGuardMs,
 
-  mayRenewCondemned: () => false,
+  mayRenewAfterOverflow,
+  mayRenewCondemned: mayRenewAfterOverflow,
 
   graceHolds: (graceEndsAt, now) => now < graceEndsAt,
 
@@ -61,3 +70,12 @@ export const ownerRules: OwnerRules = Object.freeze<OwnerRules>({
 
   covers: (acknowledged, announced) => announced <= acknowledged,
 });
+
+/** Returns the rules with the replacements that a caller has passed under deprecated names. */
+export function resolveRuleAliases(rules: OwnerRules): OwnerRules {
+  return {
+    ...rules,
+    ...(rules.isOfThisLife !== isCurrentEpoch && { isCurrentEpoch: rules.isOfThisLife }),
+    ...(rules.mayRenewCondemned !== mayRenewAfterOverflow && { mayRenewAfterOverflow: rules.mayRenewCondemned }),
+  };
+}

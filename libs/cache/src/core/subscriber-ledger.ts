@@ -88,7 +88,7 @@ export function heartbeat(ledger: SubscriberLedger, beat: Heartbeat, now: number
   expireLeases(ledger, now);
   const session = ledger.sessions.get(beat.session);
   if (session === undefined || session.facts.id !== beat.subscriberId) return { kind: 'void' };
-  if (!ledger.rules.isOfThisLife(ledger.epoch, beat.epoch)) return { kind: 'void' };
+  if (!ledger.rules.isCurrentEpoch(ledger.epoch, beat.epoch)) return { kind: 'void' };
   if (!ledger.rules.recognises(session.grant, beat.grant)) return { kind: 'void' };
   for (const { key, sequence } of beat.acknowledged) acknowledge(ledger, { session: beat.session, key, sequence });
   const leaseMs = renew(ledger, session, now);
@@ -291,7 +291,7 @@ export function outstandingOf(session: SubscribedSession): readonly PendingInval
 function renew(ledger: SubscriberLedger, session: SubscribedSession, now: number): number {
   const oldest = oldestOutstanding(session);
   const oldestMs = oldest === undefined ? undefined : now - oldest;
-  if (session.condemned && !ledger.rules.mayRenewCondemned()) return 0;
+  if (session.condemned && !ledger.rules.mayRenewAfterOverflow()) return 0;
   if (!ledger.rules.mayRenew(oldestMs, ledger.limits.renewGuardMs)) return 0;
   session.leaseEndsAt = now + ledger.limits.leaseMs;
   return ledger.limits.leaseMs;

@@ -13,7 +13,7 @@ import { FastPathRefusedError } from './fast-path-errors.js';
 import { sendHit, type FastifyHook } from './fastify-hit.js';
 import { FastifyRoutes, type EarlyStage } from './fastify-routes.js';
 import { findHit } from './hit.js';
-import { admit, type Guarded } from './route-guards.js';
+import { admit, type GuardedRoute } from './route-guards.js';
 import { RouteSurvey, sentByDecorator, type CachedRoute } from './route-survey.js';
 
 /**
@@ -85,7 +85,7 @@ export class FastifyFastPath implements OnModuleInit {
  * run twice, first in the hook and then in Nest, in two cases: when a guard denies the request or throws, so that
  * Nest's exception filters respond, and when the entry was removed while an asynchronous guard was running.
  */
-function hookFor(runtime: CacheRuntime, routes: ReadonlyMap<CachedOptions, CachedRoute & Guarded>): FastifyHook {
+function hookFor(runtime: CacheRuntime, routes: ReadonlyMap<CachedOptions, CachedRoute & GuardedRoute>): FastifyHook {
   return (request, reply, done) => {
     const options = request.routeOptions.config?.[cachedRouteConfigKey];
     const route = options === undefined ? undefined : routes.get(options);
@@ -106,7 +106,7 @@ function hookFor(runtime: CacheRuntime, routes: ReadonlyMap<CachedOptions, Cache
 
 function serve(
   runtime: CacheRuntime,
-  route: CachedRoute & Guarded,
+  route: CachedRoute & GuardedRoute,
   key: CacheKey,
   [request, reply, done]: Parameters<FastifyHook>,
 ): void {

@@ -48,7 +48,7 @@ function instanceIn({ host }: ControllerWrapper, guard: abstract new (...injecte
   return made.instance as CanActivate | undefined;
 }
 
-export interface Guarded {
+export interface GuardedRoute {
   readonly guards: readonly CanActivate[];
   readonly controller: object;
   readonly handler: object;
@@ -59,7 +59,7 @@ export interface Guarded {
  * guards are.
  */
 export function admit(
-  { guards, controller, handler }: Guarded,
+  { guards, controller, handler }: GuardedRoute,
   { request, reply }: { readonly request: object; readonly reply: object },
 ): boolean | Promise<boolean> {
   const context = new ExecutionContextHost([request, reply, undefined], controller as never, handler as never);

@@ -100,7 +100,7 @@ export class RouteSurvey {
               ? guardsOf(wrapper, { controller: metatype, handler, application: this.application })
               : undefined,
           caches: this.interceptorsOf({ host, controller: metatype, handler, options }).flatMap((step) =>
-            cacheBehind(step, wrapper),
+            cachesUsedBy(step, wrapper),
           ),
         };
       });
@@ -137,7 +137,7 @@ export class RouteSurvey {
     options,
   }: Pick<CachedRoute, 'host' | 'controller' | 'handler' | 'options'>): readonly unknown[] {
     if (this.missingInternal !== undefined) return [];
-    const automatic = interceptorBehind(host?.injectables.get(AutomaticInterceptor));
+    const automatic = cacheInterceptorOf(host?.injectables.get(AutomaticInterceptor));
     return [
       ...this.application.getGlobalInterceptors(),
       ...this.application.getGlobalRequestInterceptors(),
@@ -202,20 +202,20 @@ function steps(
  */
 function isCache(step: unknown): boolean {
   if (typeof step === 'function') return step === CacheInterceptor || step.prototype instanceof CacheInterceptor;
-  return interceptorBehind(step) !== undefined;
+  return cacheInterceptorOf(step) !== undefined;
 }
 
-function cacheBehind(step: unknown, { host }: ControllerWrapper): readonly CoherentCache[] {
-  const found = interceptorBehind(typeof step === 'function' ? host?.injectables.get(step as never)?.instance : step);
+function cachesUsedBy(step: unknown, { host }: ControllerWrapper): readonly CoherentCache[] {
+  const found = cacheInterceptorOf(typeof step === 'function' ? host?.injectables.get(step as never)?.instance : step);
   return found === undefined ? [] : [found.cache];
 }
 
 /** Like `isCache`, but excludes subclasses, because a subclass may add behavior that the fast path would skip. */
 function isExactlyTheCache(step: unknown): boolean {
-  return step === CacheInterceptor || interceptorBehind(step)?.constructor === CacheInterceptor;
+  return step === CacheInterceptor || cacheInterceptorOf(step)?.constructor === CacheInterceptor;
 }
 
-function interceptorBehind(step: unknown): CacheInterceptor | undefined {
+function cacheInterceptorOf(step: unknown): CacheInterceptor | undefined {
   return inspectProvider(() => {
     if (step instanceof CacheInterceptor) return step;
     const { instance } = Object(step) as { readonly instance?: unknown };

@@ -18,7 +18,7 @@ import { LeaseHolder } from './lease-holder.js';
 import { heartbeatMs, leaseMs, type CallResponse, type Call, type PeerCall } from './messages.js';
 import { Overlaps } from './overlaps.js';
 import { Peers } from './peers.js';
-import { StandingNotes } from './standing-notes.js';
+import { WriteIntents } from './write-intents.js';
 
 /**
  * The protocol state of one instance of the application. Every instance reads (`LeaseHolder`) and writes (`Changes`),
@@ -29,7 +29,7 @@ export class CacheInstance implements OtherInstances {
   private readonly leader: LeaderCalls;
   private readonly holder: LeaseHolder;
   private readonly reports: ChangeReports;
-  private readonly standing: StandingNotes;
+  private readonly intents: WriteIntents;
   private readonly peers: Peers;
   private readonly overlaps: Overlaps;
   private readonly changes: Changes;
@@ -57,10 +57,10 @@ export class CacheInstance implements OtherInstances {
     const url = () => (group.leader()?.isSelf === true ? undefined : group.url?.());
     this.holder = new LeaseHolder(runtime, this.holdOffs, this.leader, config.serve, url);
     this.reports = new ChangeReports(runtime, this.leader, config);
-    this.standing = new StandingNotes(runtime.scheduler, nextId, config.overlap);
+    this.intents = new WriteIntents(runtime.scheduler, nextId, config.overlap);
     this.peers = new Peers(group, runtime.scheduler);
-    this.overlaps = new Overlaps(runtime.scheduler, this.reports, this.standing, this.peers);
-    this.changes = new Changes(runtime, this.reports, this.overlaps, this.standing, nextId);
+    this.overlaps = new Overlaps(runtime.scheduler, this.reports, this.intents, this.peers);
+    this.changes = new Changes(runtime, this.reports, this.overlaps, this.intents, nextId);
   }
 
   get counts(): ChangeCounts {
@@ -134,7 +134,7 @@ export class CacheInstance implements OtherInstances {
     const { scheduler } = this.runtime;
     const deadline = scheduler.now() + this.config.waitMs;
     const awaited = new Set(this.changes.open.map(({ id }) => id));
-    this.standing.isEnabled = false;
+    this.intents.isEnabled = false;
     await Promise.all([this.holder.leave(), this.sendPendingWithin(this.config.waitMs)]);
     while (this.changes.open.some(({ id }) => awaited.has(id)) && scheduler.now() < deadline)
       await this.leader.pause(retryPauseMs);

@@ -8,7 +8,7 @@ import type { ChangeReports, Failure } from './change-reports.js';
 import { dropKey } from './drop-key.js';
 import { bounded, type OpenChange } from './messages.js';
 import type { Overlap, Overlaps } from './overlaps.js';
-import type { StandingNotes } from './standing-notes.js';
+import type { WriteIntents } from './write-intents.js';
 
 /** The maximum number of keys in an instance's unfinished writes. Every heartbeat to the leader lists them all. */
 const openKeysMax = 10_000;
@@ -37,7 +37,7 @@ export class Changes {
     private readonly runtime: CacheRuntime,
     private readonly reports: ChangeReports,
     private readonly overlaps: Overlaps,
-    private readonly standing: StandingNotes,
+    private readonly intents: WriteIntents,
     private readonly nextId: () => string,
   ) {}
 
@@ -121,7 +121,7 @@ export class Changes {
       await this.end(change, []);
       throw error;
     }
-    if (change.outer === undefined) this.standing.wrote(keys, scheduler.now() - beganAt);
+    if (change.outer === undefined) this.intents.wrote(keys, scheduler.now() - beganAt);
     this.requireConfirmed(await this.end(change, [change.id, ...change.innerIds]), change.keys, result);
     return result;
   }

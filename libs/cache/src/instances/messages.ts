@@ -68,7 +68,7 @@ export interface PeerCall {
 }
 
 /** The cache instances that the leader does not notify of an invalidation, identified by their lease sessions. */
-export interface Exceptions {
+export interface ExcludedInstances {
   /** Identifies the calling instance's cache lease. That instance removes the invalidated keys itself. */
   readonly session: string | undefined;
   /** The lease sessions of the instances to which the caller sends the invalidation itself, and for which it waits. */
@@ -92,13 +92,13 @@ export type Call =
   | { readonly kind: 'leave'; readonly session: string }
   | { readonly kind: 'note'; readonly change: OpenChange }
   /** Sent before a commit. It registers the write, invalidates its keys, and suspends their caching for `ms`. */
-  | ({ readonly kind: 'hold-off'; readonly change: OpenChange; readonly ms: number } & Exceptions)
+  | ({ readonly kind: 'hold-off'; readonly change: OpenChange; readonly ms: number } & ExcludedInstances)
   | ({
       readonly kind: 'tell';
       readonly keys: readonly CacheKey[];
       /** The IDs of writes that can no longer commit anything, so that the leader can stop tracking them. */
       readonly ended: readonly string[];
-    } & Exceptions);
+    } & ExcludedInstances);
 
 export type CallResponse =
   | { readonly kind: 'done' }

@@ -3,7 +3,7 @@ import type { CacheKey } from '../core/cache-key.js';
 import type { ChangeReports, Failure } from './change-reports.js';
 import { holdOffMsMax, type NoteUpdates, type OpenChange, type Peer } from './messages.js';
 import type { Peers } from './peers.js';
-import type { StandingNotes } from './standing-notes.js';
+import type { WriteIntents } from './write-intents.js';
 
 /**
  * Other instances briefly stop caching the keys of a short write. The write must end within this fraction of that
@@ -35,7 +35,7 @@ export class Overlaps {
   constructor(
     private readonly clock: Pick<Scheduler, 'now'>,
     private readonly reports: ChangeReports,
-    private readonly standing: StandingNotes,
+    private readonly intents: WriteIntents,
     private readonly peers: Peers,
   ) {}
 
@@ -44,7 +44,7 @@ export class Overlaps {
    * undefined, and sends nothing, if the write may start only after the leader has responded.
    */
   begin({ id, keys }: OpenChange): Overlap | undefined {
-    const expectedMs = this.standing.expectedMs(keys);
+    const expectedMs = this.intents.expectedMs(keys);
     if (expectedMs === undefined || !this.reports.reachesLeader) return undefined;
     const holdOffMs = 2 * expectedMs;
     if (holdOffMs > holdOffMsMax) return { keys, isConfirmed: this.sendAhead({ id, keys }, undefined) };
@@ -72,8 +72,8 @@ export class Overlaps {
 
   /** Returns the writes that the next heartbeat reports to the leader as in flight (`open`) and as ended. */
   updates(open: readonly OpenChange[]): NoteUpdates {
-    for (const id of this.standing.takeIdle()) this.ended.add(id);
-    return { open: [...open, ...this.standing.open], ended: [...this.ended] };
+    for (const id of this.intents.takeIdle()) this.ended.add(id);
+    return { open: [...open, ...this.intents.open], ended: [...this.ended] };
   }
 
   /**
@@ -81,9 +81,9 @@ export class Overlaps {
    * has recently made writes of short duration, because only those send invalidations without going through the leader.
    */
   heartbeatAcknowledged({ open, ended = [] }: NoteUpdates, sentAt: number, peers: readonly Peer[] = []): void {
-    this.standing.heartbeatAcknowledged(open, sentAt);
+    this.intents.heartbeatAcknowledged(open, sentAt);
     for (const id of ended) this.ended.delete(id);
-    this.peers.follow(this.standing.open.length > 0 ? peers : []);
+    this.peers.follow(this.intents.open.length > 0 ? peers : []);
   }
 
   /**
@@ -100,7 +100,7 @@ export class Overlaps {
     if (await this.reports.sendAhead(change, ms, this.peers.sessions)) return true;
     // The leader may not know of this write, which may still commit even if it threw. Stop reporting the recently
     // written collections in heartbeats, so that the leader invalidates them as it would after a crash.
-    this.standing.abandon();
+    this.intents.abandon();
     this.ended.clear();
     return false;
   }

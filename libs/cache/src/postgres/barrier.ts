@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 
 /** When a change log poll started, on the cache's logical clock (`tick`) and on the monotonic clock (`now`). */
-export interface Moment {
+export interface PollStart {
   readonly tick: number;
   readonly now: number;
 }
@@ -12,8 +12,8 @@ export interface Moment {
  */
 export class Barrier {
   /** When the last poll of the change log started, or undefined if that poll did not succeed. */
-  private confirmed: Moment | undefined;
-  private running: (Moment & { readonly done: Promise<boolean> }) | undefined;
+  private confirmed: PollStart | undefined;
+  private running: (PollStart & { readonly done: Promise<boolean> }) | undefined;
   private next: Promise<boolean> | undefined;
 
   /** @param poll Applies all changes that were committed before it was called. Resolves with false if it failed. */

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { HitRate, type Loss } from './hit-rate.js';
+import { HitRate, type PauseReason } from './hit-rate.js';
 
 /** Simulates the traffic of one route against a `HitRate`. By default, `run` makes one load every 10 ms. */
 function route() {
-  const state = { now: 0, entries: 0, losses: [] as Loss[] };
+  const state = { now: 0, entries: 0, losses: [] as PauseReason[] };
   const hitRate = new HitRate(() => state.entries);
   const run = (
     loads: number,

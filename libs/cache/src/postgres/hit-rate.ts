@@ -18,7 +18,7 @@ const headersMax = 32;
  * Why caching of a route has been paused. If none of `header`, `table` and `isUncacheable` is set, the cause is that
  * the route's URLs are rarely requested twice.
  */
-export interface Loss {
+export interface PauseReason {
   readonly hitRate: number;
   /** The request header that prevents hits, because it is in the cache key and differs in nearly every request. */
   readonly header: string | undefined;
@@ -77,7 +77,11 @@ export class HitRate {
    * @param headers - Returns the request headers in the cache key, with a digest of each value.
    * @returns The reason for the low hit rate, if this call pauses caching of the route.
    */
-  loaded(now: number, isUncacheable: boolean, headers: () => Iterable<readonly [string, string]>): Loss | undefined {
+  loaded(
+    now: number,
+    isUncacheable: boolean,
+    headers: () => Iterable<readonly [string, string]>,
+  ): PauseReason | undefined {
     if (this.isPaused(now)) return undefined;
     const observation = (this.observation ??= new Observation(now, 0));
     const loss = observation.loads >= this.evaluateAtLoads ? this.evaluate(observation, now) : undefined;
@@ -85,7 +89,7 @@ export class HitRate {
     return loss;
   }
 
-  private evaluate(observation: Observation, now: number): Loss | undefined {
+  private evaluate(observation: Observation, now: number): PauseReason | undefined {
     const entries = this.countEntries(now);
     const { hits, loads, entriesAtStart, startedAt } = observation;
     const lost = loads - (entries - entriesAtStart);
@@ -125,7 +129,7 @@ function record(
       headerValues.set(name, (headerValues.get(name) ?? new Set<string>()).add(value));
 }
 
-function causeOf(observation: Observation, lost: number): Omit<Loss, 'hitRate'> {
+function causeOf(observation: Observation, lost: number): Omit<PauseReason, 'hitRate'> {
   const { loads, headerValues, lossesByTable, uncacheableLoads } = observation;
   const [header] = [...headerValues].find(([, { size }]) => size >= 0.9 * Math.min(loads, lostLoadsMin)) ?? [];
   const tables = [...lossesByTable].sort(([, one], [, other]) => other - one);

@@ -5,7 +5,7 @@ import { LruSlots } from '../core/slots/lru-slots.js';
 import type { DatabaseExplanation } from '../serving/cache-report.js';
 import type { CachingBlocker } from './catalog.js';
 import { anyTable } from './dependencies.js';
-import type { HitRate, Loss } from './hit-rate.js';
+import type { HitRate, PauseReason } from './hit-rate.js';
 
 /**
  * The maximum number of routes whose cache statistics are kept separately. Further routes are counted together. An
@@ -58,9 +58,9 @@ export class RouteReports {
    * Warns the first time that a low hit rate pauses a route's caching. It does nothing if the cause is uncacheable
    * results, because those have a warning of their own.
    */
-  paused(report: RouteReport, hitRate: HitRate, loss: Loss): void {
-    if (loss.isUncacheable) return;
-    const because = `only ${Math.round(100 * loss.hitRate)} % of its requests were hits: ${causeOf(loss)}`;
+  paused(report: RouteReport, hitRate: HitRate, reason: PauseReason): void {
+    if (reason.isUncacheable) return;
+    const because = `only ${Math.round(100 * reason.hitRate)} % of its requests were hits: ${causeOf(reason)}`;
     if (report.pause === undefined)
       this.logger.warn(`${report.route} is not cached for now, because ${because}. The cache tries again occasionally`);
     report.pause = { hitRate, because };
@@ -84,7 +84,7 @@ export class RouteReports {
   }
 }
 
-function causeOf({ header, table }: Loss): string {
+function causeOf({ header, table }: PauseReason): string {
   if (header !== undefined)
     return `the header ${header} differs in nearly every request. If no response depends on it, name it in \`ignoreHeaders\``;
   if (table === anyTable) return 'its queries cannot be tracked, so every write invalidates it. Declare its `tables`';

@@ -79,7 +79,7 @@ interface LoadOutcome {
    * True if even the last attempt to load returned a version older than an acknowledged invalidation. This happens when
    * the load function returns data that a Nest guard read earlier.
    */
-  readonly isBehind: boolean;
+  readonly isStaleAfterRetry: boolean;
   /** True if the result must not be given to any other caller. */
   readonly isUncacheable: boolean;
 }
@@ -330,7 +330,7 @@ export class ReadThrough {
       // A load reports its invalidation groups only when it finishes. If one was invalidated before this caller joined
       // the load, the result is too old for this caller.
       const isLate = load.isInChangedGroup && anyGroupAt > load.firstReadAt && rules.lateJoinerAsksAgain();
-      if (load.since < since && (isLate || load.isBehind))
+      if (load.since < since && (isLate || load.isStaleAfterRetry))
         return await this.respond({ ...request, staleJoins: request.staleJoins + 1 });
       if (forwarding.collapsed && verdict === 'stored') this.runtime.database?.hit(entry);
       const isUncacheable = load.isUncacheable && forwarding.detail !== 'write' && request.isUnconfirmed !== true;
@@ -422,7 +422,7 @@ export class ReadThrough {
       ...{ entry, verdict, overtaken, since: request.since, isUncacheable: isUncacheable === true },
       firstReadAt: Math.min(request.since, ...(groupsReadAt?.values() ?? [])),
       isInChangedGroup: isInChangedGroup(this.runtime.state, ticket, entry.groups, groupsReadAt),
-      isBehind: regressed && verdict !== 'stored' && ticket.attempt > 1,
+      isStaleAfterRetry: regressed && verdict !== 'stored' && ticket.attempt > 1,
     };
   }
 

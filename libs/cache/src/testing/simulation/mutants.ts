@@ -269,7 +269,7 @@ export const mutants: readonly PlantedBug[] = [
     description: 'A sale waits for a cache that can no longer catch up.',
     rule: 'The owner does not renew a lease after that cache’s queue of invalidations has overflowed.',
     model: 'ledger',
-    owner: { mayRenewCondemned: () => true },
+    owner: { mayRenewAfterOverflow: () => true },
     breaks: /^order wait/,
   }),
   plantedBug('knows several sessions of one process', {

@@ -12,7 +12,7 @@ const quickMsMax = 25;
 const idleMsMax = 60_000;
 const collectionsMax = 64;
 
-interface StandingNote {
+interface WriteIntent {
   readonly id: string;
   usedAt: number;
   trustedUntil: number;
@@ -23,10 +23,10 @@ interface StandingNote {
 /**
  * Saves fast writes a round trip. A write normally waits until the leader has recorded it, so that the leader can
  * invalidate its keys if this instance crashes. Instead, heartbeats report each collection with a recent fast write as
- * a write in progress (a standing note), so the next write to that collection can start immediately.
+ * a write in progress (a write intent), so the next write to that collection can start immediately.
  */
-export class StandingNotes {
-  private readonly byCollection = new Map<CacheKey, StandingNote>();
+export class WriteIntents {
+  private readonly byCollection = new Map<CacheKey, WriteIntent>();
 
   /** @param clock - Must never run slow, because it decides when the leader's last confirmation has become too old. */
   constructor(
@@ -48,9 +48,9 @@ export class StandingNotes {
     const now = this.clock.now();
     let writeMs = 0;
     for (const key of keys) {
-      const note = this.byCollection.get(wholeCollection(collectionOf(key)));
-      if (note === undefined || now >= note.trustedUntil) return undefined;
-      writeMs = Math.max(writeMs, note.writeMs);
+      const intent = this.byCollection.get(wholeCollection(collectionOf(key)));
+      if (intent === undefined || now >= intent.trustedUntil) return undefined;
+      writeMs = Math.max(writeMs, intent.writeMs);
     }
     return writeMs;
   }
@@ -64,10 +64,10 @@ export class StandingNotes {
     // Cap the measured duration, so that one stall does not distort the moving average for many later writes.
     const writeMs = Math.min(tookMs, quickMsMax);
     for (const collection of new Set(keys.map((key) => wholeCollection(collectionOf(key))))) {
-      const note = this.byCollection.get(collection);
-      if (note !== undefined) {
-        if (isQuick) note.usedAt = usedAt;
-        note.writeMs += (writeMs - note.writeMs) / 4;
+      const intent = this.byCollection.get(collection);
+      if (intent !== undefined) {
+        if (isQuick) intent.usedAt = usedAt;
+        intent.writeMs += (writeMs - intent.writeMs) / 4;
       } else if (isQuick && this.byCollection.size < collectionsMax) {
         this.byCollection.set(collection, { id: this.nextId(), usedAt, trustedUntil: -Infinity, writeMs });
       }
@@ -77,7 +77,7 @@ export class StandingNotes {
   /** Called on a heartbeat response: the leader now knows that this instance may write to the collections in `open`. */
   heartbeatAcknowledged(open: readonly OpenChange[], sentAt: number): void {
     const ids = new Set(open.map(({ id }) => id));
-    for (const note of this.byCollection.values()) if (ids.has(note.id)) note.trustedUntil = sentAt + trustedMs;
+    for (const intent of this.byCollection.values()) if (ids.has(intent.id)) intent.trustedUntil = sentAt + trustedMs;
   }
 
   /**
