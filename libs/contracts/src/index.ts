@@ -84,7 +84,9 @@ export {
   trafficLimits,
   type TrafficMark,
   type TrafficView,
-  type TrafficWish,
+  type TrafficSettings,
+  /** @deprecated Use `TrafficSettings`. */
+  type TrafficSettings as TrafficWish,
 } from './lab/traffic-view.js';
 export { parsePriceCents, priceCentsMax, toCents, toDecimal } from './money/price.js';
 export {

@@ -1,5 +1,5 @@
 /** The load that the simulated shoppers should generate. They stop automatically after `seconds`. */
-export interface TrafficWish {
+export interface TrafficSettings {
   /** Requests per second, over all shoppers. */
   readonly perSecond: number;
   /** The fraction of requests that are orders, from 0 to 1. The other requests are product reads. */
@@ -46,7 +46,7 @@ export interface TrafficCheck {
 export interface TrafficView {
   /** `leaving` means that the load is stopping: pending requests finish, and all orders are then verified. */
   readonly state: 'idle' | 'shopping' | 'leaving';
-  readonly wish: TrafficWish | null;
+  readonly wish: TrafficSettings | null;
   readonly remainingMs: number;
   readonly tickMs: number;
   /** The number of acknowledged orders in each tick. */

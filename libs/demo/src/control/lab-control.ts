@@ -1,4 +1,4 @@
-import type { Breakage, LabProcess, LabView, TrafficWish } from '@toystore/contracts';
+import type { Breakage, LabProcess, LabView, TrafficSettings } from '@toystore/contracts';
 
 /** The commands that the page can apply to a process. */
 export const processCommands = ['kill', 'pause', 'resume', 'start'] as const;
@@ -46,7 +46,7 @@ export async function fetchBreakages(access: LabAccess): Promise<readonly Breaka
 }
 
 /** Fetches the process supervisor's status. If `settings` is given, first starts or stops the simulated shoppers. */
-export function fetchLabView(access: LabAccess, settings?: TrafficWish | 'stop'): Promise<LabResponse<LabView>> {
+export function fetchLabView(access: LabAccess, settings?: TrafficSettings | 'stop'): Promise<LabResponse<LabView>> {
   return sendCommand(access, settings === undefined ? { kind: 'watch' } : { kind: 'traffic', wish: settings });
 }
 

@@ -1,4 +1,4 @@
-import type { LabView, TrafficWish } from '@toystore/contracts';
+import type { LabView, TrafficSettings } from '@toystore/contracts';
 import { fetchLabView, type LabAccess } from '../control/lab-control.js';
 
 const pollMs = { busy: 200, idle: 1_000 } as const;
@@ -19,7 +19,7 @@ export class LabWatch {
   }
 
   /** Polls the lab's state now. Call this after changing that state, so that the page shows it immediately. */
-  async refresh(settings?: TrafficWish | 'stop'): Promise<void> {
+  async refresh(settings?: TrafficSettings | 'stop'): Promise<void> {
     clearTimeout(this.timer);
     if (document.hidden && settings === undefined) return;
     const request = (this.latestRequest += 1);

@@ -1,4 +1,4 @@
-import type { TrafficView, TrafficWish } from '@toystore/contracts';
+import type { TrafficView, TrafficSettings } from '@toystore/contracts';
 import { byId, figureRow, part, showText } from '../picture/page-elements.js';
 import { TrafficChart } from './traffic-chart.js';
 import { checkLine, trafficFigures } from './traffic-words.js';
@@ -12,7 +12,7 @@ export class TrafficPanel {
   private readonly chart = new TrafficChart(byId('traffic-chart'));
   private state: TrafficView['state'] = 'idle';
 
-  constructor(private readonly onChange: (settings: TrafficWish | 'stop') => void) {
+  constructor(private readonly onChange: (settings: TrafficSettings | 'stop') => void) {
     this.button.addEventListener('click', () => this.toggle());
   }
 

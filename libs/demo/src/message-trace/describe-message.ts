@@ -3,10 +3,10 @@ import type { TracedMessage } from '@toystore/contracts';
 
 export type Message = Parameters<PeerTransport['send']>[0]['message'];
 
-export type MessageWords = Pick<TracedMessage, 'kind' | 'isAnswer' | 'text'>;
+export type MessageDescription = Pick<TracedMessage, 'kind' | 'isAnswer' | 'text'>;
 
 /** Describes a Raft message for the trace, for readers who know the Raft paper or are learning it. */
-export function describeMessage(message: Message): MessageWords {
+export function describeMessage(message: Message): MessageDescription {
   const { term } = message;
   switch (message.kind) {
     case 'preVoteRequest':

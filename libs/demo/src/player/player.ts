@@ -1,7 +1,7 @@
 import { byId, element, showText } from '../picture/page-elements.js';
 import { type Run, RunView } from './run-view.js';
 import { showSteps } from './step-list.js';
-import { differs, isHeartbeat, isLandmark, isMove, type Step, stepsOf, formatTime, wordsOf } from './timeline.js';
+import { differs, isHeartbeat, isLandmark, isMove, type Step, stepsOf, formatTime, formatEvent } from './timeline.js';
 
 const movesListedMax = 30;
 
@@ -112,7 +112,7 @@ export class Player {
     this.show(at);
     // This text is for screen readers. It is not announced during playback, because they could not keep up.
     const descriptions = this.steps[this.at]?.events.flatMap((event, side) =>
-      event ? [`${this.runs[side]?.heading}: ${wordsOf(event)}`] : [],
+      event ? [`${this.runs[side]?.heading}: ${formatEvent(event)}`] : [],
     );
     showText(byId('spoken'), descriptions?.join('. ') ?? '');
   }

@@ -1,6 +1,6 @@
 import { type Arrow, drawTrace, type Scales, shape } from '../picture/trace-chart.js';
 import { markedMessages } from './marked-messages.js';
-import { type PlayedEvent, type Step, wordsOf } from './timeline.js';
+import { type PlayedEvent, type Step, formatEvent } from './timeline.js';
 
 const stepWidthPx = 17;
 /** The chart's right margin in playback steps, which leaves room for the arrows of messages in flight. */
@@ -120,7 +120,7 @@ const signs = {
 
 function marksOf(event: PlayedEvent, x: number, { laneOf, height }: Scales): readonly SVGElement[] {
   const mark = (node: string, sign: string): SVGElement =>
-    shape('text', { class: 'sign', x, y: laneOf(node) }, shape('title', {}, wordsOf(event)), sign);
+    shape('text', { class: 'sign', x, y: laneOf(node) }, shape('title', {}, formatEvent(event)), sign);
   switch (event.kind) {
     case 'broken':
       return [shape('line', { class: 'break', x1: x, x2: x, y1: 0, y2: height })];

@@ -9,7 +9,7 @@ import { showNode } from './node-card.js';
 import { RunChart } from './run-chart.js';
 import { RunState } from './run-state.js';
 import { SequenceChart } from './sequence-chart.js';
-import { type PlayedEvent, type Step, formatTime, wordsOf } from './timeline.js';
+import { type PlayedEvent, type Step, formatTime, formatEvent } from './timeline.js';
 
 export interface Run {
   readonly heading: string;
@@ -88,7 +88,10 @@ export class RunView {
     const shownEvent = last?.kind === 'end' ? (past.find(({ kind }) => kind === 'broken') ?? last) : event;
     const now = part(this.element, '.now');
     now.dataset['kind'] = shownEvent?.kind ?? 'none';
-    showText(now, shownEvent ? wordsOf(shownEvent) : at === 0 ? 'Nothing has happened yet.' : 'Nothing at this step.');
+    showText(
+      now,
+      shownEvent ? formatEvent(shownEvent) : at === 0 ? 'Nothing has happened yet.' : 'Nothing at this step.',
+    );
   }
 
   /** Highlights each node's displayed values that differ from those in `other`, the simulation shown for comparison. */

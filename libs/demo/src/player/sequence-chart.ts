@@ -1,5 +1,5 @@
 import { element } from '../picture/page-elements.js';
-import { differs, isMove, type Message, type PlayedEvent, type Step, wordsOf } from './timeline.js';
+import { differs, isMove, type Message, type PlayedEvent, type Step, formatEvent } from './timeline.js';
 
 const rowsShownMax = 150;
 
@@ -56,7 +56,7 @@ export class SequenceChart {
     item.style.setProperty('--left', `${Math.min(from, to)}%`);
     item.style.setProperty('--right', `${Math.max(from, to)}%`);
     if (row.kind !== 'arrow') return item;
-    item.title = wordsOf(row.message);
+    item.title = formatEvent(row.message);
     item.dataset['said'] = row.delivery === 'lost' ? 'lost' : row.message.topic;
     item.dataset['fate'] = row.delivery;
     item.append(element('span', `shaft ${from < to ? 'rightwards' : 'leftwards'}`));
@@ -95,11 +95,13 @@ function rowOf(event: PlayedEvent | undefined, delayed: ReadonlySet<Message>): R
       return node === undefined || isMove(event) ? { kind: 'move', text } : { kind: 'remark', node, text };
     }
     case 'role':
-      return event.role === 'leader' ? { kind: 'remark', node: event.node, text: `★ ${wordsOf(event)}` } : undefined;
+      return event.role === 'leader'
+        ? { kind: 'remark', node: event.node, text: `★ ${formatEvent(event)}` }
+        : undefined;
     case 'commit':
     case 'process':
     case 'value':
-      return { kind: 'remark', node: event.node, text: wordsOf(event) };
+      return { kind: 'remark', node: event.node, text: formatEvent(event) };
     default:
       return undefined;
   }

@@ -1,5 +1,5 @@
 import { element } from '../picture/page-elements.js';
-import { differs, isLandmark, type Step, formatTime, wordsOf } from './timeline.js';
+import { differs, isLandmark, type Step, formatTime, formatEvent } from './timeline.js';
 
 /** How many playback steps the list shows before and after the current step. */
 const reach = 60;
@@ -9,7 +9,7 @@ export function showSteps(list: HTMLElement, steps: readonly Step[], at: number)
   const first = Math.max(0, at - reach);
   const rows = steps.slice(first, at + reach).map((step, offset) => {
     const cells = (differs(step) ? step.events : step.events.slice(0, 1)).map((event) => {
-      const cell = element('span', '', event ? wordsOf(event) : first + offset === 0 ? 'The run begins.' : '–');
+      const cell = element('span', '', event ? formatEvent(event) : first + offset === 0 ? 'The run begins.' : '–');
       cell.dataset['kind'] = event?.kind ?? 'none';
       return cell;
     });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { RecordedEvent } from '@toystore/contracts/recording';
-import { differs, type Message, stepsOf, wordsOf } from './timeline.js';
+import { differs, type Message, stepsOf, formatEvent } from './timeline.js';
 
 const note = (atMs: number, text: string): RecordedEvent => ({ atMs, kind: 'note', text });
 const message = (atMs: number, heardMs: number, topic: Message['topic'] = 'other'): Message => ({
@@ -19,7 +19,7 @@ const steps = (runs: RecordedEvent[][], options = { withHeartbeats: false }) =>
     options,
   ).slice(1);
 const lines = (...runs: RecordedEvent[][]) =>
-  steps(runs).map(({ events }) => events.map((event) => (event ? wordsOf(event) : '-')).join('|'));
+  steps(runs).map(({ events }) => events.map((event) => (event ? formatEvent(event) : '-')).join('|'));
 
 describe('the playback steps that the replay player derives from recorded runs', () => {
   it('align the equal events of two runs side by side, and include all events of both', () => {

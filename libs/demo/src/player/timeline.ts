@@ -75,7 +75,7 @@ function paired(left: readonly PlayedEvent[], right: readonly PlayedEvent[]): re
 }
 
 function isSame(one: PlayedEvent | undefined, other: PlayedEvent | undefined): boolean {
-  return one && other ? one.atMs === other.atMs && wordsOf(one) === wordsOf(other) : one === other;
+  return one && other ? one.atMs === other.atMs && formatEvent(one) === formatEvent(other) : one === other;
 }
 
 export function differs({ events }: Step): boolean {
@@ -100,7 +100,7 @@ export function isLandmark({ events }: Step): boolean {
   );
 }
 
-export function wordsOf(event: PlayedEvent): string {
+export function formatEvent(event: PlayedEvent): string {
   if (event.kind !== 'arrival') return describeEvent(event);
   const { from, to, text, atMs } = event.message;
   return `${to} receives a delayed message that ${from} sent ${formatTime(event.atMs - atMs)} ago: ${text}`;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { arrivedAfter, isOrder, parseTrafficWish } from './arrivals.js';
+import { arrivedAfter, isOrder, parseTrafficSettings } from './arrivals.js';
 
 const settings = { perSecond: 40, orderShare: 0.25, seconds: 10 };
 
@@ -19,8 +19,8 @@ describe('the requests of simulated shoppers', () => {
   });
 
   it('are rejected if their settings exceed the limits, with every problem listed', () => {
-    expect(parseTrafficWish(settings)).toEqual(settings);
-    expect(() => parseTrafficWish({ perSecond: 201, orderShare: '1', seconds: 10 })).toThrow(
+    expect(parseTrafficSettings(settings)).toEqual(settings);
+    expect(() => parseTrafficSettings({ perSecond: 201, orderShare: '1', seconds: 10 })).toThrow(
       "The shoppers were not started: 'perSecond' must be a number from 1 to 200; 'orderShare' must be a number from 0 to 1.",
     );
   });

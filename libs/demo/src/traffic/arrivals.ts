@@ -1,7 +1,11 @@
-import { LabError, trafficLimits, type TrafficWish } from '@toystore/contracts';
+import { LabError, trafficLimits, type TrafficSettings } from '@toystore/contracts';
 
 /** Validates received traffic settings. Throws a `LabError` that lists the problems. */
-export function parseTrafficWish({ perSecond, orderShare, seconds }: Readonly<Record<string, unknown>>): TrafficWish {
+export function parseTrafficSettings({
+  perSecond,
+  orderShare,
+  seconds,
+}: Readonly<Record<string, unknown>>): TrafficSettings {
   const { perSecondMax, secondsMax } = trafficLimits;
   const isWithin = (value: unknown, min: number, max: number): value is number =>
     typeof value === 'number' && value >= min && value <= max;
@@ -12,15 +16,15 @@ export function parseTrafficWish({ perSecond, orderShare, seconds }: Readonly<Re
   ];
   if (problems.length > 0)
     throw new LabError('invalid-command', `The shoppers were not started: ${problems.join('; ')}.`);
-  return { perSecond, orderShare, seconds } as TrafficWish;
+  return { perSecond, orderShare, seconds } as TrafficSettings;
 }
 
 /** Returns how many requests are due after `ms`. The rate is constant, regardless of response times. */
-export function arrivedAfter(ms: number, { perSecond, seconds }: TrafficWish): number {
+export function arrivedAfter(ms: number, { perSecond, seconds }: TrafficSettings): number {
   return Math.floor((Math.min(ms, seconds * 1_000) * perSecond) / 1_000);
 }
 
 /** Whether the request with this zero-based number is an order. Orders are spread evenly among the reads. */
-export function isOrder(request: number, { orderShare }: TrafficWish): boolean {
+export function isOrder(request: number, { orderShare }: TrafficSettings): boolean {
   return Math.floor((request + 1) * orderShare) > Math.floor(request * orderShare);
 }

@@ -1,3 +1,3 @@
-export { parseTrafficWish } from './arrivals.js';
+export { parseTrafficSettings } from './arrivals.js';
 export { shoppersName } from './shopping.js';
 export { Traffic, type TrafficPorts } from './traffic.js';

@@ -5,7 +5,7 @@ import {
   type OrderOutcome,
   type OrderRequest,
   StoreClient,
-  type TrafficWish,
+  type TrafficSettings,
   UndiciTransport,
   type OrderContent,
 } from '@toystore/contracts';
@@ -51,7 +51,7 @@ export class Shopping {
 
   constructor(
     urls: readonly string[],
-    readonly wish: TrafficWish,
+    readonly wish: TrafficSettings,
   ) {
     // Every request in flight adds an abort listener.
     setMaxListeners(inFlightMax, this.giveUp.signal);

@@ -1,5 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LabError, type TrafficCheck, type TrafficMark, type TrafficView, type TrafficWish } from '@toystore/contracts';
+import {
+  LabError,
+  type TrafficCheck,
+  type TrafficMark,
+  type TrafficView,
+  type TrafficSettings,
+} from '@toystore/contracts';
 import { type AcknowledgedOrder, Shopping } from './shopping.js';
 import { ShoppingRecord } from './shopping-record.js';
 
@@ -26,7 +32,7 @@ export class Traffic {
   constructor(private readonly ports: TrafficPorts) {}
 
   /** Starts the shoppers, which stop after the requested duration. Throws if shoppers are already running. */
-  start(settings: TrafficWish): void {
+  start(settings: TrafficSettings): void {
     if (this.isBusy)
       throw new LabError('already-running', 'Shoppers are already running. Stop them first. Nothing was changed.');
     this.isBusy = true;

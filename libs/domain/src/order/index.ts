@@ -10,6 +10,6 @@ export type { PlacedOrder } from './ledger/placed-orders.js';
 export { Leadership } from './batching/leadership.js';
 export { createOrderService, type OrderService, type OrderServicePorts, type OrderLog } from './order-service.js';
 export { type AdmissionOptions, admissionOptionsDefault } from './admission/admission-options.js';
-export { type OrderWish, PlaceOrder } from './admission/place-order.js';
+export { type OrderWithDeadline, PlaceOrder } from './admission/place-order.js';
 export { FindOrder } from './querying/find-order.js';
 export { SettlementWaiters } from './replies/settlement-waiters.js';

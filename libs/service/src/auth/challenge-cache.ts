@@ -2,7 +2,7 @@ import { explainRejection } from './rejection.js';
 import { readChallenge } from './www-authenticate.js';
 
 /** How to sign the retry of a call that was rejected with 401. */
-export type SecondTry =
+export type RetrySigning =
   /** Sign the retry with the challenge from the receiver's 401 response, which is now cached. */
   | 'for_challenge'
   /** Sign with a timestamp (version 1), because the responding process does not issue challenges. */
@@ -35,7 +35,7 @@ export class ChallengeCache {
    *
    * @param header - The response's `WWW-Authenticate` header.
    */
-  learn(receiver: string, header: string): SecondTry {
+  learn(receiver: string, header: string): RetrySigning {
     const parsed = readChallenge(header);
     if (parsed === undefined) {
       // The 401 has no challenge. If one was cached, the receiver may have been rolled back to a release without

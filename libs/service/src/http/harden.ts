@@ -16,7 +16,7 @@ import { isSentByPage } from './sent-by-page.js';
 /** Returns extra fields for a request's log line. It is called when the response has been sent. */
 export type ResponseFacts = (reply: FastifyReply) => LogFacts | undefined;
 
-export interface Hardening {
+export interface HardenOptions {
   readonly kind: 'public' | 'internal';
   /** Whether callers have to authenticate. */
   readonly isAuthenticated: () => boolean;
@@ -25,7 +25,7 @@ export interface Hardening {
 const jsonDepthMaxOf = { public: 8, internal: 32 } as const;
 
 /** Gives a Fastify instance this library's body parser and its responses for unknown paths and methods. */
-export function harden(fastify: FastifyInstance, hardening: Hardening): void {
+export function harden(fastify: FastifyInstance, hardening: HardenOptions): void {
   const { kind } = hardening;
   const routes = new RouteTable();
   fastify.addHook('onRoute', ({ method, url }) => routes.add(method, url));
@@ -43,7 +43,7 @@ export function harden(fastify: FastifyInstance, hardening: Hardening): void {
   });
 }
 
-function readBody(body: Buffer, contentType: string | undefined, kind: Hardening['kind']): unknown {
+function readBody(body: Buffer, contentType: string | undefined, kind: HardenOptions['kind']): unknown {
   const isCalledJson = bodyKindOf(contentType) === 'json';
   if (!isCalledJson && kind === 'internal') return body;
   if (!isCalledJson && !beginsLikeJson(body)) {
@@ -66,7 +66,7 @@ const closing = { headers: { connection: 'close' } } as const;
 /**
  * Decides from the headers alone whether to reject a body, before any of it is read. A rejection closes the connection.
  */
-function rejectBody(request: IncomingMessage, { kind, isAuthenticated }: Hardening): ProblemError | undefined {
+function rejectBody(request: IncomingMessage, { kind, isAuthenticated }: HardenOptions): ProblemError | undefined {
   const { headers } = request;
   const length = headers['content-length'];
   if ((length === undefined || length === '0') && headers['transfer-encoding'] === undefined) return undefined;

@@ -49,7 +49,7 @@ const faults: Readonly<Record<string, (context: FaultContext) => Promise<void>>>
 
 /** Reads and writes prices while cycling through the faults. Every second cycle targets the leader. */
 export function runLive(options: LiveOptions, progress: (line: string) => void): Promise<LiveReport> {
-  return PriceFleet.during({ ...options, canBeCut: true }, async (fleet) => {
+  return PriceFleet.during({ ...options, isPartitionable: true }, async (fleet) => {
     const random = new Prng(options.seed);
     const deadline = performance.now() + options.minutes * 60_000;
     const traffic = new PriceTraffic({ ports: fleet.ports, path: '/toys', depth: 100, writers: 4, writerPauseMs: 100 });

@@ -15,7 +15,7 @@ export interface FleetOptions {
   readonly engine: 'postgres' | 'folders' | 'etcd' | 'none';
   readonly size: number;
   /** Routes the connections between instances, and to the log server, through TCP proxies that can be partitioned. */
-  readonly canBeCut?: boolean;
+  readonly isPartitionable?: boolean;
   /** The script that each instance runs. It must call `servePrices`. */
   readonly program?: URL;
   readonly environment?: Readonly<Record<string, string>>;
@@ -112,7 +112,7 @@ export class PriceFleet {
   }
 
   private async open(): Promise<void> {
-    const { engine, size, canBeCut } = this.options;
+    const { engine, size, isPartitionable } = this.options;
     const database = await startPostgres();
     this.servers.push(database);
     if (engine === 'etcd') this.servers.push(await startEtcd());
@@ -120,7 +120,7 @@ export class PriceFleet {
     const ports = await Promise.all(Array.from({ length: size * 2 }, () => freePort()));
     this.instances = ports
       .slice(0, size)
-      .map((port, at) => ({ port, peerPort: canBeCut ? (ports[size + at] as number) : port }));
+      .map((port, at) => ({ port, peerPort: isPartitionable ? (ports[size + at] as number) : port }));
     await Promise.all(this.instances.map((instance) => this.start(instance)));
     await this.untilAllCache();
   }
@@ -135,7 +135,7 @@ export class PriceFleet {
 
   private async onServer(instance: PriceInstance) {
     const log = new URL((this.servers.at(-1) as TestServer).url);
-    if (this.options.canBeCut === true) {
+    if (this.options.isPartitionable === true) {
       instance.toLog = new Relay(Number(log.port));
       log.port = String(await instance.toLog.listen());
     }

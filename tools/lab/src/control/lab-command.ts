@@ -1,5 +1,5 @@
-import { parseDto, ToyCorrection, type ToyListOptions, type TrafficWish } from '@toystore/contracts';
-import { parseTrafficWish } from '@toystore/demo/traffic';
+import { parseDto, ToyCorrection, type ToyListOptions, type TrafficSettings } from '@toystore/contracts';
+import { parseTrafficSettings } from '@toystore/demo/traffic';
 import { LabError } from '../lab-error.js';
 import type { Cut, ProcessPair } from '../network/link-table.js';
 import { parseSignal } from '../supervision/kill-signal.js';
@@ -53,7 +53,7 @@ export type LabCommand =
   /** Runs a simulation with the named protocol rule disabled, to show what breaks. Without `name`, lists the rules. */
   | { readonly kind: 'rules'; readonly name?: string }
   /** Starts or stops the simulated shoppers. */
-  | { readonly kind: 'traffic'; readonly wish: TrafficWish | 'stop' }
+  | { readonly kind: 'traffic'; readonly wish: TrafficSettings | 'stop' }
   /**
    * Exports the store to `file`, an absolute path. With `down`, the store stops accepting orders, and is stopped when
    * the file is complete.
@@ -118,7 +118,7 @@ export function parseLabCommand(value: unknown): LabCommand {
     case 'traffic':
       return {
         kind: 'traffic',
-        wish: fields['wish'] === 'stop' ? 'stop' : parseTrafficWish((fields['wish'] ?? {}) as Fields),
+        wish: fields['wish'] === 'stop' ? 'stop' : parseTrafficSettings((fields['wish'] ?? {}) as Fields),
       };
     case 'verify':
       return {

@@ -20,7 +20,7 @@ export interface ReplicaSnapshot {
 
 const eventsMax = recordingLimits.eventsMax - 10;
 /** How many of a node's latest log entries the recording player shows. */
-const entriesKept = 12;
+const entriesShownMax = 12;
 
 /**
  * Collects the events of one run. The simulation reports messages, and the recorder polls all other state and records
@@ -178,7 +178,7 @@ export class Recorder {
 /** Returns a key for the node state that an event overwrites (such as a role or a commit index), if there is any. */
 function stateOf(event: RecordedEvent): string | undefined {
   if (event.kind === 'role' || event.kind === 'commit') return `${event.node} ${event.kind}`;
-  if (event.kind === 'entries') return `${event.node} ${event.index % entriesKept}`;
+  if (event.kind === 'entries') return `${event.node} ${event.index % entriesShownMax}`;
   return event.kind === 'value' && event.topic !== 'order' ? `${event.node} ${event.topic} ${event.key}` : undefined;
 }
 

@@ -1,5 +1,5 @@
 import { type Lesson, readRecording, type RecordedEvent, type Rule } from '@toystore/contracts/recording';
-import { timeOf, wordsOf } from '../player/event-lines.js';
+import { timeOf, formatEvent } from '../player/event-lines.js';
 
 const timeWidth = timeOf({ atMs: 0 }).length + 2;
 
@@ -56,7 +56,8 @@ export function lessonLines(
 
 function linesByTime(events: readonly RecordedEvent[], width: number): ReadonlyMap<number, readonly string[]> {
   const lines = new Map<number, readonly string[]>();
-  for (const event of events) lines.set(event.atMs, [...(lines.get(event.atMs) ?? []), ...wrap(wordsOf(event), width)]);
+  for (const event of events)
+    lines.set(event.atMs, [...(lines.get(event.atMs) ?? []), ...wrap(formatEvent(event), width)]);
   return lines;
 }
 

@@ -27,7 +27,7 @@ interface Surroundings {
 const floodLimits = { windowMs: 10_000, lines: 50_000, characters: 100_000_000, lineLength: 4_000_000 };
 /** Beyond this backlog, messages to a node that does not read them are dropped, as with a full socket buffer. */
 const unreadCharactersMax = 16_000_000;
-const stderrKept = 4000;
+const stderrCharactersMax = 4000;
 const initId = 1;
 /** After this time, a still silent node gets its peers' messages, as it may need them to respond to `init`. */
 const awakeAfterMs = 1000;
@@ -97,7 +97,7 @@ export class NodeProcess {
     child.stdin.on('error', () => undefined);
     child.stdout.setEncoding('utf8').on('data', (text: string) => this.child === child && this.read(text));
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      this.stderr = (this.stderr + text).slice(-stderrKept);
+      this.stderr = (this.stderr + text).slice(-stderrCharactersMax);
       log(text);
       if (this.child === child) this.count(text, 0);
     });

@@ -1,6 +1,6 @@
 import { describeFault } from '@quorumkit/raft/internal/testing';
 import type { RecordedEvent } from '@toystore/contracts/recording';
-import { timeOf, wordsOf } from '../player/event-lines.js';
+import { timeOf, formatEvent } from '../player/event-lines.js';
 import type { Finding } from './findings.js';
 import { ownRaftGuarantees, type OwnRaftGuarantee } from './guarantees.js';
 import type { ScenarioVerdict } from './run-scenarios.js';
@@ -49,7 +49,7 @@ export function stageLine({ stage, schedules, failures, cutShort }: StageVerdict
 function description({ plan, recording, printed }: JobResult): string {
   const events = (recording?.events ?? []).filter(({ kind }) => kind !== 'broken' && kind !== 'end');
   const lines = (steps: readonly RecordedEvent[]): string[] =>
-    steps.map((event) => `${timeOf(event)}  ${wordsOf(event)}`);
+    steps.map((event) => `${timeOf(event)}  ${formatEvent(event)}`);
   const output = section('The last output', printed);
   if (plan === undefined) return section(scenarioHeading, lines(scenarioSteps(events))) + output;
   const faults = plan.faults.length === 0 ? ['none'] : plan.faults.map(describeFault);

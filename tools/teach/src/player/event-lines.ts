@@ -11,7 +11,7 @@ export function timeOf({ atMs }: Pick<RecordedEvent, 'atMs'>): string {
   return `${atMs.toFixed(1).padStart(9)} ms`;
 }
 
-export function wordsOf(event: RecordedEvent): string {
+export function formatEvent(event: RecordedEvent): string {
   const heardMs = (event.kind === 'message' ? event.heardMs : null) ?? event.atMs;
   return (
     printable(describeEvent(event)) + (heardMs - event.atMs > lateMs ? ` (arrives at ${heardMs.toFixed(1)} ms)` : '')

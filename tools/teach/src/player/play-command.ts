@@ -3,7 +3,7 @@ import { text as textOf } from 'node:stream/consumers';
 import { readRecording, type Recording, recordingLimits } from '@toystore/contracts/recording';
 import { Command } from 'commander';
 import { UsageError } from '@toystore/simulate/command-line/usage-error';
-import { isHeartbeat, printable, timeOf, wordsOf } from './event-lines.js';
+import { isHeartbeat, printable, timeOf, formatEvent } from './event-lines.js';
 import { watch } from './watch.js';
 
 interface PlayOptions {
@@ -60,5 +60,5 @@ async function play(file: string, options: PlayOptions): Promise<void> {
 function linesOf({ title, command, events }: Recording, { heartbeats = false }: PlayOptions): readonly string[] {
   const shown = events.filter((event) => heartbeats || !isHeartbeat(event));
   const heading = command === undefined ? title : `${title} (${command})`;
-  return [printable(heading), ...shown.map((event) => `${timeOf(event)}  ${wordsOf(event)}`)];
+  return [printable(heading), ...shown.map((event) => `${timeOf(event)}  ${formatEvent(event)}`)];
 }

@@ -1,5 +1,5 @@
 /** The look of the building block that serves as a toy's picture. It depends only on the toy's name. */
-export interface BlockLook {
+export interface BlockStyle {
   readonly hue: number;
   readonly letter: string;
   readonly charm: keyof typeof charms;
@@ -18,7 +18,7 @@ const charms = {
 
 const charmNames = Object.keys(charms) as (keyof typeof charms)[];
 
-export function blockLookOf(name: string): BlockLook {
+export function blockLookOf(name: string): BlockStyle {
   const hash = fnv1a(name);
   return {
     hue: (hash >>> 4) % 360,
@@ -29,7 +29,7 @@ export function blockLookOf(name: string): BlockLook {
 }
 
 /** An SVG of the block. Colours come from the style sheet and the `--hue` property, so that it follows the colour scheme. */
-export function renderBlock(look: BlockLook): SVGSVGElement {
+export function renderBlock(look: BlockStyle): SVGSVGElement {
   const svg = shape('svg', { viewBox: '0 0 160 150', focusable: 'false' }) as SVGSVGElement;
   svg.append(
     shape('ellipse', { class: 'block-shadow', cx: '80', cy: '137', rx: '62', ry: '10' }),

@@ -6,7 +6,7 @@ export interface DebitRecord extends StockDebit {
 }
 
 /** The decision for an incoming debit: execute it, or return the given result without executing it. */
-export type DebitRuling = { readonly kind: 'execute' } | { readonly kind: 'answer'; readonly answer: DebitReply };
+export type DebitDecision = { readonly kind: 'execute' } | { readonly kind: 'answer'; readonly answer: DebitReply };
 
 /**
  * Records which stock debits were executed, and their outcomes, so that a retried debit is not executed again.
@@ -27,7 +27,7 @@ export class DebitMemory {
     return this.records.size;
   }
 
-  rule(debit: StockDebit): DebitRuling {
+  rule(debit: StockDebit): DebitDecision {
     if (debit.intent <= this.watermark) return { kind: 'answer', answer: settled(debit.intent) };
     const record = this.records.get(debit.intent);
     if (record === undefined) return { kind: 'execute' };

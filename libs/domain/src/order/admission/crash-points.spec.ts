@@ -24,7 +24,7 @@ const points: readonly { readonly point: Point; readonly isIntent: boolean }[] =
   { point: 'sales.committed', isIntent: false },
 ];
 
-const orderOf: OrderRequest = { key: 'k', name: 'tux', quantity: 3 };
+const tuxOrder: OrderRequest = { key: 'k', name: 'tux', quantity: 3 };
 
 let group: ScriptedGroup;
 afterEach(() => group.end());
@@ -53,7 +53,7 @@ function onceAt({ catalog }: Setup, point: Point, act: () => void | CatalogFault
   catalog.at = (reached, batch) => ('debits' in batch || 'orders' in batch ? reach(reached) : 'go on');
 }
 
-async function expectExactlyOnce({ catalog, one, isIntent }: Setup, request: OrderRequest = orderOf): Promise<void> {
+async function expectExactlyOnce({ catalog, one, isIntent }: Setup, request: OrderRequest = tuxOrder): Promise<void> {
   if (isIntent) {
     group.leaveIntent(request);
     await group.elect(one);
@@ -133,7 +133,7 @@ describe.each(points)(
       const setup = await groupOfThree({ isIntent });
       let second: ReturnType<typeof shop> | undefined;
       onceAt(setup, point, () => {
-        second = shop(group, orderOf);
+        second = shop(group, tuxOrder);
       });
 
       await expectExactlyOnce(setup);
@@ -174,9 +174,9 @@ describe('a deposed order leader that has not noticed its successor', () => {
       if (point === 'debit.arrived' && batch.term === 2) await held;
       return 'go on';
     };
-    group.leaveIntent(orderOf);
+    group.leaveIntent(tuxOrder);
     await group.elect(one);
-    const result = one.place(orderOf);
+    const result = one.place(tuxOrder);
     await until(() => one.machine.ledger.openCount === 1, 'the intent is open');
 
     // Make `two` the leader without notifying `one`, which keeps serving and still has a catalog call in flight.
@@ -205,7 +205,7 @@ describe('the leader of the order service', () => {
       deadlineMs: 1_000,
     });
 
-    void one.place(orderOf);
+    void one.place(tuxOrder);
     await until(() => group.leader === undefined, 'it has left');
 
     expect(one.service.leadership.isServing).toBe(false);

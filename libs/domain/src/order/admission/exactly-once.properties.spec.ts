@@ -25,7 +25,7 @@ const fate = fc.constantFrom<Fate>(
   'unavailable',
 );
 
-const orderOf = fc.record({
+const anyOrder = fc.record({
   key: fc.nat(9).map((key) => `k${key}`),
   name: fc.constantFrom('tux', 'fox', 'unicorn'),
   quantity: fc.integer({ min: 1, max: 4 }),
@@ -72,7 +72,7 @@ class Faults {
 
 const ordersOf = (hasIntents: boolean) =>
   fc.asyncProperty(
-    fc.array(orderOf, { minLength: 1, maxLength: 12 }),
+    fc.array(anyOrder, { minLength: 1, maxLength: 12 }),
     fc.array(fate, { maxLength: 40 }),
     (orders, fates) => placeAll(orders, fates, hasIntents),
   );

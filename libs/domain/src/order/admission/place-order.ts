@@ -30,7 +30,7 @@ import {
 } from './rejections.js';
 
 /** An order request, with the deadline after which the caller no longer waits for the response. */
-export interface OrderWish extends OrderRequest {
+export interface OrderWithDeadline extends OrderRequest {
   /** The deadline as a `performance.now()` timestamp, in ms. */
   readonly deadline: number;
 }
@@ -59,7 +59,7 @@ export class PlaceOrder {
     this.keyBudget = new KeyBudget(ports.machine.ledger, keyBytesMax);
   }
 
-  async place(orderOf: OrderWish): Promise<PlaceOrderResult> {
+  async place(request: OrderWithDeadline): Promise<PlaceOrderResult> {
     const { leadership } = this.ports;
     if (!leadership.isServing) return leadership.notLeader();
     if (this.inFlight >= this.options.requestsMax) {
@@ -68,8 +68,8 @@ export class PlaceOrder {
     this.inFlight += 1;
     try {
       return await this.placeAdmitted(
-        keyedOrderOf({ fingerprint: fingerprintOf(orderOf), ...orderOf }),
-        orderOf.deadline,
+        keyedOrderOf({ fingerprint: fingerprintOf(request), ...request }),
+        request.deadline,
       );
     } finally {
       this.inFlight -= 1;

@@ -28,7 +28,7 @@ const reasons: readonly RejectionReason[] = ['insufficient_stock', 'unknown_prod
 const versionIs = { absent: 0, written: 1, likeAt: 2 } as const;
 
 /** A key that is prepared for lookup. It is packed and hashed only once, however many blocks are searched. */
-export interface SoughtKey {
+export interface LookupKey {
   readonly packed: Buffer;
   readonly hash: number;
 }
@@ -114,7 +114,7 @@ export class KeyBlock {
   }
 
   /** Returns the offset of the newest record with this key, or undefined if there is none. */
-  find({ packed, hash }: SoughtKey): number | undefined {
+  find({ packed, hash }: LookupKey): number | undefined {
     let found: number | undefined;
     for (let place = this.firstSlotOf(hash); ; place = this.nextSlot(place)) {
       const slot = this.slots[place] as number;
@@ -229,7 +229,7 @@ export class KeyBlock {
   }
 }
 
-export function soughtKey(key: string): SoughtKey {
+export function soughtKey(key: string): LookupKey {
   const fields = new PackedFields(Buffer.allocUnsafe(packedBytesMax(key)));
   fields.writeText(key);
   const packed = fields.bytes.subarray(0, fields.offset);

@@ -32,22 +32,25 @@ export function checkAtRest(store: Store, records: readonly OrderRecord[]): void
   }
 
   const numbers = new Map<number, string>();
-  for (const { wish, told: response, nothingPlaced, walkedAway } of records) {
-    const intent = truth.intentOfKey.get(wish.key);
+  for (const { request, response, nothingPlaced, walkedAway } of records) {
+    const intent = truth.intentOfKey.get(request.key);
     if (walkedAway && response === undefined && nothingPlaced && intent !== undefined) {
       world.violate(
         'Nothing Placed',
-        `${wish.key} was reported as not placed on every attempt, but has intent ${intent}`,
+        `${request.key} was reported as not placed on every attempt, but has intent ${intent}`,
       );
     }
     if (response?.kind !== 'placed') continue;
     const other = numbers.get(response.number);
-    if (other !== undefined && other !== wish.key)
-      world.violate('Acknowledged Stays', `order ${response.number} was acknowledged to ${other} and to ${wish.key}`);
-    numbers.set(response.number, wish.key);
+    if (other !== undefined && other !== request.key)
+      world.violate(
+        'Acknowledged Stays',
+        `order ${response.number} was acknowledged to ${other} and to ${request.key}`,
+      );
+    numbers.set(response.number, request.key);
     const order = ledger.findOrder(response.number);
-    if (order === undefined || !isSameContent(order, wish))
-      world.violate('Acknowledged Stays', `order ${response.number} of ${wish.key} is ${JSON.stringify(order)}`);
+    if (order === undefined || !isSameContent(order, request))
+      world.violate('Acknowledged Stays', `order ${response.number} of ${request.key} is ${JSON.stringify(order)}`);
   }
 
   const placed = [...truth.settlements].flatMap(([intent, settlement]) =>

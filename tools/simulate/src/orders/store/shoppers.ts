@@ -14,9 +14,9 @@ export type FinalResponse =
   { readonly kind: 'placed'; readonly number: number } | { readonly kind: 'refused'; readonly why: string };
 
 export interface OrderRecord {
-  readonly wish: PlannedOrder;
+  readonly request: PlannedOrder;
   /** Undefined until there is a definite response, or if the shopper gave up without one. */
-  told: FinalResponse | undefined;
+  response: FinalResponse | undefined;
   /** Whether every response so far guaranteed that this order was not placed. */
   nothingPlaced: boolean;
   walkedAway: boolean;
@@ -64,11 +64,11 @@ export class Shoppers {
   }
 
   /** Places one order under a new key, and retries until it gets a definite response. */
-  async order(wish: Omit<PlannedOrder, 'key'>, impatience = 0): Promise<OrderRecord> {
+  async order(request: Omit<PlannedOrder, 'key'>, impatience = 0): Promise<OrderRecord> {
     this.lastKey += 1;
     const record: OrderRecord = {
-      wish: { ...wish, key: `key-${this.lastKey}` },
-      told: undefined,
+      request: { ...request, key: `key-${this.lastKey}` },
+      response: undefined,
       nothingPlaced: true,
       walkedAway: false,
     };
@@ -92,28 +92,28 @@ export class Shoppers {
 
   /** Reads back every acknowledged order and compares it with the shopper's record. */
   async verify(): Promise<void> {
-    for (const { wish, told: response } of this.records) {
-      if (response?.kind === 'placed') await this.compare(wish, response.number);
+    for (const { request, response } of this.records) {
+      if (response?.kind === 'placed') await this.compare(request, response.number);
     }
   }
 
-  private async compare(wish: PlannedOrder, number: number): Promise<void> {
+  private async compare(request: PlannedOrder, number: number): Promise<void> {
     for (let tries = 0; tries < 20; tries++) {
       const frontend = this.store.frontends[tries % this.store.frontends.length] as Frontend;
       const found = await this.call(frontend, `GET /orders/${number}`, () => frontend.findOrder(number)).catch(
         ignoreCallFailure,
       );
       if (found?.kind === 'order') {
-        if (isSameContent(found.order, wish)) return;
+        if (isSameContent(found.order, request)) return;
         return this.store.world.violate(
           'Acknowledged Stays',
-          `order ${number} is ${JSON.stringify(found.order)}, its shopper ordered ${JSON.stringify(wish)}`,
+          `order ${number} is ${JSON.stringify(found.order)}, its shopper ordered ${JSON.stringify(request)}`,
         );
       }
       if (found?.kind === 'absent')
         return this.store.world.violate(
           'Acknowledged Stays',
-          `order ${number} of ${wish.key} was acknowledged and is not found`,
+          `order ${number} of ${request.key} was acknowledged and is not found`,
         );
       await this.pause(100);
     }
@@ -121,12 +121,12 @@ export class Shoppers {
   }
 
   private async shop(wishes: readonly Omit<PlannedOrder, 'key'>[], { pauseMsMax, impatience }: Habits): Promise<void> {
-    for (const wish of wishes) {
-      await this.read(wish.name);
-      const record = await this.order(wish, impatience);
-      if (record.told?.kind === 'placed') {
+    for (const request of wishes) {
+      await this.read(request.name);
+      const record = await this.order(request, impatience);
+      if (record.response?.kind === 'placed') {
         await Promise.all([
-          ...this.store.frontends.map((frontend) => this.read(wish.name, frontend)),
+          ...this.store.frontends.map((frontend) => this.read(request.name, frontend)),
           this.lookUp(record),
         ]);
       }
@@ -136,21 +136,21 @@ export class Shoppers {
 
   /** Retries with the same key, at any frontend, until there is a definite response. */
   private async request(record: OrderRecord, impatience: number): Promise<void> {
-    const { wish } = record;
+    const { request } = record;
     const until = this.store.world.now + this.store.options.keys.clientLifeMs - lateMsMax;
     for (;;) {
       const frontend = this.random.pick(this.store.frontends);
       try {
-        const outcome = await this.call(frontend, 'POST /orders', () => frontend.placeOrder(wish));
+        const outcome = await this.call(frontend, 'POST /orders', () => frontend.placeOrder(request));
         if (outcome.kind === 'placed') {
           const { orderNumber: number, cost } = outcome;
           this.receive(record, { kind: 'placed', number });
-          return checkCost(this.store, `the response to ${wish.key}`, { number, cost });
+          return checkCost(this.store, `the response to ${request.key}`, { number, cost });
         }
         if (outcome.kind === 'insufficient_stock' || outcome.kind === 'unknown_product')
           return this.receive(record, { kind: 'refused', why: outcome.kind });
         if (outcome.kind === 'key_reused' || outcome.kind === 'invalid')
-          return this.store.world.violate('Known Answers', `${wish.key} gets the response ${outcome.kind}`);
+          return this.store.world.violate('Known Answers', `${request.key} gets the response ${outcome.kind}`);
         this.unanswered += 1;
         if (outcome.kind === 'outcome_unknown') record.nothingPlaced = false;
         else {
@@ -174,14 +174,17 @@ export class Shoppers {
   }
 
   /** Checks that the order really does not exist when a response guarantees that it was not placed. */
-  private expectNothing({ wish, nothingPlaced }: OrderRecord, response: string): void {
-    const intent = this.store.truth.intentOfKey.get(wish.key);
+  private expectNothing({ request, nothingPlaced }: OrderRecord, response: string): void {
+    const intent = this.store.truth.intentOfKey.get(request.key);
     if (nothingPlaced && intent !== undefined)
-      this.store.world.violate('Nothing Placed', `${wish.key} gets the response ${response}, but has intent ${intent}`);
+      this.store.world.violate(
+        'Nothing Placed',
+        `${request.key} gets the response ${response}, but has intent ${intent}`,
+      );
   }
 
   /** Checks that a lookup never reports an acknowledged order as missing, regardless of faults. */
-  private async lookUp({ told: response }: OrderRecord): Promise<void> {
+  private async lookUp({ response }: OrderRecord): Promise<void> {
     if (response?.kind !== 'placed') return;
     const { number } = response;
     const frontend = this.random.pick(this.store.frontends);
@@ -196,20 +199,20 @@ export class Shoppers {
   }
 
   private receive(record: OrderRecord, response: FinalResponse): void {
-    const { wish } = record;
-    this.store.world.trace(`${wish.key} received ${JSON.stringify(response)}`);
-    if (record.told !== undefined && JSON.stringify(record.told) !== JSON.stringify(response)) {
+    const { request } = record;
+    this.store.world.trace(`${request.key} received ${JSON.stringify(response)}`);
+    if (record.response !== undefined && JSON.stringify(record.response) !== JSON.stringify(response)) {
       this.store.world.violate(
         'Same Outcome',
-        `${wish.key} receives ${JSON.stringify(response)}, but earlier received ${JSON.stringify(record.told)}`,
+        `${request.key} receives ${JSON.stringify(response)}, but earlier received ${JSON.stringify(record.response)}`,
       );
     }
-    record.told = response;
-    if (response.kind === 'placed') this.freshness.acknowledged(wish);
-    else if (this.settled(wish.key) !== 'refused')
+    record.response = response;
+    if (response.kind === 'placed') this.freshness.acknowledged(request);
+    else if (this.settled(request.key) !== 'refused')
       this.store.world.violate(
         'Known Answers',
-        `${wish.key} is reported as rejected, but it is ${this.settled(wish.key)}`,
+        `${request.key} is reported as rejected, but it is ${this.settled(request.key)}`,
       );
   }
 

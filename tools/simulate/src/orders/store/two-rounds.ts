@@ -6,7 +6,7 @@ import {
   LeaderTerm,
   type OrderService,
   type OrderServicePorts,
-  type OrderWish,
+  type OrderWithDeadline,
   settleIntents,
 } from '@toystore/domain/order';
 
@@ -48,8 +48,8 @@ export class TwoRounds {
     this.over.abort();
   }
 
-  async place({ deadline, ...wish }: OrderWish): Promise<PlaceOrderResult> {
-    const order = keyedOrderOf({ ...wish, fingerprint: fingerprintOf(wish) });
+  async place({ deadline, ...request }: OrderWithDeadline): Promise<PlaceOrderResult> {
+    const order = keyedOrderOf({ ...request, fingerprint: fingerprintOf(request) });
     try {
       await this.ports.log.propose({ kind: 'intent', ...order }, { deadline });
     } catch (error) {

@@ -8,7 +8,7 @@ import type { Host, RaftNode } from '../starter/raft-node.js';
 import type { Stopped } from './sandbox.js';
 import type { StudentFiles } from './student-files.js';
 
-const linesKept = 12;
+const linesMax = 12;
 
 /** Wraps a student's Raft code. It counts calls, keeps the last printed lines, and reports exceptions as failures. */
 export class GuardedProgram implements StudentProgram {
@@ -25,7 +25,7 @@ export class GuardedProgram implements StudentProgram {
   createNode(host: Host): RaftNode {
     return this.files.createNode(host, (text) => {
       const line = `${host.id} prints: ${text.slice(0, 200)}`;
-      if (this.printed.push(line) > linesKept) this.printed.shift();
+      if (this.printed.push(line) > linesMax) this.printed.shift();
       this.recorder?.note(line, host.id);
     });
   }
