@@ -1,5 +1,5 @@
 /** The settings and roles that distinguish a managed service from a self-hosted server. Every role may read them. */
-export interface ServiceSigns {
+export interface ManagedServiceMarkers {
   readonly neon: string | null;
   readonly rds: string | null;
   readonly azure: string | null;
@@ -7,7 +7,7 @@ export interface ServiceSigns {
   readonly alloydb: boolean;
 }
 
-/** The part of a `SELECT` list that produces the columns of `ServiceSigns`. */
+/** The part of a `SELECT` list that produces the columns of `ManagedServiceMarkers`. */
 export const serviceSigns = `current_setting('neon.timeline_id', true) AS neon, current_setting('rds.extensions', true) AS rds,
   current_setting('azure.extensions', true) AS azure, to_regrole('cloudsqladmin') IS NOT NULL AS cloud_sql,
   to_regrole('alloydbadmin') IS NOT NULL AS alloydb`;
@@ -30,7 +30,7 @@ export interface ManagedService {
 const ownSettings = { isStorageReplicated: false };
 
 /** @returns The managed service, or undefined for a self-hosted server. */
-export function serviceOf({ neon, rds, azure, cloud_sql, alloydb }: ServiceSigns): ManagedService | undefined {
+export function serviceOf({ neon, rds, azure, cloud_sql, alloydb }: ManagedServiceMarkers): ManagedService | undefined {
   if (neon) return { name: 'Neon', isStorageReplicated: true, failover: '' };
   if (rds?.includes('aurora_stat_utils')) return { name: 'Amazon Aurora', isStorageReplicated: true, failover: '' };
   if (rds) return { ...ownSettings, name: 'Amazon RDS', failover: 'a Multi-AZ failover' };

@@ -1,9 +1,9 @@
 import type { Client } from 'pg';
-import { serviceOf, type ServiceSigns, serviceSigns } from './managed-service.js';
+import { serviceOf, type ManagedServiceMarkers, serviceSigns } from './managed-service.js';
 import { type ReplicationClient, riskOfFailover } from './standbys.js';
 
 /** The settings and state that a server reports about itself and this connection. */
-export interface ServerState extends ServiceSigns {
+export interface ServerState extends ManagedServiceMarkers {
   readonly fsync: string;
   readonly full_page_writes: string;
   readonly data_sync_retry: string | null;

@@ -1,5 +1,5 @@
 import type { Entry, LogIndex, RaftStatus, Snapshot, Term } from '@quorumkit/raft';
-import { LogPlaces } from './log-places.js';
+import { SlotPositions } from './slot-positions.js';
 import type { LogRecord } from './log-record.js';
 import type { LogCall, LogInput } from './member-effects.js';
 import { genesis, type Mark, type SlotId, type StoredSnapshot } from '../../log-store/shared-log.js';
@@ -20,7 +20,7 @@ export class LogMemory {
   lastIndex = 0;
   lastTerm = 0;
   private entries: readonly Entry[] = [];
-  private readonly places = new LogPlaces();
+  private readonly positions = new SlotPositions();
   private retainedSlot = 0;
   private retainedBytes = 0;
 
@@ -68,7 +68,7 @@ export class LogMemory {
     tail: { readonly slot: number; readonly id: SlotId },
   ): readonly Entry[] {
     this.tail = tail;
-    this.places.note({ first, slot: tail.slot, after });
+    this.positions.note({ first, slot: tail.slot, after });
     const unseen = entries.filter(({ index }) => index > this.lastIndex);
     if (unseen.length === 0) return unseen;
     (this.entries as Entry[]).push(...unseen);
@@ -83,7 +83,7 @@ export class LogMemory {
     this.saved(mark, state.length);
     if (mark.index <= this.lastIndex) return undefined;
     this.entries = [];
-    this.places.clear();
+    this.positions.clear();
     this.lastIndex = mark.index;
     this.lastTerm = mark.term;
     return { index: mark.index as LogIndex, term: mark.term as Term, data: state };
@@ -95,9 +95,9 @@ export class LogMemory {
    */
   private compact(index: number): Mark | undefined {
     const term = this.entriesOf(index, index + 1)[0]?.term ?? this.lastTerm;
-    const mark = this.places.markOf(index, term);
+    const mark = this.positions.markOf(index, term);
     this.entries = this.entriesOf(index + 1, this.lastIndex + 1);
-    this.places.forget(index);
+    this.positions.forget(index);
     return mark;
   }
 

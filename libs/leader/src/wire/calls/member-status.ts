@@ -145,7 +145,7 @@ export function parseMemberStatus(id: string, json: unknown): MemberStatus | und
     commitIndex: isIndex(commitIndex) ? commitIndex : undefined,
     appliedIndex: isIndex(appliedIndex) ? appliedIndex : undefined,
     storage: storage === 'writable' || storage === 'full' || storage === 'missing' ? storage : undefined,
-    ...obstacleIn(rest['obstacle']),
+    ...parseObstacle(rest['obstacle']),
     ...(rest['sharesLog'] === true && { sharesLog: true }),
     ...(typeof rest['standalone'] === 'boolean' && { standalone: rest['standalone'] }),
     ...(isIndex(rest['commands']) && { commands: rest['commands'] }),
@@ -155,7 +155,7 @@ export function parseMemberStatus(id: string, json: unknown): MemberStatus | und
   };
 }
 
-function obstacleIn(json: unknown): Pick<MemberStatus, 'obstacle'> {
+function parseObstacle(json: unknown): Pick<MemberStatus, 'obstacle'> {
   if (json === null) return { obstacle: null };
   const { kind, why } = (json ?? {}) as Partial<Record<string, unknown>>;
   return typeof kind === 'string' && typeof why === 'string'

@@ -1,6 +1,6 @@
 import type { Mark, SlotId } from '../../log-store/shared-log.js';
 
-interface Place {
+interface SlotPosition {
   /** The log index of the first entry in this slot (a batch of entries), or of the next entry if the slot is empty. */
   readonly first: number;
   readonly slot: number;
@@ -11,13 +11,13 @@ interface Place {
  * Remembers which slot (a batch of entries stored on PostgreSQL or etcd) holds each entry since the last snapshot, to
  * determine where reading continues after a snapshot.
  */
-export class LogPlaces {
-  private places: Place[] = [];
+export class SlotPositions {
+  private positions: SlotPosition[] = [];
 
-  note(place: Place): void {
-    // Drop the previous log slot (batch of entries) if it was empty, so that `places` does not grow in an idle group.
-    if (this.places.at(-1)?.first === place.first) this.places.pop();
-    this.places.push(place);
+  note(position: SlotPosition): void {
+    // Drop the previous log slot (batch of entries) if it was empty, so that the list does not grow in an idle group.
+    if (this.positions.at(-1)?.first === position.first) this.positions.pop();
+    this.positions.push(position);
   }
 
   /**
@@ -25,17 +25,17 @@ export class LogPlaces {
    * the following entry, or the last slot if there is no such entry yet.
    */
   markOf(index: number, term: number): Mark | undefined {
-    const place = this.places.findLast(({ first }) => first <= index + 1);
-    return place && { index, term, slot: place.slot, after: place.after };
+    const position = this.positions.findLast(({ first }) => first <= index + 1);
+    return position && { index, term, slot: position.slot, after: position.after };
   }
 
   /** Forgets where the log entries up to and including `index` are stored. */
   forget(index: number): void {
-    const kept = this.places.findLastIndex(({ first }) => first <= index + 1);
-    if (kept > 0) this.places = this.places.slice(kept);
+    const kept = this.positions.findLastIndex(({ first }) => first <= index + 1);
+    if (kept > 0) this.positions = this.positions.slice(kept);
   }
 
   clear(): void {
-    this.places = [];
+    this.positions = [];
   }
 }
