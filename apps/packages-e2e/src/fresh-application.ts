@@ -40,8 +40,15 @@ export async function installWithYarn(folder: string, yarn: string, application:
 /** Compiles `src` to `dist`, as ES modules. */
 export async function compile(application: string, options: Readonly<Record<string, unknown>> = {}): Promise<void> {
   const compilerOptions = {
-    ...{ module: 'nodenext', target: 'es2023', strict: true, types: ['node'], rootDir: 'src', outDir: 'dist' },
-    ...{ experimentalDecorators: true, emitDecoratorMetadata: true, ...options },
+    module: 'nodenext',
+    target: 'es2023',
+    strict: true,
+    types: ['node'],
+    rootDir: 'src',
+    outDir: 'dist',
+    experimentalDecorators: true,
+    emitDecoratorMetadata: true,
+    ...options,
   };
   writeFileSync(join(application, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
   await run(application, process.execPath, join(checkout, 'node_modules/typescript7/bin/tsc'));

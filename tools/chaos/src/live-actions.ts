@@ -109,7 +109,14 @@ export async function runMutantWithReaders({ name: without, breaks }: Mutant): P
   const dataDir = await mkdtemp(join(tmpdir(), 'toystore-mutant-'));
   const found = new AbortController();
   const { stale, violations } = await runCoherence({
-    ...{ readers: 12, frontends: 3, reads: 1_000_000, secondsMax: 600, seed: 1, meanGapMs: 4000, dataDir, without },
+    readers: 12,
+    frontends: 3,
+    reads: 1_000_000,
+    secondsMax: 600,
+    seed: 1,
+    meanGapMs: 4000,
+    dataDir,
+    without,
     signal: found.signal,
     onProgress: (_checked, wrong) => wrong > 0 && found.abort(),
   }).finally(() => rm(dataDir, { recursive: true, force: true }));

@@ -58,7 +58,11 @@ async function shop(caches: typeof inOneProcess) {
     return price;
   };
   return {
-    ...{ time, reader, writer, manager, row },
+    time,
+    reader,
+    writer,
+    manager,
+    row,
     write: (name = key) => request(() => writer.mutate(name, () => (row.price += 2))),
     /** The refresh threshold exceeds the TTL, so every hit starts a background refresh or joins one. */
     wrap: (until?: Promise<void>) => request(() => manager.wrap(key, () => load(until), 60_000, 120_000)),

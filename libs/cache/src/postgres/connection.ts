@@ -39,13 +39,18 @@ export class Connection {
     };
     this.server = serverOf(new pg.Client({ ...config, ...ssl }));
     this.pool = new pg.Pool({
-      ...{ application_name: 'quorumkit_cache', ...config, ...ssl },
+      application_name: 'quorumkit_cache',
+      ...config,
+      ...ssl,
       // Replace 0 with the default too, because `pg` treats 0 as no timeout.
       connectionTimeoutMillis: config.connectionTimeoutMillis || connectTimeoutMs,
       Client: this.registering((config.Client ?? pg.Client) as typeof Client),
       // In the options of an existing pool, `password` is not enumerable, so the spread above omits it.
       ...(config.password !== undefined && { password: config.password }),
-      ...{ min: 0, max: 2, idleTimeoutMillis: 30_000, allowExitOnIdle: true },
+      min: 0,
+      max: 2,
+      idleTimeoutMillis: 30_000,
+      allowExitOnIdle: true,
     });
     this.pool.on('connect', (client) => ownClients.add(client));
     this.pool.on('error', () => (this.losses += 1));

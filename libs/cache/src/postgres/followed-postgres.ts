@@ -149,7 +149,9 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     if (blocker === undefined)
       own.onRead = (read) => this.stop({ route, report }, lateStatementBlocker(read, finished, follower.feed.catalog));
     return {
-      ...{ loaded, readAt, isUncacheable: blocker !== undefined },
+      loaded,
+      readAt,
+      isUncacheable: blocker !== undefined,
       storedAs: (groups) => routes.loaded(key, groups, { route, report, hasTtl }),
     };
   }

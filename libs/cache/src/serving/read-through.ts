@@ -419,7 +419,11 @@ export class ReadThrough {
     if (decision.epochAhead) this.runtime.onEpochAhead();
     const { entry, verdict, overtaken, regressed } = decision;
     return {
-      ...{ entry, verdict, overtaken, since: request.since, isUncacheable: isUncacheable === true },
+      entry,
+      verdict,
+      overtaken,
+      since: request.since,
+      isUncacheable: isUncacheable === true,
       firstReadAt: Math.min(request.since, ...(groupsReadAt?.values() ?? [])),
       isInChangedGroup: isInChangedGroup(this.runtime.state, ticket, entry.groups, groupsReadAt),
       isStaleAfterRetry: regressed && verdict !== 'stored' && ticket.attempt > 1,

@@ -69,7 +69,11 @@ export async function start(
   { names = ['main'], modules = [], settings = {}, hasScheduleModule = true, group }: Setup = {},
 ): Promise<void> {
   const groups = names.map((name) => ({
-    ...{ name, nodeId: 'a', members: [{ id: 'a', url: 'http://a.invalid' }], auth: 'none' as const, clock },
+    name,
+    nodeId: 'a',
+    members: [{ id: 'a', url: 'http://a.invalid' }],
+    auth: 'none' as const,
+    clock,
     logStore: simulatedStore(disk, { dataDir: `/${name}`, groupName: name }),
     transport: new InMemoryNetwork(clock).transport('a'),
     limits: { snapshotEveryEntries: 2 },

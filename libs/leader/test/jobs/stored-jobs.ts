@@ -10,8 +10,15 @@ export type StoredJob = Partial<JobState> & { readonly history?: readonly Stored
  */
 export function listsWith(records: Readonly<Record<string, StoredJob>>, now: number, group = 'main'): JobLists {
   const blank: JobState = {
-    ...{ term: 1, schedule: { kind: 'cron', expression: '0 3 * * *', zone: 'UTC' }, settledAt: now, nextDueAt: null },
-    ...{ retries: 0, retryDelayMs: 0, historyMax: 50, paused: false, open: [] },
+    term: 1,
+    schedule: { kind: 'cron', expression: '0 3 * * *', zone: 'UTC' },
+    settledAt: now,
+    nextDueAt: null,
+    retries: 0,
+    retryDelayMs: 0,
+    historyMax: 50,
+    paused: false,
+    open: [],
   };
   const jobs = Object.entries(records).map(([name, { history = [], ...state }]) => ({
     name: name.replace('/', '\u001f'),

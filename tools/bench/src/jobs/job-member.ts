@@ -79,7 +79,11 @@ function providers(): Type[] {
 logCallsTo(callLog);
 const clock = new ShiftedClock();
 const options = {
-  ...{ name: setup.group, nodeId, dataDir, clock, auth: sharedSecret('a-secret-for-measurements') },
+  name: setup.group,
+  nodeId,
+  dataDir,
+  clock,
+  auth: sharedSecret('a-secret-for-measurements'),
   members: members.filter(({ id }) => server === undefined || id === nodeId),
   engine: await engine(),
   // Take snapshots often, so that restarted members recover from a snapshot.

@@ -69,8 +69,15 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
 
   it('reports the last order, each adjustment and what may be missing after an offline export', async () => {
     const { sent, out } = await run(['export', '/a', '--offline', '--data-dir', '/b'], {
-      ...{ file: '/a', orders: 5, products: 2, lastOrder: 4, sources: { orders: '/b/order', catalog: '/b/catalog' } },
-      ...{ unreadable: [], ordersRecovered: 0, ordersLost: 2, ordersDeducted: 0 },
+      file: '/a',
+      orders: 5,
+      products: 2,
+      lastOrder: 4,
+      sources: { orders: '/b/order', catalog: '/b/catalog' },
+      unreadable: [],
+      ordersRecovered: 0,
+      ordersLost: 2,
+      ordersDeducted: 0,
       adjustments: [{ name: 'tux', units: -3, reason: 'lost-orders' }],
     });
 

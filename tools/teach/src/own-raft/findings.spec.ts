@@ -2,7 +2,10 @@ import { expect, it } from '@jest/globals';
 import { mostSpecific } from './findings.js';
 
 const stage = (...guarantees: string[]) => ({
-  ...({ stage: 'replication', schedules: 9, committed: 0, cutShort: undefined } as const),
+  stage: 'replication' as const,
+  schedules: 9,
+  committed: 0,
+  cutShort: undefined,
   failures: guarantees.map((promise, offset) => ({ seed: offset + 1, promise, detail: '' })),
 });
 const scenario = (name: string, promise: string) => ({ name, promise, rule: '', result: 'failed' as const });

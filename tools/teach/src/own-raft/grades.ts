@@ -28,7 +28,8 @@ export function gradesOf(
   };
   return [
     ...scenarios.map(({ name, rule, promise, detail }): Grade => ({
-      ...{ suite: 'scenarios', name },
+      suite: 'scenarios',
+      name,
       failure: promise === undefined ? undefined : { promise, text: `${detail}\nThe rule: ${rule}` },
     })),
     ...chosen.map((name): Grade => ({ suite: 'stages', name, failure: ofStage(name) })),

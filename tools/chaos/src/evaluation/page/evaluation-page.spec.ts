@@ -94,8 +94,12 @@ describe('the report of a performance evaluation that ran on a busy machine', ()
   const sparse = { ...run(0, 1), latency: { query: latency, order: latency } };
   const sightings = (...lookUps: number[]): Evaluation['disturbed']['sightings'] =>
     lookUps.map((count, at) => ({
-      ...{ atMs: startMs + 1_000 * at, leader: null, held: [], appliedIndexes: {} },
-      ...{ hits: count / 2, lookUps: count },
+      atMs: startMs + 1_000 * at,
+      leader: null,
+      held: [],
+      appliedIndexes: {},
+      hits: count / 2,
+      lookUps: count,
     }));
 
   it('shows no percentile or ratio from too few samples, on the page and in the terminal', () => {

@@ -41,7 +41,11 @@ export class Machine {
       () => `createNode() of ${id}`,
       () =>
         around.program.createNode({
-          ...{ id, peers: [...peers], heartbeatMs, electionTimeoutMs, saved: structuredClone(disk) },
+          id,
+          peers: [...peers],
+          heartbeatMs,
+          electionTimeoutMs,
+          saved: structuredClone(disk),
           now: () => this.now,
           // At least 0.2, so that the node's random election timeout exceeds the minimum, which scenarios wait out.
           random: () => 0.2 + 0.8 * around.prng.next(),
