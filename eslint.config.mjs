@@ -50,6 +50,7 @@ const noAmbient = [
 const bannedSyntax = [
   { selector: 'ExportDefaultDeclaration', message: 'Use a named export.' },
   { selector: 'TSAsExpression > TSAnyKeyword', message: 'Use a specific type.' },
+  { selector: 'SpreadElement > ObjectExpression', message: 'Write the properties without a spread.' },
 ];
 
 export default tseslint.config(
