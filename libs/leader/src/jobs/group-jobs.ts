@@ -214,7 +214,7 @@ export class GroupJobs {
           `pausing these jobs, because LEADER_PAUSE_JOBS (pauseJobs) is set: ${names.join(', ')}. Resume them on the jobs page or with LeaderJobs.resume`,
         ),
       ),
-      append: (entry, over) => void append(replica, entry).then(over, over),
+      append: (entry, onSettled) => void append(replica, entry).then(onSettled, onSettled),
       holdsLease: () => this.election.isLeader(),
       recorded: (name, row) => {
         const { job, id } = targetOf(name);
@@ -225,12 +225,12 @@ export class GroupJobs {
           () => sent(true),
           () => sent(false),
         ),
-      probeOwner: (owner, instance, response) =>
-        void probeOwner(owner, instance).then(response, () => response('unknown')),
+      probeOwner: (owner, instance, onState) =>
+        void probeOwner(owner, instance).then(onState, () => onState('unknown')),
       lost: (name, instance, why) =>
         this.warn(`an attempt of ${describe(name)} on ${instance} was interrupted. ${why}`),
       warn: (text) => this.warn(text),
-      cameLate: (row, end) => this.warn(lateOutcome(row, end)),
+      outcomeIgnored: (row, end) => this.warn(lateOutcome(row, end)),
     });
     const isLeaderReluctant = (): boolean => server?.isLeaderReluctant === true;
     const offers = reports && new LeadershipOffers({ replica, ledger, jobs: this.names, isLeaderReluctant, send });

@@ -13,7 +13,7 @@ export interface JobRuntimePorts extends SchedulerPorts, RequestFeedPorts {
   send(report: AttemptReport, sent: (isDelivered: boolean) => void): void;
   probeOwner(owner: SchedulerPorts['owner'], instance: string, callback: (state: OwnerState) => void): void;
   lost(name: string, instance: string, why: string): void;
-  cameLate(row: StoredRow, end: ReportedEnd): void;
+  outcomeIgnored(row: StoredRow, end: ReportedEnd): void;
 }
 
 /**

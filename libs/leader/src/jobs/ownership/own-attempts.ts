@@ -35,7 +35,7 @@ interface OwnAttemptsPorts {
   /** Called when a job attempt has ended, or when the job's method finally settles after a timeout. */
   changed(name: string): void;
   /** Called when an attempt has ended and a leader has recorded a different outcome for it, in either order. */
-  cameLate(row: StoredRow, end: ReportedEnd): void;
+  outcomeIgnored(row: StoredRow, end: ReportedEnd): void;
 }
 
 interface Attempt extends AttemptId {
@@ -121,7 +121,7 @@ export class OwnAttempts {
       if (isClosed(attempt, ledger)) {
         this.open.delete(key);
         if (attempt.end === undefined) this.revoke(attempt, 'A leader has recorded the attempt as interrupted.');
-        else if (this.isOverruled(attempt)) this.ports.cameLate(attempt.row, attempt.end);
+        else if (this.isOverruled(attempt)) this.ports.outcomeIgnored(attempt.row, attempt.end);
       } else if (rowOf(attempt, ledger)?.ownership?.isCancelled) this.revoke(attempt, 'The run was cancelled.');
     }
   }
@@ -136,7 +136,7 @@ export class OwnAttempts {
     const { name, start, row } = attempt;
     attempt.timeout?.cancel();
     attempt.end = { ...end, name, start, endedAt: this.ports.clock.epochMs() };
-    if (!this.open.has(keyOf(attempt)) && end.outcome !== 'interrupted') this.ports.cameLate(row, attempt.end);
+    if (!this.open.has(keyOf(attempt)) && end.outcome !== 'interrupted') this.ports.outcomeIgnored(row, attempt.end);
     this.ports.changed(name);
   }
 

@@ -79,7 +79,7 @@ function group(stored?: object) {
       probeOwner: unused,
       recorded: unused,
       lost: unused,
-      cameLate: unused,
+      outcomeIgnored: unused,
       holdsLease: () => true,
       jobs: new Map(role === 'withoutHandler' ? [] : [['mail', method]]),
       warn: (text) => void warnings.push(text),

@@ -20,7 +20,8 @@ import {
 import { mikroOrmWarning } from './mikro-orm-warning.js';
 
 const moduleOf = (providers: Provider[], rest: Partial<DynamicModule> = {}): DynamicModule => ({
-  ...{ module: class Feature {}, providers },
+  module: class Feature {},
+  providers,
   ...rest,
 });
 const discovering = (...instances: unknown[]): DiscoveryService =>

@@ -115,7 +115,7 @@ export class RequestWorld {
       recorded: nothing,
       rejected: nothing,
       lost: nothing,
-      cameLate: nothing,
+      outcomeIgnored: nothing,
       warn: nothing,
       send: nothing,
       probeOwner: (_, __, callback) => member.defer(() => callback('dead')),

@@ -76,7 +76,7 @@ export class SimulatedProcess {
       rejected: () => undefined,
       warn: () => undefined,
       lost: () => undefined,
-      cameLate: () => undefined,
+      outcomeIgnored: () => undefined,
     });
     this.follow();
   }
