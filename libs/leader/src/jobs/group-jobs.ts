@@ -1,5 +1,6 @@
 import { GroupStoppedError, IndeterminateError, UnknownJobError } from '../primitives/errors/leader-errors.js';
 import type { Election } from '../group/election/election.js';
+import { atLeader } from '../group/observing/leader-calls.js';
 import { JobPlacement } from './placement/job-placement.js';
 import { LeadershipOffers } from './placement/leadership-offer.js';
 import type { OwnerProbe } from './reports/owner-probe.js';
@@ -10,7 +11,6 @@ import { JobLedger } from './core/job-ledger.js';
 import type { AttemptOwner, JobsEntry, StoredRow } from './core/job-record.js';
 import type { JobResponse, JobCaller, JobReceipt, JobRequest } from './core/job-request.js';
 import { type JobTarget, recordName, targetOf } from './core/record-name.js';
-import { JobCalls } from './job-calls.js';
 import { JobLists } from './job-lists.js';
 import type { JobObserver, ObservedRun } from './job-observers.js';
 import { JobRuntime } from './job-runtime.js';
@@ -22,15 +22,17 @@ import type { OwnerState } from './ownership/other-owners.js';
 import type { RunnableJob } from './ownership/own-attempts.js';
 import { replicatedJobs } from './replicated-jobs.js';
 import { RejectionLog } from './requests/rejection-log.js';
+import type { RequestChannel, RequestChannelPorts } from './requests/request-channel.js';
 import { rejectionOf } from './requests/request-errors.js';
-import type { RequestOutbox } from './requests/request-outbox.js';
-import type { ServerLog } from './requests/request-results.js';
+import { RequestOutbox } from './requests/request-outbox.js';
 import { showRow } from './show-job.js';
 import { InitialPause } from './scheduling/initial-pause.js';
 import { sleep } from '../primitives/clock.js';
 
 const defaultSchedulesMax = 20_000;
 const pollMs = 10;
+/** How long a read of job state waits for a leader. It is short, because that state is needed most in an outage. */
+const readTimeoutMs = 1000;
 
 export interface GroupJobsOptions {
   /** The maximum number of job schedules that can be created at run time. */
@@ -45,15 +47,18 @@ export interface JobLinks {
   readonly probe: OwnerProbe;
   /** Creates the channel for job outcomes. Undefined in a non-member process, and with a custom transport. */
   readonly openReports?: ((replica: GroupReplica) => ReportChannel) | undefined;
-  /** The group's log on PostgreSQL or etcd. Undefined with embedded Raft. */
-  readonly server?: ServerLog & { readonly isLeaderReluctant: boolean };
+  readonly openRequests: (ports: RequestChannelPorts) => RequestChannel;
+  /** Queries the last log index without a leader. Only PostgreSQL and etcd can do that. */
+  readonly readEnd?: (() => Promise<number>) | undefined;
+  readonly isLeaderReluctant?: () => boolean;
 }
 
-interface Started {
+interface Started extends Pick<JobLinks, 'readEnd'> {
   readonly replica: GroupReplica;
   readonly reports: ReportChannel | undefined;
   readonly runtime: JobRuntime;
-  readonly calls: JobCalls;
+  readonly requests: RequestChannel;
+  readonly outbox: RequestOutbox;
   readonly offers: LeadershipOffers | undefined;
 }
 
@@ -113,7 +118,7 @@ export class GroupJobs {
   }
 
   /** Whether this process declares a job that belongs in the replicated `JobLedger`, but is not in it yet. */
-  get hasUnrecorded(): boolean {
+  private get hasUnrecorded(): boolean {
     return [...this.declared.keys()].some((name) => !this.ledger.jobs.has(name));
   }
 
@@ -172,9 +177,10 @@ export class GroupJobs {
     };
   }
 
-  private attach(replica: GroupReplica, { bootId, probe, openReports, server }: JobLinks): void {
+  private attach(replica: GroupReplica, links: JobLinks): void {
+    const { bootId, probe, openReports, openRequests, readEnd, isLeaderReluctant = () => false } = links;
     const { config, ports } = replica;
-    const { ledger } = this;
+    const { ledger, warn } = this;
     const reports = openReports?.(replica);
     const send = async (report: MemberReport): Promise<void> => {
       if (reports === undefined) throw replica.notLeader();
@@ -186,18 +192,16 @@ export class GroupJobs {
       await reports?.sync?.();
       return hasEnded ? 'dead' : 'maybeAlive';
     };
-    const calls = new JobCalls({
+    const requests = openRequests({
       replica,
       ledger,
-      server,
-      callerOf: (target) => this.callerOf(target),
       take: (request, timeoutMs) => this.take(replica, request, timeoutMs),
-      hasUnrecorded: () => this.hasUnrecorded,
-      warn: (text) => this.warn(text),
+      warn,
     });
-    const rejections = new RejectionLog(ports.clock, (text) => this.warn(text));
+    const outbox = new RequestOutbox(replica, ledger, requests, (target) => this.callerOf(target));
+    const rejections = new RejectionLog(ports.clock, warn);
     const runtime = new JobRuntime({
-      requests: calls.requestLog,
+      requests: requests.stored,
       rejected: (request, response) => {
         rejections.add(request, response);
         for (const observer of this.observers) observer.rejected?.(request.job);
@@ -229,12 +233,11 @@ export class GroupJobs {
         void probeOwner(owner, instance).then(onState, () => onState('unknown')),
       lost: (name, instance, why) =>
         this.warn(`an attempt of ${describe(name)} on ${instance} was interrupted. ${why}`),
-      warn: (text) => this.warn(text),
+      warn,
       outcomeIgnored: (row, end) => this.warn(lateOutcome(row, end)),
     });
-    const isLeaderReluctant = (): boolean => server?.isLeaderReluctant === true;
     const offers = reports && new LeadershipOffers({ replica, ledger, jobs: this.names, isLeaderReluctant, send });
-    this.started = { replica, reports, runtime, calls, offers };
+    this.started = { replica, reports, runtime, requests, outbox, readEnd, offers };
   }
 
   private update(): void {
@@ -242,7 +245,7 @@ export class GroupJobs {
     const { replica, reports, runtime } = this.started;
     const { status, termLed } = replica;
     runtime.own.ledgerChanged();
-    this.started.calls.ledgerChanged();
+    this.started.requests.ledgerChanged?.();
     if (this.placement?.term !== termLed) {
       this.placement?.end();
       this.placement = termLed === undefined ? undefined : this.placementIn(termLed, this.started);
@@ -305,17 +308,42 @@ export class GroupJobs {
 
   private async close(): Promise<void> {
     await this.started?.reports?.close?.();
-    await this.started?.calls.close();
+    await this.started?.requests.close();
   }
 
   /** @throws GroupStoppedError */
   get outbox(): RequestOutbox {
-    return this.running.calls.outbox;
+    return this.running.outbox;
   }
 
   /** Waits until this replica has every job change that a leader recorded before the call. Rejects if it cannot. */
-  catchUp(timeoutMs?: number): Promise<void> {
-    return this.running.calls.catchUp(timeoutMs);
+  catchUp(timeoutMs = readTimeoutMs): Promise<void> {
+    const { replica, readEnd } = this.running;
+    const { clock } = replica.ports;
+    const deadline = clock.now() + timeoutMs;
+    // Just after startup, a leader must first add this process's jobs to the replicated job state (`hasUnrecorded`).
+    const needsLeader = readEnd === undefined || replica.status?.role === 'leader' || this.hasUnrecorded;
+    const index = needsLeader ? this.indexAtLeader(deadline) : readEnd();
+    return new Promise((resolve, reject) => {
+      const timer = clock.setTimer(deadline, () => reject(replica.notLeader()));
+      void index
+        .then((end) => replica.applied(end, deadline))
+        .then(resolve, reject)
+        .finally(() => timer.cancel());
+    });
+  }
+
+  private indexAtLeader(deadline: number): Promise<number> {
+    const { replica, requests } = this.running;
+    return atLeader(replica, deadline, {
+      send: async (leader, timeoutMs) => {
+        if (replica.status?.role !== 'leader') return requests.readIndex(leader, timeoutMs);
+        if (this.hasUnrecorded) throw replica.notLeader();
+        return (await replica.confirmLeadership(deadline)).index;
+      },
+      isRepeatable: true,
+      noResponseError: () => replica.notLeader(),
+    });
   }
 
   /**
@@ -324,14 +352,14 @@ export class GroupJobs {
    * @throws NotLeaderError, UnknownJobError, JobRefusedError, IndeterminateError
    */
   async take(replica: GroupReplica, request: JobRequest, timeoutMs: number): Promise<JobReceipt> {
-    const { runtime, calls } = this.running;
+    const { runtime, requests, outbox } = this.running;
     // A leader without jobs has no scheduler yet. Start one, because this request may add the first job.
     if (request.caller?.declaresHandler && replica.termLed !== undefined) runtime.lead(replica.termLed);
     const { scheduler } = runtime;
     if (scheduler === undefined && replica.leadership.isServing) throw new UnknownJobError(request.job);
     if (scheduler === undefined || replica.storeCondition !== 'writable') throw replica.notLeader();
     // On PostgreSQL and etcd, store the request like any other, so that it cannot overtake a stored one.
-    if (calls.requestLog !== undefined) return calls.outbox.send({ ...request, caller: request.caller ?? {} });
+    if (requests.stored !== undefined) return outbox.send({ ...request, caller: request.caller ?? {} });
     const { clock } = replica.ports;
     const response = await new Promise<JobResponse>((resolve) => {
       const timer = clock.setTimer(clock.now() + timeoutMs, () => resolve({ kind: 'indeterminate' }));
@@ -372,9 +400,9 @@ export class GroupJobs {
     });
   }
 
-  private warn(text: string): void {
+  private readonly warn = (text: string): void => {
     for (const observer of this.observers) observer.warning?.(text);
-  }
+  };
 }
 
 async function append(replica: GroupReplica, entry: JobsEntry): Promise<void> {

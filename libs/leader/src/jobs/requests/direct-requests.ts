@@ -1,26 +1,24 @@
-import type { GroupCalls } from '../../group/observing/group-calls.js';
-import type { GroupReplica } from '../../group/runtime/group-replica.js';
+import { GroupCalls } from '../../group/observing/group-calls.js';
 import { leaderErrorFrom } from '../../primitives/errors/leader-error-from.js';
 import { JobRefusedError } from '../../primitives/errors/leader-errors.js';
+import type { MemberOptions } from '../../primitives/member.js';
 import { classifyFailure } from '../../wire/calls/classify-failure.js';
 import type { JobReceipt, JobRequest } from '../core/job-request.js';
 import type { Delivery } from './request-batch.js';
+import type { RequestChannel, RequestChannelPorts } from './request-channel.js';
 
 const path = '/leader/job-requests';
 /** The timeout of one call. The leader may hang, and the next attempt can reach its successor. */
 const attemptMs = 2000;
 
-interface DirectRequestPorts {
-  readonly replica: GroupReplica;
-  /** The keep-alive connections to the other members. */
-  calls(): GroupCalls;
-  /** Handles a request locally. It is called when this process is the leader. */
-  take(request: JobRequest, timeoutMs: number): Promise<JobReceipt>;
-}
-
 /** Delivers job requests with embedded Raft: to the scheduler if this process leads, and otherwise over HTTP. */
-export class DirectRequests {
-  constructor(private readonly ports: DirectRequestPorts) {}
+export class DirectRequests implements RequestChannel {
+  private readonly calls: GroupCalls;
+
+  constructor(private readonly ports: RequestChannelPorts) {
+    const { name, auth } = ports.replica.config;
+    this.calls = new GroupCalls(name, auth);
+  }
 
   async deliver(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]> {
     const { replica, take } = this.ports;
@@ -37,13 +35,28 @@ export class DirectRequests {
     );
   }
 
+  readIndex(leader: MemberOptions, timeoutMs: number): Promise<number> {
+    return this.callsToGroup().readIndex(leader, timeoutMs);
+  }
+
+  close(): Promise<void> {
+    return this.calls.close();
+  }
+
+  /** Returns the HTTP client. It sends the group id, so that another group at the leader's address rejects calls. */
+  private callsToGroup(): GroupCalls {
+    const identity = this.ports.replica.ports.peerIdentities?.own;
+    if (identity?.isSettled === true) this.calls.groupId = identity.id;
+    return this.calls;
+  }
+
   private async post(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]> {
-    const { replica, calls } = this.ports;
+    const { replica } = this.ports;
     const leader = replica.leaderRef();
     if (leader === undefined) throw replica.notLeader();
     const timeoutMs = Math.max(1, Math.min(attemptMs, Math.ceil(deadline - replica.ports.clock.now())));
     const body = Buffer.from(JSON.stringify({ group: replica.config.name, timeoutMs, requests }));
-    const { status, json } = await calls().call({ ...leader, priority: 1 }, 'POST', path, body, timeoutMs);
+    const { status, json } = await this.callsToGroup().call({ ...leader, priority: 1 }, 'POST', path, body, timeoutMs);
     if (status === 200)
       return (json as readonly JobReceipt[]).map((result) => {
         const error = leaderErrorFrom(result);

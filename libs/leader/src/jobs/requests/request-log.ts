@@ -1,5 +1,4 @@
 import { randomBytes, randomInt } from 'node:crypto';
-import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import { lastSlotOf } from '../../log-store/last-slot.js';
 import { type SharedLog, type SharedLogEngine, type Slot, genesis } from '../../log-store/shared-log.js';
 import {
@@ -14,6 +13,7 @@ import type { JobLedger } from '../core/job-ledger.js';
 import type { RequestPosition } from '../core/job-record.js';
 import type { JobRequest } from '../core/job-request.js';
 import { type Delivery, type StoredBatch, batchRequestsMax } from './request-batch.js';
+import type { RequestChannel, RequestChannelPorts } from './request-channel.js';
 import type { RequestSource } from './request-feed.js';
 import { RequestResults, type ServerLog } from './request-results.js';
 import { parseJsonFields } from '../../primitives/parse-json.js';
@@ -40,24 +40,29 @@ interface StoredRecord {
  * Each record's id begins with the log's id. If the group is moved to another database, the saved read position is
  * therefore not mistaken for a position in the new request log.
  */
-export class RequestLog implements RequestSource {
-  readonly results: RequestResults;
+export class RequestLog implements RequestChannel, RequestSource {
+  readonly stored: RequestSource = this;
+  private readonly results: RequestResults;
+  private readonly group: string;
+  private readonly ledger: JobLedger;
+  /** Called once when the leader begins to fail to read the log. */
+  private readonly warn: (text: string) => void;
   private readonly clock: Clock;
   private readonly log: SideLog;
   private tailSlot: number = genesis.slot;
   private isFailing = false;
 
-  /** @param warn - Called once when the leader begins to fail to read the log. */
   constructor(
-    private readonly replica: GroupReplica,
-    private readonly ledger: JobLedger,
+    { replica, ledger, warn }: RequestChannelPorts,
     engine: SharedLogEngine,
     private readonly server: ServerLog,
-    private readonly warn: (text: string) => void,
   ) {
+    this.group = replica.config.name;
     this.clock = replica.ports.clock;
-    this.log = new SideLog({ engine, group: replica.config.name, clock: this.clock }, 'requests');
-    this.results = new RequestResults(replica, ledger, server);
+    this.ledger = ledger;
+    this.warn = warn;
+    this.log = new SideLog({ engine, group: this.group, clock: this.clock }, 'requests');
+    this.results = new RequestResults(replica, ledger, server, engine.leaseMs);
   }
 
   /**
@@ -68,8 +73,7 @@ export class RequestLog implements RequestSource {
    * @throws IndeterminateError if it is unknown whether they were stored.
    */
   async deliver(given: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]> {
-    const { clock } = this;
-    const group = this.replica.config.name;
+    const { clock, group } = this;
     if (this.server.hasOtherSecret)
       throw new InvalidOptionsError(`Group ${group}`, [
         "its instances have another secret, so this process may not change its jobs. Nothing was changed. Check the server's address and LEADER_SECRET",
@@ -94,6 +98,14 @@ export class RequestLog implements RequestSource {
     } catch (cause) {
       throw cause instanceof LeaderError ? cause : new NoLeaderError(group, clock.now() - began, { cause });
     }
+  }
+
+  readIndex(): Promise<number> {
+    return this.server.readEnd();
+  }
+
+  ledgerChanged(): void {
+    this.results.ledgerChanged();
   }
 
   watch(poll: (() => void) | undefined): void {

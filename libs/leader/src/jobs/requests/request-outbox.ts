@@ -10,9 +10,8 @@ import { classifyFailure } from '../../wire/calls/classify-failure.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { JobCaller, JobReceipt, JobRequest } from '../core/job-request.js';
 import type { JobTarget } from '../core/record-name.js';
-import type { DirectRequests } from './direct-requests.js';
 import { type Delivery, batchLength } from './request-batch.js';
-import type { RequestLog } from './request-log.js';
+import type { RequestChannel } from './request-channel.js';
 
 const tryAgainMs = 50;
 
@@ -41,7 +40,7 @@ export class RequestOutbox {
   constructor(
     private readonly replica: GroupReplica,
     private readonly ledger: JobLedger,
-    private readonly destination: RequestLog | DirectRequests,
+    private readonly destination: RequestChannel,
     private readonly callerOf: (target: JobTarget) => JobCaller,
   ) {}
 

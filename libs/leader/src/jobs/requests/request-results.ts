@@ -31,6 +31,7 @@ export class RequestResults {
     private readonly replica: GroupReplica,
     private readonly ledger: JobLedger,
     private readonly server: ServerLog,
+    private readonly leaseMs: number,
   ) {}
 
   ledgerChanged(): void {
@@ -39,9 +40,9 @@ export class RequestResults {
 
   /** Returns the pending result of each request of a batch that has just been stored. */
   of(batch: StoredBatch, deadline: number): readonly Delivery[] {
-    const { config, ports } = this.replica;
+    const { ports } = this.replica;
     // Extend the deadline, because a dead leader is known to be gone only when its lease has expired.
-    const isSettled = this.untilSettled(batch, deadline + 2 * (config.sharedLog?.leaseMs ?? 0));
+    const isSettled = this.untilSettled(batch, deadline + 2 * this.leaseMs);
     const isDurable = new Promise<true>((resolve) => {
       const timer = ports.clock.setTimer(deadline, () => resolve(true));
       void isSettled.then(() => resolve(true)).finally(() => timer.cancel());

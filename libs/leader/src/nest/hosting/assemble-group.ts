@@ -10,10 +10,12 @@ import type { GroupConfig } from '../../group/options/parse-group-options.js';
 import { partsOf } from '../../group/replicated-log/applied-state.js';
 import { GroupReplica } from '../../group/runtime/group-replica.js';
 import type { RaftPorts, ReplicaUser } from '../../group/runtime/replica-ports.js';
-import type { GroupJobs } from '../../jobs/group-jobs.js';
+import type { GroupJobs, JobLinks } from '../../jobs/group-jobs.js';
 import { DirectReports } from '../../jobs/reports/direct-reports.js';
 import { OwnerProbe } from '../../jobs/reports/owner-probe.js';
 import { StoredReports } from '../../jobs/reports/stored-reports.js';
+import { DirectRequests } from '../../jobs/requests/direct-requests.js';
+import { RequestLog } from '../../jobs/requests/request-log.js';
 import { FileLogStore } from '../../log-store/file-log-store.js';
 import { nodeFileOps } from '../../log-store/node-file-ops.js';
 import type { SharedLogEngine } from '../../log-store/shared-log.js';
@@ -98,7 +100,14 @@ function onServer(
   );
   const openReports = (): StoredReports =>
     new StoredReports({ engine, group, clock }, (report) => jobs.received(report));
-  const extension = jobs.extension({ bootId, probe, server, openReports: isObserver ? undefined : openReports });
+  const extension = jobs.extension({
+    bootId,
+    probe,
+    openReports: isObserver ? undefined : openReports,
+    openRequests: (ports) => new RequestLog(ports, engine, server),
+    readEnd: () => server.readEnd(),
+    isLeaderReluctant: () => server.isLeaderReluctant,
+  });
   const builtInChecks = observerChecks(declared, parts);
   const mayBeScript = builtInChecks.includes(applicationCheck);
   const replica = new GroupReplica(config, { clock, engine: server, builtInChecks }, user, extension);
@@ -116,14 +125,14 @@ function onServer(
 }
 
 function asObserver(config: GroupConfig, parts: GroupParts, user: ReplicaUser): AssembledGroup {
-  const { clock, bootId, jobs, calls } = parts;
+  const { clock, jobs, calls } = parts;
   // An observer stores no log, so it needs no snapshots.
   const limits = { ...config.limits, snapshotEveryEntries: 0, snapshotEveryBytes: 0 };
   const replica = new GroupReplica(
     { ...config, nodeId: `${config.nodeId}-observer`, limits },
     { clock, engine: new ObserverEngine(calls, clock, config.self) },
     user,
-    jobs.extension({ bootId, probe: new OwnerProbe(calls, { id: config.nodeId, ownsUrl: true }) }),
+    jobs.extension(directJobLinks(config, parts)),
   );
   return { config, replica, needsPeers: false, isObserver: () => true, start: () => replica.start() };
 }
@@ -167,7 +176,6 @@ async function onRaft(config: GroupConfig, parts: GroupParts, user: ReplicaUser)
       onFailure: (error) => replica.fail(error),
       onCondition: (condition) => replica.storeConditionChanged(condition),
     });
-  const probe = new OwnerProbe(calls, { id: nodeId, ownsUrl: true });
   const replica: GroupReplica = new GroupReplica(
     config,
     {
@@ -178,7 +186,7 @@ async function onRaft(config: GroupConfig, parts: GroupParts, user: ReplicaUser)
       transport: ports.decorate?.transport?.(network.transport) ?? network.transport,
     },
     user,
-    jobs.extension({ bootId, probe, openReports: http && ((sender) => new DirectReports(sender, calls)) }),
+    jobs.extension({ ...directJobLinks(config, parts), openReports: http && ((sender) => new DirectReports(sender, calls)) }),
   );
   return {
     config,
@@ -194,6 +202,11 @@ async function onRaft(config: GroupConfig, parts: GroupParts, user: ReplicaUser)
       storeIdentity();
     },
   };
+}
+
+function directJobLinks({ nodeId }: GroupConfig, { bootId, calls }: GroupParts): JobLinks {
+  const probe = new OwnerProbe(calls, { id: nodeId, ownsUrl: true });
+  return { bootId, probe, openRequests: (ports) => new DirectRequests(ports) };
 }
 
 type Network = Omit<RaftPorts, 'clock' | 'store'> & { readonly http?: HttpPeerTransport };

@@ -1,0 +1,25 @@
+import type { GroupReplica } from '../../group/runtime/group-replica.js';
+import type { MemberOptions } from '../../primitives/member.js';
+import type { JobLedger } from '../core/job-ledger.js';
+import type { JobReceipt, JobRequest } from '../core/job-request.js';
+import type { Delivery } from './request-batch.js';
+import type { RequestSource } from './request-feed.js';
+
+/** Carries job requests to the leader: `RequestLog` on PostgreSQL and etcd, and `DirectRequests` with embedded Raft. */
+export interface RequestChannel {
+  /** The stored requests, if the leader must read them from this channel. */
+  readonly stored?: RequestSource;
+  deliver(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]>;
+  /** Queries a log index that covers every write that was acknowledged before the call. */
+  readIndex(leader: MemberOptions, timeoutMs: number): Promise<number>;
+  ledgerChanged?(): void;
+  close(): Promise<void>;
+}
+
+export interface RequestChannelPorts {
+  readonly replica: GroupReplica;
+  readonly ledger: JobLedger;
+  /** Handles a request locally. It is called when this process is the leader. */
+  take(request: JobRequest, timeoutMs: number): Promise<JobReceipt>;
+  warn(text: string): void;
+}
