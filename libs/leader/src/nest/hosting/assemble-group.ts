@@ -21,6 +21,8 @@ import { nodeFileOps } from '../../log-store/node-file-ops.js';
 import type { SharedLogEngine } from '../../log-store/shared-log.js';
 import type { Clock } from '../../primitives/clock.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
+import type { MemberOptions } from '../../primitives/member.js';
+import { type SettledConfiguration, settledConfigurationOf } from '../../wire/calls/settled-configuration.js';
 import { GroupIdentity } from '../../wire/group-id/group-identity.js';
 import { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
@@ -51,6 +53,10 @@ export interface AssembledGroup {
   /** Whether catching up needs other members, which can connect only after startup. */
   readonly needsPeers: boolean;
   isObserver(): boolean;
+  /** Returns the members that this process can query. */
+  members(): readonly MemberOptions[];
+  /** Returns the member list that this process reports in its status. */
+  configuration(): SettledConfiguration | null;
   start(): Promise<void>;
 }
 
@@ -117,6 +123,9 @@ function onServer(
     server,
     needsPeers: false,
     isObserver: () => isObserver || (mayBeScript && applicationCheck.isObserver),
+    members: () => config.members,
+    // On PostgreSQL and etcd, no process knows all members, and no client needs the list.
+    configuration: () => null,
     start: async () => {
       await replica.start();
       if (mayBeScript) await applicationCheck.run();
@@ -134,7 +143,14 @@ function asObserver(config: GroupConfig, parts: GroupParts, user: ReplicaUser): 
     user,
     jobs.extension(directJobLinks(config, parts)),
   );
-  return { config, replica, needsPeers: false, isObserver: () => true, start: () => replica.start() };
+  return {
+    config,
+    replica,
+    needsPeers: false,
+    isObserver: () => true,
+    ...membersInLog(replica),
+    start: () => replica.start(),
+  };
 }
 
 async function onRaft(config: GroupConfig, parts: GroupParts, user: ReplicaUser): Promise<AssembledGroup> {
@@ -186,7 +202,10 @@ async function onRaft(config: GroupConfig, parts: GroupParts, user: ReplicaUser)
       transport: ports.decorate?.transport?.(network.transport) ?? network.transport,
     },
     user,
-    jobs.extension({ ...directJobLinks(config, parts), openReports: http && ((sender) => new DirectReports(sender, calls)) }),
+    jobs.extension({
+      ...directJobLinks(config, parts),
+      openReports: http && ((sender) => new DirectReports(sender, calls)),
+    }),
   );
   return {
     config,
@@ -196,11 +215,19 @@ async function onRaft(config: GroupConfig, parts: GroupParts, user: ReplicaUser)
     identityFile,
     needsPeers: members.length > 1 || config.isJoining,
     isObserver: () => false,
+    ...membersInLog(replica),
     start: async () => {
       if (http !== undefined) await parts.queries.rejectSecondProcess(self, bootId);
       await replica.start();
       storeIdentity();
     },
+  };
+}
+
+function membersInLog(replica: GroupReplica): Pick<AssembledGroup, 'members' | 'configuration'> {
+  return {
+    members: () => replica.members,
+    configuration: () => (replica.status === undefined ? null : settledConfigurationOf(replica.running.status())),
   };
 }
 

@@ -18,7 +18,6 @@ import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
 import { GroupJobs, type GroupJobsOptions } from '../../jobs/group-jobs.js';
 import { type Clock, SystemClock } from '../../primitives/clock.js';
 import type { Obstacle } from '../../wire/calls/member-status.js';
-import { settledConfigurationOf } from '../../wire/calls/settled-configuration.js';
 import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import type { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
 import { MemberRejections } from '../../wire/transport/member-rejections.js';
@@ -242,11 +241,7 @@ export class HostedGroup {
       commands: this.commands,
       commandsNeeded: this.commandsNeeded,
       standalone: this.isStandalone,
-      // Omit the member list on PostgreSQL and etcd, where no process knows all members and no client needs the list.
-      configuration:
-        this.replica?.status === undefined || this.config.sharedLog !== undefined
-          ? null
-          : settledConfigurationOf(this.replica.running.status()),
+      configuration: this.assembled?.configuration() ?? null,
     };
   }
 
@@ -288,9 +283,8 @@ export class HostedGroup {
    * member that does not respond. The promise never rejects.
    */
   commandsOfOthers(): Promise<readonly { readonly id: string; readonly commands: number | undefined }[]> {
-    const { self, members, sharedLog } = this.config;
-    const all = sharedLog === undefined ? (this.replica?.members ?? members) : members;
-    const others = all.filter(({ id }) => id !== self.id);
+    const { self, members } = this.config;
+    const others = (this.assembled?.members() ?? members).filter(({ id }) => id !== self.id);
     return Promise.all(
       others.map(async (member) => ({ id: member.id, commands: await this.parts.queries.commandsOf(member) })),
     );

@@ -263,7 +263,8 @@ export class LeaderGroups
   }
 
   private observer(group: HostedGroup): ReplicaObserver {
-    const { name } = group.config;
+    const { name, sharedLog } = group.config;
+    const server = sharedLog?.server ?? 'the server';
     const counted = this.metrics?.observer(group) ?? {};
     return {
       ...counted,
@@ -286,7 +287,7 @@ export class LeaderGroups
       fitness: (unfitReason) => {
         if (unfitReason === undefined) this.logger.log(`[${name}] this replica is fit to lead again`);
         else if (group.isObserver) return;
-        else if (group.config.sharedLog !== undefined)
+        else if (sharedLog !== undefined)
           this.logger.warn(
             `[${name}] this replica is not fit to lead (${unfitReason}), and will not seek leadership until it is`,
           );
@@ -316,15 +317,13 @@ export class LeaderGroups
         ),
       otherGroup: (found) => this.logger.error(`[${name}] ${describeOtherGroup(found, group.config.nodeId)}`),
       serverHealth: (problem) => {
-        const server = group.config.sharedLog?.server ?? 'the server';
         if (problem === undefined) this.logger.log(`[${name}] ${server} is available to this group again`);
         else
           this.logger.warn(
             `[${name}] ${server} does not take part (${problem}); until it does, the group has no stable leader`,
           );
       },
-      serverAdvice: (message) =>
-        this.logger.warn(`[${name}] ${group.config.sharedLog?.server ?? 'the server'}: ${message}`),
+      serverAdvice: (message) => this.logger.warn(`[${name}] ${server}: ${message}`),
       groupFounded: (groupId) => this.logger.log(`[${name}] the group's id is ${groupId}`),
       problem: (what, error) => this.logger.error(`[${name}] ${what}: ${messageOf(error)}`),
     };
