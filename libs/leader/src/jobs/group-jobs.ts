@@ -14,7 +14,7 @@ import { type JobTarget, recordName, targetOf } from './core/record-name.js';
 import { JobLists } from './job-lists.js';
 import type { JobObserver, ObservedRun } from './job-observers.js';
 import { JobRuntime } from './job-runtime.js';
-import type { JobEnded, JobRow, JobStatus } from './job-views.js';
+import type { JobEnded, JobStatus } from './job-views.js';
 import { encodeJobsEntry } from './jobs-entry.js';
 import { listJobs } from './list-jobs.js';
 import type { ReportedEnd } from './ownership/attempt-report.js';
@@ -145,11 +145,6 @@ export class GroupJobs {
 
   get lists(): JobLists {
     return new JobLists(this.ledger, this.group, this.replica()?.ports.clock.epochMs() ?? 0);
-  }
-
-  /** Returns a job's run history from this replica's `JobLedger`, or undefined for an unknown schedule. */
-  history(target: JobTarget, limit?: number): readonly JobRow[] | undefined {
-    return this.lists.history(target, limit);
   }
 
   observe(observer: JobObserver): void {

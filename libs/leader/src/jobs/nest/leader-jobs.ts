@@ -109,7 +109,7 @@ export class LeaderJobs {
       throw new InvalidJobRequestError(`The limit must be a positive integer, got ${inspect(limit)}`);
     const groups = this.groupsCalled(group);
     await catchUp(groups);
-    const rows = groupWith(name, groups).jobs.history({ job: name, id }, limit);
+    const rows = groupWith(name, groups).jobs.lists.history({ job: name, id }, limit);
     if (rows === undefined) throw new UnknownJobError(name, { id });
     return rows;
   }
@@ -174,7 +174,7 @@ export class LeaderJobs {
       throw new InvalidJobRequestError('dueAt is in the future: use schedule() with at for a later run');
     const request = { kind: 'run', job: name, id, key, dueAt: requested, trace: currentStorableTrace() } as const;
     const { dueAt, replayed } = await this.request(request, group);
-    const rows = this.groupsCalled(group).flatMap(({ jobs }) => jobs.history(request) ?? []);
+    const rows = this.groupsCalled(group).flatMap(({ jobs }) => jobs.lists.history(request) ?? []);
     const { outcome = null, reason = null } = rows.find((row) => row.key === key) ?? {};
     return { key, dueAt: new Date(dueAt), replayed, outcome, reason };
   }

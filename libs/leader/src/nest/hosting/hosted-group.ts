@@ -302,7 +302,10 @@ export class HostedGroup {
     return this.replica === undefined ? 0 : commandsOf(this.replica.user.stateMachine);
   }
 
-  /** @internal Runs this replica's fitness checks and returns the response to `GET /leader/fitness`. */
+  /**
+   * @internal Runs this replica's fitness checks and returns the response to `GET /leader/fitness`, which a leader
+   * requests before it transfers leadership.
+   */
   async fitness(): Promise<ReplicaFitness> {
     const { name: group, nodeId: id } = this.config;
     const unfitReason = await requireOpen(this.replica, group).unfitReason();

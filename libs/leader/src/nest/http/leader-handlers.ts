@@ -1,14 +1,15 @@
 import { NotFoundException } from '@nestjs/common';
 import type { GroupMember } from '../../primitives/member.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
-import type { ReplicaFitness, ReplicaStatus } from '../hosting/replica-status.js';
+import type { ReplicaStatus } from '../hosting/replica-status.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 import {
+  type LeaderHint,
+  type Nomination,
+  type TransferRequest,
   badRequest,
-  parseLeaderHint,
+  parse,
   parseMemberChange,
-  parseNomination,
-  parseTransferRequest,
   requestedGroup,
 } from './requests.js';
 import { problemDetails } from './problem-details.js';
@@ -31,21 +32,9 @@ interface MembersResponse {
   readonly members: readonly GroupMember[];
 }
 
-/** Handles the routes for status, leadership and membership, which directories, operators and other members call. */
+/** Handles the routes for snapshots, leadership and membership, which directories, operators and other members call. */
 export class LeaderHandlers {
   constructor(private readonly groups: LeaderGroups) {}
-
-  status(group?: string): ReplicaStatus {
-    return requestedGroup(this.groups, group).status();
-  }
-
-  /**
-   * Reports whether this replica's application can currently do a leader's work. A leader queries this before it
-   * transfers leadership.
-   */
-  fitness(group?: string): Promise<ReplicaFitness> {
-    return requestedGroup(this.groups, group).fitness();
-  }
 
   /**
    * Returns a part of the snapshot that this replica is sending, encoded as Base64. The member that lacks the part
@@ -63,7 +52,12 @@ export class LeaderHandlers {
    * forgets the leader. A member does neither if it has just received a message from a leader.
    */
   nominate(body: unknown): HintResponse {
-    const nomination = parseNomination(body);
+    const nomination = parse<Nomination>(body, {
+      group: 'optionalName',
+      observedTerm: 'term',
+      nominee: 'name',
+      suspect: 'optionalName',
+    });
     const group = requestedGroup(this.groups, nomination.group);
     this.checkMember(group, 'nominee', nomination.nominee);
     return respond(group, group.nominated(nomination));
@@ -75,7 +69,7 @@ export class LeaderHandlers {
    * view differs from this replica's.
    */
   hint(body: unknown): HintResponse {
-    const hint = parseLeaderHint(body);
+    const hint = parse<LeaderHint>(body, { group: 'optionalName', term: 'term', leader: 'name' });
     const group = requestedGroup(this.groups, hint.group);
     this.checkMember(group, 'leader', hint.leader);
     const { term, leader } = group.election.state();
@@ -90,7 +84,7 @@ export class LeaderHandlers {
 
   /** Transfers leadership, and responds when another member has become the leader. */
   async transfer(body: unknown): Promise<HintResponse> {
-    const { group: name, to } = parseTransferRequest(body);
+    const { group: name, to } = parse<TransferRequest>(body ?? {}, { group: 'optionalName', to: 'optionalName' });
     const group = requestedGroup(this.groups, name);
     if (to !== undefined) this.checkMember(group, 'to', to);
     await group.election.transferLeadership(to);

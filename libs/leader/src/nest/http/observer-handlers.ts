@@ -7,8 +7,9 @@ import { LeaderGroups } from '../hosting/leader-groups.js';
 import { type LogPart, logBehind } from '../../group/observing/log-response.js';
 import type { Outcome } from '../../group/replicated-log/replicated-log.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
+import type { LeaderQuery, ProposalRequest } from '../../wire/calls/observer-requests.js';
 import { toHttp } from './leader-error-response.js';
-import { badRequest, parseLeaderQuery, parseProposal, requestedGroup } from './requests.js';
+import { badRequest, parse, requestedGroup } from './requests.js';
 
 /**
  * Handles requests from observers, which are processes such as scripts that use a group without being members of it.
@@ -30,7 +31,7 @@ export class ObserverHandlers {
    * Confirms leadership and returns the index for a linearizable read. Replicas other than the leader respond with 421.
    */
   readIndex(body: unknown): Promise<{ readonly index: number }> {
-    const { group, to } = parseLeaderQuery(body);
+    const { group, to } = parse<LeaderQuery>(body, { group: 'optionalName', to: 'name' });
     return withHttpErrors(async () => {
       const replica = openReplicaOf(requestedGroup(this.groups, group));
       if (replica.config.nodeId !== to || replica.status?.role !== 'leader') throw replica.notLeader();
@@ -41,7 +42,15 @@ export class ObserverHandlers {
 
   /** Proposes the caller's command. Replicas other than the leader respond with 421. */
   propose(body: unknown): Promise<Outcome<unknown>> {
-    const { group: name, to, command, timeoutMs, key, needs } = parseProposal(body);
+    const request = parse<ProposalRequest>(body, {
+      group: 'optionalName',
+      to: 'name',
+      command: 'any',
+      timeoutMs: 'term',
+      key: 'any',
+      needs: 'optionalTerm',
+    });
+    const { group: name, to, command, timeoutMs, key, needs } = request;
     return withHttpErrors(() => {
       const group = requestedGroup(this.groups, name);
       const replica = openReplicaOf(group);

@@ -1,5 +1,4 @@
 import { BadRequestException, NotFoundException } from '@nestjs/common';
-import type { LeaderQuery, ProposalRequest } from '../../wire/calls/observer-requests.js';
 import { problemDetails } from './problem-details.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import type { LeaderGroups } from '../hosting/leader-groups.js';
@@ -42,38 +41,6 @@ export interface MemberChange {
 }
 
 type Fields = Readonly<Record<string, 'term' | 'optionalTerm' | 'name' | 'optionalName' | 'any'>>;
-
-export function parseNomination(body: unknown): Nomination {
-  return parse<Nomination>(body, {
-    group: 'optionalName',
-    observedTerm: 'term',
-    nominee: 'name',
-    suspect: 'optionalName',
-  });
-}
-
-export function parseLeaderHint(body: unknown): LeaderHint {
-  return parse<LeaderHint>(body, { group: 'optionalName', term: 'term', leader: 'name' });
-}
-
-export function parseTransferRequest(body: unknown): TransferRequest {
-  return parse<TransferRequest>(body ?? {}, { group: 'optionalName', to: 'optionalName' });
-}
-
-export function parseLeaderQuery(body: unknown): LeaderQuery {
-  return parse<LeaderQuery>(body, { group: 'optionalName', to: 'name' });
-}
-
-export function parseProposal(body: unknown): ProposalRequest {
-  return parse<ProposalRequest>(body, {
-    group: 'optionalName',
-    to: 'name',
-    command: 'any',
-    timeoutMs: 'term',
-    key: 'any',
-    needs: 'optionalTerm',
-  });
-}
 
 const changes = ['addLearner', 'promote', 'demote', 'remove'];
 
