@@ -1,11 +1,11 @@
 import type { Entry, RaftStatus } from '@quorumkit/raft';
 import type { PeerProgress } from '@quorumkit/raft/internal';
-import type { Clock, Timer } from '../../primitives/clock.js';
-import { outsideTrace } from '../../primitives/tracing.js';
+import type { Clock } from '../../primitives/clock.js';
 import type { DriverListener, GroupDriver, GroupInput, SharedSnapshots } from '../../group/runtime/group-driver.js';
+import { SerialDriver } from '../../group/runtime/serial-driver.js';
 import type { LeaderContact } from './leader-contact.js';
 import type { Claimant } from './log-record.js';
-import type { LogCall, LogInput, MemberEffects } from './member-effects.js';
+import type { LogCall, LogInput } from './member-effects.js';
 import { OwnPresence } from './own-presence.js';
 import type { ServerHealth } from './server-health.js';
 import type { SharedLogMemberOptions } from './member-options.js';
@@ -34,15 +34,10 @@ type Blocker = 'quiesced' | 'unfit' | 'full';
  * Runs a `SharedLogMember` against its log. It feeds inputs to the member, performs the resulting effects, and submits
  * the result of each call to the log as a new input.
  */
-export class SharedLogDriver implements GroupDriver, SharedSnapshots {
+export class SharedLogDriver extends SerialDriver<GroupInput | LogInput> implements GroupDriver, SharedSnapshots {
   private readonly member: SharedLogMember;
   private readonly presence: OwnPresence | undefined;
-  private readonly inputs: (GroupInput | LogInput)[] = [];
   private readonly blockers = new Set<Blocker>();
-  private running = false;
-  private stopped = false;
-  private timer: Timer | undefined;
-  private timerAt = Infinity;
   private stopFollowing: (() => void) | undefined;
   private saving = false;
   /** The slot number (not the entry index) of the latest snapshot that this member knows about. */
@@ -53,8 +48,9 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     options: SharedLogMemberOptions,
     private snapshot: StoredSnapshot | undefined,
     private readonly ports: SharedLogDriverPorts,
-    private readonly listener: DriverListener,
+    listener: DriverListener,
   ) {
+    super(ports.clock, listener);
     this.member = new SharedLogMember(options);
     if (ports.holdsPresence === true)
       this.presence = new OwnPresence(ports.log, (presence) => this.submit({ kind: 'presenceChanged', presence }));
@@ -116,16 +112,6 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     this.submit({ kind: 'opened', snapshot, lastSlot });
   }
 
-  submit(input: GroupInput | LogInput): void {
-    if (this.stopped) return;
-    this.inputs.push(input);
-    if (!this.running) outsideTrace(() => this.runLoop());
-  }
-
-  deadlineChanged(): void {
-    if (!this.running && !this.stopped) this.armTimer();
-  }
-
   quiesce(): void {
     this.objectTo('quiesced', true);
   }
@@ -154,11 +140,8 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     this.objectTo('full', held);
   }
 
-  stop(): void {
-    this.stopped = true;
-    this.inputs.length = 0;
-    this.timer?.cancel();
-    this.timer = undefined;
+  override stop(): void {
+    super.stop();
     this.stopFollowing?.();
   }
 
@@ -169,37 +152,17 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     this.submit({ kind: 'setUnfit', isUnfit: this.blockers.size > 0 });
   }
 
-  private runLoop(): void {
-    this.running = true;
-    try {
-      do {
-        for (let input = this.inputs.shift(); input !== undefined; input = this.inputs.shift())
-          this.perform(this.member.step(input, this.ports.clock.now()));
-        this.listener.settled();
-      } while (this.inputs.length > 0);
-    } catch (error) {
-      this.fail('invariant', error);
-    } finally {
-      this.running = false;
-    }
-    if (!this.stopped) this.armTimer();
-  }
-
-  private perform(effects: MemberEffects): void {
+  protected process(input: GroupInput | LogInput, now: number): void {
+    const effects = this.member.step(input, now);
     const { listener } = this;
     for (const call of effects.calls) this.call(call);
-    if (effects.accepted.length > 0) listener.accepted(effects.accepted);
-    if (effects.rejected.length > 0) listener.rejected(effects.rejected);
-    if (effects.restore !== undefined) listener.restore(effects.restore);
-    if (effects.committed.length > 0) listener.committed(effects.committed);
-    if (effects.reads.length > 0) listener.reads(effects.reads);
-    for (const event of effects.trace) listener.trace(event);
+    this.notify(effects);
     if (effects.status !== undefined) {
       this.ports.contact?.follow(this.member.followed);
       listener.status(effects.status);
     }
     if (effects.crowded) listener.crowded?.();
-    if (effects.broken !== undefined) this.fail('storage', new Error(effects.broken));
+    if (effects.broken !== undefined) this.fail(new Error(effects.broken));
   }
 
   private call(call: LogCall): void {
@@ -267,20 +230,11 @@ export class SharedLogDriver implements GroupDriver, SharedSnapshots {
     }
   }
 
-  private fail(kind: 'storage' | 'invariant', error: unknown): void {
-    if (this.stopped) return;
-    this.stop();
-    this.listener.fatal(kind, error);
+  protected nextTickAt(): number {
+    return this.member.nextDeadline();
   }
 
-  private armTimer(): void {
-    const at = Math.min(this.member.nextDeadline(), this.listener.nextDeadline());
-    if (at >= this.timerAt || at === Infinity) return;
-    this.timer?.cancel();
-    this.timerAt = at;
-    this.timer = this.ports.clock.setTimer(at, () => {
-      this.timerAt = Infinity;
-      this.submit({ kind: 'tick' });
-    });
+  protected onTimer(): void {
+    this.submit({ kind: 'tick' });
   }
 }

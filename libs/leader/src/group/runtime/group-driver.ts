@@ -77,7 +77,7 @@ export interface DriverListener {
   trace(event: TraceEvent): void;
   persisted(durationMs: number, batch: PersistBatch): void;
   /** Called when a write could not be made durable or an invariant was violated. The driver has stopped. */
-  fatal(kind: 'storage' | 'invariant', error: unknown): void;
+  fatal(error: unknown): void;
   /** Called after every run of the driver's loop, so that the listener can react to what has changed. */
   settled(): void;
   /**

@@ -373,7 +373,7 @@ export class GroupReplica {
         if (batch.snapshot !== undefined) this.appliedLog.snapshotPersisted();
         observer.persisted?.(durationMs, batch);
       },
-      fatal: (_kind, error) => this.fail(error),
+      fatal: (error) => this.fail(error),
       crowded: () => this.appliedLog.compact(),
       problem: (what, error) => observer.problem?.(what, error),
       settled: () => this.settled(),

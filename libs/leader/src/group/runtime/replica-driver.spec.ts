@@ -33,7 +33,7 @@ async function setUp({ overloadBytes = Infinity }: { readonly overloadBytes?: nu
     ignore: (_, requestId) => void ignored.push(requestId),
     close: () => Promise.resolve(),
   };
-  const fatal: string[] = [];
+  const fatal: unknown[] = [];
   const listener: DriverListener = {
     accepted: () => undefined,
     rejected: () => undefined,
@@ -43,7 +43,7 @@ async function setUp({ overloadBytes = Infinity }: { readonly overloadBytes?: nu
     status: () => undefined,
     trace: (event) => void (event.kind === 'messageDropped' && dropped.push(`${event.messageKind}: ${event.why}`)),
     persisted: () => undefined,
-    fatal: (kind) => void fatal.push(kind),
+    fatal: (error) => void fatal.push(error),
     settled: () => undefined,
     overload: () => (driver.unwrittenBytes < overloadBytes ? undefined : `${driver.unwrittenBytes} bytes wait`),
     nextDeadline: () => Infinity,
@@ -172,12 +172,13 @@ describe('ReplicaDriver', () => {
     driver.message(b, vote(1, 1));
     await clock.settle();
 
-    syncs[0]?.fail(Object.assign(new Error('EIO'), { code: 'EIO' }));
+    const error = Object.assign(new Error('EIO'), { code: 'EIO' });
+    syncs[0]?.fail(error);
     await clock.settle();
     driver.message(b, heartbeat(2, 5));
     await clock.advance(5000);
 
-    expect([fatal, kinds()]).toEqual([['storage'], []]);
+    expect([fatal, kinds()]).toEqual([[expect.objectContaining({ name: 'StorageFailedError', cause: error })], []]);
   });
 
   it('handles the messages that arrived during a process pause before it acts on a timeout', async () => {

@@ -1,5 +1,4 @@
 import {
-  type Effects,
   type Entry,
   type Input,
   type LogIndex,
@@ -21,9 +20,9 @@ import {
 import type { DeferredEnvelope, HandOver, PeerProgress } from '@quorumkit/raft/internal';
 import type { LogStore } from '../../log-store/log-store.js';
 import type { PeerTransport } from '../../wire/transport/peer-transport.js';
-import type { Clock, Timer } from '../../primitives/clock.js';
+import type { Clock } from '../../primitives/clock.js';
 import type { DriverListener, GroupDriver } from './group-driver.js';
-import { outsideTrace } from '../../primitives/tracing.js';
+import { SerialDriver } from './serial-driver.js';
 
 // A tick that is this late means that the process was paused. Messages that arrived in the meantime, especially
 // heartbeats, are processed first. Otherwise, the replica would start an election although the leader is alive.
@@ -40,14 +39,9 @@ const withheldMax = 4096;
  * the effects in the documented order. The loop never blocks: a completed write is reported to the core as another
  * input.
  */
-export class ReplicaDriver implements GroupDriver {
+export class ReplicaDriver extends SerialDriver<Input> implements GroupDriver {
   private readonly raft: Raft;
-  private readonly inputs: Input[] = [];
-  private running = false;
-  private stopped = false;
   private quiet = false;
-  private timer: Timer | undefined;
-  private timerAt = Infinity;
   private durableSequence = 0;
   /** Outgoing messages, each of which waits until the disk write that it depends on is durable. */
   private withheld: DeferredEnvelope[] = [];
@@ -59,8 +53,9 @@ export class ReplicaDriver implements GroupDriver {
     options: RaftOptions,
     stored: StoredState,
     private readonly ports: { readonly clock: Clock; readonly store: LogStore; readonly transport: PeerTransport },
-    private readonly listener: DriverListener,
+    listener: DriverListener,
   ) {
+    super(ports.clock, listener);
     this.raft = createRaft(options, stored, ports.clock.now());
   }
 
@@ -104,13 +99,6 @@ export class ReplicaDriver implements GroupDriver {
     this.submit({ kind: 'tick' });
   }
 
-  /** Processes an input immediately, or queues it if another input is being processed. */
-  submit(input: Input): void {
-    if (this.stopped) return;
-    this.inputs.push(input);
-    if (!this.running) outsideTrace(() => this.runLoop());
-  }
-
   message(from: ReplicaId, message: Message): void {
     const { kind } = message;
     const whyNot = this.whyNotTaken(message);
@@ -123,11 +111,6 @@ export class ReplicaDriver implements GroupDriver {
       if (message.term >= this.status().term) this.leaderContactAt = this.ports.clock.now();
     }
     this.submit({ kind: 'message', from, message });
-  }
-
-  /** Re-arms the timer, because the listener's `nextDeadline` may have become earlier. */
-  deadlineChanged(): void {
-    if (!this.running && !this.stopped) this.armTimer();
   }
 
   /**
@@ -147,38 +130,14 @@ export class ReplicaDriver implements GroupDriver {
     this.deadlineChanged();
   }
 
-  /** Stops accepting input. Batches that were already passed to the store are still written. */
-  stop(): void {
-    this.stopped = true;
-    this.inputs.length = 0;
-    this.timer?.cancel();
-    this.timer = undefined;
-  }
-
   // Returns the reason to ignore a message, if there is one. Nothing is lost, because the leader resends it.
   private whyNotTaken(message: Message): string | undefined {
     if (this.appendsHeld && needsDisk(message)) return 'this member cannot write its log';
     return message.kind === 'appendRequest' && message.entries.length > 0 ? this.listener.overload() : undefined;
   }
 
-  private runLoop(): void {
-    this.running = true;
-    try {
-      do {
-        for (let input = this.inputs.shift(); input !== undefined; input = this.inputs.shift()) {
-          this.perform(step(this.raft, input, this.ports.clock.now()));
-        }
-        this.listener.settled();
-      } while (this.inputs.length > 0);
-    } catch (error) {
-      this.fail('invariant', error);
-    } finally {
-      this.running = false;
-    }
-    if (!this.stopped) this.armTimer();
-  }
-
-  private perform(effects: Effects): void {
+  protected process(input: Input, now: number): void {
+    const effects = step(this.raft, input, now);
     const { listener, ports } = this;
     if (effects.persist !== undefined) this.persist(effects.persist);
     for (const envelope of effects.send) ports.transport.send(envelope);
@@ -186,12 +145,7 @@ export class ReplicaDriver implements GroupDriver {
       if (envelope.after <= this.durableSequence) ports.transport.send(envelope);
       else this.withhold(envelope);
     }
-    if (effects.accepted.length > 0) listener.accepted(effects.accepted);
-    if (effects.rejected.length > 0) listener.rejected(effects.rejected);
-    if (effects.restore !== undefined) listener.restore(effects.restore);
-    if (effects.committed.length > 0) listener.committed(effects.committed);
-    if (effects.reads.length > 0) listener.reads(effects.reads);
-    for (const event of effects.trace) listener.trace(event);
+    this.notify(effects);
     if (effects.status !== undefined) listener.status(effects.status);
   }
 
@@ -220,7 +174,7 @@ export class ReplicaDriver implements GroupDriver {
         this.release();
         this.submit({ kind: 'persisted', sequence: batch.sequence });
       },
-      (error: unknown) => this.fail('storage', error),
+      (error: unknown) => this.fail(error),
     );
   }
 
@@ -236,31 +190,17 @@ export class ReplicaDriver implements GroupDriver {
     }
   }
 
-  private fail(kind: 'storage' | 'invariant', error: unknown): void {
-    if (this.stopped) return;
-    this.stop();
-    this.listener.fatal(kind, error);
-  }
-
   private get isQuiet(): boolean {
     return this.quiet || (this.appendsHeld && this.status().role !== 'leader');
   }
 
-  // The timer is only ever moved to an earlier time. A timer that fires too early costs one check, which is cheaper
-  // than rescheduling it at every heartbeat.
-  private armTimer(): void {
-    const at = Math.min(this.isQuiet ? Infinity : nextDeadline(this.raft), this.listener.nextDeadline());
-    if (at >= this.timerAt || at === Infinity) return;
-    this.timer?.cancel();
-    this.timerAt = at;
-    this.timer = this.ports.clock.setTimer(at, () => this.onTimer());
+  protected nextTickAt(): number {
+    return this.isQuiet ? Infinity : nextDeadline(this.raft);
   }
 
-  private onTimer(): void {
-    this.timerAt = Infinity;
-    if (this.stopped) return;
+  protected onTimer(): void {
     const now = this.ports.clock.now();
-    const due = this.isQuiet ? Infinity : nextDeadline(this.raft);
+    const due = this.nextTickAt();
     if (now < due) this.runLoop();
     else if (now - due > lateTickMs && this.status().role !== 'leader')
       this.ports.clock.defer(() => this.submit({ kind: 'tick' }));

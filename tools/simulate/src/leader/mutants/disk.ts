@@ -71,9 +71,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     description: 'A replica continues without a batch that it failed to write.',
     rule: 'A replica that fails to write a batch stops and reports the error.',
     where: 'group/runtime/replica-driver',
-    edits: [
-      ['group/runtime/replica-driver.ts', "(error: unknown) => this.fail('storage', error),", '() => undefined,'],
-    ],
+    edits: [['group/runtime/replica-driver.ts', '(error: unknown) => this.fail(error),', '() => undefined,']],
   },
   {
     name: 'failed-disk-lives-on',
