@@ -16,6 +16,7 @@ import type { StateMachine } from '../group/replicated-log/state-machine.js';
 import { type Clock, sleep } from '../primitives/clock.js';
 import type { PeerHistory } from '../group/runtime/first-start.js';
 import { GroupReplica } from '../group/runtime/group-replica.js';
+import { RaftMember } from '../group/runtime/raft-member.js';
 import type { ReplicaObserver } from '../group/runtime/replica-observer.js';
 import { replicatedJobs } from '../jobs/replicated-jobs.js';
 import { InMemoryNetwork } from './in-memory-network.js';
@@ -176,17 +177,17 @@ export class InMemoryCluster<M extends StateMachine = StateMachine> {
     const config = parseGroupOptions(this.groupOptions(id), part.starts * 1000 + this.ids.indexOf(id));
     const hooks = this.options.hooks?.(id);
     const peerIdentities = (this.options.peerIdentities ?? this.options.acquaintances)?.(id, config.self.url);
+    const common = { clock, ...(peerIdentities && { peerIdentities }) };
+    const engine = new RaftMember({
+      ...common,
+      store: part.storage.newStore((condition) => part.replica?.storeConditionChanged(condition)),
+      transport: this.network.transport(id, peerIdentities),
+      bootId: bootIdOf(part),
+      queryHistory: (member) => this.peerHistoryOf(id, member.id),
+    });
     const replica = new GroupReplica(
       config,
-      {
-        clock,
-        store: part.storage.newStore((condition) => part.replica?.storeConditionChanged(condition)),
-        transport: this.network.transport(id, peerIdentities),
-        bootId: bootIdOf(part),
-        ...(peerIdentities && { peerIdentities }),
-        queryHistory: (member) => this.peerHistoryOf(id, member.id),
-        queryFitness: (member) => this.isFit(id, member.id),
-      },
+      { ...common, engine, queryFitness: (member) => this.isFit(id, member.id) },
       {
         stateMachine: part.stateMachine,
         hooks: {

@@ -3,6 +3,7 @@ import type { ReplicaId } from '@quorumkit/raft';
 import type { Clock, Timer } from '../../primitives/clock.js';
 import type { EngineHost, GroupEngine } from '../../group/runtime/group-engine.js';
 import { GroupCalls } from '../../group/observing/group-calls.js';
+import { SharedSnapshotTaking } from '../../group/snapshots/shared-snapshot-taking.js';
 import { lastSlotOf } from '../../log-store/last-slot.js';
 import { LeaderContact, type LeaderContactOptions } from './leader-contact.js';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
@@ -34,6 +35,7 @@ const promptMs = 1000;
 
 /** A replica that has no local log, and instead reads and writes the group's shared log on PostgreSQL or etcd. */
 export class SharedLogReplica implements GroupEngine {
+  readonly SnapshotTaker = SharedSnapshotTaking;
   private readonly log: SharedLog;
   private readonly watch: ServerWatch;
   private timer: Timer | undefined;

@@ -2,6 +2,7 @@ import { NoLeaderError } from '../../primitives/errors/leader-errors.js';
 import type { MemberOptions } from '../../primitives/member.js';
 import { type Clock, sleep } from '../../primitives/clock.js';
 import type { EngineHost, GroupEngine } from '../runtime/group-engine.js';
+import { SharedSnapshotTaking } from '../snapshots/shared-snapshot-taking.js';
 import type { GroupCalls } from './group-calls.js';
 import type { LogResponse } from './log-response.js';
 import { ObserverDriver } from './observer-driver.js';
@@ -10,6 +11,8 @@ const retryMs = 100;
 
 /** Runs an observer: a process outside the group that copies the entries that a member has applied, with a delay. */
 export class ObserverEngine implements GroupEngine {
+  readonly SnapshotTaker = SharedSnapshotTaking;
+
   /**
    * @param source - The member to query first. It is then replaced by the member that responded last, because all
    * members have the same log but some may lag behind.

@@ -1,5 +1,6 @@
-import type { Entry, Input, Snapshot } from '@quorumkit/raft';
+import type { Entry, Snapshot } from '@quorumkit/raft';
 import { isOutOfSpace } from '../../log-store/errors.js';
+import type { Parts } from '../../log-store/part-store.js';
 import type { GroupConfig } from '../options/parse-group-options.js';
 import { type Applied, AppliedState, type ExtensionState } from '../replicated-log/applied-state.js';
 import { Applier } from '../replicated-log/applier.js';
@@ -11,8 +12,7 @@ import { PartPersistence } from '../snapshots/part-persistence.js';
 import type { GroupDriver } from './group-driver.js';
 import type { SnapshotPartsOfReplica } from './group-engine.js';
 import type { ReplicaPorts, ReplicaUser } from './replica-ports.js';
-import { SharedSnapshotTaking } from '../snapshots/shared-snapshot-taking.js';
-import { type SnapshotTaker, SnapshotTaking } from '../snapshots/snapshot-taking.js';
+import type { SnapshotTaker, TakenSnapshot } from '../snapshots/snapshot-taking.js';
 
 export interface AppliedLogOwner {
   readonly config: GroupConfig;
@@ -27,23 +27,19 @@ export interface AppliedLogOwner {
   readonly failed: (error: unknown) => void;
 }
 
-type Taken = Omit<Extract<Input, { kind: 'snapshotTaken' }>, 'kind'>;
-
 /** Applies one replica's committed entries in order, notifies waiting callers, and takes snapshots. */
 export class AppliedLog {
   readonly state: AppliedState;
   readonly applier: Applier;
   readonly feed: CommittedFeed;
   readonly parts: SnapshotPartsOfReplica;
+  private readonly schedule: SnapshotSchedule;
   private readonly snapshots: SnapshotTaker;
 
   constructor(private readonly owner: AppliedLogOwner) {
     const { config, ports, user } = owner;
     const held = new HeldParts();
-    this.parts = {
-      held,
-      persistence: new PartPersistence(held, () => (ports.fetchPart ? ports.store.parts : undefined)),
-    };
+    this.parts = { held, persistence: new PartPersistence(held, () => ports.engine.partStore) };
     this.state = new AppliedState(user.stateMachine, config.limits, owner.extensionState, held);
     this.applier = new Applier(this.state, ports.clock, config.limits.applySliceMs, {
       applied: (entry, applied) => this.applied(entry, applied),
@@ -51,26 +47,21 @@ export class AppliedLog {
       failed: (error) => owner.failed(error),
     });
     this.feed = new CommittedFeed(owner.driver, () => this.state.appliedIndex);
-    const schedule = new SnapshotSchedule(config.limits, config.nodeId);
-    const { observer } = user;
-    const taken = (data: Taken): void => this.snapshotTaken(data);
-    const failed = (error: unknown): void => this.snapshotFailed(error);
-    this.snapshots =
-      ports.engine === undefined
-        ? new SnapshotTaking(this.state, schedule, this.parts, ports.clock, { observer, taken, failed })
-        : new SharedSnapshotTaking(this.state, schedule, ports.clock, {
-            observer,
-            taken,
-            failed,
-            driver: owner.driver,
-            applier: () => this.applier,
-            compacted: () => this.compacted(),
-          });
+    this.schedule = new SnapshotSchedule(config.limits, config.nodeId);
+    this.snapshots = new ports.engine.SnapshotTaker(this.state, this.schedule, ports.clock, {
+      observer: user.observer,
+      parts: this.parts,
+      driver: owner.driver,
+      applier: () => this.applier,
+      taken: (taken) => this.snapshotTaken(taken),
+      compacted: () => this.compacted(),
+      failed: (error) => this.snapshotFailed(error),
+    });
   }
 
   /** Initializes the state at startup from the stored snapshot. */
-  recover(snapshot: Snapshot): void {
-    this.parts.held.offer(this.owner.ports.store?.parts?.recovered ?? new Map());
+  recover(snapshot: Snapshot, parts: Parts): void {
+    this.parts.held.offer(parts);
     this.state.restore(snapshot);
     this.snapshots.recovered(snapshot);
   }
@@ -99,7 +90,7 @@ export class AppliedLog {
   }
 
   private applied(entry: Entry, applied: Applied): void {
-    this.snapshots.applied(entry);
+    this.schedule.applied(entry);
     this.owner.ports.peerIdentities?.own.applied(entry);
     this.feed.noted(entry, applied);
     this.owner.callers.flights.applied(entry.index, entry.term, applied);
@@ -112,7 +103,7 @@ export class AppliedLog {
     this.owner.progressed();
   }
 
-  private snapshotTaken(taken: Taken): void {
+  private snapshotTaken(taken: TakenSnapshot): void {
     this.owner.driver()?.submit({ kind: 'snapshotTaken', ...taken });
     this.compacted();
   }

@@ -1,8 +1,10 @@
 import type { Snapshot } from '@quorumkit/raft';
 import type { GroupConfig } from '../options/parse-group-options.js';
+import type { Parts, PartStore } from '../../log-store/part-store.js';
 import type { GroupMember } from '../../primitives/member.js';
 import type { HeldParts } from '../snapshots/held-parts.js';
 import type { PartPersistence } from '../snapshots/part-persistence.js';
+import type { SnapshotTakerClass } from '../snapshots/snapshot-taking.js';
 import type { DriverListener, GroupDriver } from './group-driver.js';
 import type { ReplicaObserver } from './replica-observer.js';
 
@@ -26,7 +28,7 @@ export interface EngineHost {
   /** Stores immutable chunks of state that snapshots refer to, so that each snapshot need not rewrite them. */
   readonly parts: SnapshotPartsOfReplica;
   /** Restores the snapshot with which the log begins. Called before any committed entry is delivered. */
-  recover(snapshot: Snapshot): void;
+  recover(snapshot: Snapshot, parts: Parts): void;
   /** Records the boot ids (unique per process start) of the members that bootstrapped the group with this one. */
   beganWith(boots: readonly string[]): void;
   /** Called once, when the replica may participate in the group. The engine starts the driver itself. */
@@ -36,6 +38,9 @@ export interface EngineHost {
 
 /** The storage backend of one replica. It opens the log and creates the `GroupDriver`, which runs the protocol. */
 export interface GroupEngine {
+  readonly SnapshotTaker: SnapshotTakerClass;
+  /** Stores the parts that snapshots refer to. Without it, snapshots contain all their data. */
+  readonly partStore?: PartStore | undefined;
   /** Resolves when the replica has joined the group, or has started to check whether it can join safely. */
   open(host: EngineHost): Promise<void>;
   /** The reason why the server that stores the log is currently unavailable, if it is. */

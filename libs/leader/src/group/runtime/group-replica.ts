@@ -18,13 +18,11 @@ import type { ReadPoint } from '../replicated-log/read-rounds.js';
 import { TimeStamps } from '../replicated-log/time-stamps.js';
 import { AppliedLog } from './applied-log.js';
 import type { DriverListener, GroupDriver } from './group-driver.js';
-import type { GroupEngine } from './group-engine.js';
 import type { GroupExtension } from './group-extension.js';
 import { LeadershipTransfer } from './leadership-transfer.js';
 import { MemberList } from './member-list.js';
 import { obstacleOf, storeObstacles } from './obstacle.js';
 import type { Obstacle } from '../../wire/calls/member-status.js';
-import { RaftMember } from './raft-member.js';
 import type { ReplicaPorts, ReplicaUser } from './replica-ports.js';
 import { UnfitStepDown } from './unfit-step-down.js';
 import { StatusWatch } from './status-watch.js';
@@ -53,7 +51,6 @@ export class GroupReplica {
   beganWith: readonly string[] = [];
   private readonly founding: Founding | undefined;
   private resigning = false;
-  private readonly engine: GroupEngine;
   private driver: GroupDriver | undefined;
   private raftStatus: RaftStatus | undefined;
   private lostStore = false;
@@ -70,7 +67,6 @@ export class GroupReplica {
   ) {
     const { clock } = ports;
     this.reluctant = user.reluctance;
-    this.engine = ports.engine ?? new RaftMember(ports);
     this.changes = new StatusWatch(clock);
     this.timeStamps = new TimeStamps(clock);
     this.turn = new TurnBatch(clock, (proposals) => this.flush(proposals));
@@ -195,7 +191,7 @@ export class GroupReplica {
   /** Returns the reason why this member cannot accept writes, or undefined if there is none. */
   obstacle(lagMax?: number): Obstacle | undefined {
     const { hasFailed, storeCondition, status } = this;
-    const { serverProblem } = this.engine;
+    const { serverProblem } = this.ports.engine;
     const lagEntries = (this.driver?.status().commitIndex ?? 0) - this.state.appliedIndex;
     return obstacleOf({ hasFailed, storeCondition, serverProblem, status, lagEntries }, lagMax);
   }
@@ -211,7 +207,7 @@ export class GroupReplica {
 
   /** Recovers the state from the log, and then joins the group. */
   async start(): Promise<void> {
-    await this.engine.open({
+    await this.ports.engine.open({
       config: this.config,
       observer: this.user.observer,
       listener: this.listener(),
@@ -219,7 +215,7 @@ export class GroupReplica {
       isStopped: () => !this.opened,
       opened: () => (this.opened = true),
       parts: this.appliedLog.parts,
-      recover: (snapshot) => this.appliedLog.recover(snapshot),
+      recover: (snapshot, parts) => this.appliedLog.recover(snapshot, parts),
       beganWith: (boots) => (this.beganWith = boots),
       takePart: (driver, { lostStore }) => this.takePart(driver, lostStore),
       failed: (error) => this.fail(error),
@@ -269,7 +265,7 @@ export class GroupReplica {
     if (!this.opened) return;
     this.opened = false;
     this.end();
-    await this.engine.close();
+    await this.ports.engine.close();
   }
 
   /**

@@ -1,5 +1,7 @@
 import type { ReplicaId, StoredState } from '@quorumkit/raft';
+import type { PartStore } from '../../log-store/part-store.js';
 import { MissingParts } from '../snapshots/missing-parts.js';
+import { SnapshotTaking } from '../snapshots/snapshot-taking.js';
 import type { EngineHost, GroupEngine } from './group-engine.js';
 import { openingOf } from './opening.js';
 import { ReplicaDriver } from './replica-driver.js';
@@ -7,13 +9,19 @@ import type { RaftPorts } from './replica-ports.js';
 
 /** The embedded Raft engine. The replica stores its own copy of the log, on which the members agree through Raft. */
 export class RaftMember implements GroupEngine {
+  readonly SnapshotTaker = SnapshotTaking;
+
   constructor(private readonly ports: RaftPorts) {}
+
+  get partStore(): PartStore | undefined {
+    return this.ports.fetchPart && this.ports.store.parts;
+  }
 
   async open(host: EngineHost): Promise<void> {
     const { store, peerIdentities } = this.ports;
     const stored = await store.open();
     host.opened();
-    if (stored.snapshot !== undefined) host.recover(stored.snapshot);
+    if (stored.snapshot !== undefined) host.recover(stored.snapshot, store.parts?.recovered ?? new Map());
     peerIdentities?.own.logged({ truncateFrom: undefined, entries: stored.entries });
     const opening = await openingOf(stored, {
       config: host.config,

@@ -11,44 +11,32 @@ import type { QueryPeerHistory } from './first-start.js';
 import type { GroupEngine } from './group-engine.js';
 import type { ReplicaObserver } from './replica-observer.js';
 
-/**
- * The dependencies of one replica: either its own log store and a transport to the other members, or an engine that
- * replaces both.
- */
-export type ReplicaPorts = RaftPorts | EnginePorts;
-
-interface CommonPorts {
+/** The dependencies of one replica, whichever engine stores its log. */
+export interface ReplicaPorts {
   readonly clock: Clock;
+  readonly engine: GroupEngine;
   /** Checks that must pass in addition to the application's `@FitToLead` methods. */
   readonly builtInChecks?: readonly FitnessCheck[];
   /**
    * Queries whether a member's application is fit to lead. It may reject. If it is omitted, every member counts as fit.
    */
   readonly queryFitness?: (member: GroupMember, needs: { readonly jobs: boolean }) => Promise<boolean>;
+  /** Tracks the group's id and which peers share it. If it is omitted, the group has no id. */
+  readonly peerIdentities?: PeerIdentities;
+  /** Called whenever the membership changes, with the members that the transport must be able to reach. */
+  readonly reach?: (members: readonly GroupMember[]) => void;
 }
 
-export interface EnginePorts extends CommonPorts {
-  readonly engine: GroupEngine;
-  readonly peerIdentities?: undefined;
-  readonly reach?: undefined;
-  readonly store?: undefined;
-  readonly fetchPart?: undefined;
-}
-
-export interface RaftPorts extends CommonPorts {
-  readonly engine?: undefined;
+/** The dependencies of the embedded Raft engine. */
+export interface RaftPorts extends Pick<ReplicaPorts, 'clock' | 'peerIdentities'> {
   readonly store: LogStore;
   readonly transport: PeerTransport;
   /** An id that changes with each restart. Peers use it to confirm that this process helped to start the group. */
   readonly bootId?: string;
-  /** Tracks the group's id and which peers share it. If it is omitted, the group has no id. */
-  readonly peerIdentities?: PeerIdentities;
   /** Queries whether a peer has a Raft log. If omitted, a replica with an empty log assumes that the group is new. */
   readonly queryHistory?: QueryPeerHistory;
   /** Fetches a blob that a snapshot refers to (`SnapshotParts`). If omitted, snapshots contain all their data. */
   readonly fetchPart?: (member: GroupMember, name: string) => Promise<Uint8Array>;
-  /** Called whenever the membership changes, with the members that the transport must be able to reach. */
-  readonly reach?: (members: readonly GroupMember[]) => void;
 }
 
 /** The application's side of a replica: its state machine, hooks and callbacks. */

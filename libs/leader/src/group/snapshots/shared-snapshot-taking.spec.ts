@@ -49,7 +49,7 @@ function setUp({ leads = false, cells = 1, newest = (): number | undefined => un
     },
   });
   const applier: Applier = new Applier(state, clock, 8, {
-    applied: (entry) => snapshots.applied(entry),
+    applied: (entry) => schedule.applied(entry),
     progressed: () => snapshots.takeIfDue(),
     failed: (error) => failures.push(error),
   });

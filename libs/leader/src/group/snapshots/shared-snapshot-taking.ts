@@ -1,21 +1,9 @@
-import type { Entry, LogIndex, Snapshot } from '@quorumkit/raft';
+import type { LogIndex, Snapshot } from '@quorumkit/raft';
 import type { AppliedState } from '../replicated-log/applied-state.js';
-import type { Applier } from '../replicated-log/applier.js';
 import type { SnapshotSchedule } from './snapshot-schedule.js';
 import type { Clock } from '../../primitives/clock.js';
-import type { GroupDriver, SharedSnapshots } from '../runtime/group-driver.js';
-import type { ReplicaObserver } from '../runtime/replica-observer.js';
-import type { SnapshotTaker } from './snapshot-taking.js';
-
-export interface SharedSnapshotTakingOwner {
-  readonly observer: ReplicaObserver;
-  readonly driver: () => GroupDriver | undefined;
-  readonly applier: () => Applier;
-  readonly taken: (taken: { readonly index: LogIndex; readonly data: Uint8Array }) => void;
-  /** Called when the start of the log has been discarded, because another member's snapshot covers it. */
-  readonly compacted: () => void;
-  readonly failed: (error: unknown) => void;
-}
+import type { SharedSnapshots } from '../runtime/group-driver.js';
+import type { SnapshotTaker, SnapshotTakingOwner } from './snapshot-taking.js';
 
 /** The longest time in ms spent encoding a snapshot before yielding to the event loop. */
 const sliceMs = 8;
@@ -35,12 +23,8 @@ export class SharedSnapshotTaking implements SnapshotTaker {
     private readonly state: AppliedState,
     private readonly schedule: SnapshotSchedule,
     private readonly clock: Clock,
-    private readonly owner: SharedSnapshotTakingOwner,
+    private readonly owner: Omit<SnapshotTakingOwner, 'parts'>,
   ) {}
-
-  applied(entry: Entry): void {
-    this.schedule.applied(entry);
-  }
 
   restored(snapshot: Snapshot): void {
     // Abandon the snapshot that is being encoded, because the state has been replaced.

@@ -1,25 +1,31 @@
-import type { Entry, LogIndex, Snapshot } from '@quorumkit/raft';
+import type { LogIndex, Snapshot } from '@quorumkit/raft';
 import { isOutOfSpace } from '../../log-store/errors.js';
 import type { AppliedState } from '../replicated-log/applied-state.js';
+import type { Applier } from '../replicated-log/applier.js';
 import type { SnapshotSchedule } from './snapshot-schedule.js';
 import type { Clock } from '../../primitives/clock.js';
+import type { GroupDriver } from '../runtime/group-driver.js';
 import type { SnapshotPartsOfReplica } from '../runtime/group-engine.js';
 import type { ReplicaObserver } from '../runtime/replica-observer.js';
 
-interface Taken {
+export interface TakenSnapshot {
   readonly index: LogIndex;
   readonly data: Uint8Array;
 }
 
 export interface SnapshotTakingOwner {
   readonly observer: ReplicaObserver;
-  readonly taken: (taken: Taken) => void;
+  readonly parts: SnapshotPartsOfReplica;
+  readonly driver: () => GroupDriver | undefined;
+  readonly applier: () => Applier;
+  readonly taken: (taken: TakenSnapshot) => void;
+  /** Called when the start of the log has been discarded, because another member's snapshot covers it. */
+  readonly compacted: () => void;
   readonly failed: (error: unknown) => void;
 }
 
 /** Takes a snapshot of the applied state when one is due, so that the log before it can be discarded. */
 export interface SnapshotTaker {
-  applied(entry: Entry): void;
   /** Called when a snapshot from another member replaces the state. */
   restored(snapshot: Snapshot): void;
   /** Called at startup, when the state has been restored from the snapshot with which the log begins. */
@@ -28,6 +34,8 @@ export interface SnapshotTaker {
   take(): void;
 }
 
+export type SnapshotTakerClass = new (...parameters: ConstructorParameters<typeof SnapshotTaking>) => SnapshotTaker;
+
 /** Takes snapshots for a replica that stores its own log, as with embedded Raft. */
 export class SnapshotTaking implements SnapshotTaker {
   private saving = false;
@@ -35,14 +43,9 @@ export class SnapshotTaking implements SnapshotTaker {
   constructor(
     private readonly state: AppliedState,
     private readonly schedule: SnapshotSchedule,
-    private readonly parts: SnapshotPartsOfReplica,
     private readonly clock: Clock,
     private readonly owner: SnapshotTakingOwner,
   ) {}
-
-  applied(entry: Entry): void {
-    this.schedule.applied(entry);
-  }
 
   restored(snapshot: Snapshot): void {
     this.schedule.restored(snapshot);
@@ -50,7 +53,7 @@ export class SnapshotTaking implements SnapshotTaker {
 
   /** If an import or an old release stored the snapshot in one piece, the next is taken early, to split it up. */
   recovered(snapshot: Snapshot): void {
-    const { persistence, held } = this.parts;
+    const { persistence, held } = this.owner.parts;
     this.schedule.restored(snapshot, { isWhole: persistence.isPossible && held.of(snapshot.data).size === 0 });
   }
 
@@ -63,7 +66,7 @@ export class SnapshotTaking implements SnapshotTaker {
   take(): void {
     const index = this.state.appliedIndex;
     const started = this.clock.now();
-    const data = this.state.snapshot({ keepsParts: this.parts.persistence.isPossible });
+    const data = this.state.snapshot({ keepsParts: this.owner.parts.persistence.isPossible });
     this.schedule.taken(index, data.length);
     this.owner.observer.snapshotTaken?.(this.clock.now() - started, data.length);
     this.saveAndSubmit({ index: index as LogIndex, data });
@@ -73,14 +76,14 @@ export class SnapshotTaking implements SnapshotTaker {
    * Saves the byte arrays that the snapshot refers to (its parts), and passes the snapshot to the log only once they
    * are durable. Parts are immutable, so entries can be applied while the parts are written.
    */
-  private saveAndSubmit(taken: Taken): void {
-    const parts = this.parts.held.of(taken.data);
+  private saveAndSubmit(taken: TakenSnapshot): void {
+    const parts = this.owner.parts.held.of(taken.data);
     if (parts.size === 0) {
       this.owner.taken(taken);
       return;
     }
     this.saving = true;
-    this.parts.persistence.save(parts).then(
+    this.owner.parts.persistence.save(parts).then(
       () => {
         this.saving = false;
         this.owner.taken(taken);

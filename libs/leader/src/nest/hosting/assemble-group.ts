@@ -9,7 +9,8 @@ import { ObserverEngine } from '../../group/observing/observer-engine.js';
 import type { GroupConfig } from '../../group/options/parse-group-options.js';
 import { partsOf } from '../../group/replicated-log/applied-state.js';
 import { GroupReplica } from '../../group/runtime/group-replica.js';
-import type { RaftPorts, ReplicaUser } from '../../group/runtime/replica-ports.js';
+import { RaftMember } from '../../group/runtime/raft-member.js';
+import type { RaftPorts, ReplicaPorts, ReplicaUser } from '../../group/runtime/replica-ports.js';
 import type { GroupJobs, JobLinks } from '../../jobs/group-jobs.js';
 import { DirectReports } from '../../jobs/reports/direct-reports.js';
 import { OwnerProbe } from '../../jobs/reports/owner-probe.js';
@@ -192,15 +193,16 @@ async function onRaft(config: GroupConfig, parts: GroupParts, user: ReplicaUser)
       onFailure: (error) => replica.fail(error),
       onCondition: (condition) => replica.storeConditionChanged(condition),
     });
+  const engine = new RaftMember({
+    ...network,
+    clock,
+    bootId,
+    store: ports.decorate?.store?.(store) ?? store,
+    transport: ports.decorate?.transport?.(network.transport) ?? network.transport,
+  });
   const replica: GroupReplica = new GroupReplica(
     config,
-    {
-      ...network,
-      clock,
-      bootId,
-      store: ports.decorate?.store?.(store) ?? store,
-      transport: ports.decorate?.transport?.(network.transport) ?? network.transport,
-    },
+    { ...network, clock, engine },
     user,
     jobs.extension({
       ...directJobLinks(config, parts),
@@ -236,7 +238,7 @@ function directJobLinks({ nodeId }: GroupConfig, { bootId, calls }: GroupParts):
   return { bootId, probe, openRequests: (ports) => new DirectRequests(ports) };
 }
 
-type Network = Omit<RaftPorts, 'clock' | 'store'> & { readonly http?: HttpPeerTransport };
+type Network = Omit<RaftPorts & ReplicaPorts, 'clock' | 'store' | 'engine'> & { readonly http?: HttpPeerTransport };
 
 function overHttp(config: GroupConfig, parts: GroupParts, { observer }: ReplicaUser, identity: GroupIdentity): Network {
   const { name, nodeId, members, auth } = config;
