@@ -1,7 +1,5 @@
-import { lastSlotOf } from '../../log-store/last-slot.js';
-import { type Mark, type SharedLog, genesis } from '../../log-store/shared-log.js';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
-import { decodeRecord } from './log-record.js';
+import type { Claimant } from './log-record.js';
 
 /**
  * Keeps a process of another environment from taking over a group whose database it shares by mistake. This is no
@@ -9,18 +7,11 @@ import { decodeRecord } from './log-record.js';
  *
  * @throws InvalidOptionsError if the last leader had a secret that this process does not accept
  */
-export async function rejectOtherSecret(
-  log: SharedLog,
-  snapshot: Mark | undefined,
-  {
-    accepted,
-    group,
-    server,
-  }: { readonly accepted: readonly string[]; readonly group: string; readonly server: string },
-): Promise<void> {
-  const last = await lastSlotOf(log, Math.max(genesis.slot, (snapshot?.slot ?? 0) - 1));
-  if (last === undefined || last.slot === genesis.slot) return;
-  const { id, fingerprint } = decodeRecord(last.record).by;
+export function rejectOtherSecret(
+  { id, fingerprint }: Claimant,
+  accepted: readonly string[],
+  { group, server }: { readonly group: string; readonly server: string },
+): void {
   if (fingerprint === undefined || accepted.includes(fingerprint)) return;
   throw new InvalidOptionsError(`Group ${group}`, [
     `its log on ${server} belongs to instances with ${accepted.length === 0 ? 'a secret, and this process has none' : 'another secret'} ` +

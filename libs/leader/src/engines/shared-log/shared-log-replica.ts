@@ -141,8 +141,8 @@ export class SharedLogReplica implements GroupEngine {
       this.end = { slot: Math.max(genesis.slot, (snapshot?.mark.slot ?? 0) - 1) };
       await this.readEnd();
       const { acceptedSecrets: accepted, engine } = settings;
-      if (accepted !== undefined)
-        await rejectOtherSecret(this.log, snapshot?.mark, { accepted, group: this.group, server: engine.server });
+      if (accepted !== undefined && this.end.record !== undefined)
+        rejectOtherSecret(this.end.record.by, accepted, { group: this.group, server: engine.server });
       health.responded('read', undefined, clock.now());
       for (const message of this.log.advice ?? []) host.observer.serverAdvice?.(message);
       if (!host.isStopped()) this.takePart(host, snapshot);
