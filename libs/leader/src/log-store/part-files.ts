@@ -18,7 +18,7 @@ export class PartFiles implements PartStore {
     private readonly names: LogFiles,
     readonly recovered: Parts,
     /** Runs an operation. The log store uses it to delay operations while files of the log are missing. */
-    private readonly run: (operation: () => Promise<void>) => Promise<void> = (operation) => operation(),
+    private readonly run: (operation: () => Promise<void>) => Promise<void>,
   ) {
     this.saved = new Set(recovered.keys());
   }

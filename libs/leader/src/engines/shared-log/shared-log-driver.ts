@@ -4,7 +4,6 @@ import type { Clock } from '../../primitives/clock.js';
 import type { DriverListener, GroupDriver, GroupInput, SharedSnapshots } from '../../group/runtime/group-driver.js';
 import { SerialDriver } from '../../group/runtime/serial-driver.js';
 import type { LeaderContact } from './leader-contact.js';
-import type { Claimant } from './log-record.js';
 import type { LogCall, LogInput } from './member-effects.js';
 import { OwnPresence } from './own-presence.js';
 import type { ServerHealth } from './server-health.js';
@@ -35,7 +34,8 @@ type Blocker = 'quiesced' | 'unfit' | 'full';
  * the result of each call to the log as a new input.
  */
 export class SharedLogDriver extends SerialDriver<GroupInput | LogInput> implements GroupDriver, SharedSnapshots {
-  private readonly member: SharedLogMember;
+  /** For reading only. Inputs go through `submit`. */
+  readonly member: SharedLogMember;
   private readonly presence: OwnPresence | undefined;
   private readonly blockers = new Set<Blocker>();
   private stopFollowing: (() => void) | undefined;
@@ -122,18 +122,6 @@ export class SharedLogDriver extends SerialDriver<GroupInput | LogInput> impleme
 
   setReluctant(isReluctant: boolean): void {
     this.submit({ kind: 'reluctant', isReluctant });
-  }
-
-  get vacantSince(): number | undefined {
-    return this.member.vacantSince;
-  }
-
-  get lastAuthor(): Claimant | undefined {
-    return this.member.lastAuthor;
-  }
-
-  get isLeaderReluctant(): boolean {
-    return this.member.followed?.isReluctant === true;
   }
 
   holdAppends(held: boolean): void {

@@ -94,19 +94,19 @@ export class SharedLogReplica implements GroupEngine {
 
   /** Whether the leader is another process that cannot serve, and leads only because no other process does. */
   get isLeaderReluctant(): boolean {
-    return this.driver?.isLeaderReluctant === true;
+    return this.driver?.member.followed?.isReluctant === true;
   }
 
   /** The time since which no process has held the lease, or undefined if one may hold it. */
   get vacantSince(): number | undefined {
-    return this.driver?.vacantSince;
+    return this.driver?.member.vacantSince;
   }
 
   /** Whether this process is an observer (not a member) and does not know the last leader's shared secret. */
   get hasOtherSecret(): boolean {
     const auth = this.host?.config.auth;
     const own = auth === 'none' ? [] : auth?.fingerprints;
-    const theirs = (this.driver?.lastAuthor ?? this.end.record?.by)?.fingerprint;
+    const theirs = (this.driver?.member.lastAuthor ?? this.end.record?.by)?.fingerprint;
     return this.settings.isObserver === true && theirs !== undefined && own?.includes(theirs) === false;
   }
 

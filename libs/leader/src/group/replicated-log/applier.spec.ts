@@ -25,7 +25,7 @@ function setUp(costMs = 0) {
     progressed: () => progress++,
     failed: (error) => failures.push(error),
   });
-  return { clock, applied, applier, failures, slices: () => progress };
+  return { clock, state, applied, applier, failures, slices: () => progress };
 }
 
 function entries(from: number, to: number, bytes = 0): Entry[] {
@@ -43,11 +43,11 @@ function entries(from: number, to: number, bytes = 0): Entry[] {
 
 describe('Applier, which applies committed log entries to the state machine,', () => {
   it('applies entries immediately when they are cheap to apply', () => {
-    const { applier, applied } = setUp();
+    const { applier, applied, state } = setUp();
 
     applier.enqueue(entries(1, 100));
 
-    expect([applied.length, applier.backlog, applier.appliedIndex]).toEqual([100, 0, 100]);
+    expect([applied.length, applier.backlog, state.appliedIndex]).toEqual([100, 0, 100]);
   });
 
   it('yields to the event loop between batches of expensive entries, and keeps the order of entries', async () => {

@@ -42,10 +42,6 @@ export class Applier {
     return this.queuedBytes;
   }
 
-  get appliedIndex(): number {
-    return this.state.appliedIndex;
-  }
-
   enqueue(entries: readonly Entry[]): void {
     if (entries.length === 0) return;
     for (const { data } of entries) this.queuedBytes += data.length;

@@ -33,7 +33,6 @@ export interface GroupDriver {
   readonly unwrittenBytes: number;
   /** Present only if a database server stores the snapshots for all members. */
   readonly snapshots?: SharedSnapshots;
-  start(): void;
   submit(input: GroupInput): void;
   /** Makes the driver recompute its timer, because its listener's next timeout (`nextDeadline`) may now be earlier. */
   deadlineChanged(): void;

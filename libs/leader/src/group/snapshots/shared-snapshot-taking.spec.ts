@@ -59,12 +59,12 @@ function setUp({ leads = false, cells = 1, newest = (): number | undefined => un
     const entryAt = (index: number): Entry => ({ index: index as LogIndex, term: 1 as Term, kind: 'command', data });
     applier.enqueue(Array.from({ length: count }, (_, offset) => entryAt(first + offset)));
   };
-  return { clock, taken, failures, commit, applier, looks: () => polls };
+  return { clock, taken, failures, commit, state, looks: () => polls };
 }
 
 describe('snapshots that are stored on PostgreSQL or etcd for all members', () => {
   it('are serialized in time slices, between which all work except applying commands continues', async () => {
-    const { clock, taken, commit, applier } = setUp({ cells: 10_000 });
+    const { clock, taken, commit, state } = setUp({ cells: 10_000 });
 
     commit(everyEntries);
     let turns = 0;
@@ -79,7 +79,7 @@ describe('snapshots that are stored on PostgreSQL or etcd for all members', () =
 
     expect(turns).toBeGreaterThan(4);
     expect(taken).toEqual([{ index: everyEntries, rows: everyEntries }]);
-    expect(applier.appliedIndex).toBe(everyEntries + 5);
+    expect(state.appliedIndex).toBe(everyEntries + 5);
   });
 
   it('are taken by followers, and by the leader only if no follower takes them', async () => {

@@ -3,12 +3,8 @@
  * write all of them.
  */
 export class ByteWriter {
-  buffer: Buffer;
+  buffer: Buffer = Buffer.allocUnsafeSlow(16_384);
   length = 0;
-
-  constructor(capacity = 16_384) {
-    this.buffer = Buffer.allocUnsafeSlow(capacity);
-  }
 
   claim(bytes: number): number {
     const at = this.length;
