@@ -402,12 +402,9 @@ export class FileLogStore implements LogStore {
     }
   }
 
-  /**
-   * Rejects all pending appends when the store is closed while it cannot write. Unlike `#fail`, this does not mark the
-   * store as permanently failed.
-   */
-  #rejectPending(error: Error, group: CommitGroup): void {
-    const rejected = [group, ...this.#queue];
+  /** Rejects all pending appends. Unlike `#fail`, this does not mark the store as permanently failed. */
+  #rejectPending(error: Error, group?: CommitGroup): void {
+    const rejected = group === undefined ? this.#queue : [group, ...this.#queue];
     this.#queue = [];
     for (const each of rejected) each.reject(error);
   }
@@ -419,9 +416,7 @@ export class FileLogStore implements LogStore {
         ? cause
         : new StorageFailedError('write the log', this.#options.dataDir, { cause });
     this.#dead ??= error;
-    const rejected = group === undefined ? this.#queue : [group, ...this.#queue];
-    this.#queue = [];
-    for (const each of rejected) each.reject(error);
+    this.#rejectPending(error, group);
     if (!isFirst) return;
     this.#options.trace({ kind: 'failed', error });
     this.#options.onFailure(error);
