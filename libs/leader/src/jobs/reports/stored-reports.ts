@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { lastSlotOf } from '../../log-store/last-slot.js';
 import { type Slot, genesis } from '../../log-store/shared-log.js';
 import { type MemberReport, type ReportChannel, parseMemberReport } from './report-channel.js';
-import { SideLog, type SideLogPlace } from './side-log.js';
+import { SideLog, type SideLogPlace } from '../side-log.js';
 
 const retainedSlots = 1000;
 const trimEverySlots = 100;

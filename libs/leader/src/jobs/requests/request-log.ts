@@ -8,7 +8,7 @@ import {
   LeaderError,
   NoLeaderError,
 } from '../../primitives/errors/leader-errors.js';
-import { SideLog } from '../reports/side-log.js';
+import { SideLog } from '../side-log.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { RequestPosition } from '../core/job-record.js';
 import type { JobRequest } from '../core/job-request.js';

@@ -1,6 +1,6 @@
-import type { SharedLog, SharedLogEngine } from '../../log-store/shared-log.js';
-import { openUntraced } from '../../log-store/untraced-log.js';
-import type { Clock, Timer } from '../../primitives/clock.js';
+import type { SharedLog, SharedLogEngine } from '../log-store/shared-log.js';
+import { openUntraced } from '../log-store/untraced-log.js';
+import type { Clock, Timer } from '../primitives/clock.js';
 
 /** A reader also polls at this interval, because the server's notifications can get lost. */
 const pollMs = 2000;
