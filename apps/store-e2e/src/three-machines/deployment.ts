@@ -58,7 +58,7 @@ export class Deployment {
     await rm(this.folder, { recursive: true, force: true });
   }
 
-  /** Points the host names `toys-1` to `toys-3` at these places, for all machines at once. */
+  /** Points the host names `toys-1` to `toys-3` at these places, for all machines. */
   async resolveNames(places: readonly number[]): Promise<void> {
     const lines = places.map((place, offset) => `${addressOf(place)} toys-${offset + 1}\n`);
     await writeFile(join(this.folder, 'hosts'), `127.0.0.1 localhost\n${lines.join('')}`);

@@ -217,7 +217,7 @@ describe('log recovery of a corrupted data directory', () => {
       offset: reading.end,
       definite: true,
     });
-    await expect(rejection).rejects.toThrow(/Nothing was changed.*it may have voted/);
+    await expect(rejection).rejects.toThrow(/Nothing was changed.*with an empty folder.*Never give it an old copy/);
   });
 
   it('treats damage that precedes an intact frame as corruption, not as an interrupted write, even without the file that records what was acknowledged', async () => {

@@ -9,6 +9,6 @@ export function withRestoreAdvice(error: unknown, { members, isJoining }: GroupC
   const isOnlyCopy = members.length === 1 && !isJoining;
   if (!(error instanceof StorageDamagedError) || !isOnlyCopy) return error;
   return error.withAdvice(
-    'This group has no other member, so there is no other copy of the data: keep the folder, and restore it from a backup. In a group of three, the member would have fetched the data again.',
+    'This group has no other member, so there is no other copy of the data: keep the folder, and restore the whole application from a backup, because an old copy of this folder alone may contradict its other data. In a group of three, the member would have fetched the data again.',
   );
 }

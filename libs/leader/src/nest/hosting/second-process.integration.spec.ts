@@ -105,6 +105,8 @@ describe('two processes with the same member id', () => {
 
     expect(responses.map(({ status }) => status)).toEqual(responses.map(() => 200));
     expect(logged.filter((line) => line.includes('TWO PROCESSES ARE MEMBER n2: boots Q and P'))).toHaveLength(1);
+    // An operator cannot call the package's routes in a deployment that signs its calls.
+    expect(logged.join('\n')).not.toContain('/leader/status');
     const { bootId } = (await (await fetch(`${n1.url}/leader/status`)).json()) as { bootId: string };
     expect(responses.at(-1)?.headers.get('x-leader-boot')).toBe(bootId);
   });
