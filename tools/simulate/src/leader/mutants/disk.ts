@@ -8,7 +8,7 @@ export const disk = mutantsIn('libs/leader/src', { source, breaks: 'Durability' 
     name: 'acknowledged-before-sync',
     description: 'A batch is acknowledged while it is only in the page cache.',
     rule: 'A batch is acknowledged only after its frame is synced.',
-    where: 'log-store/file-log-store',
+    where: 'log-store/file-log-store › on a simulated disk',
     edits: [
       ['log-store/log-writer.ts', '    if (active.file.writesThrough !== true) await active.file.syncData();\n', ''],
     ],
