@@ -5,7 +5,7 @@ export default [
   ...workspace,
   layers(import.meta.dirname, [
     ['nest/leader.module', 'jobs/page'], // the modules that an application imports
-    ['jobs/nest/leader-jobs', 'jobs/nest/job-routes'], // providers that pass a call to the jobs of a group
+    ['jobs/nest/leader-jobs'], // the provider that passes a call to the jobs of a group
     ['nest', 'offline'], // assembly, decorators and routes; a group's state without a running member
     ['jobs'], // an extension of a group, of which nothing below knows
     ['nest/decorators/method-marks', 'nest/hosting/foreign-providers'], // metadata of providers

@@ -1,4 +1,9 @@
-import { GroupStoppedError, IndeterminateError, UnknownJobError } from '../primitives/errors/leader-errors.js';
+import {
+  GroupStoppedError,
+  IndeterminateError,
+  JobRefusedError,
+  UnknownJobError,
+} from '../primitives/errors/leader-errors.js';
 import type { Election } from '../group/election/election.js';
 import { atLeader } from '../group/observing/leader-calls.js';
 import { JobPlacement } from './placement/job-placement.js';
@@ -11,6 +16,7 @@ import { JobLedger } from './core/job-ledger.js';
 import type { AttemptOwner, JobsEntry, StoredRow } from './core/job-record.js';
 import type { JobResponse, JobCaller, JobReceipt, JobRequest } from './core/job-request.js';
 import { type JobTarget, recordName, targetOf } from './core/record-name.js';
+import { jobCalls } from './job-calls.js';
 import { JobLists } from './job-lists.js';
 import type { JobObserver, ObservedRun } from './job-observers.js';
 import { JobRuntime } from './job-runtime.js';
@@ -39,6 +45,8 @@ export interface GroupJobsOptions {
   readonly schedulesMax?: number | undefined;
   /** Set if the `pauseJobs` option is set. It marks the jobs that were paused (see `InitialPause`). */
   readonly pauseMark?: string | undefined;
+  /** Returns whether other processes may send job requests over HTTP. By default, they may. */
+  readonly acceptsCalls?: () => boolean;
 }
 
 /** The connections through which this process's jobs communicate with other processes. */
@@ -165,6 +173,15 @@ export class GroupJobs {
   extension(links: JobLinks): GroupExtension {
     return {
       state: replicatedJobs(this.ledger),
+      calls: jobCalls({
+        request: async (request, timeoutMs) => {
+          if (this.options.acceptsCalls?.() === false) throw new JobRefusedError(request.job, 'noSecret');
+          return this.take(this.running.replica, request, timeoutMs);
+        },
+        report: (report) => {
+          if (!this.received(report)) throw this.running.replica.notLeader();
+        },
+      }),
       attach: (replica) => this.attach(replica, links),
       update: () => this.update(),
       finish: () => this.finish(),

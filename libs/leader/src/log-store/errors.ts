@@ -190,6 +190,6 @@ const rejections: ReadonlyMap<string | undefined, string> = new Map([
 
 const fullDiskCodes: ReadonlySet<string | undefined> = new Set(['ENOSPC', 'EDQUOT', 'EFBIG']);
 
-function messageOf(cause: unknown): string {
+export function messageOf(cause: unknown): string {
   return typeof cause === 'object' && cause !== null && 'message' in cause ? String(cause.message) : String(cause);
 }

@@ -32,7 +32,6 @@ import {
   soleGroupName,
   withGroups,
 } from './leader-module-options.js';
-import { JobRoutes } from '../jobs/nest/job-routes.js';
 import { LeaderJobs } from '../jobs/nest/leader-jobs.js';
 import { electionToken, membershipToken, replicatedLogToken } from './tokens.js';
 
@@ -155,7 +154,6 @@ export class LeaderModule implements NestModule {
         LaterModules,
         CallVerification,
         MemberRoutes,
-        JobRoutes,
         OwnListener,
         ProcessSockets,
         VerifiedCalls,
@@ -173,10 +171,9 @@ export class LeaderModule implements NestModule {
  * preference, it uses the first data directory of any group, the first PostgreSQL or etcd server, or memory.
  */
 function fenceStoreOf({ all }: LeaderGroups): Promise<FenceStore> | FenceStore {
-  const onDisk = all.find(({ config }) => config.ports.logStore === undefined && config.sharedLog === undefined);
-  if (onDisk !== undefined) return DurableFences.open(onDisk.config.dataDir);
-  const [config] = all.flatMap(({ config: { name, sharedLog } }) => (sharedLog ? [{ name, sharedLog }] : []));
-  return config === undefined ? new FenceMemory() : new SharedFences(config.sharedLog, config.name);
+  for (const { traits } of all) if (traits.logFolder !== undefined) return DurableFences.open(traits.logFolder);
+  for (const { traits, config } of all) if (traits.server) return new SharedFences(traits.server, config.name);
+  return new FenceMemory();
 }
 
 type Injectable = Extract<Provider, { provide: unknown; useFactory: unknown }>;

@@ -2,13 +2,15 @@ import type { ExtensionState } from '../replicated-log/applied-state.js';
 import type { GroupReplica } from './group-replica.js';
 
 /**
- * A feature, such as jobs, that is built on a group. The replica calls it, and knows nothing else about it.
- *
- * An extension registers its HTTP routes with `MemberRoutes.add`. A route belongs to the process, not to one group: it
- * must respond before the group is assembled, and its handler finds the group's name in the request.
+ * The handlers of `POST /leader/<name>`, by name. Each receives the parsed body, and returns the response. For a batch,
+ * a handler returns one promise for each item, and the response lists each item's result or error.
  */
+export type ExtensionCalls = Readonly<Record<string, (body: unknown) => unknown>>;
+
+/** A feature, such as jobs, that is built on a group. The replica calls it, and knows nothing else about it. */
 export interface GroupExtension {
   readonly state: ExtensionState;
+  readonly calls?: ExtensionCalls;
   /** Called once, when the replica has been created. */
   attach?(replica: GroupReplica): void;
   /** Called when the replica's status has changed, and when it has applied entries. */

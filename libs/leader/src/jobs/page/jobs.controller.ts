@@ -160,8 +160,7 @@ export class JobsController implements OnModuleInit {
 }
 
 function required(name: string | undefined): string {
-  if (name === undefined)
-    throw badRequest(['name: the query must contain the name of a job, for example ?name=nightly']);
+  if (name === undefined) throw badRequest('name: the query must contain the name of a job, for example ?name=nightly');
   return name;
 }
 
@@ -171,7 +170,7 @@ function numberOf(text: string | undefined): number | undefined {
 
 function booleanOf(parameter: string, text: string | undefined): boolean | undefined {
   if (text !== undefined && text !== 'true' && text !== 'false')
-    throw badRequest([`${parameter}: must be true or false`]);
+    throw badRequest(`${parameter}: must be true or false`);
   return text === undefined ? undefined : text === 'true';
 }
 

@@ -61,6 +61,26 @@ export interface AssembledGroup {
   start(): Promise<void>;
 }
 
+/** The properties of a group's mode that the rest of the module needs, some of them before the group is assembled. */
+export interface GroupTraits {
+  /** The engine, if a server stores the log. Other data of the process, such as fencing tokens, can go there too. */
+  readonly server?: SharedLogEngine;
+  /** The folder of the log, if this process stores it on its own disk. */
+  readonly logFolder?: string | undefined;
+  /** Whether other members open streams to this process, to send Raft messages. */
+  readonly hasPeerStreams: boolean;
+  /** Whether a member's URL reaches only that member. Otherwise, members may share a URL or have no listener. */
+  readonly ownsUrl: boolean;
+  /** Whether only the leader reports that it is not fit to lead. Otherwise, an unfit follower reports it too. */
+  readonly reportsFitnessAsLeader: boolean;
+}
+
+export function traitsOf({ sharedLog: server, dataDir, ports }: GroupConfig): GroupTraits {
+  if (server !== undefined) return { server, hasPeerStreams: false, ownsUrl: false, reportsFitnessAsLeader: false };
+  const logFolder = ports.logStore === undefined ? dataDir : undefined;
+  return { logFolder, hasPeerStreams: ports.transport === undefined, ownsUrl: true, reportsFitnessAsLeader: true };
+}
+
 /** Chooses a group's mode, and builds the group: on PostgreSQL or etcd, on embedded Raft, or as an observer of Raft. */
 export async function assembleGroup(
   declared: GroupDeclaration,

@@ -22,7 +22,14 @@ import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import type { HttpPeerTransport } from '../../wire/transport/http-peer-transport.js';
 import { MemberRejections } from '../../wire/transport/member-rejections.js';
 import { isColocated, processSocketOf } from '../http/process-socket.js';
-import { type AssembledGroup, type GroupParts, assembleGroup, observerChecks } from './assemble-group.js';
+import {
+  type AssembledGroup,
+  type GroupParts,
+  type GroupTraits,
+  assembleGroup,
+  observerChecks,
+  traitsOf,
+} from './assemble-group.js';
 import { catchUpAtStart } from './catch-up-at-start.js';
 import { clusterWorkerProblem } from './cluster-worker.js';
 import { type GroupDeclaration, configOf } from './group-declaration.js';
@@ -96,6 +103,11 @@ export class HostedGroup {
 
   get config(): GroupConfig {
     return this.parsed;
+  }
+
+  /** @internal */
+  get traits(): GroupTraits {
+    return traitsOf(this.config);
   }
 
   /** @internal An alternative to passing `basePath` to `start`. */
@@ -236,7 +248,7 @@ export class HostedGroup {
       history: this.replica?.history ?? 'unknown',
       beganWith: this.replica?.beganWith ?? [],
       groupId: this.peerIdentities?.own.isSettled === true ? (this.peerIdentities.own.id ?? null) : null,
-      sharesLog: this.config.sharedLog !== undefined,
+      sharesLog: this.traits.server !== undefined,
       digest: this.replica?.state.digest() ?? null,
       commands: this.commands,
       commandsNeeded: this.commandsNeeded,

@@ -11,10 +11,10 @@ import {
 import { ApplicationConfig, DiscoveryService, HttpAdapterHost, MetadataScanner, ModulesContainer } from '@nestjs/core';
 import { take } from 'rxjs';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
+import { messageOf } from '../../log-store/errors.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import { completeGroup } from '../../group/options/group-settings.js';
 import type { GroupOptions } from '../../group/options/group-options.js';
-import type { GroupJobsOptions } from '../../jobs/group-jobs.js';
 import type { JobEnded } from '../../jobs/job-views.js';
 import { pathBeforeRoutes } from '../http/path-of-routes.js';
 import type { LeaderModuleOptions } from '../leader-module-options.js';
@@ -84,7 +84,7 @@ export class LeaderGroups
     if (problems.length > 0) throw new InvalidOptionsError('LeaderModule', problems);
     const completed = options.groups.map((group) => completeGroup(group));
     this.openByDefault = completed.filter(({ isOpenByDefault }) => isOpenByDefault).map(({ name }) => name);
-    this.groups = new Map(completed.map((group) => [group.name, new HostedGroup(group, jobOptionsOf(group, options))]));
+    this.groups = new Map(completed.map((group) => [group.name, this.host(group)]));
     this.logger = options.logger ?? new Logger('LeaderModule');
     this.metrics = options.metrics === false ? undefined : new LeaderMetrics(options.metrics);
   }
@@ -192,6 +192,16 @@ export class LeaderGroups
     }
   }
 
+  private host(options: GroupOptions): HostedGroup {
+    const fingerprint = options.auth === 'none' ? undefined : options.auth.fingerprints?.[0];
+    const group: HostedGroup = new HostedGroup(options, {
+      schedulesMax: this.options.jobs?.schedulesMax,
+      pauseMark: options.pauseJobs === true ? (fingerprint ?? 'none') : undefined,
+      acceptsCalls: () => this.acceptsJobRequests(group),
+    });
+    return group;
+  }
+
   private get waitsForListener(): boolean {
     const { httpAdapter, listening } = this.adapterHost;
     // Despite its type, `httpAdapter` is null in an application without HTTP.
@@ -249,7 +259,7 @@ export class LeaderGroups
       basePath: this.basePath,
       onlyJobs: needsLeader || this.memberStreams.hasAdded(group) ? undefined : { hasJobs },
     });
-    const tables = group.config.sharedLog?.tablesOf?.(name);
+    const tables = group.traits.server?.tablesOf?.(name);
     const ormWarning = tables && mikroOrmWarning(this.discovery, tables);
     if (ormWarning !== undefined) this.logger.warn(`[${name}] ${ormWarning}`);
     if (group.jobs.startsPaused)
@@ -263,8 +273,8 @@ export class LeaderGroups
   }
 
   private observer(group: HostedGroup): ReplicaObserver {
-    const { name, sharedLog } = group.config;
-    const server = sharedLog?.server ?? 'the server';
+    const { name } = group.config;
+    const server = group.traits.server?.server ?? 'the server';
     const counted = this.metrics?.observer(group) ?? {};
     return {
       ...counted,
@@ -287,7 +297,7 @@ export class LeaderGroups
       fitness: (unfitReason) => {
         if (unfitReason === undefined) this.logger.log(`[${name}] this replica is fit to lead again`);
         else if (group.isObserver) return;
-        else if (sharedLog !== undefined)
+        else if (!group.traits.reportsFitnessAsLeader)
           this.logger.warn(
             `[${name}] this replica is not fit to lead (${unfitReason}), and will not seek leadership until it is`,
           );
@@ -341,11 +351,6 @@ export class LeaderGroups
   }
 }
 
-function jobOptionsOf({ auth, pauseJobs }: GroupOptions, { jobs }: LeaderModuleOptions): GroupJobsOptions {
-  const fingerprint = auth === 'none' ? undefined : auth.fingerprints?.[0];
-  return { schedulesMax: jobs?.schedulesMax, pauseMark: pauseJobs === true ? (fingerprint ?? 'none') : undefined };
-}
-
 /** Returns advice on the usual cause when a member's URL responds with this status. */
 function adviceAbout(status: number, auth: CallAuthenticator | 'none'): string {
   if (status === 404)
@@ -359,8 +364,4 @@ function adviceAbout(status: number, auth: CallAuthenticator | 'none'): string {
   return auth.verify === undefined
     ? 'Do all members have the same auth, and does no other guard reject them?'
     : 'Do all members have the same auth?';
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

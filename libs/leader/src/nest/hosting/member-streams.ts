@@ -67,9 +67,9 @@ export class MemberStreams {
   }
 
   private serviceOf(group: HostedGroup): { readonly path: string; readonly service: StreamService } | undefined {
-    const { name, nodeId, auth, ports, sharedLog } = group.config;
+    const { name, nodeId, auth } = group.config;
     const secret = peerStreamSecret(auth, name);
-    if (secret === undefined || ports.transport !== undefined || sharedLog !== undefined) return undefined;
+    if (secret === undefined || !group.traits.hasPeerStreams) return undefined;
     const service = peerStreamService({
       group: name,
       self: nodeId,

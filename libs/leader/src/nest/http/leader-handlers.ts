@@ -1,5 +1,6 @@
 import { NotFoundException } from '@nestjs/common';
 import type { GroupMember } from '../../primitives/member.js';
+import { InvalidCallError, parseCall } from '../../wire/calls/parse-call.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import type { ReplicaStatus } from '../hosting/replica-status.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
@@ -7,8 +8,6 @@ import {
   type LeaderHint,
   type Nomination,
   type TransferRequest,
-  badRequest,
-  parse,
   parseMemberChange,
   requestedGroup,
 } from './requests.js';
@@ -52,7 +51,7 @@ export class LeaderHandlers {
    * forgets the leader. A member does neither if it has just received a message from a leader.
    */
   nominate(body: unknown): HintResponse {
-    const nomination = parse<Nomination>(body, {
+    const nomination = parseCall<Nomination>(body, {
       group: 'optionalName',
       observedTerm: 'term',
       nominee: 'name',
@@ -69,7 +68,7 @@ export class LeaderHandlers {
    * view differs from this replica's.
    */
   hint(body: unknown): HintResponse {
-    const hint = parse<LeaderHint>(body, { group: 'optionalName', term: 'term', leader: 'name' });
+    const hint = parseCall<LeaderHint>(body, { group: 'optionalName', term: 'term', leader: 'name' });
     const group = requestedGroup(this.groups, hint.group);
     this.checkMember(group, 'leader', hint.leader);
     const { term, leader } = group.election.state();
@@ -84,7 +83,7 @@ export class LeaderHandlers {
 
   /** Transfers leadership, and responds when another member has become the leader. */
   async transfer(body: unknown): Promise<HintResponse> {
-    const { group: name, to } = parse<TransferRequest>(body ?? {}, { group: 'optionalName', to: 'optionalName' });
+    const { group: name, to } = parseCall<TransferRequest>(body ?? {}, { group: 'optionalName', to: 'optionalName' });
     const group = requestedGroup(this.groups, name);
     if (to !== undefined) this.checkMember(group, 'to', to);
     await group.election.transferLeadership(to);
@@ -111,7 +110,7 @@ export class LeaderHandlers {
   private checkMember(group: HostedGroup, property: string, id: string): void {
     const members = group.replica?.members ?? group.config.members;
     if (!members.some((member) => member.id === id))
-      throw badRequest([`${property}: not a member of group ${group.config.name}`]);
+      throw new InvalidCallError(`${property}: not a member of group ${group.config.name}`);
   }
 }
 

@@ -6,6 +6,7 @@ import { serviceCallPath } from '../hosting/service-calls/service-call.js';
 import { continueTrace } from '../../primitives/tracing.js';
 import { groupHeader } from '../../wire/group-id/introduction.js';
 import { UnverifiedCallError } from './call-verification.js';
+import { callExtension } from './extension-calls.js';
 import { LeaderHandlers } from './leader-handlers.js';
 import { type MemberCall, type MemberReply, contentOf, groupNamedIn } from './member-call.js';
 import { ObserverHandlers } from './observer-handlers.js';
@@ -13,7 +14,7 @@ import { NodeReply } from './node-reply.js';
 import { rejectOtherGroup } from './other-group.js';
 import { PeerMessages } from './peer-messages.js';
 import { requestedGroup } from './requests.js';
-import { toHttp } from './leader-error-response.js';
+import { toHttp, withHttpErrors } from './leader-error-response.js';
 
 interface RouteRequest {
   readonly query: { readonly group?: string; readonly name?: string; readonly after?: string };
@@ -30,7 +31,7 @@ type RouteHandler = (request: RouteRequest) => unknown;
  */
 @Injectable()
 export class MemberRoutes {
-  private readonly handlers: Map<string, RouteHandler>;
+  private readonly handlers: ReadonlyMap<string, RouteHandler>;
   private readonly peers: PeerMessages;
 
   constructor(private readonly groups: LeaderGroups) {
@@ -46,19 +47,16 @@ export class MemberRoutes {
       ['POST /leader/transfers', ({ body }) => leader.transfer(body)],
       ['GET /leader/members', ({ query }) => leader.members(query.group)],
       ['POST /leader/members', ({ body }) => leader.changeMembers(body)],
-      ['GET /leader/log', ({ query }) => observers.log(query.group, query.after)],
-      ['POST /leader/read-index', ({ body }) => observers.readIndex(body)],
-      ['POST /leader/proposals', ({ body }) => observers.propose(body)],
+      ['GET /leader/log', ({ query }) => withHttpErrors(() => observers.log(query.group, query.after))],
+      ['POST /leader/read-index', ({ body }) => withHttpErrors(() => observers.readIndex(body))],
+      ['POST /leader/proposals', ({ body }) => withHttpErrors(() => observers.propose(body))],
+      ['POST /leader/job-requests', ({ body }) => callExtension(groups, 'job-requests', body)],
+      ['POST /leader/reports', ({ body }) => callExtension(groups, 'reports', body)],
       [
         `POST ${serviceCallPath}`,
         ({ query, body, socket }) => groups.memberStreams.posted.handle(groups.find(query.group), body, socket),
       ],
     ]);
-  }
-
-  /** Registers the handler of an extension's route. `LeaderController` must declare the route too. */
-  add(route: string, handler: RouteHandler): void {
-    this.handlers.set(route, handler);
   }
 
   /** @param route - The method and path, without any prefix that the application or a proxy has added. */

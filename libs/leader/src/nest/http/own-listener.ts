@@ -62,8 +62,7 @@ export class OwnListener implements OnApplicationBootstrap, OnApplicationShutdow
     const { config, isObserver, jobs } = group;
     if (isObserver || config.ports.transport !== undefined) return false;
     // On PostgreSQL or etcd, jobs need no listener. With `listen`, it lets followers detect that this process has ended.
-    const hasOptionalListener =
-      config.sharedLog !== undefined && jobs.declaresAny && this.groups.options.listen !== undefined;
+    const hasOptionalListener = !group.traits.ownsUrl && jobs.declaresAny && this.groups.options.listen !== undefined;
     return (
       config.members.length > 1 || config.isJoining || hasOptionalListener || this.groups.memberStreams.hasAdded(group)
     );

@@ -24,7 +24,7 @@ export class ProcessSockets implements OnModuleInit, OnApplicationShutdown {
   onModuleInit(): void {
     // Despite its type, `httpAdapter` is null in an application without HTTP.
     const application = this.adapterHost.httpAdapter?.getHttpServer() as ApplicationServer | undefined;
-    const onServers = this.groups.all.filter(({ config }) => config.sharedLog !== undefined);
+    const onServers = this.groups.all.filter(({ traits }) => !traits.ownsUrl);
     application?.once('listening', () => {
       this.servers = onServers.flatMap(
         ({ bootId, config: { auth } }) =>

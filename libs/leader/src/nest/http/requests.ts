@@ -1,4 +1,5 @@
 import { BadRequestException, NotFoundException } from '@nestjs/common';
+import { InvalidCallError, parseCall } from '../../wire/calls/parse-call.js';
 import { problemDetails } from './problem-details.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import type { LeaderGroups } from '../hosting/leader-groups.js';
@@ -40,12 +41,10 @@ export interface MemberChange {
   readonly priority: number | undefined;
 }
 
-type Fields = Readonly<Record<string, 'term' | 'optionalTerm' | 'name' | 'optionalName' | 'any'>>;
-
 const changes = ['addLearner', 'promote', 'demote', 'remove'];
 
 export function parseMemberChange(body: unknown): MemberChange {
-  const parsed = parse<MemberChange>(body, {
+  const parsed = parseCall<MemberChange>(body, {
     group: 'optionalName',
     change: 'name',
     id: 'name',
@@ -53,45 +52,18 @@ export function parseMemberChange(body: unknown): MemberChange {
     priority: 'optionalTerm',
   });
   const { change, url, priority } = parsed;
-  if (!changes.includes(change)) throw badRequest([`change: must be one of ${changes.join(', ')}`]);
+  if (!changes.includes(change)) throw new InvalidCallError(`change: must be one of ${changes.join(', ')}`);
   const isNew = change === 'addLearner';
   if (isNew !== (url !== undefined) || isNew !== (priority !== undefined))
-    throw badRequest([
+    throw new InvalidCallError(
       isNew ? 'url and priority: required for a new member' : 'url and priority: allowed only for a new member',
-    ]);
+    );
   return parsed;
 }
 
-// Validation is written by hand, because a few small bodies need no library and these routes must stay fast under heavy
-// load.
-export function parse<T>(body: unknown, fields: Fields): T {
-  if (typeof body !== 'object' || body === null || Array.isArray(body))
-    throw badRequest(['the body must be a JSON object']);
-  const values = body as Record<string, unknown>;
-  const problems = Object.keys(values)
-    .filter((name) => !Object.hasOwn(fields, name))
-    .map((name) => `${name}: unknown property`);
-  for (const [name, kind] of Object.entries(fields)) {
-    const value = Object.hasOwn(values, name) ? values[name] : undefined;
-    if (kind === 'term' && !(Number.isSafeInteger(value) && (value as number) >= 0))
-      problems.push(`${name}: must be a non-negative integer`);
-    if (kind === 'optionalTerm' && value !== undefined && !(Number.isSafeInteger(value) && (value as number) >= 0))
-      problems.push(`${name}: must be a non-negative integer or omitted`);
-    if (kind === 'name' && !isName(value)) problems.push(`${name}: must be a string of 1–128 characters`);
-    if (kind === 'optionalName' && value !== undefined && !isName(value))
-      problems.push(`${name}: must be a string of 1–128 characters or omitted`);
-  }
-  if (problems.length > 0) throw badRequest(problems);
-  return Object.fromEntries(Object.keys(fields).map((name) => [name, values[name]])) as T;
-}
-
-function isName(value: unknown): boolean {
-  return typeof value === 'string' && value.length >= 1 && value.length <= 128;
-}
-
 /** Builds a 400 error with an RFC 9457 body, for a request that was not executed. */
-export function badRequest(problems: readonly string[]): BadRequestException {
-  return new BadRequestException(problemDetails(400, problems.join('; ')));
+export function badRequest(problem: string): BadRequestException {
+  return new BadRequestException(problemDetails(400, problem));
 }
 
 /** @throws NotFoundException if this process has no group with the name that a request specifies. */

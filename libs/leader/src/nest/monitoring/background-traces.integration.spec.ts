@@ -11,7 +11,7 @@ import type { GroupSettings } from '../../group/options/group-settings.js';
 import { currentStorableTrace } from '../../primitives/tracing.js';
 import { sharedSecret } from '../../wire/signing/shared-secret.js';
 import { OnElected } from '../decorators/leadership-hooks.decorator.js';
-import { parseJobCall } from '../../jobs/nest/job-routes.js';
+import { parseJobCall } from '../../jobs/job-calls.js';
 import { memoryEngine } from '../../../test/http/memory-engine.js';
 import { temporaryFolder } from '../../../test/after-test.js';
 import { LeaderModule } from '../leader.module.js';

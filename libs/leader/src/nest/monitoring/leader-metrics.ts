@@ -201,10 +201,10 @@ function replicationLag({ replica }: HostedGroup): number {
   return Math.max(0, ...replica.running.progress().map(({ matchIndex }) => lastLogIndex - matchIndex));
 }
 
-async function freeDiskBytes({ config }: HostedGroup): Promise<Reading> {
-  if (config.sharedLog !== undefined || config.ports.logStore !== undefined) return undefined;
+async function freeDiskBytes({ traits: { logFolder } }: HostedGroup): Promise<Reading> {
+  if (logFolder === undefined) return undefined;
   try {
-    const { bavail, bsize } = await statfs(config.dataDir);
+    const { bavail, bsize } = await statfs(logFolder);
     return bavail * bsize;
   } catch {
     // Omit the metric: the data directory does not exist before startup, and a failing disk must not fail the scrape of
@@ -213,8 +213,8 @@ async function freeDiskBytes({ config }: HostedGroup): Promise<Reading> {
   }
 }
 
-function logServerSilentSeconds({ config, replica }: HostedGroup): Reading {
-  if (config.sharedLog === undefined) return undefined;
+function logServerSilentSeconds({ traits, replica }: HostedGroup): Reading {
+  if (traits.server === undefined) return undefined;
   return replica?.status === undefined ? Infinity : replica.running.leaderContactAgeMs() / 1000;
 }
 
