@@ -8,8 +8,15 @@ export interface ThrottlingProxy {
 
 const stepMs = 10;
 
-/** Starts a TCP proxy to a local server. It throttles the server's responses to `bytesPerSecond` on each connection. */
-export async function startThrottlingProxy(port: number, bytesPerSecond: number): Promise<ThrottlingProxy> {
+/**
+ * Starts a TCP proxy to a local server. It throttles the server's responses to `bytesPerSecond` on each connection, and
+ * delays each part of a response by `delayMs`.
+ */
+export async function startThrottlingProxy(
+  port: number,
+  bytesPerSecond: number,
+  delayMs = 0,
+): Promise<ThrottlingProxy> {
   const sockets = new Set<Socket>();
   const server = createServer((near) => {
     const far = connect(port, '127.0.0.1');
@@ -23,6 +30,7 @@ export async function startThrottlingProxy(port: number, bytesPerSecond: number)
     near.pipe(far);
     void (async () => {
       for await (const chunk of far as AsyncIterable<Buffer>) {
+        if (delayMs > 0) await sleep(delayMs);
         near.write(chunk);
         await sleep(Math.max(stepMs, (chunk.length / bytesPerSecond) * 1000));
       }

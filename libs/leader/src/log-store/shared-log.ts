@@ -11,6 +11,8 @@ export interface Slot {
   readonly record: Uint8Array;
 }
 
+export type SlotPosition = Pick<Slot, 'slot' | 'id'>;
+
 /** The first record of every log. `SharedLog.open` creates it, and everything that members append follows it. */
 export const genesis = { slot: 0, id: 'genesis' } as const;
 
@@ -85,6 +87,17 @@ export interface SharedLog {
    * The call also rejects if the slot has since been trimmed, because the outcome can then no longer be determined.
    */
   append(slot: number, after: SlotId, id: SlotId, record: Uint8Array): Promise<'appended' | 'refused'>;
+  /**
+   * Writes `record` after whichever slot is the last one, provided that the log still contains `after`. Concurrent
+   * writers take turns, so that a slow one cannot starve. Without this method, writers compete with `append`.
+   *
+   * - A number is the slot that has the id `id`, with the guarantee of `appended`. Repeating a call writes no second slot.
+   * - `refused` means that this call wrote nothing. An earlier call with an unknown outcome may still have written.
+   * - A rejection means that the outcome is *unknown*, and the caller should repeat the same call.
+   */
+  appendAtEnd?(after: Pick<Slot, 'slot' | 'id'>, id: SlotId, record: Uint8Array): Promise<number | 'refused'>;
+  /** Returns the last slot, which need not be durable yet. Without this method, callers search for it with `read`. */
+  last?(): Promise<Slot | undefined>;
   /**
    * Reads up to `slotsMax` slots starting at `from`, in order and without gaps. If the first returned slot is after
    * `from`, the earlier slots have been trimmed.

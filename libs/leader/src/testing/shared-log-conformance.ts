@@ -86,6 +86,43 @@ const behaviours: Readonly<Record<string, (logs: SharedLogsUnderTest) => Promise
     assert.deepEqual(await idsFrom(first, 0), ['0 genesis', '1 s1', '2 s2', '3 s3']);
   },
 
+  'stores each of several concurrent writes at the end, if it has appendAtEnd': async ({ first, second }) => {
+    if (first.appendAtEnd === undefined) return;
+    const ids = ['w0', 'w1', 'w2', 'w3', 'w4', 'w5'];
+
+    const slots = await Promise.all(
+      ids.map(async (id, at) => (at % 2 === 0 ? first : second).appendAtEnd?.(genesis, id, bytes(id))),
+    );
+
+    assert.deepEqual(await idsFrom(first, 1), ids.map((id, at) => `${slots[at]} ${id}`).sort());
+  },
+
+  'recognizes a retried write at the end, and refuses it once the slot it saw is gone': async ({ first, second }) => {
+    if (first.appendAtEnd === undefined) return;
+    const seen = { slot: 1, id: 's1' };
+    const record = Uint8Array.from({ length: 256 }, (_, value) => value);
+    await fill(second, 2);
+
+    assert.equal(await first.appendAtEnd(seen, 'own', record), 3);
+    assert.equal(await second.append(4, 'own', 's4', bytes('x')), 'appended');
+    assert.equal(await first.appendAtEnd(seen, 'own', record), 3);
+    assert.equal(await first.appendAtEnd({ slot: 1, id: 'other' }, 'late', record), 'refused');
+    await second.trim(2);
+    assert.equal(await first.appendAtEnd(seen, 'late', record), 'refused');
+
+    assert.deepEqual(await idsFrom(second, 0), ['2 s2', '3 own', '4 s4']);
+    assert.deepEqual([...((await second.read(3, 1))[0]?.record ?? [])], [...record]);
+  },
+
+  'returns the last slot, if it has last': async ({ first, second }) => {
+    if (second.last === undefined) return;
+    assert.equal((await second.last())?.id, genesis.id);
+
+    await fill(first, 3);
+
+    assert.deepEqual(await second.last(), (await second.read(3, 1))[0]);
+  },
+
   'reads the requested number of slots from any position': async ({ first, second }) => {
     await fill(first, 12);
 

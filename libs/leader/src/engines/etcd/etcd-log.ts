@@ -5,13 +5,16 @@ import {
   SharedLogRefusedError,
   type Slot,
   type SlotId,
+  type SlotPosition,
   type StoredSnapshot,
 } from '../../log-store/shared-log.js';
 import { rejectTooLarge } from '../shared-log/snapshot-too-large-error.js';
+import { appendInTurn } from './append-in-turn.js';
 import { conditionOf } from './etcd-condition.js';
 import { EtcdError, isStorageFull } from './etcd-error.js';
 import { EtcdGateway, type EtcdGatewayOptions } from './etcd-gateway.js';
-import { base64, type KeyValue, put, type RangeResponse, type TxnResponse } from './etcd-messages.js';
+import { EtcdLogKeys, slotIn, slotOf, valueOf } from './etcd-log-keys.js';
+import { base64, put, type RangeResponse, type TxnResponse } from './etcd-messages.js';
 import { EtcdSnapshots } from './etcd-snapshots.js';
 import { watchKey } from './etcd-watch.js';
 
@@ -21,8 +24,6 @@ export interface EtcdLogOptions extends EtcdGatewayOptions {
   readonly maxSnapshotBytes: number;
 }
 
-const slotDigits = 16;
-const separator = '\n';
 /**
  * The approximate size limit of one read. A reader that is far behind catches up in steps, so that each response
  * arrives before the timeout.
@@ -34,6 +35,7 @@ const readBytes = 4 * 1024 * 1024;
  *
  * - `log/<slot>` contains the id of the write, a line feed and the record.
  * - `tail` changes with each append, so that readers can watch it.
+ * - `turn/<id>` is the ticket of a writer that waits to append (see `appendInTurn`).
  * - `snapshot/head` identifies the parts of the latest snapshot.
  */
 export class EtcdLog implements SharedLog {
@@ -41,14 +43,15 @@ export class EtcdLog implements SharedLog {
   private readonly gateway: EtcdGateway;
   private readonly wakes = new Set<() => void>();
   private readonly ending = new AbortController();
-  private readonly root: string;
+  private readonly keys: EtcdLogKeys;
   private readonly snapshots: EtcdSnapshots;
   private watching: Promise<void> | undefined;
 
   constructor(private readonly options: EtcdLogOptions) {
-    this.root = `${options.prefix}${options.group}/`;
-    this.gateway = new EtcdGateway(options, this.root);
-    this.snapshots = new EtcdSnapshots(this.gateway, this.root);
+    const root = `${options.prefix}${options.group}/`;
+    this.keys = new EtcdLogKeys(root);
+    this.gateway = new EtcdGateway(options, root);
+    this.snapshots = new EtcdSnapshots(this.gateway, root);
   }
 
   async open(): Promise<void> {
@@ -56,29 +59,19 @@ export class EtcdLog implements SharedLog {
     if (rejections.length > 0) throw this.rejection(rejections);
     await this.begin();
     this.advice = advice;
-    this.watching ??= watchKey(this.gateway, base64(`${this.root}tail`), () => this.wake(), this.ending.signal);
+    this.watching ??= watchKey(this.gateway, this.keys.tail, () => this.wake(), this.ending.signal);
   }
 
   async append(slot: number, after: SlotId, id: SlotId, record: Uint8Array): Promise<'appended' | 'refused'> {
-    const key = this.keyOf(slot);
-    const before = this.keyOf(slot - 1);
+    const { keys } = this;
+    const key = keys.keyOf(slot);
     const response = await this.gateway.call<TxnResponse>('/v3/kv/txn', {
-      compare: [
-        { key, target: 'CREATE', create_revision: '0' },
-        // The two comparisons check that the previous slot's value starts with the id `after` and a line feed, which
-        // sorts between `\t` and `\v`. Comparing revisions would be unsafe, because after a restore from a backup the
-        // same revision can refer to a different write.
-        { key: before, target: 'VALUE', result: 'GREATER', value: base64(`${after}\t`) },
-        { key: before, target: 'VALUE', result: 'LESS', value: base64(`${after}\v`) },
-      ],
-      success: [
-        put(key, Buffer.concat([Buffer.from(`${id}${separator}`), record])),
-        put(base64(`${this.root}tail`), String(slot)),
-      ],
+      compare: keys.isNext(slot, after),
+      success: keys.store(slot, id, record),
       // These reads are part of the transaction. A separate read could be served by a lagging member, and a write that
       // had succeeded would then be reported as rejected.
       failure: [
-        { request_range: { key: this.keyOf(genesis.slot), range_end: this.logEnd, limit: '1', keys_only: true } },
+        { request_range: { key: keys.keyOf(genesis.slot), range_end: keys.logEnd, limit: '1', keys_only: true } },
         { request_range: { key } },
       ],
     });
@@ -89,14 +82,22 @@ export class EtcdLog implements SharedLog {
     return there !== undefined && slotIn(there).id === id ? 'appended' : 'refused';
   }
 
+  appendAtEnd(after: SlotPosition, id: SlotId, record: Uint8Array): Promise<number | 'refused'> {
+    return appendInTurn({ gateway: this.gateway, keys: this.keys, callMs: this.options.callMs }, after, { id, record });
+  }
+
+  async last(): Promise<Slot | undefined> {
+    return (await this.read(await this.lastSlot(), 1))[0];
+  }
+
   async read(from: number, slotsMax: number): Promise<readonly Slot[]> {
     const slots: Slot[] = [];
     let bytes = 0;
     for (let limit = 1; slots.length < slotsMax && bytes < readBytes; limit *= 2) {
       const next = slots.length === 0 ? from : (slots.at(-1) as Slot).slot + 1;
       const response = this.gateway.call<RangeResponse>('/v3/kv/range', {
-        key: this.keyOf(next),
-        range_end: this.logEnd,
+        key: this.keys.keyOf(next),
+        range_end: this.keys.logEnd,
         limit: String(Math.min(limit, slotsMax - slots.length)),
       });
       // If a later page times out, return the log records read so far. The next read requests the rest, starting with a
@@ -131,11 +132,9 @@ export class EtcdLog implements SharedLog {
   }
 
   async trim(before: number): Promise<void> {
-    const last = await this.gateway.call<RangeResponse>('/v3/kv/range', { key: base64(`${this.root}tail`) });
-    const lastSlot = Number(Buffer.from(last.kvs?.[0]?.value ?? '', 'base64').toString() || genesis.slot);
     await this.gateway.call('/v3/kv/deleterange', {
-      key: this.keyOf(genesis.slot),
-      range_end: this.keyOf(Math.min(before, lastSlot)),
+      key: this.keys.keyOf(genesis.slot),
+      range_end: this.keys.keyOf(Math.min(before, await this.lastSlot())),
     });
   }
 
@@ -144,12 +143,17 @@ export class EtcdLog implements SharedLog {
     await this.gateway.close();
   }
 
+  private async lastSlot(): Promise<number> {
+    const { kvs } = await this.gateway.call<RangeResponse>('/v3/kv/range', { key: this.keys.tail });
+    return Number(Buffer.from(kvs?.[0]?.value ?? '', 'base64').toString() || genesis.slot);
+  }
+
   private async begin(): Promise<void> {
-    const began = base64(`${this.root}began`);
+    const began = base64(`${this.keys.root}began`);
     try {
       await this.gateway.call('/v3/kv/txn', {
         compare: [{ key: began, target: 'CREATE', create_revision: '0' }],
-        success: [put(began, '1'), put(this.keyOf(genesis.slot), `${genesis.id}${separator}`)],
+        success: [put(began, '1'), put(this.keys.keyOf(genesis.slot), valueOf(genesis.id))],
       });
     } catch (error) {
       // If the etcd user may not read alarms, this write is the first sign that the storage is full.
@@ -165,22 +169,4 @@ export class EtcdLog implements SharedLog {
   private wake(): void {
     for (const wake of this.wakes) wake();
   }
-
-  private keyOf(slot: number): string {
-    return base64(`${this.root}log/${String(slot).padStart(slotDigits, '0')}`);
-  }
-
-  private get logEnd(): string {
-    return base64(`${this.root}log/~`);
-  }
-}
-
-function slotOf({ key }: KeyValue): number {
-  return Number(Buffer.from(key, 'base64').toString().slice(-slotDigits));
-}
-
-function slotIn(found: KeyValue): Slot {
-  const bytes = Buffer.from(found.value ?? '', 'base64');
-  const end = bytes.indexOf(separator);
-  return { slot: slotOf(found), id: bytes.toString('latin1', 0, end), record: bytes.subarray(end + 1) };
 }

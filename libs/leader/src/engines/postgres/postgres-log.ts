@@ -7,8 +7,10 @@ import type {
   SharedLog,
   Slot,
   SlotId,
+  SlotPosition,
   StoredSnapshot,
 } from '../../log-store/shared-log.js';
+import { insertAtEnd } from './append-at-end.js';
 import { Barriers } from './barriers.js';
 import { DurableSlots } from './durable-slots.js';
 import { rejectTooLarge } from '../shared-log/snapshot-too-large-error.js';
@@ -128,6 +130,25 @@ export class PostgresLog implements SharedLog {
       return 'appended';
     });
     return appending.catch((error: unknown) => this.explain(error));
+  }
+
+  appendAtEnd(after: SlotPosition, id: SlotId, record: Uint8Array): Promise<number | 'refused'> {
+    const write = { table: this.tables.log, group: this.options.group, after, id, record };
+    this.appendedAt = performance.now();
+    const appending = this.writer.use(async (client): Promise<number | 'refused'> => {
+      this.writer.warning = undefined;
+      const { slot, isInserted } = await insertAtEnd(client, write);
+      if (slot === undefined) return 'refused';
+      if (!isInserted || this.writer.warning !== undefined) await this.barriers.pass(this.writer, client);
+      this.durable.note(slot);
+      this.notify();
+      return slot;
+    });
+    return appending.catch((error: unknown) => this.explain(error));
+  }
+
+  last(): Promise<Slot | undefined> {
+    return this.reportingLoss(this.slots.last());
   }
 
   async read(from: number, slotsMax: number): Promise<readonly Slot[]> {

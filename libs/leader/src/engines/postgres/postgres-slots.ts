@@ -42,6 +42,16 @@ export class PostgresSlots {
     return slots;
   }
 
+  last(): Promise<Slot | undefined> {
+    return this.reader.use(async (client) => {
+      const { rows } = await client.query<Omit<SlotRow, 'length'>>(
+        `SELECT slot, id, encode(record, 'base64') AS record FROM ${this.tables.log} WHERE name = $1 ORDER BY slot DESC LIMIT 1`,
+        [this.group],
+      );
+      return rows.map(({ slot, id, record }) => ({ slot: Number(slot), id, record: Buffer.from(record, 'base64') }))[0];
+    });
+  }
+
   /** Deletes the log rows below `before` in batches, because a long log cannot be removed within one query. */
   async trim(before: number): Promise<void> {
     await this.connections.during(async (connection) => {

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { lastSlotOf } from '../../log-store/last-slot.js';
+import { appendAtEnd, endOf } from '../../log-store/log-end.js';
 import { type Slot, genesis } from '../../log-store/shared-log.js';
 import { type MemberReport, type ReportChannel, parseMemberReport } from './report-channel.js';
 import { SideLog, type SideLogPlace } from '../side-log.js';
@@ -19,7 +19,6 @@ export class StoredReports implements ReportChannel {
   private readonly log: SideLog;
   private nextSync: Promise<void> | undefined;
   private nextToRead = genesis.slot + 1;
-  private tail: Pick<Slot, 'slot' | 'id'> | undefined;
   private isReceiving = false;
 
   constructor(
@@ -33,12 +32,9 @@ export class StoredReports implements ReportChannel {
     return this.log.use(async (log) => {
       const record = Buffer.from(JSON.stringify(report));
       for (let conflicts = 0; conflicts < conflictsMax; conflicts++) {
-        const tail = (await lastSlotOf(log, this.tail?.slot ?? genesis.slot)) ?? genesis;
-        const own = { slot: tail.slot + 1, id: randomUUID() };
-        this.tail = tail;
-        if ((await log.append(own.slot, tail.id, own.id, record)) === 'refused') continue;
-        this.tail = own;
-        if (own.slot > retainedSlots && own.slot % trimEverySlots === 0) await log.trim(own.slot - retainedSlots);
+        const slot = await appendAtEnd(log, await endOf(log), randomUUID(), record);
+        if (slot === 'refused') continue;
+        if (slot > retainedSlots && slot % trimEverySlots === 0) await log.trim(slot - retainedSlots);
         return;
       }
       throw new Error(`Appending a report conflicted with other instances ${conflictsMax} times in a row.`);

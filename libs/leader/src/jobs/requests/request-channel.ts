@@ -12,6 +12,8 @@ export interface RequestChannel {
   deliver(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]>;
   /** Queries a log index that covers every write that was acknowledged before the call. */
   readIndex(leader: MemberOptions, timeoutMs: number): Promise<number>;
+  /** Queries how many stored requests no leader has applied yet, as far as this process knows. */
+  waitingCount?(): Promise<number>;
   ledgerChanged?(): void;
   close(): Promise<void>;
 }

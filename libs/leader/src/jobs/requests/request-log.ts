@@ -1,5 +1,6 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { lastSlotOf } from '../../log-store/last-slot.js';
+import { appendAtEnd, appendNext, endOf } from '../../log-store/log-end.js';
 import { type SharedLog, type SharedLogEngine, type Slot, genesis } from '../../log-store/shared-log.js';
 import {
   IndeterminateError,
@@ -23,18 +24,22 @@ import { type Clock, sleep } from '../../primitives/clock.js';
 export const backlogRequestsMax = 20_000;
 const slotsPerRead = 64;
 const trimEverySlots = 100;
+/** Applied batches stay for a while, because a writer's append is refused once the slot that it last saw is gone. */
+const retainedSlots = 1000;
 const retryMsMax = 50;
 
 interface StoredRecord {
-  /** The number of requests in all earlier batches of the log. */
+  /** The number of requests in all batches up to and including the slot `seen`. */
   readonly before: number;
+  /** The last slot that the writer saw. Release 0.3.0 omits it, because for its writers it is the previous slot. */
+  readonly seen?: number | undefined;
   readonly storedAt: number;
   readonly requests: readonly JobRequest[];
 }
 
 /**
  * A log named `<group>.requests` on PostgreSQL or etcd. Every instance appends its job requests to it, with the
- * engine's `SharedLog.append`, and the leader's `RequestFeed` reads them. It is separate from the log in which
+ * engine's `SharedLog.appendAtEnd`, and the leader's `RequestFeed` reads them. It is separate from the log in which
  * instances report job results, because that log is trimmed whether or not it has been read.
  *
  * Each record's id begins with the log's id. If the group is moved to another database, the saved read position is
@@ -86,12 +91,12 @@ export class RequestLog implements RequestChannel, RequestSource {
     const began = clock.now();
     try {
       do {
-        const batch = await this.log.use((log) => this.appendAtEnd(log, requests, deadline));
+        const batch = await this.log.use((log) => this.store(log, requests, deadline));
         if (batch !== undefined) {
           this.log.grew();
           return this.results.of(batch, deadline);
         }
-        // Another instance appended at this position first. The random pause keeps the two from colliding again.
+        // This append competed with another for one position. The random pause keeps the two from colliding again.
         await sleep(clock, randomInt(retryMsMax));
       } while (clock.now() < deadline);
       throw new Error('other instances appended first every time');
@@ -102,6 +107,13 @@ export class RequestLog implements RequestChannel, RequestSource {
 
   readIndex(): Promise<number> {
     return this.server.readEnd();
+  }
+
+  waitingCount(): Promise<number> {
+    return this.log.use(async (log) => {
+      const tail = await endOf(log);
+      return this.backlogLength(log, tail, await requestsThrough(log, tail));
+    });
   }
 
   ledgerChanged(): void {
@@ -124,51 +136,66 @@ export class RequestLog implements RequestChannel, RequestSource {
   }
 
   applied(from: number, through: number): void {
+    if (through <= retainedSlots) return;
     if (Math.floor((from - 1) / trimEverySlots) === Math.floor(through / trimEverySlots)) return;
     // A failure is ignored, because the next trim removes the same log records.
-    void Promise.allSettled([this.log.use((log) => log.trim(through))]);
+    void Promise.allSettled([this.log.use((log) => log.trim(through - retainedSlots))]);
   }
 
   close(): Promise<void> {
     return this.log.close();
   }
 
-  /** Appends the requests at the end of the log. Returns undefined if another instance took that position first. */
-  private async appendAtEnd(
+  /** Appends the requests at the end of the log. Returns undefined if nothing was stored. */
+  private async store(
     log: SharedLog,
     requests: readonly JobRequest[],
     deadline: number,
   ): Promise<StoredBatch | undefined> {
-    const tail = await this.tailOf(log);
-    const before = requestsThrough(tail);
-    if ((await this.backlogLength(log, tail)) + requests.length > backlogRequestsMax)
+    const tail = await endOf(log);
+    const before = await requestsThrough(log, tail);
+    const unappliedSlots = tail.slot - this.ledger.lastAppliedSlot(logIdOf(tail));
+    // Counting takes a query, which is saved while the limit is out of reach.
+    const mayBeFull = (unappliedSlots + 1) * batchRequestsMax > backlogRequestsMax;
+    if (mayBeFull && (await this.backlogLength(log, tail, before)) + requests.length > backlogRequestsMax)
       throw new JobRefusedError(requests[0]?.job ?? '', 'backlogFull');
-    const logId = tail.slot === genesis.slot ? randomBytes(4).toString('hex') : logIdOf(tail);
+    // The first batch chooses the log's id, so it must be in the first slot.
+    const isFirst = tail.slot === genesis.slot;
+    const logId = isFirst ? randomBytes(4).toString('hex') : logIdOf(tail);
     const id = `${logId}-${randomBytes(12).toString('hex')}`;
     const storedAt = this.clock.epochMs();
-    const batch = { log: logId, slot: tail.slot + 1, id, requests, storedAt };
-    const record = Buffer.from(JSON.stringify({ before, storedAt, requests } satisfies StoredRecord));
-    // If the outcome of the append is unknown, retry at the same position. Another could store the requests twice.
-    for (;;) {
+    const record = Buffer.from(JSON.stringify({ before, seen: tail.slot, storedAt, requests } satisfies StoredRecord));
+    const mayMove = !isFirst && log.appendAtEnd !== undefined;
+    // If the outcome of the append is unknown, repeat the same call. Another could store the requests twice.
+    for (let cause: unknown; ; await sleep(this.clock, retryMsMax)) {
       try {
-        return (await log.append(batch.slot, tail.id, batch.id, record)) === 'appended' ? batch : undefined;
-      } catch (cause) {
-        if (this.ledger.resultsOf(batch.id) !== undefined) return batch;
-        if (this.clock.now() >= deadline) throw new IndeterminateError(0, 0, 'deadlinePassed', undefined, { cause });
-        await sleep(this.clock, retryMsMax);
+        const slot = await (mayMove ? appendAtEnd : appendNext)(log, tail, id, record);
+        if (slot !== 'refused') return { log: logId, slot, id, requests, storedAt };
+        if (cause === undefined || !mayMove) return undefined;
+      } catch (error) {
+        cause = error;
       }
+      if (this.ledger.resultsOf(id) !== undefined)
+        return { log: logId, slot: this.ledger.lastAppliedSlot(logId), id, requests, storedAt };
+      if (this.clock.now() >= deadline) throw new IndeterminateError(0, 0, 'deadlinePassed', undefined, { cause });
     }
   }
 
-  /** Counts the stored requests that are not applied yet. Returns 0, to save a query, if the limit is out of reach. */
-  private async backlogLength(log: SharedLog, tail: Slot): Promise<number> {
+  /**
+   * Counts the stored requests that are not applied yet.
+   *
+   * @param total - The number of requests in all batches up to and including `tail`.
+   */
+  private async backlogLength(log: SharedLog, tail: Slot, total: number): Promise<number> {
     const applied = this.ledger.lastAppliedSlot(logIdOf(tail));
-    if ((tail.slot - applied + 1) * batchRequestsMax <= backlogRequestsMax) return 0;
-    const [first = tail] = await log.read(applied + 1, 1);
-    return requestsThrough(tail) - recordIn(first).before;
+    const [first] = applied < tail.slot ? await log.read(applied + 1, 1) : [];
+    if (first === undefined) return 0;
+    return Math.max(0, total - (await requestsThrough(log, first)) + recordIn(first).requests.length);
   }
 
+  /** Returns the last durable slot. */
   private async tailOf(log: SharedLog): Promise<Slot> {
+    if (this.tailSlot === genesis.slot) this.tailSlot = (await endOf(log)).slot;
     // If nothing is found from the last known position, search from the start: the database may have lost writes.
     const tail = (await lastSlotOf(log, this.tailSlot)) ?? (await lastSlotOf(log, genesis.slot));
     if (tail === undefined) throw new Error('the request log has been removed from the server');
@@ -204,9 +231,10 @@ function logIdOf({ id }: Slot): string {
 /** Parses a log record. Unreadable data becomes an invalid request, which the leader rejects instead of crashing. */
 function recordIn({ slot, record }: Slot): StoredRecord {
   if (slot === genesis.slot) return { before: 0, storedAt: 0, requests: [] };
-  const { before, storedAt, requests } = parseJsonFields(Buffer.from(record).toString()) as Partial<StoredRecord>;
+  const { before, seen, storedAt, requests } = parseJsonFields(Buffer.from(record).toString()) as Partial<StoredRecord>;
   return {
     before: Number(before) || 0,
+    seen: Number.isSafeInteger(seen) ? seen : undefined,
     storedAt: Number(storedAt) || 0,
     requests: (Array.isArray(requests) ? requests : [undefined]).map((request: Partial<JobRequest> | undefined) =>
       typeof request?.job === 'string' ? (request as JobRequest) : ({ job: '' } as JobRequest),
@@ -219,7 +247,14 @@ function batchIn(slot: Slot): StoredBatch {
   return { log: logIdOf(slot), slot: slot.slot, id: slot.id, requests, storedAt };
 }
 
-function requestsThrough(slot: Slot): number {
-  const { before, requests } = recordIn(slot);
-  return before + requests.length;
+/** Counts the requests in all batches up to and including `last`, reading those that its writer had not seen. */
+async function requestsThrough(log: SharedLog, last: Slot): Promise<number> {
+  const { before, seen = last.slot - 1, requests } = recordIn(last);
+  let count = before + requests.length;
+  for (let next = seen + 1; next < last.slot;) {
+    const unseen = (await log.read(next, last.slot - next)).filter(({ slot }) => slot < last.slot);
+    for (const slot of unseen) count += recordIn(slot).requests.length;
+    next = (unseen.at(-1)?.slot ?? last.slot) + 1;
+  }
+  return count;
 }
