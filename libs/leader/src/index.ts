@@ -28,6 +28,7 @@ export type { JobOptions } from './jobs/nest/job-options.js';
 export type { JobSettings } from './jobs/nest/job-settings.js';
 export type { ScheduleOptions } from './jobs/nest/schedule-options.js';
 export { LeaderJob, type LeaderJobOptions } from './jobs/nest/leader-job.decorator.js';
+export { NonRetryableError } from './jobs/non-retryable-error.js';
 export { OnJobEnded } from './jobs/nest/on-job-ended.decorator.js';
 export type { JobEnded, JobRow, JobRun, JobStatus, JobOutcome, MissedReason, RequestedRun } from './jobs/job-views.js';
 export { LeaderJobsModule, type LeaderJobsModuleOptions } from './jobs/page/leader-jobs.module.js';

@@ -12,6 +12,7 @@ import {
 import { type JobResponse, type JobRequest, decideRequest } from './job-request.js';
 import { targetOf } from './record-name.js';
 import { endReplacedRuns } from './replace-schedule.js';
+import { longestRetryDelayMs } from './retry-delay.js';
 import { reschedule } from './reschedule.js';
 
 /**
@@ -31,6 +32,7 @@ export interface JobPolicy {
   readonly lateMsMax: number;
   readonly retries: number;
   readonly retryDelayMs: number;
+  readonly retryDelayMaxMs?: number | undefined;
   readonly timeoutMs: number | undefined;
   readonly historyMax: number;
 }
@@ -208,7 +210,7 @@ function settlePause(draft: JobDraft): void {
   if (draft.state.isHeld && !draft.state.paused) draft.set({ isHeld: undefined });
 }
 
-function settleAttempt(draft: JobDraft, { ended, runningAt, declared }: JobInputs): void {
+function settleAttempt(draft: JobDraft, { name, ended, runningAt, declared }: JobInputs): void {
   if (draft.running === undefined) return;
   // Record the due times that passed while the attempt was known to be running as missed. Later ones stay pending, so
   // that the newest is caught up if the attempt's process turns out to be dead. A one-off run stays pending too,
@@ -218,7 +220,7 @@ function settleAttempt(draft: JobDraft, { ended, runningAt, declared }: JobInput
       Math.min(runningAt, draft.now),
       draft.isPaused ? 'paused' : declared?.isStopped ? 'stopped' : 'still running',
     );
-  if (ended !== undefined) draft.endAttempt(ended);
+  if (ended !== undefined) draft.endAttempt(ended, name);
 }
 
 function takeOver(
@@ -248,12 +250,13 @@ function takeOver(
   if (isHandler) draft.endWaiting(() => true, 'cancelled');
 }
 
-function adoptPolicy(draft: JobDraft, { retries, retryDelayMs, historyMax }: JobPolicy): void {
+function adoptPolicy(draft: JobDraft, { retries, retryDelayMs, retryDelayMaxMs, historyMax }: JobPolicy): void {
   const { state } = draft;
-  const isSame = state.retries === retries && state.retryDelayMs === retryDelayMs && state.historyMax === historyMax;
+  const policy = { retries, retryDelayMs, retryDelayMaxMs, historyMax };
+  const isSame = Object.entries(policy).every(([field, value]) => state[field as keyof typeof policy] === value);
   // Release 0.1.2 treats every schedule as an undeclared job and sets `absentSince`, so that field is cleared too.
   if (isSame && state.absentSince === undefined) return;
-  draft.set({ retries, retryDelayMs, historyMax, absentSince: undefined });
+  draft.set({ ...policy, absentSince: undefined });
   draft.endWaiting(({ attempt }) => attempt > retries, 'cancelled');
 }
 
@@ -298,9 +301,10 @@ function readyRow(draft: JobDraft, { declared }: JobInputs): StoredRow | undefin
   if (declared?.servedMs === undefined || draft.running !== undefined) return undefined;
   if (draft.isHeld || draft.state.problem !== undefined) return undefined;
   // A retry time that was set by a clock running ahead is capped at one retry delay from now.
-  const latest = now + draft.state.retryDelayMs;
-  for (const row of draft.state.open)
+  for (const row of draft.state.open) {
+    const latest = now + longestRetryDelayMs(draft.state, row.attempt);
     if ((row.retryAt ?? now) > latest) draft.replace(row, { ...row, retryAt: latest });
+  }
   return draft.state.open.find(isUnstartedDueTime) ?? draft.state.open.find(({ retryAt = now }) => retryAt <= now);
 }
 

@@ -3,6 +3,7 @@ import type { JobOutcome, MissedReason } from '../job-views.js';
 import type { RecordedJob } from './job-ledger.js';
 import { type JobState, type Ownership, type StoredRow, isUnstartedDueTime, runningRowOf } from './job-record.js';
 import { isInstant, isUsableRow, recordProblem } from './record-problem.js';
+import { retryDelayMsOf } from './retry-delay.js';
 import { type Span, spanFrom, withRun } from './run-spans.js';
 
 /** If more runs than this are missed at a time, they share one history row, so an outage cannot fill the history. */
@@ -21,6 +22,8 @@ export interface AttemptEnd {
   readonly outcome: Exclude<JobOutcome, 'missed'> | 'notCalled';
   readonly endedAt: number;
   readonly error?: string | undefined;
+  /** Set if the method threw `NonRetryableError`. */
+  readonly isFinal?: true | undefined;
 }
 
 /**
@@ -178,20 +181,22 @@ export class JobDraft {
     this.replace(row, this.started);
   }
 
-  endAttempt({ outcome, endedAt, error }: AttemptEnd): void {
+  /** @param name - The name of the job's record. */
+  endAttempt({ outcome, endedAt, error, isFinal }: AttemptEnd, name: string): void {
     const { running } = this;
     if (running === undefined) return;
-    const { retries, retryDelayMs } = this.state;
+    const { retries } = this.state;
     const { dueAt, key, trace, attempt, ownership, origin } = running;
+    const retryAt = endedAt + retryDelayMsOf(this.state, attempt, `${name} ${dueAt} ${key}`);
     const unstarted = { dueAt, key, trace, outcome: 'waiting', attempt: 0 } as const;
     const restored = ownership?.previous ?? unstarted;
     const next: StoredRow =
       outcome === 'notCalled'
         ? { ...restored, origin: isUnstartedDueTime(restored) ? undefined : origin }
-        : { ...running, outcome, endedAt, error, retryAt: endedAt + retryDelayMs, ownership: undefined };
+        : { ...running, outcome, endedAt, error, retryAt, ownership: undefined };
     this.replace(running, next);
     if (outcome === 'done') this.set({ lastSuccessAt: endedAt });
-    const isLast = outcome === 'done' || (outcome !== 'notCalled' && attempt > retries);
+    const isLast = outcome === 'done' || isFinal || (outcome !== 'notCalled' && attempt > retries);
     // If the schedule was changed during this run, a later run may already be queued. This run is then not retried.
     const isSuperseded = isRecurring(running) && this.state.open.some((row) => isRecurring(row) && row.dueAt > dueAt);
     const isUnscheduled = this.state.isUnscheduled ?? origin?.isUnscheduled;

@@ -76,6 +76,7 @@ export interface JobState {
   readonly schedule: Schedule;
   readonly retries: number;
   readonly retryDelayMs: number;
+  readonly retryDelayMaxMs?: number | undefined;
   readonly historyMax: number;
   /** Every due time up to and including this instant is recorded, either as a run or as missed. */
   readonly settledAt: number;

@@ -25,8 +25,8 @@ export interface JobOptions {
    */
   readonly catchUpMs?: number;
   /**
-   * The number of further attempts after a `failed` or `interrupted` attempt. Retries stop at the next due time. Range:
-   * 0–1000. Default: 0, so a run starts at most once.
+   * The number of further attempts after a `failed` or `interrupted` attempt. Retries stop at the next due time, and
+   * when the method throws `NonRetryableError`. Range: 0–1000. Default: 0, so a run starts at most once.
    */
   readonly retries?: number;
   /**
@@ -34,6 +34,15 @@ export interface JobOptions {
    * interval. Range: 0 to 366 days. Default: 1000.
    */
   readonly retryDelayMs?: number;
+  /**
+   * Turns on exponential backoff, and is the longest delay before a retry, in ms. It requires `retries`. Range:
+   * `retryDelayMs` to 366 days. Default: none, so every delay is `retryDelayMs`.
+   *
+   * The delay doubles with each retry and is randomized, so that runs that fail together are not retried together. With
+   * a `retryDelayMs` of 1000, the delays are 1–2 s, 2–4 s, 4–8 s and so on, until they are between half of this bound
+   * and the bound.
+   */
+  readonly retryDelayMaxMs?: number;
   /**
    * The time in ms after which an attempt's signal is aborted and the attempt counts as failed. Range: 1 ms to 366
    * days. Default: no timeout.
@@ -83,6 +92,7 @@ const ranges = [
   ['catchUpMs', 0, yearMs],
   ['retries', 0, 1000],
   ['retryDelayMs', 0, yearMs],
+  ['retryDelayMaxMs', 1, yearMs],
   ['timeoutMs', 1, yearMs],
   ['graceMs', 0, yearMs],
   ['historyMax', 1, 1000],
@@ -95,13 +105,22 @@ export function isRecorded({ options, intervalMs }: WithOptions): boolean {
 export function policyOf({ options }: WithOptions): JobPolicy {
   const { catchUpMs = 60_000, retries = 0, retryDelayMs = 1000, timeoutMs, historyMax = 50, threshold } = options;
   const lateMsMax = Math.max(catchUpMs, threshold || 0, thresholdMsMin);
-  return { catchUpMs, lateMsMax, retries, retryDelayMs, timeoutMs, historyMax };
+  return {
+    catchUpMs,
+    lateMsMax,
+    retries,
+    retryDelayMs,
+    retryDelayMaxMs: options.retryDelayMaxMs,
+    timeoutMs,
+    historyMax,
+  };
 }
 
 /** Validates a job's options. The caller prefixes each returned problem with the decorator and its method. */
 export function jobOptionProblems(job: WithOptions): readonly string[] {
   const { options, intervalMs } = job;
-  const { name, record = false, retries = 0, retryDelayMs } = options;
+  const { name, record = false, retries = 0, retryDelayMaxMs } = options;
+  const delayMs = policyOf(job).retryDelayMs;
   if (typeof record !== 'boolean') return [`needs record to be true or false, got ${inspect(record)}`];
   const given = ranges.filter(([option]) => options[option] !== undefined);
   if (!isRecorded(job)) return given.map(([option]) => `has ${option}, which needs record: true`);
@@ -112,7 +131,12 @@ export function jobOptionProblems(job: WithOptions): readonly string[] {
     );
   if (name !== undefined && !(typeof name === 'string' && isWholeWithin(name.length, 1, nameLengthMax)))
     problems.push(`needs a name of 1–${nameLengthMax} characters, got ${inspect(name)}`);
-  if (retryDelayMs !== undefined && retries === 0) problems.push('has retryDelayMs but no retries: set retries too');
+  for (const option of ['retryDelayMs', 'retryDelayMaxMs'] as const)
+    if (options[option] !== undefined && retries === 0) problems.push(`has ${option} but no retries: set retries too`);
+  if (retryDelayMaxMs !== undefined && (delayMs === 0 || delayMs > retryDelayMaxMs))
+    problems.push(
+      `doubles its delay, so retryDelayMs (${delayMs}) must be from 1 to retryDelayMaxMs (${retryDelayMaxMs})`,
+    );
   if (!isWholeWithin(Number(options.utcOffset ?? 0), -1439, 1439))
     problems.push(
       `needs utcOffset to be a whole number of minutes from -1439 to 1439, got ${inspect(options.utcOffset)}`,
@@ -120,7 +144,6 @@ export function jobOptionProblems(job: WithOptions): readonly string[] {
   if (intervalMs === undefined) return problems;
   if (!isWholeWithin(intervalMs, 1, yearMs))
     problems.push(`is recorded, so its interval must be an integer from 1 to ${yearMs}, got ${inspect(intervalMs)}`);
-  const delayMs = policyOf(job).retryDelayMs;
   if (retries > 0 && delayMs >= intervalMs)
     problems.push(`would never retry: it is due every ${intervalMs} ms, so retryDelayMs (${delayMs}) must be less`);
   return problems;

@@ -5,6 +5,7 @@ import { targetOf } from '../core/record-name.js';
 import type { GroupJobs } from '../group-jobs.js';
 import type { ObservedRun } from '../job-observers.js';
 import type { JobEnded, JobRun } from '../job-views.js';
+import { isNonRetryable } from '../non-retryable-error.js';
 import type { AttemptAbort, StartedAttempt } from '../ownership/own-attempts.js';
 import type { Clock, Timer } from '../../primitives/clock.js';
 import { errorText } from './error-text.js';
@@ -34,6 +35,7 @@ interface Leadership {
 interface End {
   readonly outcome: JobEnded['outcome'];
   readonly error?: string;
+  readonly isFinal?: true;
 }
 
 export interface Call {
@@ -221,6 +223,7 @@ export class JobRunner {
     if (!isAbort) this.logger.error(`${this.nameOf(run)} failed: ${error}`, stack);
     else if (interruption === leadershipEnded)
       this.logger.log(`${this.nameOf(run)} stopped its run because leadership ended`);
+    if (isNonRetryable(thrown)) return { outcome: 'failed', error, isFinal: true };
     if (interruption === undefined || !(isAbort || abort.isUsed)) return { outcome: 'failed', error };
     return { outcome: 'interrupted', error: isAbort ? `The signal was aborted. ${interruption}` : error };
   }
