@@ -6,6 +6,7 @@ import {
 } from '../primitives/errors/leader-errors.js';
 import type { Election } from '../group/election/election.js';
 import { atLeader } from '../group/observing/leader-calls.js';
+import { JobDeclarations } from './placement/job-declarations.js';
 import { JobPlacement } from './placement/job-placement.js';
 import { LeadershipOffers } from './placement/leadership-offer.js';
 import type { OwnerProbe } from './reports/owner-probe.js';
@@ -25,7 +26,6 @@ import { encodeJobsEntry } from './jobs-entry.js';
 import { listJobs } from './list-jobs.js';
 import type { ReportedEnd } from './ownership/attempt-report.js';
 import type { OwnerState } from './ownership/other-owners.js';
-import type { RunnableJob } from './ownership/own-attempts.js';
 import { replicatedJobs } from './replicated-jobs.js';
 import { RejectionLog } from './requests/rejection-log.js';
 import type { RequestChannel, RequestChannelPorts } from './requests/request-channel.js';
@@ -33,10 +33,12 @@ import { rejectionOf } from './requests/request-errors.js';
 import { RequestOutbox } from './requests/request-outbox.js';
 import { showRow } from './show-job.js';
 import { InitialPause } from './scheduling/initial-pause.js';
-import { sleep } from '../primitives/clock.js';
+import { type Timer, sleep } from '../primitives/clock.js';
 
 const defaultSchedulesMax = 20_000;
 const pollMs = 10;
+/** How often the declarations are re-examined, because the `SchedulerRegistry` changes them without notice. */
+const refreshEveryMs = 1000;
 /** How long a read of job state waits for a leader. It is short, because that state is needed most in an outage. */
 const readTimeoutMs = 1000;
 
@@ -74,13 +76,13 @@ interface Started extends Pick<JobLinks, 'readEnd'> {
  * Manages a group's jobs on one replica: its copy of the job records, its own attempts, and a scheduler while it leads.
  */
 export class GroupJobs {
+  readonly declarations = new JobDeclarations(() => this.replica()?.reluctance === 'stopping');
   private readonly ledger = new JobLedger();
-  private readonly declared = new Map<string, RunnableJob>();
-  private readonly unrecorded = new Set<string>();
-  private readonly names = new Set<string>();
+  private readonly declared = this.declarations.recorded;
   private readonly observers: JobObserver[] = [];
   private started: Started | undefined;
   private placement: JobPlacement | undefined;
+  private refreshTimer: Timer | undefined;
 
   constructor(
     private readonly replica: () => GroupReplica | undefined,
@@ -88,13 +90,6 @@ export class GroupJobs {
     private readonly election: Pick<Election, 'isLeader'>,
     private readonly options: GroupJobsOptions = {},
   ) {}
-
-  /** @param job - Undefined for a job whose runs are not recorded in the replicated log (`record: false`). */
-  declare(name: string, job?: RunnableJob): void {
-    this.names.add(name);
-    if (job === undefined) this.unrecorded.add(name);
-    else this.declared.set(name, job);
-  }
 
   get startsPaused(): boolean {
     return this.options.pauseMark !== undefined;
@@ -132,7 +127,8 @@ export class GroupJobs {
 
   /** Whether this process's code declares every job that the leader's code declares. */
   get hasJobsOfLeader(): boolean {
-    return this.ledger.coverage?.has.every((name) => this.names.has(name)) ?? true;
+    const { current } = this.declarations;
+    return this.ledger.coverage?.has.every((name) => current.has(name)) ?? true;
   }
 
   /** The jobs that do not run, because the leader's code does not contain them. */
@@ -192,7 +188,7 @@ export class GroupJobs {
   private attach(replica: GroupReplica, links: JobLinks): void {
     const { bootId, probe, openReports, openRequests, readEnd, isLeaderReluctant = () => false } = links;
     const { config, ports } = replica;
-    const { ledger, warn } = this;
+    const { ledger, declarations, warn } = this;
     const reports = openReports?.(replica);
     const send = async (report: MemberReport): Promise<void> => {
       if (reports === undefined) throw replica.notLeader();
@@ -223,7 +219,7 @@ export class GroupJobs {
       clock: ports.clock,
       ledger,
       jobs: this.declared,
-      unrecorded: this.unrecorded,
+      unrecorded: declarations.unrecorded,
       schedulesMax: this.options.schedulesMax ?? defaultSchedulesMax,
       initialPause: new InitialPause(this.options.pauseMark, (names) =>
         this.warn(
@@ -248,7 +244,7 @@ export class GroupJobs {
       warn,
       outcomeIgnored: (row, end) => this.warn(lateOutcome(row, end)),
     });
-    const offers = reports && new LeadershipOffers({ replica, ledger, jobs: this.names, isLeaderReluctant, send });
+    const offers = reports && new LeadershipOffers({ replica, ledger, declarations, isLeaderReluctant, send });
     this.started = { replica, reports, runtime, requests, outbox, readEnd, offers };
   }
 
@@ -275,9 +271,21 @@ export class GroupJobs {
    * begun to serve.
    */
   review(): void {
+    this.declarations.refresh();
     this.started?.offers?.reconsider();
     this.placement?.review();
     this.started?.runtime.scheduler?.reviewAll();
+    this.watchDeclarations();
+  }
+
+  private watchDeclarations(): void {
+    if (this.started?.replica.isOpen !== true || this.declarations.isEmpty) return;
+    const { clock } = this.started.replica.ports;
+    this.refreshTimer ??= clock.setTimer(clock.now() + refreshEveryMs, () => {
+      this.refreshTimer = undefined;
+      if (this.declarations.refresh()) this.review();
+      this.watchDeclarations();
+    });
   }
 
   /** Handles another member's report about its jobs. Returns false if this process is not the leader. */
@@ -319,6 +327,7 @@ export class GroupJobs {
   }
 
   private async close(): Promise<void> {
+    this.refreshTimer?.cancel();
     await this.started?.reports?.close?.();
     await this.started?.requests.close();
   }
@@ -397,7 +406,7 @@ export class GroupJobs {
     return new JobPlacement(term, {
       replica,
       ledger: this.ledger,
-      jobs: this.names,
+      declarations: this.declarations,
       publish: (coverage) => {
         runtime.lead(term);
         runtime.scheduler?.publish(coverage);
@@ -407,7 +416,7 @@ export class GroupJobs {
         this.warn(
           'these jobs do not run, because the leader does not have them and no instance that can lead has all ' +
             `jobs: ${names.join(', ')}. Use separate groups for applications with different jobs. If a job was ` +
-            'deleted from the code, remove it on the jobs page or with LeaderJobs.remove',
+            'deleted from the code or from every SchedulerRegistry, remove it on the jobs page or with LeaderJobs.remove',
         ),
     });
   }

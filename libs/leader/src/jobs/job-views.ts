@@ -11,7 +11,7 @@ export type JobOutcome = 'done' | 'failed' | 'interrupted' | 'missed';
  * - `too late`: the run could not start within the larger of `catchUpMs` and `threshold`, or before the next due time.
  * - `still running`: the job's previous run had not ended.
  * - `paused`: the job was paused.
- * - `stopped`: the job has the `disabled` option, or was stopped or deleted in the leader's `SchedulerRegistry`.
+ * - `stopped`: the job has the `disabled` option, or was stopped in the leader's `SchedulerRegistry`.
  * - `cancelled`: `cancel`, `unschedule` or a replacing `schedule` ended the run before it started.
  * - `another release or schedule led`: the time matched only a previous cron expression, or the leader at that time may
  *   have run the job without recording it.

@@ -172,7 +172,8 @@ describe('a job whose runs are recorded in the history', () => {
     registry.deleteCronJob('report');
     await clock.advance(7000);
 
-    expect(await history()).toEqual(['00:00:10 stopped', '00:00:14 done #1', '00:00:21 stopped']);
+    expect(await history()).toEqual(['00:00:10 stopped', '00:00:14 done #1']);
+    expect(await finished(jobs.list())).toMatchObject([{ isOnLeader: false, stopped: false }]);
     expect([calls, timeOf(cron.lastDate() as Date)]).toEqual([['callback', '00:00:14 #1'], '00:00:14']);
   });
 

@@ -4,13 +4,13 @@ import type { SchedulerRegistry } from './scheduler-registry.js';
 /** The longest delay that Node's timers support, in ms. */
 const longestTimerMs = 2 ** 31 - 1;
 
-/** Adds jobs to the `SchedulerRegistry`, and checks whether the application has stopped them there. */
+/** Adds jobs to the `SchedulerRegistry`, and checks whether the application has deleted them there. */
 export class RegisteredJobs {
   constructor(private readonly registry: SchedulerRegistry | undefined) {}
 
   /**
-   * Registers an interval job. The returned function reports whether the job is still active, because `deleteInterval`
-   * and `clearInterval` stop it on this replica.
+   * Registers an interval job. The returned function reports whether this replica still has the job.
+   * `deleteInterval` and `clearInterval` end it for good, as they end any timer.
    */
   addInterval(job: { readonly name: string; readonly registeredAs: string | undefined }): () => boolean {
     const { registry } = this;
@@ -23,9 +23,16 @@ export class RegisteredJobs {
     return () => !isCleared(handle) && registry.doesExist('interval', name) && registry.getInterval(name) === handle;
   }
 
-  /** Registers a cron job. The registry's `deleteCronJob` then stops the job on this replica. */
-  addCronJob(job: { readonly name: string; readonly registeredAs: string | undefined }, cron: CronJob): void {
-    this.registry?.addCronJob(this.nameOf('cron', job), cron);
+  /**
+   * Registers a cron job. The returned function reports whether this replica has the job. After `deleteCronJob`, it
+   * does not until the application adds or starts the same `CronJob` again.
+   */
+  addCronJob(job: { readonly name: string; readonly registeredAs: string | undefined }, cron: CronJob): () => boolean {
+    const { registry } = this;
+    if (registry === undefined) return () => true;
+    const name = this.nameOf('cron', job);
+    registry.addCronJob(name, cron);
+    return () => cron.isActive || (registry.doesExist('cron', name) && registry.getCronJob(name) === cron);
   }
 
   // The registry rejects an explicit name that is already taken. A default name gets a numeric suffix instead, so that

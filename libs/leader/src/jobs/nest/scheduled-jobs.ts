@@ -5,11 +5,11 @@ import type { JobRow } from '../job-views.js';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import { needsAttention } from '../needs-attention.js';
 import { cronJobOf } from './cron-job.js';
+import { DeclaredMethod } from './declared-method.js';
 import { isRecorded, policyOf } from './job-options.js';
 import { type IntervalMethod, LeaderIntervals } from './leader-intervals.js';
 import { type Call, type JobHost, JobRunner } from './job-runner.js';
 import { RecordedCronJob } from './recorded-cron-job.js';
-import { RecordedMethod } from './recorded-method.js';
 import { RegisteredJobs } from './registered-jobs.js';
 import type {
   JobsOfGroup,
@@ -134,16 +134,11 @@ export class ScheduledJobs {
     const { name, intervalMs } = method;
     const job = this.add(method);
     const isRegistered = this.registered.addInterval(method);
-    const isWanted = (): boolean => method.options.disabled !== true && isRegistered();
-    if (!isRecorded(method)) return { name, intervalMs, run: async () => (isWanted() ? job.run() : undefined) };
-    const timing = {
-      schedule: { kind: 'interval', everyMs: intervalMs } as const,
-      get isActive() {
-        return isWanted();
-      },
-    };
-    this.host.jobs.declare(job.publicName, new RecordedMethod(job, policyOf(method), timing));
-    return undefined;
+    const isActive = method.options.disabled !== true;
+    const timing = { schedule: { kind: 'interval', everyMs: intervalMs }, isActive } as const;
+    this.declare(method, job, new DeclaredMethod(job, policyOf(method), timing, isRegistered));
+    if (isRecorded(method)) return undefined;
+    return { name, intervalMs, run: async () => (isActive && isRegistered() ? job.run() : undefined) };
   }
 
   /**
@@ -155,12 +150,11 @@ export class ScheduledJobs {
     const fire = (): Promise<void> => job.run();
     const like = cronJobOf(method, fire);
     const cron = isRecorded(method) ? new RecordedCronJob(like, fire) : new UnrecordedCronJob(like, fire);
-    this.registered.addCronJob(method, cron);
+    const isRegistered = this.registered.addCronJob(method, cron);
     // As with `@Cron`, the job is started once here. Later `start` and `stop` calls come only from the application.
     if (method.options.disabled !== true) cron.start();
-    if (cron instanceof UnrecordedCronJob) return cron;
-    this.host.jobs.declare(job.publicName, new RecordedMethod(job, policyOf(method), cron));
-    return undefined;
+    this.declare(method, job, new DeclaredMethod(job, policyOf(method), cron, isRegistered));
+    return cron instanceof UnrecordedCronJob ? cron : undefined;
   }
 
   private addHandler(method: ScheduledHandler): void {
@@ -168,18 +162,21 @@ export class ScheduledJobs {
     const job = this.add(method);
     const timing = { schedule: neverDue, isActive: disabled !== true };
     const handler = { concurrency, alwaysRunsOnce: catchUpMs === undefined };
-    this.host.jobs.declare(job.publicName, new RecordedMethod(job, policyOf(method), timing, handler));
+    this.declare(method, job, new DeclaredMethod(job, policyOf(method), timing, () => true, handler));
+  }
+
+  private declare(method: ScheduledMethod, job: JobRunner, declared: DeclaredMethod): void {
+    if (isRecorded(method)) this.recorded.set(job.publicName, job);
+    this.host.jobs.declarations.add(job.publicName, declared, { isRecorded: isRecorded(method) });
   }
 
   private add(method: ScheduledMethod): JobRunner {
     const requested = method.registeredAs ?? method.name;
     // Add a numeric suffix, so that two providers of the same class have distinct job names.
     let name = requested;
-    for (let count = 2; this.host.jobs.declares(name); count++) name = `${requested} ${count}`;
+    for (let count = 2; this.host.jobs.declarations.isTaken(name); count++) name = `${requested} ${count}`;
     const job = new JobRunner(method, name, this.host, this.logger);
     this.jobs.push(job);
-    if (isRecorded(method)) this.recorded.set(name, job);
-    else this.host.jobs.declare(name);
     return job;
   }
 
@@ -188,7 +185,7 @@ export class ScheduledJobs {
     const problems: string[] = [];
     for (const { name, registeredAs } of [...intervals, ...crons, ...handlers].filter(isRecorded)) {
       if (registeredAs === undefined) continue;
-      if (given.has(registeredAs) || this.host.jobs.declares(registeredAs))
+      if (given.has(registeredAs) || this.host.jobs.declarations.isTaken(registeredAs))
         problems.push(`${name} is named '${registeredAs}', like another recorded job of its group: rename one`);
       given.add(registeredAs);
     }

@@ -1,4 +1,6 @@
 import { CronJob, type CronTime } from 'cron';
+import type { Schedule } from '../calendar/schedule.js';
+import { scheduleOf } from './cron-schedule.js';
 import { ownCronTime } from './own-cron-time.js';
 
 /**
@@ -16,6 +18,10 @@ export class UnrecordedCronJob extends CronJob {
     this.cronTime = ownCronTime(like.cronTime);
     this.threshold = like.threshold;
     if (like.name !== undefined) this.name = like.name;
+  }
+
+  get schedule(): Schedule {
+    return scheduleOf(this.cronTime);
   }
 
   override get isActive(): boolean {

@@ -4,6 +4,7 @@ import type { JobLedger } from '../core/job-ledger.js';
 import type { JobCoverage } from '../core/job-record.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import { handOverLeadership } from '../../group/runtime/hand-over.js';
+import type { JobDeclarations } from './job-declarations.js';
 import { type LeadershipOffer, offerEveryMs } from './leadership-offer.js';
 
 const offerTtlMs = 3 * offerEveryMs;
@@ -12,7 +13,7 @@ const afterFailureMs = 30_000;
 interface PlacementPorts {
   readonly replica: GroupReplica;
   readonly ledger: JobLedger;
-  readonly jobs: ReadonlySet<string>;
+  readonly declarations: JobDeclarations;
   publish(coverage: JobCoverage): void;
   /** The jobs that do not run, because the leader's code does not declare them. */
   unassigned(): readonly string[];
@@ -40,27 +41,31 @@ export class JobPlacement {
 
   /**
    * Publishes which jobs the leader's code declares and which only other instances declare, if that has changed. Call
-   * it at the start of a term and when jobs are declared.
+   * it at the start of a term and when the declarations change.
    */
   review(): void {
-    const { replica, ledger, jobs } = this.ports;
+    const { replica, ledger, declarations } = this.ports;
+    const { current: jobs, deleted } = declarations;
     const { clock } = replica.ports;
     for (const [instance, { at }] of this.offers) if (clock.now() - at > offerTtlMs) this.offers.delete(instance);
     const offered = new Set([...this.offers.values()].flatMap((offer) => offer.jobs));
-    const coverage = { has: [...jobs], lacks: [...offered].filter((name) => !jobs.has(name)).sort() };
+    const coverage = { has: [...jobs.keys()], lacks: [...offered].filter((name) => !jobs.has(name)).sort() };
     const isKnown = isDeepStrictEqual(coverage, this.published ?? { has: [], lacks: [] });
+    // Restart the delay of the warning, because another instance needs time to offer a job that this one has lost.
+    if (this.published?.has.some((name) => !jobs.has(name))) this.cancelCheck();
     if (!isKnown) this.ports.publish((this.published = coverage));
-    if (this.offers.size + ledger.jobs.size > 0)
+    if (this.offers.size + ledger.jobs.size + deleted.length > 0)
       this.timer ??= clock.setTimer(clock.now() + offerEveryMs, () => this.check());
   }
 
   received({ term, instance, jobs: offered, canLead }: LeadershipOffer): void {
-    const { replica, jobs } = this.ports;
+    const { replica, declarations } = this.ports;
+    const { current: jobs } = declarations;
     const now = replica.ports.clock.now();
     if (term !== this.term) return;
     this.offers.set(instance, { jobs: offered, at: now });
     const theirs = new Set(offered);
-    const hasMore = theirs.size > jobs.size && [...jobs].every((name) => theirs.has(name));
+    const hasMore = theirs.size > jobs.size && [...jobs.keys()].every((name) => theirs.has(name));
     if (!canLead || now < this.notBefore || !(hasMore || replica.reluctance !== undefined)) return this.review();
     this.notBefore = now + afterFailureMs;
     handOverLeadership(replica, instance).catch((error: unknown) =>
@@ -69,13 +74,19 @@ export class JobPlacement {
   }
 
   end(): void {
+    this.cancelCheck();
+  }
+
+  private cancelCheck(): void {
     this.timer?.cancel();
+    this.timer = undefined;
   }
 
   private check(): void {
     const { isServing } = this.ports.replica.leadership;
     this.timer = undefined;
-    const names = isServing ? this.ports.unassigned() : [];
+    // A deleted job has no record if it is unrecorded, or was deleted before any leader declared it.
+    const names = isServing ? [...new Set([...this.ports.unassigned(), ...this.ports.declarations.deleted])] : [];
     if (names.some((name) => !this.warnedOf.includes(name))) this.ports.warn(names);
     this.warnedOf = names;
     if (this.offers.size > 0 || !isServing) this.review();

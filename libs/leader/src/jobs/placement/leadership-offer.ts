@@ -1,6 +1,8 @@
 import type { Timer } from '../../primitives/clock.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import type { JobLedger } from '../core/job-ledger.js';
+import type { JobCoverage } from '../core/job-record.js';
+import type { JobDeclarations } from './job-declarations.js';
 
 /**
  * A follower's offer to take over leadership, because its code declares jobs that the leader's does not, or because it
@@ -24,7 +26,7 @@ const cooldownMs = 5000;
 interface OfferPorts {
   readonly replica: GroupReplica;
   readonly ledger: JobLedger;
-  readonly jobs: ReadonlySet<string>;
+  readonly declarations: JobDeclarations;
   isLeaderReluctant(): boolean;
   send(offer: LeadershipOffer): Promise<void>;
 }
@@ -32,6 +34,7 @@ interface OfferPorts {
 /** Runs on a follower, and keeps offering to take over while the leader lacks one of its jobs or cannot serve. */
 export class LeadershipOffers {
   private following: string | undefined;
+  private coverage: JobCoverage | undefined;
   private leads = false;
   private ledAt = -Infinity;
   private timer: Timer | undefined;
@@ -43,8 +46,11 @@ export class LeadershipOffers {
     const following = status?.role === 'follower' && status.leader !== undefined ? `${status.term}` : undefined;
     if (this.leads) this.ledAt = ports.clock.now();
     this.leads = status?.role === 'leader';
-    if (following === this.following) return;
+    // The leader publishes new coverage when it loses a job during its term.
+    const { coverage } = this.ports.ledger;
+    if (following === this.following && coverage === this.coverage) return;
     this.following = following;
+    this.coverage = coverage;
     this.reconsider();
   }
 
@@ -56,17 +62,18 @@ export class LeadershipOffers {
   }
 
   private async offer(): Promise<void> {
-    const { replica, ledger, jobs } = this.ports;
+    const { replica, ledger, declarations } = this.ports;
     const { status, config, reluctance } = replica;
     if (status === undefined || reluctance === 'starting' || reluctance === 'stopping') return;
     const has = new Set(ledger.coverageIn(status.term)?.has);
-    const hasMore = [...jobs].some((name) => !has.has(name));
+    const jobs = [...declarations.current.keys()];
+    const hasMore = jobs.some((name) => !has.has(name));
     if (!hasMore && !(reluctance === undefined && this.ports.isLeaderReluctant())) return;
     this.reconsider(offerEveryMs);
     const hasCooledDown = replica.ports.clock.now() - this.ledAt >= cooldownMs;
     const isVoter = status.voters.includes(status.id);
     const canLead = hasCooledDown && isVoter && (await replica.unfitReason()) === undefined;
-    const offer = { kind: 'offer', term: status.term, instance: config.nodeId, jobs: [...jobs], canLead } as const;
+    const offer = { kind: 'offer', term: status.term, instance: config.nodeId, jobs, canLead } as const;
     // A failure is ignored, because the offer to take over leadership is repeated.
     await Promise.allSettled([this.ports.send(offer)]);
   }
