@@ -9,6 +9,7 @@ import { atLeader } from '../group/observing/leader-calls.js';
 import { JobDeclarations } from './placement/job-declarations.js';
 import { JobPlacement } from './placement/job-placement.js';
 import { LeadershipOffers } from './placement/leadership-offer.js';
+import { ScheduleComparison } from './placement/schedule-comparison.js';
 import type { OwnerProbe } from './reports/owner-probe.js';
 import type { MemberReport, ReportChannel } from './reports/report-channel.js';
 import type { GroupExtension } from '../group/runtime/group-extension.js';
@@ -70,6 +71,7 @@ interface Started extends Pick<JobLinks, 'readEnd'> {
   readonly requests: RequestChannel;
   readonly outbox: RequestOutbox;
   readonly offers: LeadershipOffers | undefined;
+  readonly comparison: ScheduleComparison | undefined;
 }
 
 /**
@@ -245,7 +247,9 @@ export class GroupJobs {
       outcomeIgnored: (row, end) => this.warn(lateOutcome(row, end)),
     });
     const offers = reports && new LeadershipOffers({ replica, ledger, declarations, isLeaderReluctant, send });
-    this.started = { replica, reports, runtime, requests, outbox, readEnd, offers };
+    // An observer has no `reports`. It never runs a job, so its schedules do not matter.
+    const comparison = reports && new ScheduleComparison(ledger, declarations, warn);
+    this.started = { replica, reports, runtime, requests, outbox, readEnd, offers, comparison };
   }
 
   private update(): void {
@@ -280,10 +284,16 @@ export class GroupJobs {
 
   private watchDeclarations(): void {
     if (this.started?.replica.isOpen !== true || this.declarations.isEmpty) return;
-    const { clock } = this.started.replica.ports;
+    const { replica, comparison } = this.started;
+    const { clock } = replica.ports;
     this.refreshTimer ??= clock.setTimer(clock.now() + refreshEveryMs, () => {
       this.refreshTimer = undefined;
+      const { status } = replica;
       if (this.declarations.refresh()) this.review();
+      // The leader publishes the schedules of unrecorded jobs, which `setTime` may have changed.
+      else if (this.declarations.unrecorded.size > 0) this.placement?.review();
+      if (status?.role === 'follower' && status.leader !== undefined)
+        comparison?.compareWith(status.leader, status.term);
       this.watchDeclarations();
     });
   }

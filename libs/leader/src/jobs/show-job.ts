@@ -86,7 +86,7 @@ function showData(json = 'null'): Pick<JobStatus, 'data' | 'problem'> {
   }
 }
 
-function showSchedule(schedule: Schedule | undefined): Pick<JobStatus, 'schedule' | 'timeZone'> {
+export function showSchedule(schedule: Schedule | undefined): Pick<JobStatus, 'schedule' | 'timeZone'> {
   if (schedule?.kind === 'interval') return { schedule: `every ${schedule.everyMs} ms`, timeZone: null };
   if (schedule?.kind === 'once')
     return { schedule: `at ${dateOf(schedule.at)?.toISOString() ?? 'an unknown time'}`, timeZone: null };

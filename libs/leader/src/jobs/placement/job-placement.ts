@@ -6,6 +6,7 @@ import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import { handOverLeadership } from '../../group/runtime/hand-over.js';
 import type { JobDeclarations } from './job-declarations.js';
 import { type LeadershipOffer, offerEveryMs } from './leadership-offer.js';
+import type { CoverageWithSchedules } from './schedule-comparison.js';
 
 const offerTtlMs = 3 * offerEveryMs;
 const afterFailureMs = 30_000;
@@ -49,7 +50,14 @@ export class JobPlacement {
     const { clock } = replica.ports;
     for (const [instance, { at }] of this.offers) if (clock.now() - at > offerTtlMs) this.offers.delete(instance);
     const offered = new Set([...this.offers.values()].flatMap((offer) => offer.jobs));
-    const coverage = { has: [...jobs.keys()], lacks: [...offered].filter((name) => !jobs.has(name)).sort() };
+    const schedules = [...jobs].flatMap(([name, { schedule }]) =>
+      declarations.unrecorded.has(name) ? [[name, schedule] as const] : [],
+    );
+    const coverage: CoverageWithSchedules = {
+      has: [...jobs.keys()],
+      lacks: [...offered].filter((name) => !jobs.has(name)).sort(),
+      ...(schedules.length > 0 && { schedules }),
+    };
     const isKnown = isDeepStrictEqual(coverage, this.published ?? { has: [], lacks: [] });
     // Restart the delay of the warning, because another instance needs time to offer a job that this one has lost.
     if (this.published?.has.some((name) => !jobs.has(name))) this.cancelCheck();
