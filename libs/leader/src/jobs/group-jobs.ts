@@ -18,6 +18,7 @@ import { JobLedger } from './core/job-ledger.js';
 import type { AttemptOwner, JobsEntry, StoredRow } from './core/job-record.js';
 import type { JobResponse, JobCaller, JobReceipt, JobRequest } from './core/job-request.js';
 import { type JobTarget, recordName, targetOf } from './core/record-name.js';
+import { InterventionLog } from './intervention-log.js';
 import { jobCalls } from './job-calls.js';
 import { JobLists } from './job-lists.js';
 import type { JobObserver, ObservedRun } from './job-observers.js';
@@ -27,6 +28,7 @@ import { encodeJobsEntry } from './jobs-entry.js';
 import { listJobs } from './list-jobs.js';
 import type { ReportedEnd } from './ownership/attempt-report.js';
 import type { OwnerState } from './ownership/other-owners.js';
+import { quoted } from './quoted.js';
 import { replicatedJobs } from './replicated-jobs.js';
 import { RejectionLog } from './requests/rejection-log.js';
 import type { RequestChannel, RequestChannelPorts } from './requests/request-channel.js';
@@ -82,6 +84,9 @@ export class GroupJobs {
   private readonly ledger = new JobLedger();
   private readonly declared = this.declarations.recorded;
   private readonly observers: JobObserver[] = [];
+  private readonly interventions = new InterventionLog((text) => {
+    for (const observer of this.observers) observer.intervened?.(text);
+  });
   private started: Started | undefined;
   private placement: JobPlacement | undefined;
   private refreshTimer: Timer | undefined;
@@ -174,7 +179,8 @@ export class GroupJobs {
       calls: jobCalls({
         request: async (request, timeoutMs) => {
           if (this.options.acceptsCalls?.() === false) throw new JobRefusedError(request.job, 'noSecret');
-          return this.take(this.running.replica, request, timeoutMs);
+          const receipt = this.take(this.running.replica, request, timeoutMs);
+          return this.interventions.watch(request, receipt, 'POST /leader/job-requests');
         },
         report: (report) => {
           if (!this.received(report)) throw this.running.replica.notLeader();
@@ -342,9 +348,14 @@ export class GroupJobs {
     await this.started?.requests.close();
   }
 
-  /** @throws GroupStoppedError */
-  get outbox(): RequestOutbox {
-    return this.running.outbox;
+  /**
+   * Sends this process's own requests.
+   *
+   * @throws GroupStoppedError
+   */
+  get outbox(): Pick<RequestOutbox, 'send'> {
+    const { outbox } = this.running;
+    return { send: (request) => this.interventions.watch(request, outbox.send(request)) };
   }
 
   /** Waits until this replica has every job change that a leader recorded before the call. Rejects if it cannot. */
@@ -452,5 +463,5 @@ function lateOutcome({ dueAt, attempt }: StoredRow, { name, outcome }: ReportedE
 
 function describe(name: string): string {
   const { job, id } = targetOf(name);
-  return `job ${JSON.stringify(job)}${id === undefined ? '' : ` (id ${JSON.stringify(id)})`}`;
+  return `job ${quoted(job)}${id === undefined ? '' : ` (id ${quoted(id)})`}`;
 }

@@ -17,6 +17,8 @@ export interface JobObserver {
   recorded?(job: string, row: JobRow): void;
   /** Called when the leader rejects a job request stored in the database. Its sender may have stopped waiting. */
   rejected?(job: string): void;
+  /** Describes a pause, resume, cancellation or removal that this process has accepted. */
+  intervened?(text: string): void;
   /** Something about the jobs needs an operator's attention. */
   warning?(text: string): void;
 }
