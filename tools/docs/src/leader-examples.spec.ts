@@ -61,6 +61,7 @@ it('every example in the README and the manual of @quorumkit/leader matches the 
     'readme.integration.spec.ts',
     'manual.integration.spec.ts',
     'quick-start.integration.spec.ts',
+    'jobs/nest/startup-schedules.integration.spec.ts',
     'nest/fencing/readme-fences.integration.spec.ts',
     '../../../apps/leader-e2e/src/engines.e2e-spec.ts',
   ];

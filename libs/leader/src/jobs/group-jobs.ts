@@ -90,6 +90,7 @@ export class GroupJobs {
   private started: Started | undefined;
   private placement: JobPlacement | undefined;
   private refreshTimer: Timer | undefined;
+  private slowHookTerm: number | undefined;
 
   constructor(
     private readonly replica: () => GroupReplica | undefined,
@@ -354,8 +355,22 @@ export class GroupJobs {
    * @throws GroupStoppedError
    */
   get outbox(): Pick<RequestOutbox, 'send'> {
-    const { outbox } = this.running;
-    return { send: (request) => this.interventions.watch(request, outbox.send(request)) };
+    const { replica, outbox } = this.running;
+    return {
+      send: (request) => {
+        const receipt = outbox.send(request);
+        if (replica.leadership.untimed(receipt)) this.warnOfSlowHook(replica);
+        return this.interventions.watch(request, receipt);
+      },
+    };
+  }
+
+  private warnOfSlowHook({ status, config }: GroupReplica): void {
+    if (this.slowHookTerm === status?.term) return;
+    this.slowHookTerm = status?.term;
+    this.warn(
+      `an @OnElected method is still calling LeaderJobs after ${config.limits.hookTimeoutMs} ms, and no job starts before it returns. Start the calls in the method without awaiting them`,
+    );
   }
 
   /** Waits until this replica has every job change that a leader recorded before the call. Rejects if it cannot. */

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { sleep } from '../../primitives/clock.js';
 import { ManualClock } from '../../testing/manual-clock.js';
 import type { Fence } from './election.js';
 import { Leadership, type LeadershipHooks } from './leadership.js';
@@ -135,9 +136,69 @@ describe('Leadership', () => {
 
     expect(events).toEqual([
       'elected 1',
-      'elected failed: the elected hooks of group orders did not finish within 1000 ms',
+      'elected failed: the elected hooks of group orders did not finish within 1000 ms. No job starts before they do. In @OnElected, start long work such as creating many schedules without awaiting it, or raise limits.hookTimeoutMs',
       'deposed',
     ]);
+  });
+
+  describe('with an @OnElected hook that makes untimed calls of 400 ms', () => {
+    function start({ calls, pauseMs = 0 }: { calls: number; pauseMs?: number }) {
+      const set = setUp({
+        elected: async () => {
+          for (let count = 0; count < calls; count++) {
+            const call = sleep(set.clock, 400);
+            set.leadership.untimed(call);
+            await call;
+            if (pauseMs > 0) await sleep(set.clock, pauseMs);
+          }
+        },
+      });
+      set.leadership.setDesiredTerm(1);
+      return { ...set, hasFailed: () => set.events.some((event) => event.startsWith('elected failed')) };
+    }
+
+    it('serves when the hook has finished, and not before', async () => {
+      const { clock, leadership } = start({ calls: 10, pauseMs: 50 });
+
+      await clock.advance(4400);
+      const before = leadership.isServing;
+      await clock.advance(200);
+
+      expect([before, leadership.isServing]).toEqual([false, true]);
+    });
+
+    it.each([
+      ['the time between the calls exceeds the timeout', 300, 2500, 2800],
+      ['the calls never end', 0, 599_000, 600_200],
+    ])('stops waiting if %s', async (_, pauseMs, beforeMs, afterMs) => {
+      const { clock, hasFailed } = start({ calls: Infinity, pauseMs });
+
+      await clock.advance(beforeMs);
+      const before = hasFailed();
+      await clock.advance(afterMs - beforeMs);
+
+      expect([before, hasFailed()]).toEqual([false, true]);
+    });
+
+    it('does not delay a transfer or a shutdown beyond the timeout', async () => {
+      const { clock, events, leadership } = start({ calls: Infinity });
+      await clock.advance(2000);
+
+      void leadership.release();
+      await clock.advance(200);
+
+      expect(events.at(-1)).toBe('deposed');
+    });
+  });
+
+  it('does not extend an @OnElected hook that hangs for the untimed calls of other code', async () => {
+    const { clock, events, leadership } = setUp({ elected: () => new Promise(() => undefined) });
+    leadership.setDesiredTerm(1);
+
+    leadership.untimed(sleep(clock, 5000));
+    await clock.advance(1001);
+
+    expect(events.at(-1)).toBe('deposed');
   });
 
   it('awaits @OnDeposed before release() resolves', async () => {

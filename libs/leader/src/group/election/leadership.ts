@@ -1,6 +1,7 @@
 import type { Clock } from '../../primitives/clock.js';
 import { outsideTrace } from '../../primitives/tracing.js';
 import type { Fence } from './election.js';
+import { HookTimer } from './hook-timer.js';
 
 /** User code that runs when a replica begins and stops serving as leader. */
 export interface LeadershipHooks {
@@ -29,6 +30,7 @@ export class Leadership {
   private ready = false;
   private abort: AbortController | undefined;
   private work: Promise<void> | undefined;
+  private electedTimer: HookTimer | undefined;
 
   constructor(
     private readonly group: string,
@@ -70,6 +72,16 @@ export class Leadership {
     this.reconcile();
   }
 
+  /**
+   * Exempts a call to the group from the timeout of the `elected` hook, if that hook made it. A hook that is slow only
+   * because it makes many such calls would fail under every leader, so resigning would not help.
+   *
+   * @returns Whether the hook made the call, and is already past its timeout.
+   */
+  untimed(call: Promise<unknown>): boolean {
+    return this.electedTimer?.untimed(call) === true && this.electedTimer.isOverdue;
+  }
+
   private get target(): number | undefined {
     return this.released ? undefined : this.desiredTerm;
   }
@@ -93,7 +105,10 @@ export class Leadership {
     const abort = new AbortController();
     this.term = term;
     this.abort = abort;
-    const problem = await this.withinTime('elected', this.hooks.elected({ group: this.group, term }, abort.signal));
+    const problem = await this.withinTime('elected', () =>
+      this.hooks.elected({ group: this.group, term }, abort.signal),
+    );
+    this.electedTimer = undefined;
     if (problem !== undefined) {
       abort.abort();
       this.listener.failed('elected', problem.error);
@@ -110,24 +125,39 @@ export class Leadership {
     this.abort = undefined;
     this.ready = false;
     this.listener.changed();
-    const problem = await this.withinTime('deposed', this.hooks.deposed());
+    const problem = await this.withinTime('deposed', () => this.hooks.deposed());
     this.term = undefined;
     if (problem !== undefined) this.listener.failed('deposed', problem.error);
   }
 
-  private withinTime(hook: string, work: Promise<void>): Promise<{ readonly error: unknown } | undefined> {
+  private withinTime(
+    hook: 'elected' | 'deposed',
+    call: () => Promise<void>,
+  ): Promise<{ readonly error: unknown } | undefined> {
     return new Promise((resolve) => {
-      const timer = this.clock.setTimer(this.clock.now() + this.hookTimeoutMs, () => {
-        resolve({
-          error: new Error(`the ${hook} hooks of group ${this.group} did not finish within ${this.hookTimeoutMs} ms`),
-        });
+      const timer = new HookTimer({
+        clock: this.clock,
+        timeoutMs: this.hookTimeoutMs,
+        mayOverrun: () => this.abort?.signal.aborted === false,
+        expired: () => resolve({ error: this.timeoutOf(hook) }),
       });
-      work
+      if (hook === 'elected') this.electedTimer = timer;
+      (hook === 'elected' ? timer.run(call) : call())
         .then(
           () => resolve(undefined),
           (error: unknown) => resolve({ error }),
         )
         .finally(() => timer.cancel());
     });
+  }
+
+  private timeoutOf(hook: 'elected' | 'deposed'): Error {
+    const remedy =
+      hook === 'elected'
+        ? 'No job starts before they do. In @OnElected, start long work such as creating many schedules without awaiting it'
+        : 'Shorten the @OnDeposed methods';
+    return new Error(
+      `the ${hook} hooks of group ${this.group} did not finish within ${this.hookTimeoutMs} ms. ${remedy}, or raise limits.hookTimeoutMs`,
+    );
   }
 }

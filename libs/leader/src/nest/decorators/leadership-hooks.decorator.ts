@@ -19,6 +19,9 @@ type DeposedMethod = () => void | Promise<void>;
  * The method receives the term's fencing token and a signal that is aborted when leadership ends. If the method throws
  * or takes longer than `limits.hookTimeoutMs`, the replica resigns. Start long-running work without awaiting it.
  *
+ * The time in which the method waits for its own changes through `LeaderJobs` does not count towards that limit, for
+ * up to 10 minutes. No job starts in the meantime.
+ *
  * On PostgreSQL and etcd, an instance that is starting or shutting down becomes the leader only if no other instance
  * does, so that its startup code can propose commands. It runs no jobs, and transfers leadership as soon as another
  * instance is ready.

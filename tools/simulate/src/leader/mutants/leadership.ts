@@ -105,8 +105,8 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     edits: [
       [
         'group/election/leadership.ts',
-        'this.clock.now() + this.hookTimeoutMs, () => {',
-        'this.clock.now() + this.hookTimeoutMs, () => {\n        if (work !== undefined) return;',
+        'expired: () => resolve({ error: this.timeoutOf(hook) }),',
+        'expired: () => void this.timeoutOf(hook),',
       ],
     ],
   },
