@@ -30,6 +30,13 @@ groups:
         annotations:
           summary: A stored request for {{ $labels.name }} was rejected. The leader's log has the reason.
 
+      - alert: JobRequestsWaiting
+        # The leader may be another Prometheus job, such as a worker, than the instances that store the requests.
+        expr: max by (cluster, namespace, job, group) (leader_job_requests_waiting) > 0 unless on (cluster, namespace, group) leader_serving == 1
+        for: 10m
+        annotations:
+          summary: 'Stored requests that wait because no instance leads group {{ $labels.group }}: {{ $value }}.'
+
       - alert: JobUnassigned
         # The delay lets a deployment finish, during which the leader may lack a job.
         expr: max by (cluster, namespace, job, group, name) (leader_job_unassigned and ignoring (name) leader_serving == 1)

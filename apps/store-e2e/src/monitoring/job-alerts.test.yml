@@ -73,6 +73,21 @@ tests:
             exp_annotations: { summary: 'nightly does not run, because the leader of group main does not have it.' }
       - { alertname: JobUnassigned, eval_time: 23m }
 
+  - name: stored requests fire while no worker leads, and not while a busy leader applies them
+    interval: 1m
+    input_series:
+      - { series: 'leader_job_requests_waiting{job="api",pod="a",group="main"}', values: 3x40 }
+      - { series: 'leader_serving{job="api",pod="a",group="main"}', values: 0x40 }
+      - { series: 'leader_serving{job="worker",pod="b",group="main"}', values: 1x15 stale }
+    alert_rule_test:
+      - { alertname: JobRequestsWaiting, eval_time: 15m }
+      - { alertname: JobRequestsWaiting, eval_time: 24m }
+      - alertname: JobRequestsWaiting
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: { job: api, group: main }
+            exp_annotations: { summary: 'Stored requests that wait because no instance leads group main: 3.' }
+
   - name: failing schedules fire one alert with their count, which ends with the last of them
     interval: 1m
     input_series:

@@ -90,6 +90,7 @@ export class GroupJobs {
   private started: Started | undefined;
   private placement: JobPlacement | undefined;
   private refreshTimer: Timer | undefined;
+  private counting: Promise<number> | undefined;
   private slowHookTerm: number | undefined;
 
   constructor(
@@ -106,6 +107,11 @@ export class GroupJobs {
   /** Whether this process declares at least one job whose runs are recorded in the log. */
   get declaresAny(): boolean {
     return this.declared.size > 0;
+  }
+
+  /** Whether this process or the log has a recorded job. */
+  get isUsed(): boolean {
+    return this.declaresAny || this.ledger.jobs.size > 0;
   }
 
   declares(name: string): boolean {
@@ -387,6 +393,23 @@ export class GroupJobs {
         .then((end) => replica.applied(end, deadline))
         .then(resolve, reject)
         .finally(() => timer.cancel());
+    });
+  }
+
+  /**
+   * Counts the stored requests that no leader has applied. Resolves to undefined if the server does not respond in
+   * time. Concurrent calls share one query, so that scrapes do not pile up during an outage.
+   */
+  async waitingRequests(): Promise<number | undefined> {
+    if (this.started?.replica.isOpen !== true) return undefined;
+    const { replica, requests } = this.started;
+    const { clock } = replica.ports;
+    // A group without jobs has no request log, and a query would create one.
+    if (requests.waitingCount === undefined || !this.isUsed) return 0;
+    const counted = (this.counting ??= requests.waitingCount().finally(() => (this.counting = undefined)));
+    return new Promise((resolve) => {
+      const timer = clock.setTimer(clock.now() + readTimeoutMs, () => resolve(undefined));
+      void counted.then(resolve, () => resolve(undefined)).finally(() => timer.cancel());
     });
   }
 

@@ -162,6 +162,7 @@ class Tally {
   };
   private readonly waitingFor: Record<WaitReason, number> = { start: 0, timedOutCall: 0, retryDelay: 0, pause: 0 };
   private waitingSince: number | undefined;
+  private nextDueAt: number | undefined;
   private lastSuccessAt: number | undefined;
   private last: { readonly row: StoredRow; readonly name: string } | undefined;
 
@@ -180,6 +181,9 @@ class Tally {
       const isIntended = reason === 'pause' || reason === 'retryDelay';
       if (!isIntended && since < (this.waitingSince ?? Infinity)) this.waitingSince = since;
     }
+    const willRun = !state.paused && state.problem === undefined;
+    if (willRun && state.nextDueAt !== null && state.nextDueAt < (this.nextDueAt ?? Infinity))
+      this.nextDueAt = state.nextDueAt;
     const row = history.at(-1);
     if (row !== undefined && (this.last === undefined || endOf(row) > endOf(this.last.row))) this.last = { row, name };
     if ((state.lastSuccessAt ?? -Infinity) > (this.lastSuccessAt ?? -Infinity))
@@ -190,6 +194,7 @@ class Tally {
     const { counts, waitingFor, last } = this;
     return {
       ...handler,
+      nextDueAt: handler.isOnLeader ? dateOf(this.nextDueAt) : null,
       last: last === undefined ? null : showRow(last.row, targetOf(last.name).id),
       lastSuccessAt: dateOf(this.lastSuccessAt),
       ...((counts.failing > 0 || handler.problem !== undefined) && { failing: true }),

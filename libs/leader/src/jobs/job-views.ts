@@ -127,7 +127,7 @@ export interface JobStatus {
   readonly timeZone: string | null;
   /**
    * The next due time. It is null if the leader's code does not contain the job, or if the schedule has no more due
-   * times.
+   * times. For a `@LeaderJob`, it is the earliest among the schedules that are not paused individually.
    */
   readonly nextDueAt: Date | null;
   /** True if the job is paused. A schedule also counts as paused while its whole `@LeaderJob` is paused. */

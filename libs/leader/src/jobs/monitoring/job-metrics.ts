@@ -100,6 +100,21 @@ export class JobMetrics {
           for (const name of group.jobs.unassigned) unassigned.set(labelsOf(group, name), 1);
       },
     });
+    const waiting: Gauge = new Gauge({
+      name: 'leader_job_requests_waiting',
+      help: 'Stored job requests that no leader has applied yet',
+      labelNames: ['group', 'node'],
+      registers,
+      collect: async () => {
+        const groups = [...this.groups].filter(({ jobs }) => jobs.isUsed);
+        const counts = await Promise.all(groups.map(({ jobs }) => jobs.waitingRequests()));
+        waiting.reset();
+        for (const [offset, { config }] of groups.entries()) {
+          const count = counts[offset];
+          if (count !== undefined) waiting.set({ group: config.name, node: config.nodeId }, count);
+        }
+      },
+    });
   }
 
   watch(group: WatchedGroup): void {

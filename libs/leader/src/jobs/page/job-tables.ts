@@ -113,13 +113,14 @@ function activitiesOf(job: JobStatus, counts: ScheduleCounts, context: TableCont
 }
 
 function nextOf(job: JobStatus, context: TableContext): Markup {
-  const { paused, held, stopped, isOnLeader, nextDueAt, schedules } = job;
+  const { paused, held, stopped, isOnLeader, nextDueAt } = job;
   if (!isOnLeader) return markup`<span class="badge wrong">not on the leader</span>`;
   if (paused)
     return markup`<span class="badge waiting">paused</span><small>${held ? 'waiting and one-off runs are kept' : 'due runs are dropped'}</small>`;
   if (stopped) return markup`<span class="badge waiting">disabled</span>`;
-  if (schedules !== undefined) return badgeOf(job, 'paused', context) || none;
-  return markup`${timeOf(nextDueAt)}${nextDueAt && markup`<small>${distanceOf(nextDueAt)}</small>`}`;
+  const pausedSchedules = badgeOf(job, 'paused', context);
+  if (nextDueAt === null) return pausedSchedules || none;
+  return markup`${timeOf(nextDueAt)}<small>${distanceOf(nextDueAt)}</small>${pausedSchedules}`;
 }
 
 /** Renders how many schedules of a `@LeaderJob` handler match the filter `only`, as a link to those schedules. */

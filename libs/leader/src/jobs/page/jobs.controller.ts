@@ -13,7 +13,7 @@ import { badRequest } from '../../nest/http/requests.js';
 import { LeaderJobs } from '../nest/leader-jobs.js';
 import { historyView } from './job-tables.js';
 import { type Selection, listView } from './list-view.js';
-import { contentSecurityPolicy, pageOf } from './page.js';
+import { type GroupSummary, contentSecurityPolicy, pageOf } from './page.js';
 import { rejectOtherOrigin } from './same-origin.js';
 
 interface Request {
@@ -65,17 +65,14 @@ export class JobsController implements OnModuleInit {
         name === undefined ? undefined : this.jobs.history(name, { id, group, limit: historyRowsMax }),
       ]);
       const hosted = this.providers.get(LeaderGroups, { strict: false });
+      const groups = await Promise.all(hosted.all.map(summaryOf));
       const listsOf = (called: string): JobLists => (hosted.find(called) as HostedGroup).jobs.lists;
       const hasLeader = (called: string): boolean => hosted.find(called)?.election.state().leader !== undefined;
       const [job] = jobs;
       const shown = job && id !== undefined ? listsOf(job.group).status({ job: job.name, id }) : job;
       return pageOf({
         job: name === undefined ? undefined : titleOf({ name, id: id ?? null }),
-        groups: hosted.all.map(({ config, election, jobs: { unassigned } }) => ({
-          name: config.name,
-          leader: election.state().leader,
-          unassigned,
-        })),
+        groups,
         view:
           history === undefined
             ? listView({ jobs, listsOf, hasLeader }, query)
@@ -99,6 +96,15 @@ export class JobsController implements OnModuleInit {
         offset: numberOf(offset),
       }),
     );
+  }
+
+  @Get('groups')
+  groups(@Req() request: Request, @Res() reply: MemberReply): Promise<void> {
+    return sendJson(request, reply, async () => {
+      const { all } = this.providers.get(LeaderGroups, { strict: false });
+      await Promise.allSettled(all.map(async ({ jobs }) => jobs.catchUp()));
+      return Promise.all(all.map(summaryOf));
+    });
   }
 
   @Get('history')
@@ -157,6 +163,11 @@ export class JobsController implements OnModuleInit {
   private get jobs(): LeaderJobs {
     return this.providers.get(LeaderJobs, { strict: false });
   }
+}
+
+async function summaryOf({ config, election, jobs }: HostedGroup): Promise<GroupSummary> {
+  const waitingRequests = (await jobs.waitingRequests()) ?? null;
+  return { name: config.name, leader: election.state().leader ?? null, unassigned: jobs.unassigned, waitingRequests };
 }
 
 function required(name: string | undefined): string {

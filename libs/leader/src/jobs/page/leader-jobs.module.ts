@@ -59,6 +59,9 @@ export interface LeaderJobsModuleOptions {
  * Every route also accepts `group`, and all except `list` accept the `id` of a schedule. Times are in ISO 8601 format,
  * and errors are problem details (RFC 9457).
  *
+ * `GET /jobs/groups` returns each group's `name`, its `leader`, the `unassigned` jobs that the leader lacks, and
+ * `waitingRequests`. That is the number of stored requests that wait for a leader, or null if it is unknown.
+ *
  * Other sites cannot embed the page in a frame, and their POST requests are rejected with 403, even if the application
  * allows CORS.
  *

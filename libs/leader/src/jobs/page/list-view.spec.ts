@@ -42,6 +42,28 @@ it.each([
   },
 );
 
+it('the jobs page lists failing jobs and handlers first, and otherwise jobs before handlers', () => {
+  const handlers = { a: { isHandler: true }, b: { isHandler: true }, 'b/1': { history: [failed] } } as const;
+  const lists = listsWith({ ...handlers, c: { history: [done] }, d: { history: [failed] } }, now);
+
+  expect(titlesIn(render(lists, {}))).toEqual(['d', 'b', 'c', 'a']);
+});
+
+it("the jobs page shows a handler's earliest due time, for which paused and unusable schedules do not count", () => {
+  const schedules = {
+    'sync/late': { nextDueAt: now + 9000 },
+    'sync/early': { nextDueAt: now + 5000 },
+    'sync/finished': { nextDueAt: null },
+    'sync/paused': { nextDueAt: now + 1000, paused: true },
+    'sync/unusable': { nextDueAt: now + 2000, problem: 'Unknown time zone' },
+  };
+  const lists = listsWith({ sync: { isHandler: true }, ...schedules }, now);
+  const next = new Date(now + 5000);
+
+  expect(lists.summaries()).toMatchObject([{ nextDueAt: next }]);
+  expect(render(lists, {})).toMatch(new RegExp(`datetime="${next.toISOString()}".*>1 paused<`));
+});
+
 const tenants = listsWith(
   {
     sync: { isHandler: true },
@@ -54,7 +76,7 @@ const tenants = listsWith(
 it('the jobs page collapses all schedules of a @LeaderJob handler into one row, which shows how many of them are failing', () => {
   const page = render(tenants, {});
 
-  expect(titlesIn(page)).toEqual(['zip', 'sync']);
+  expect(titlesIn(page)).toEqual(['sync', 'zip']);
   expect(page).toMatch(/1,001 schedules[^]+>1 failing</);
   expect(page).not.toContain('badge done');
 });

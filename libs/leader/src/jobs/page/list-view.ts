@@ -30,7 +30,7 @@ interface Source extends Pick<TableContext, 'hasLeader'> {
   listsOf(group: string): JobLists;
 }
 
-/** Renders one row for each job, then one for each `@LeaderJob` handler. At most one handler shows its schedules. */
+/** Renders one row for each job and `@LeaderJob` handler. At most one handler shows its schedules. */
 export function listView(source: Source, selection: Selection): Markup {
   const { jobs, hasLeader } = source;
   if (jobs.length === 0)
@@ -40,7 +40,7 @@ export function listView(source: Source, selection: Selection): Markup {
   const found = searchIn(source, search ?? '');
   const matching = (takes: (job: JobStatus) => boolean): JobStatus[] =>
     [...found].filter(([, match]) => takes(match)).map(([job]) => job);
-  const shown = matching(filter.takes).sort((one, other) => Number(!!one.schedules) - Number(!!other.schedules));
+  const shown = matching(filter.takes).sort((one, other) => rankOf(one) - rankOf(other));
   const pageOffset = pageOffsetOf(page, shown.length, jobsPerPage);
   const onPage = shown.slice(pageOffset * jobsPerPage, (pageOffset + 1) * jobsPerPage);
   const filterLinks = filters.map(({ id, label, takes }) =>
@@ -72,6 +72,11 @@ export function listView(source: Source, selection: Selection): Markup {
     </div>
     ${onPage.length === 0 ? markup`<p class="empty">No job matches.</p>` : table}
     ${pager('Pages', { pageOffset, pages: Math.ceil(shown.length / jobsPerPage) }, (number) => queryOf({ ...here, page: number }))}`;
+}
+
+/** Failing rows come first. Among them and among the others, jobs precede handlers. */
+function rankOf({ failing, schedules }: JobStatus): number {
+  return (failing ? 0 : 2) + (schedules === undefined ? 0 : 1);
 }
 
 /**

@@ -1,16 +1,21 @@
 import { createHash } from 'node:crypto';
+import { countOf } from './formats.js';
 import { Markup, markup } from './markup.js';
 import { pageScript } from './page-script.js';
 import { pageStyle } from './page-style.js';
 
+export interface GroupSummary {
+  readonly name: string;
+  readonly leader: string | null;
+  readonly unassigned: readonly string[];
+  /** The number of stored requests that no leader has applied, or null if the server did not respond. */
+  readonly waitingRequests: number | null;
+}
+
 interface Page {
   /** The job whose history is shown, or undefined on the list of jobs. */
   readonly job: string | undefined;
-  readonly groups: readonly {
-    readonly name: string;
-    readonly leader: string | undefined;
-    readonly unassigned: readonly string[];
-  }[];
+  readonly groups: readonly GroupSummary[];
   readonly view: Markup;
 }
 
@@ -33,10 +38,10 @@ export const contentSecurityPolicy = [
  * works under any path and in a bundled application.
  */
 export function pageOf({ job, groups, view }: Page): string {
-  const leaders = groups.map(({ name, leader }) =>
-    leader === undefined
-      ? markup`<p class="problem">This instance knows of no leader of group ${name}. No job starts without a leader, and this page may be out of date.</p>`
-      : markup`<p class="quiet">Group ${name} is led by <b>${leader}</b>.</p>`,
+  const leaders = groups.map(({ name, leader, waitingRequests }) =>
+    leader === null
+      ? markup`<p class="problem">This instance knows of no leader of group ${name}. No job starts without a leader, and this page may be out of date.${describeWaiting(waitingRequests)}</p>`
+      : markup`<p class="quiet">Group ${name} is led by <b>${leader}</b>.${describeWaiting(waitingRequests)}</p>`,
   );
   const warnings = groups.map(
     ({ name, unassigned }) =>
@@ -66,6 +71,13 @@ export function pageOf({ job, groups, view }: Page): string {
   <script type="module">${new Markup(pageScript)}</script>
 </body>
 </html>`.text;
+}
+
+function describeWaiting(count: number | null): Markup | false {
+  if (count === null) return markup` The stored requests could not be counted.`;
+  return (
+    count > 0 && markup` <b>${countOf(count, 'stored request')}</b> ${count === 1 ? 'waits' : 'wait'} for a leader.`
+  );
 }
 
 function hashOf(source: string): string {
