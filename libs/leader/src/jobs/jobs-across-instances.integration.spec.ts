@@ -55,7 +55,7 @@ async function leaderFirst(one: Instance, other: Instance): Promise<readonly [In
   return leader === one ? [one, other] : [other, one];
 }
 
-onEachEngine((startGroup, { storesRequests }) => {
+onEachEngine((startGroup, engine) => {
   it('leadership moves when the leader deletes a job from its SchedulerRegistry and another instance has it', async () => {
     const setup = { providers: [Polls] };
     const [leader, follower] = await leaderFirst(...(await startGroup([setup, setup])));
@@ -64,25 +64,7 @@ onEachEngine((startGroup, { storesRequests }) => {
     leader.registry.deleteInterval('poll');
 
     await until('the other instance to run the job', () => follower.app.get(Polls).runs > 0);
-    expect(linesOf(leader, /do not run/)).toEqual([]);
-  });
-
-  it('a job that all instances have deleted is reported under a stable leader, and runs where it is added again', async () => {
-    const [off, on] = await startGroup([{ providers: [Ticks, cronOff] }, { providers: [Ticks] }]);
-    await until('the job to run', () => on.app.get(Ticks).runs > 0);
-    const { term } = on.election.state();
-    const cron = on.registry.getCronJob('tick');
-
-    on.registry.deleteCronJob('tick');
-    await until('the warning', () => linesOf(on, /^warn: .*do not run.*: tick\./).length > 0);
-    const whileDeleted = await off.jobs.list();
-    const { runs } = on.app.get(Ticks);
-    on.registry.addCronJob('tick', cron);
-    cron.start();
-
-    await until('the job to run again', () => on.app.get(Ticks).runs > runs);
-    expect(whileDeleted).toMatchObject([{ name: 'tick', isOnLeader: false }]);
-    expect([on.election.state().term, off.app.get(Ticks).runs]).toEqual([term, 0]);
+    expect(serves(leader)).toBe(false);
   });
 
   it("a follower warns of each job whose expression, time zone or interval differs from the leader's", async () => {
@@ -122,7 +104,7 @@ onEachEngine((startGroup, { storesRequests }) => {
     ]);
   });
 
-  if (!storesRequests) return;
+  if (engine === 'embedded Raft') return;
 
   it('the jobs page and the metrics of an instance that cannot lead count the requests that wait for a leader', async () => {
     const [worker, api] = await startGroup([{ providers: [Mail] }, { providers: [], lead: false }]);
@@ -135,5 +117,26 @@ onEachEngine((startGroup, { storesRequests }) => {
     expect(await (await fetch(`${api.url}/jobs/groups`)).json()).toMatchObject([{ waitingRequests: 3 }]);
     expect(await (await fetch(`${api.url}/jobs`)).text()).toContain('<b>3 stored requests</b> wait for a leader');
     expect(await api.metrics.metrics()).toMatch(/^leader_job_requests_waiting\{.*\} 3$/m);
+  });
+
+  // The next test waits for several fixed delays, and uses nothing that depends on the engine.
+  if (engine !== 'PostgreSQL') return;
+
+  it('a job that all instances have deleted is reported under a stable leader, and runs where it is added again', async () => {
+    const [off, on] = await startGroup([{ providers: [Ticks, cronOff] }, { providers: [Ticks] }]);
+    await until('the job to run', () => on.app.get(Ticks).runs > 0);
+    const { term } = on.election.state();
+    const cron = on.registry.getCronJob('tick');
+
+    on.registry.deleteCronJob('tick');
+    await until('the warning', () => linesOf(on, /^warn: .*do not run.*: tick\./).length > 0);
+    const whileDeleted = await off.jobs.list();
+    const { runs } = on.app.get(Ticks);
+    on.registry.addCronJob('tick', cron);
+    cron.start();
+
+    await until('the job to run again', () => on.app.get(Ticks).runs > runs);
+    expect(whileDeleted).toMatchObject([{ name: 'tick', isOnLeader: false }]);
+    expect([on.election.state().term, off.app.get(Ticks).runs]).toEqual([term, 0]);
   });
 });

@@ -40,8 +40,10 @@ type StartGroup = <const Setups extends readonly Setup[]>(
 
 let groups = 0;
 
+type EngineName = 'embedded Raft' | 'PostgreSQL' | 'etcd';
+
 /** Declares tests once for each engine. `startGroup` starts a new group, with one application for each setup. */
-export function onEachEngine(declare: (startGroup: StartGroup, engine: { storesRequests: boolean }) => void): void {
+export function onEachEngine(declare: (startGroup: StartGroup, engine: EngineName) => void): void {
   jest.setTimeout(60_000);
   for (const [name, isInstalled, startServer] of [
     ['embedded Raft', true, undefined],
@@ -53,7 +55,7 @@ export function onEachEngine(declare: (startGroup: StartGroup, engine: { storesR
       beforeAll(async () => void (server = await startServer?.()));
       afterAll(async () => server?.dispose());
       const start = (setups: readonly Setup[]): Promise<Instance[]> => startGroup(setups, server);
-      declare(start as StartGroup, { storesRequests: startServer !== undefined });
+      declare(start as StartGroup, name);
     });
 }
 

@@ -177,6 +177,23 @@ describe('a job whose runs are recorded in the history', () => {
     expect([calls, timeOf(cron.lastDate() as Date)]).toEqual([['callback', '00:00:14 #1'], '00:00:14']);
   });
 
+  it('records the outcome of a run during which the job is deleted, and catches up when it is added again', async () => {
+    await start([everyTenSeconds({}, () => sleep(4000))]);
+    const registry = (app as TestingModule).get(SchedulerRegistry);
+    const cron = registry.getCronJob('report');
+    await clock.advance(11_000);
+
+    registry.deleteCronJob('report');
+    await clock.advance(10_000);
+    const whileDeleted = await history();
+    registry.addCronJob('report', cron);
+    cron.start();
+    await clock.advance(6000);
+
+    expect(whileDeleted).toEqual(['00:00:10 done #1']);
+    expect(await history()).toEqual(['00:00:10 done #1', '00:00:20 done #1']);
+  });
+
   it("is dropped from the job list 30 days after it was removed from the application's code", async () => {
     await start([everyTenSeconds()]);
     await stop();

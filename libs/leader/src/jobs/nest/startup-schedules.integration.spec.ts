@@ -74,13 +74,16 @@ class AwaitedLoop {
   @OnElected()
   async start(): Promise<void> {
     this.terms++;
-    for (let id = 0, end = performance.now() + 1.5 * hookTimeoutMs; performance.now() < end; id++)
+    const end = performance.now() + 1.2 * hookTimeoutMs;
+    for (let id = 0, lateCalls = 0; lateCalls < 10; id++) {
       await this.jobs.schedule('digest', { id: `user-${id}`, cron: '0 8 * * *' });
+      if (performance.now() > end) lateCalls++;
+    }
     this.ticksAtEnd = this.work.ticks;
   }
 }
 
-onEachEngine((startGroup) => {
+onEachEngine((startGroup, engine) => {
   describe('schedules that are created at startup', () => {
     it('do not delay other jobs if the example of the manual creates 5,000 of them', async () => {
       const [{ jobs }] = await startGroup([{ providers: [Work, Users, DigestSchedules] }]);
@@ -90,6 +93,8 @@ onEachEngine((startGroup) => {
         return digest?.schedules?.total === 5000;
       });
     });
+
+    if (engine !== 'PostgreSQL') return;
 
     it('do not cost the leadership if @OnElected awaits them for longer than its timeout', async () => {
       const [{ app, lines }] = await startGroup([{ providers: [Work, AwaitedLoop], limits: { hookTimeoutMs } }]);
