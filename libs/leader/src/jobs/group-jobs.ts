@@ -36,6 +36,7 @@ import { rejectionOf } from './requests/request-errors.js';
 import { RequestOutbox } from './requests/request-outbox.js';
 import { showRow } from './show-job.js';
 import { InitialPause } from './scheduling/initial-pause.js';
+import { WaitingRequests } from './waiting-requests.js';
 import { type Timer, sleep } from '../primitives/clock.js';
 
 const defaultSchedulesMax = 20_000;
@@ -72,6 +73,7 @@ interface Started extends Pick<JobLinks, 'readEnd'> {
   readonly runtime: JobRuntime;
   readonly requests: RequestChannel;
   readonly outbox: RequestOutbox;
+  readonly waiting: WaitingRequests;
   readonly offers: LeadershipOffers | undefined;
   readonly comparison: ScheduleComparison | undefined;
 }
@@ -90,7 +92,6 @@ export class GroupJobs {
   private started: Started | undefined;
   private placement: JobPlacement | undefined;
   private refreshTimer: Timer | undefined;
-  private counting: Promise<number> | undefined;
   private slowHookTerm: number | undefined;
 
   constructor(
@@ -262,7 +263,8 @@ export class GroupJobs {
     const offers = reports && new LeadershipOffers({ replica, ledger, declarations, isLeaderReluctant, send });
     // An observer has no `reports`. It never runs a job, so its schedules do not matter.
     const comparison = reports && new ScheduleComparison(ledger, declarations, warn);
-    this.started = { replica, reports, runtime, requests, outbox, readEnd, offers, comparison };
+    const waiting = new WaitingRequests(requests, ports.clock);
+    this.started = { replica, reports, runtime, requests, outbox, waiting, readEnd, offers, comparison };
   }
 
   private update(): void {
@@ -396,21 +398,11 @@ export class GroupJobs {
     });
   }
 
-  /**
-   * Counts the stored requests that no leader has applied. Resolves to undefined if the server does not respond in
-   * time. Concurrent calls share one query, so that scrapes do not pile up during an outage.
-   */
+  /** Counts the stored requests that no leader has applied. Resolves to undefined if the server does not respond. */
   async waitingRequests(): Promise<number | undefined> {
-    if (this.started?.replica.isOpen !== true) return undefined;
-    const { replica, requests } = this.started;
-    const { clock } = replica.ports;
     // A group without jobs has no request log, and a query would create one.
-    if (requests.waitingCount === undefined || !this.isUsed) return 0;
-    const counted = (this.counting ??= requests.waitingCount().finally(() => (this.counting = undefined)));
-    return new Promise((resolve) => {
-      const timer = clock.setTimer(clock.now() + readTimeoutMs, () => resolve(undefined));
-      void counted.then(resolve, () => resolve(undefined)).finally(() => timer.cancel());
-    });
+    if (!this.isUsed) return 0;
+    return this.started?.replica.isOpen === true ? this.started.waiting.count() : undefined;
   }
 
   private indexAtLeader(deadline: number): Promise<number> {
