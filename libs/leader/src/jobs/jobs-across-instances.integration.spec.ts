@@ -47,7 +47,7 @@ const cronOff: Provider = {
 };
 
 const linesOf = ({ lines }: Instance, pattern: RegExp): string[] => lines.filter((line) => pattern.test(line));
-const serves = ({ election }: Instance): boolean => election.state().serving;
+const serves = ({ election }: Instance): boolean => election.state().serving === true;
 const nextWeek = new Date(Date.now() + 7 * 86_400_000);
 
 async function leaderFirst(one: Instance, other: Instance): Promise<readonly [Instance, Instance]> {
