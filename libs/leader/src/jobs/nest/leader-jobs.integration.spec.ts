@@ -8,6 +8,7 @@ import { OnElected } from '../../nest/decorators/leadership-hooks.decorator.js';
 import type { Fence } from '../../group/election/election.js';
 import type { JobEnded } from '../job-views.js';
 import type { JobMethod } from './job-method.js';
+import { LeaderGroups } from '../../nest/hosting/leader-groups.js';
 import { LeaderCron } from './leader-cron.decorator.js';
 import { LeaderInterval } from './leader-interval.decorator.js';
 import { OnJobEnded } from './on-job-ended.decorator.js';
@@ -192,6 +193,18 @@ describe('a job whose runs are recorded in the history', () => {
 
     expect(whileDeleted).toEqual(['00:00:10 done #1']);
     expect(await history()).toEqual(['00:00:10 done #1', '00:00:20 done #1']);
+  });
+
+  it('is not called if it is deleted between the commit of its start and the call', async () => {
+    const deleteReport = (): void => {
+      app?.get(SchedulerRegistry).deleteCronJob('report');
+      app?.get(LeaderGroups).find()?.jobs.review();
+    };
+    await start([everyTenSeconds({ name: 'first' }, deleteReport), everyTenSeconds()]);
+
+    await clock.advance(11_000);
+
+    expect([calls, await history()]).toEqual([['00:00:10 #1'], ['00:00:10 waiting #0']]);
   });
 
   it("is dropped from the job list 30 days after it was removed from the application's code", async () => {

@@ -424,10 +424,11 @@ export class JobScheduler {
   }
 
   private call(name: string, row: StoredRow, data: string | undefined): void {
-    const job = this.ports.jobs.get(targetOf(name).job) as RunnableJob;
+    // The job may have been deleted from the `SchedulerRegistry` while its start was being committed.
+    const job = this.ports.jobs.get(targetOf(name).job);
     // Check the leader lease again. If this process was frozen, or the previous job blocked the event loop, a new
     // leader may already have recorded this attempt as interrupted.
-    if (job.servedMs === undefined || !this.ports.holdsLease()) this.own.skip(name, row);
+    if (job === undefined || job.servedMs === undefined || !this.ports.holdsLease()) this.own.skip(name, row);
     else this.own.start(job, { name, row, data });
   }
 

@@ -243,7 +243,10 @@ export class LeaderGroups
     const work = this.work.get(name) as LeaderWork;
     this.metrics?.watch(group);
     group.jobs.observe(jobSpans(name));
-    group.jobs.observe({ warning: (text) => this.logger.warn(`[${name}] ${text}`) });
+    group.jobs.observe({
+      warning: (text) => this.logger.warn(`[${name}] ${text}`),
+      intervened: (text) => this.logger.log(`[${name}] ${text}`),
+    });
     const user: ReplicaUser = {
       reluctance: this.waitsForListener ? 'starting' : undefined,
       stateMachine,
