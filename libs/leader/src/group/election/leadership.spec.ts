@@ -10,6 +10,7 @@ function setUp(hooks: Partial<LeadershipHooks> = {}) {
   const leadership = new Leadership(
     'orders',
     {
+      makesUntimedCalls: true,
       elected: async (fence, signal) => {
         events.push(`elected ${fence.term}`);
         await hooks.elected?.(fence, signal);

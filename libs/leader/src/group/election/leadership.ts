@@ -7,6 +7,11 @@ import { HookTimer } from './hook-timer.js';
 export interface LeadershipHooks {
   elected(fence: Fence, signal: AbortSignal): Promise<void>;
   deposed(): Promise<void>;
+  /**
+   * Whether `elected` may use `Leadership.untimed`. That needs an async context, which slows down the promises of the
+   * whole process.
+   */
+  readonly makesUntimedCalls?: boolean;
 }
 
 export interface LeadershipListener {
@@ -142,7 +147,7 @@ export class Leadership {
         expired: () => resolve({ error: this.timeoutOf(hook) }),
       });
       if (hook === 'elected') this.electedTimer = timer;
-      (hook === 'elected' ? timer.run(call) : call())
+      (hook === 'elected' && this.hooks.makesUntimedCalls === true ? timer.run(call) : call())
         .then(
           () => resolve(undefined),
           (error: unknown) => resolve({ error }),

@@ -56,6 +56,10 @@ export class ScheduledJobs {
     if (this.recorded.size > 0) host.jobs.observe({ recorded: (name, row) => this.logMissed(name, row) });
   }
 
+  get hasRecorded(): boolean {
+    return this.recorded.size > 0;
+  }
+
   /** Called when this replica starts serving as the leader. The jobs run until the signal is aborted. */
   begin(fence: Fence, signal: AbortSignal): void {
     if (signal.aborted) return;

@@ -46,6 +46,10 @@ export class LeaderWork implements LeadershipHooks {
     part.jobs.begin(fence, signal);
   }
 
+  get makesUntimedCalls(): boolean {
+    return this.parts.some(({ jobs }) => jobs.hasRecorded);
+  }
+
   async elected(fence: Fence, signal: AbortSignal): Promise<void> {
     const parts = [...this.parts];
     this.leadership = { fence, signal };
