@@ -6,15 +6,17 @@ import { ManualClock } from '../../testing/manual-clock.js';
 import { ColocatedApplicationCheck } from './colocated-application-check.js';
 
 /** Sets up a CLI script whose member URL is already served by an application with the global prefix `/api`. */
-function script({ isFit = true, leader = 'web' } = {}) {
+function script({ isFit = true, leader = 'web', leaseMs = 1000, heartbeatAt = 0 } = {}) {
   const clock = new ManualClock();
+  const seenAt = clock.now() + heartbeatAt;
   const application = { answers: true };
   const replica = {
-    config: { self: { id: 'command', url: 'http://here:3000', priority: 1 } },
+    config: { self: { id: 'command', url: 'http://here:3000', priority: 1 }, sharedLog: { leaseMs } },
     ports: { clock },
     changes: new StatusWatch(clock),
-    leaderRef: () => ({ id: 'web', url: 'http://there:3000/api' }),
+    leaderRef: () => (clock.now() < seenAt ? undefined : { id: 'web', url: 'http://there:3000/api' }),
   } as unknown as GroupReplica;
+  clock.setTimer(seenAt, () => replica.changes.announce());
   const status = ({ url }: { readonly url: string }): MemberReply => {
     if (url !== 'http://here:3000/api') return { kind: 'silent', why: 'it answered 404' };
     return { kind: 'status', status: { id: 'other', leader, standalone: false } as MemberStatus };
@@ -40,6 +42,14 @@ it("a CLI script that shares an application's member URL may lead only once the 
   mayLead.push(await check.run());
 
   expect(mayLead).toEqual([false, false, false, true, true]);
+});
+
+it("a CLI script recognizes its application although the leader's next heartbeat takes 20 s", async () => {
+  const { clock, check } = script({ leaseMs: 60_000, heartbeatAt: 20_000 });
+
+  const [mayLead] = await Promise.all([check.run(), clock.advance(20_000)]);
+
+  expect(mayLead).toBe(false);
 });
 
 it.each([

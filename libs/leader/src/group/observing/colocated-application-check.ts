@@ -5,7 +5,7 @@ import type { GroupReplica } from '../runtime/group-replica.js';
 import type { GroupCalls } from './group-calls.js';
 
 const requestTimeoutMs = 2000;
-/** The maximum time to wait for the log to show which member is the leader. */
+/** How long to wait for the log to show which member is the leader. */
 const leaderKnownMs = 5000;
 /**
  * How long the application must be down before a script that runs alongside it may become the leader. A restart during
@@ -48,10 +48,12 @@ export class ColocatedApplicationCheck implements FitnessCheck {
   };
 
   private async wouldLead(replica: GroupReplica): Promise<boolean> {
-    const { self } = replica.config;
+    const { self, sharedLog } = replica.config;
     const anyone = { ...self, id: anyMember };
     if (!(await this.calls.responds(anyone, requestTimeoutMs))) return false;
-    const deadline = replica.ports.clock.now() + leaderKnownMs;
+    // Unless the leader holds a database session, only its next heartbeat may show that it is alive.
+    const heartbeatWaitMs = sharedLog === undefined || sharedLog.holdsPresence === true ? 0 : sharedLog.leaseMs / 2;
+    const deadline = replica.ports.clock.now() + Math.max(leaderKnownMs, heartbeatWaitMs);
     await Promise.allSettled([replica.changes.until(() => replica.leaderRef() !== undefined, deadline, 'a leader')]);
     const leader = replica.leaderRef();
     if (leader === undefined) return false;

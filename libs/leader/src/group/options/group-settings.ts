@@ -42,9 +42,15 @@ export interface GroupSettings extends Omit<GroupOptions, 'nodeId' | 'members' |
   readonly dataDir?: string;
   /**
    * How calls between members are authenticated. Defaults to `sharedSecret(LEADER_SECRET, { second:
-   * LEADER_SECOND_SECRET })`. If `LEADER_SECRET` is not set, it defaults to `'none'` and a warning is logged.
+   * LEADER_SECOND_SECRET })`. 
    *
-   * Set `'none'` explicitly, which removes the warning, only if nothing but the members can reach the routes.
+   * A group on PostgreSQL or etcd needs calls only for a state machine, for routes with `@LeaderOnly` or
+   * `@ForwardToLeader`, and for the cache's `acrossInstances()`. If it has none of these and no secret, it serves only
+   * its status and fitness, and rejects other calls with 403. Any other group without a secret serves all calls, and
+   * logs a warning.
+   *
+   * With an explicit `'none'`, every group serves all calls without a warning. Set it only if nothing but the members
+   * can reach the routes.
    *
    * A call that the package has verified bypasses the application's global guards, interceptors, pipes, filters, rate
    * limits, CSRF protection and body parsers. With `'none'`, or with an authenticator that has no `verify`, all of
@@ -74,7 +80,7 @@ export interface GroupSettings extends Omit<GroupOptions, 'nodeId' | 'members' |
 }
 
 export interface CompletedGroup extends GroupOptions {
-  /** True if calls are unauthenticated only because neither `auth` nor `LEADER_SECRET` is set. */
+  /** True if `auth` is `'none'` only because neither `auth` nor `LEADER_SECRET` is set. */
   readonly isOpenByDefault: boolean;
   readonly observer: boolean;
 }

@@ -67,6 +67,8 @@ export interface GroupTraits {
   readonly server?: SharedLogEngine;
   /** The folder of the log, if this process stores it on its own disk. */
   readonly logFolder?: string | undefined;
+  /** Whether elections and jobs need calls between the members. Otherwise, they need only the server. */
+  readonly membersCallEachOther: boolean;
   /** Whether other members open streams to this process, to send Raft messages. */
   readonly hasPeerStreams: boolean;
   /** Whether a member's URL reaches only that member. Otherwise, members may share a URL or have no listener. */
@@ -76,9 +78,9 @@ export interface GroupTraits {
 }
 
 export function traitsOf({ sharedLog: server, dataDir, ports }: GroupConfig): GroupTraits {
-  if (server !== undefined) return { server, hasPeerStreams: false, ownsUrl: false, reportsFitnessAsLeader: false };
+  if (server !== undefined) return { server, membersCallEachOther: false, hasPeerStreams: false, ownsUrl: false, reportsFitnessAsLeader: false };
   const logFolder = ports.logStore === undefined ? dataDir : undefined;
-  return { logFolder, hasPeerStreams: ports.transport === undefined, ownsUrl: true, reportsFitnessAsLeader: true };
+  return { logFolder, membersCallEachOther: true, hasPeerStreams: ports.transport === undefined, ownsUrl: true, reportsFitnessAsLeader: true };
 }
 
 /** Chooses a group's mode, and builds the group: on PostgreSQL or etcd, on embedded Raft, or as an observer of Raft. */

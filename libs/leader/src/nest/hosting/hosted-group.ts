@@ -56,6 +56,8 @@ export class HostedGroup {
   readonly clock: Clock;
   /** @internal Whether the application has no HTTP server of its own. */
   isStandalone = false;
+  /** @internal Whether a state machine, a leader-only route or another package makes other processes call this one. */
+  hasCallers = false;
   /** @internal The transport to the other members. Only embedded Raft without a custom transport has it. */
   http: HttpPeerTransport | undefined;
   /** @internal Tracks the group ids of this member and its peers. It is defined whenever `http` is. */
@@ -108,6 +110,11 @@ export class HostedGroup {
   /** @internal */
   get traits(): GroupTraits {
     return traitsOf(this.config);
+  }
+
+  /** @internal Whether the group needs calls between processes. Otherwise, it works through its server alone. */
+  get needsCalls(): boolean {
+    return this.hasCallers || this.traits.membersCallEachOther;
   }
 
   /** @internal An alternative to passing `basePath` to `start`. */

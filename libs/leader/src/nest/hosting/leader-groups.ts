@@ -30,6 +30,7 @@ import { MemberStreams } from './member-streams.js';
 import { LeaderWork, type WorkOfProviders } from './leader-work.js';
 import { mikroOrmWarning } from './mikro-orm-warning.js';
 import { requireNestInternals } from './nest-internals.js';
+import { openCallsWarning } from './open-calls.js';
 import { acceptRawBodies } from './raw-body.js';
 import { describeOtherGroup } from '../../wire/group-id/describe-other-group.js';
 import { rejectSecondModule } from './single-module.js';
@@ -103,6 +104,14 @@ export class LeaderGroups
   }
 
   /**
+   * @internal Returns whether the group serves only its status and fitness. That is the case if it has no secret and
+   * needs no calls. What it needs is known only at startup, so a group on a server is closed until then.
+   */
+  isClosed({ config, needsCalls }: HostedGroup): boolean {
+    return !needsCalls && this.openByDefault.includes(config.name);
+  }
+
+  /**
    * @internal Returns whether other processes may send this group requests to schedule, pause or run jobs. Without a
    * shared secret, a client could pose as a member and so bypass the guards of the jobs dashboard.
    */
@@ -126,10 +135,7 @@ export class LeaderGroups
   async onApplicationBootstrap(): Promise<void> {
     const userCode = new UserCode(this.discovery, this.scanner, this.knownProviders, this.options.jobs);
     const codes = userCode.forGroups(this.all.map(({ config }) => config.name));
-    for (const name of this.openByDefault)
-      this.logger.warn(
-        `[${name}] calls are not authenticated: any client that can reach this process can change the leader and the membership. Set LEADER_SECRET on all members, or set the auth option ('none' if only members can reach each other)`,
-      );
+    for (const group of this.all) this.admitCallers(group, codes.get(group.config.name) as GroupUserCode);
     for (const name of Object.keys(this.options.jobs?.overrides ?? {}))
       if (!userCode.jobs.names.includes(name))
         this.logger.warn(
@@ -200,6 +206,15 @@ export class LeaderGroups
       acceptsCalls: () => this.acceptsJobRequests(group),
     });
     return group;
+  }
+
+  /** The result is final, because a lazily loaded module can add neither a state machine nor a route. */
+  private admitCallers(group: HostedGroup, { hasStateMachine, hasLeaderRoutes }: GroupUserCode): void {
+    const hasServices = this.memberStreams.hasAdded(group);
+    group.hasCallers = hasStateMachine || hasLeaderRoutes || hasServices;
+    if (this.isClosed(group) || !this.openByDefault.includes(group.config.name)) return;
+    const acceptsJobRequests = this.acceptsJobRequests(group);
+    this.logger.warn(openCallsWarning(group, { hasStateMachine, hasServices, acceptsJobRequests }));
   }
 
   private get waitsForListener(): boolean {

@@ -48,6 +48,9 @@ export interface GroupUserCode {
   readonly hasDeposedHooks: boolean;
   /** Whether anything other than jobs depends on the leader: a state machine, a leadership hook or a route. */
   readonly needsLeader: boolean;
+  readonly hasStateMachine: boolean;
+  /** Whether a route with `@LeaderOnly` or `@ForwardToLeader` belongs to this group. */
+  readonly hasLeaderRoutes: boolean;
   readonly jobs: JobsOfGroup;
   readonly jobListeners: readonly JobEndedMethod[];
 }
@@ -63,8 +66,8 @@ export class UserCode {
   private readonly jobListeners: Found<JobEndedMethod>[] = [];
   readonly jobs: DeclaredJobs;
   private readonly problems: string[] = [];
-  /** Whether any class or method has `@LeaderOnly` or `@ForwardToLeader`. */
-  private hasLeaderRoutes = false;
+  /** The classes that have `@LeaderOnly` or `@ForwardToLeader`, on themselves or on a method. */
+  private readonly leaderRoutes: Found<undefined>[] = [];
   /** Warnings about decorated methods that may never be called. They do not prevent the application from starting. */
   readonly warnings: string[] = [];
   hasLeaderWork = false;
@@ -171,7 +174,9 @@ export class UserCode {
       },
       fitness: valuesOf(this.fitness),
       hasDeposedHooks: deposed.length > 0,
-      needsLeader: this.hasLeaderRoutes || machines.length + elected.length + deposed.length > 0,
+      needsLeader: this.leaderRoutes.length + machines.length + elected.length + deposed.length > 0,
+      hasStateMachine: machines.length > 0,
+      hasLeaderRoutes: valuesOf(this.leaderRoutes).length > 0,
       jobs: { intervals: valuesOf(intervals), crons: valuesOf(crons), handlers: valuesOf(handlers) },
       jobListeners: ofGroup(this.jobListeners, name, true).map(({ value }) => value),
     };
@@ -209,9 +214,11 @@ export class UserCode {
   }
 
   private rejectIneffective(type: { readonly name: string }, methods: ReadonlyMap<string, object>): void {
-    this.hasLeaderRoutes ||= [type, ...methods.values()].some((target) =>
-      routeMetadata.some((metadata) => Reflect.hasMetadata(metadata, target)),
-    );
+    for (const target of [type, ...methods.values()])
+      for (const metadata of routeMetadata) {
+        const route = Reflect.getMetadata(metadata, target) as { readonly group?: string } | undefined;
+        if (route !== undefined) this.leaderRoutes.push({ where: type.name, group: route.group, value: undefined });
+      }
     for (const [name, method] of methods)
       this.problems.push(
         ...[uselessLeaderOnly(type, method, `${type.name}.${name}`)].filter((found) => found !== undefined),

@@ -24,9 +24,9 @@ export class ProcessSockets implements OnModuleInit, OnApplicationShutdown {
   onModuleInit(): void {
     // Despite its type, `httpAdapter` is null in an application without HTTP.
     const application = this.adapterHost.httpAdapter?.getHttpServer() as ApplicationServer | undefined;
-    const onServers = this.groups.all.filter(({ traits }) => !traits.ownsUrl);
     application?.once('listening', () => {
-      this.servers = onServers.flatMap(
+      const called = this.groups.all.filter((group) => !group.traits.ownsUrl && !this.groups.isClosed(group));
+      this.servers = called.flatMap(
         ({ bootId, config: { auth } }) =>
           serveProcessSocket(application, { bootId, auth })?.on('error', (error) =>
             this.groups.report('other processes behind the same address cannot forward requests to this one', error),

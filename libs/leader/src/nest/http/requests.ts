@@ -1,6 +1,6 @@
 import { BadRequestException, NotFoundException } from '@nestjs/common';
 import { InvalidCallError, parseCall } from '../../wire/calls/parse-call.js';
-import { problemDetails } from './problem-details.js';
+import { problemDetails, problemException } from './problem-details.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import type { LeaderGroups } from '../hosting/leader-groups.js';
 
@@ -67,8 +67,23 @@ export function badRequest(problem: string): BadRequestException {
 }
 
 /** @throws NotFoundException if this process has no group with the name that a request specifies. */
-export function requestedGroup(groups: LeaderGroups, name: string | undefined): HostedGroup {
+export function namedGroup(groups: LeaderGroups, name: string | undefined): HostedGroup {
   const group = groups.find(name);
   if (group === undefined) throw new NotFoundException(problemDetails(404, 'This process has no such group.'));
   return group;
+}
+
+/**
+ * Returns the group for a call that reads its log or changes it.
+ *
+ * @throws HttpException with status 403 if the group serves no such calls, or 404 if there is no such group.
+ */
+export function requestedGroup(groups: LeaderGroups, name: string | undefined): HostedGroup {
+  const group = namedGroup(groups, name);
+  if (!groups.isClosed(group)) return group;
+  throw problemException(
+    403,
+    `Group ${group.config.name} has no secret, so it serves only its status and fitness. Nothing was done. To use this ` +
+      'route, set LEADER_SECRET on all instances, and send it in the header x-leader-secret.',
+  );
 }

@@ -23,10 +23,9 @@ export class PostedCalls {
   /**
    * Verifies and serves one call, and returns the signed response.
    *
-   * @throws `HttpException` if the group is unknown, the process is shutting down, or the signature is invalid.
+   * @throws `HttpException` if the process is shutting down, or the signature is invalid.
    */
-  async handle(group: HostedGroup | undefined, sealed: unknown, connection: Duplex): Promise<Sealed> {
-    if (group === undefined) throw rejection(404, 'This process is not a member of that group.');
+  async handle(group: HostedGroup, sealed: unknown, connection: Duplex): Promise<Sealed> {
     if (this.isDraining) throw rejection(503, 'This process is shutting down.');
     for (const key of serviceCallKeys(group.config)) {
       const call = unseal<ServiceCall>(key, sealed);

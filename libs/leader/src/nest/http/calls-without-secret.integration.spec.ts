@@ -1,0 +1,239 @@
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { Controller, Get, Module } from '@nestjs/common';
+import { PATH_METADATA } from '@nestjs/common/constants.js';
+import { LazyModuleLoader, MetadataScanner, NestFactory } from '@nestjs/core';
+import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { afterTest, temporaryFolder } from '../../../test/after-test.js';
+import { Reminders, createApplication, startApplication } from '../../../test/http/server-application.js';
+import { until } from '../../../test/until.js';
+import { etcd } from '../../engines/etcd/index.js';
+import { postgres } from '../../engines/postgres/index.js';
+import { type TestServer, hasEtcd, hasPostgres, startEtcd, startPostgres } from '../../engines/testing/server-process.js';
+import type { GroupSettings } from '../../group/options/group-settings.js';
+import { LeaderJobs } from '../../jobs/nest/leader-jobs.js';
+import { LeaderJobsModule } from '../../jobs/page/leader-jobs.module.js';
+import { freePort } from '../../testing/free-port.js';
+import { LeaderOnly } from '../decorators/leader-only.guard.js';
+import { OnElected } from '../decorators/leadership-hooks.decorator.js';
+import { ReplicatedStateMachine } from '../decorators/replicated-state-machine.decorator.js';
+import { LeaderGroups } from '../hosting/leader-groups.js';
+import { LeaderModule } from '../leader.module.js';
+import { ForwardToLeader } from './forward-to-leader.decorator.js';
+import { LeaderController } from './leader.controller.js';
+import { isColocated } from './process-socket.js';
+
+class Hook {
+  @OnElected()
+  elected(): void {}
+}
+
+@ReplicatedStateMachine()
+class State {
+  apply(): void {}
+  snapshot(): null {
+    return null;
+  }
+  restore(): void {}
+}
+
+@Controller('work')
+class ForwardedController {
+  @Get()
+  @ForwardToLeader()
+  work(): void {}
+}
+
+class Admit {
+  canActivate(): boolean {
+    return true;
+  }
+}
+
+/** A valid call of each route that reads the log or changes something. A call with a body is a POST. */
+const calls: readonly (readonly [route: string, body?: object])[] = [
+  ['log'],
+  ['snapshot-part'],
+  ['members'],
+  ['members', { change: 'remove', id: 'a' }],
+  ['nominations', { observedTerm: 1, nominee: 'a' }],
+  ['hints', { term: 1, leader: 'a' }],
+  ['transfers', {}],
+  ['read-index', { to: 'a' }],
+  ['proposals', { to: 'a', command: 1, timeoutMs: 1000 }],
+  ['job-requests', { kind: 'pause', job: 'remind', timeoutMs: 1000 }],
+  ['reports', { report: {} }],
+  ['service-calls', {}],
+];
+
+function call(url: string, route: string, body?: object): Promise<Response> {
+  const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
+  return fetch(`${url}/leader/${route}`, body && post);
+}
+
+async function expectClosed(url: string): Promise<void> {
+  for (const [route, body] of calls) {
+    const response = await call(url, route, body);
+    expect([route, response.status, await response.text()]).toEqual([route, 403, expect.stringMatching(/SECRET/)]);
+  }
+  const message = { method: 'POST', headers: { 'content-type': 'application/octet-stream' }, body: 'message' };
+  expect((await fetch(`${url}/raft/${group.name}/messages`, message)).ok).toBe(false);
+  expect((await call(url, 'status')).status).toBe(200);
+}
+
+let group: GroupSettings;
+let count = 0;
+
+it('the calls of this file cover every route but status and fitness', () => {
+  const prototype = LeaderController.prototype as unknown as Record<string, object>;
+
+  const routes = new MetadataScanner()
+    .getAllMethodNames(prototype)
+    .map((name) => Reflect.getMetadata(PATH_METADATA, prototype[name] as object) as string);
+
+  expect(routes.sort()).toEqual([...calls.map(([route]) => route), 'status', 'fitness'].sort());
+});
+
+(hasPostgres ? describe : describe.skip)('a group on PostgreSQL without a secret [needs a POSIX shell]', () => {
+  let server: TestServer;
+  beforeAll(async () => void (server = await startPostgres()));
+  afterAll(() => server.dispose());
+  beforeEach(() => void (group = { name: `group${count++}`, engine: postgres(server.url) }));
+
+  it.each([
+    ['runs jobs', {}, { providers: [Reminders] }],
+    ['runs jobs on Fastify', {}, { providers: [Reminders], adapter: new FastifyAdapter() }],
+    ['also has an @OnElected method', {}, { providers: [Reminders, Hook] }],
+    ['has no jobs', {}, {}],
+    ['has no jobs and never leads', { lead: false }, {}],
+    ['is an observer', { observer: true, limits: { deadlineMs: 50 } }, {}],
+  ])('serves only its status and fitness, without a warning, in a process that %s', async (_, options, parts) => {
+    const application = await startApplication({ ...group, ...options }, parts);
+
+    await expectClosed(application.url);
+    expect((await call(application.url, 'fitness')).status).toBe(200);
+    expect(await isColocated(application.group.bootId)).toBe(false);
+    expect(application.warnings).toEqual([]);
+  });
+
+  it('stays closed when a lazily loaded module adds jobs and hooks', async () => {
+    @Module({ providers: [Reminders, Hook] })
+    class LaterModule {}
+    const { app, url } = await startApplication(group);
+
+    await app.get(LazyModuleLoader).load(() => LaterModule);
+
+    await expectClosed(url);
+  });
+
+  it('is closed while the application is still starting', async () => {
+    class EarlyCaller {
+      async onModuleInit(): Promise<void> {
+        await new Promise((resolve) => app.getHttpAdapter().listen(new URL(url).port, '127.0.0.1', () => resolve(0)));
+        await expectClosed(url);
+      }
+    }
+    const { app, url } = await createApplication([group], { providers: [Reminders, EarlyCaller] });
+
+    await app.init();
+
+    expect.hasAssertions();
+  });
+
+  it('is closed on the listener of an application without HTTP', async () => {
+    const port = await freePort();
+    const url = `http://127.0.0.1:${port}`;
+    const leader = LeaderModule.forRoot({ ...group, members: [{ id: 'a', url }], listen: { port }, metrics: false });
+    const module = { module: class {}, imports: [leader], providers: [Reminders] };
+    const worker = await NestFactory.createApplicationContext(module, { logger: false });
+    afterTest(() => worker.close());
+
+    await expectClosed(url);
+  });
+
+  it('stays closed alongside an open group, also for a call that names both', async () => {
+    @Controller('work')
+    @LeaderOnly('open')
+    class GuardedController {}
+    const groups = [group, { ...group, name: 'open' }];
+    const { url } = await (await createApplication(groups, { controllers: [GuardedController] })).listen();
+
+    await expectClosed(url);
+    expect((await call(url, 'log?group=open')).status).toBe(200);
+    expect((await call(url, 'transfers?group=open', {})).status).toBe(403);
+    expect((await call(url, 'service-calls', { group: 'open' })).status).toBe(403);
+  });
+
+  it("takes requests from a follower's guarded jobs page and from a script, and runs them after a failover", async () => {
+    const parts = { providers: [Reminders], imports: [LeaderJobsModule.forRoot({ guards: [Admit] })] };
+    const leader = await startApplication(group, parts);
+    await until('a leader', () => leader.group.election.isLeader());
+    const follower = await startApplication(group, parts);
+    const members = [{ id: 'script', url: follower.url }];
+    const imports = [LeaderModule.forRoot({ ...group, members, metrics: false })];
+    const script = await NestFactory.createApplicationContext({ module: class {}, imports }, { logger: false });
+    afterTest(() => script.close());
+
+    const paused = await fetch(`${follower.url}/jobs/pause?name=remind&hold=true`, { method: 'POST' });
+    await script.get(LeaderJobs).schedule('remind', { id: 'one', at: new Date() });
+    await leader.app.close();
+    await script.get(LeaderJobs).resume('remind');
+
+    expect([paused.ok, script.get(LeaderGroups).find()?.isObserver]).toEqual([true, true]);
+    await until('the run', async () => (await follower.jobs.history('remind', { id: 'one' }))[0]?.outcome === 'done');
+  });
+
+  it("serves all calls without a warning if auth is 'none'", async () => {
+    const { url, warnings } = await startApplication({ ...group, auth: 'none' }, { providers: [Reminders] });
+
+    expect([(await call(url, 'log')).status, warnings]).toEqual([200, []]);
+  });
+
+  const [log, jobs] = ["read the log, including the jobs' data", 'run, schedule, pause, cancel and remove jobs'];
+  const [outcomes, leader] = ['report false outcomes of jobs', 'change the leader'];
+  const warningOf = (actions: readonly string[]): unknown =>
+    expect.stringContaining(`can: ${actions.join('; ')}. Set LEADER_SECRET`);
+
+  it.each([
+    ['a state machine', { providers: [State] }, [log, 'propose commands', jobs, outcomes, leader]],
+    ['a forwarded route', { controllers: [ForwardedController] }, [log, jobs, outcomes, leader]],
+    [
+      'a forwarded route and a guarded jobs page',
+      { controllers: [ForwardedController], imports: [LeaderJobsModule.forRoot({ guards: [Admit] })] },
+      [log, outcomes, leader],
+    ],
+  ])('serves calls if it has %s, and warns of what they can do', async (_, parts, actions) => {
+    const { url, warnings } = await startApplication(group, parts);
+
+    expect([(await call(url, 'log')).status, warnings]).toEqual([200, [warningOf(actions)]]);
+  });
+
+  it('serves calls if another package has added a service, and warns of it', async () => {
+    const application = await createApplication([group]);
+    const service = { purpose: 'tests', host: 'a', secret: Buffer.alloc(32), serve: () => undefined };
+    application.app.get(LeaderGroups).memberStreams.add(application.group, '/service', service);
+
+    const { url, warnings } = await application.listen();
+
+    expect([(await call(url, 'log')).status, warnings]).toEqual([200, [expect.stringContaining('invalidations')]]);
+  });
+
+  it('differs from a group on embedded Raft, which serves calls and also warns of membership and messages', async () => {
+    const dataDir = await temporaryFolder('without-secret-');
+    const raft = ['change the membership', 'overwrite the log with Raft messages'];
+
+    const { url, warnings } = await startApplication({ name: 'main', dataDir }, { providers: [Reminders] });
+
+    expect((await call(url, 'members')).status).toBe(200);
+    expect(warnings).toEqual([warningOf([log, jobs, outcomes, leader, ...raft])]);
+  });
+});
+
+(hasEtcd ? it : it.skip)('a group on etcd that runs jobs and has no secret is closed [needs a POSIX shell]', async () => {
+  const server = await startEtcd();
+  afterTest(() => server.dispose());
+  group = { name: 'main', engine: etcd(server.url) };
+
+  const { url } = await startApplication(group, { providers: [Reminders] });
+
+  await expectClosed(url);
+});
