@@ -188,12 +188,19 @@ export class GroupReplica {
     return this.leadershipTransfer.storeCondition;
   }
 
-  /** Returns the reason why this member cannot accept writes, or undefined if there is none. */
-  obstacle(lagMax?: number): Obstacle | undefined {
+  /**
+   * Returns the reason why this member cannot accept writes, or undefined if there is none.
+   *
+   * @param options - `needsCalls` is false if this process stores all its requests on the server, without a leader.
+   */
+  obstacle(lagMax?: number, { needsCalls } = { needsCalls: true }): Obstacle | undefined {
     const { hasFailed, storeCondition, status } = this;
     const { serverProblem } = this.ports.engine;
     const lagEntries = (this.driver?.status().commitIndex ?? 0) - this.state.appliedIndex;
-    return obstacleOf({ hasFailed, storeCondition, serverProblem, status, lagEntries }, lagMax);
+    // A process that may lead and knows no leader has not finished starting, or is failing to take over.
+    const mayLead = this.reluctant !== 'configured' && !this.unfitStepDown.isUnfit;
+    const needsLeader = needsCalls || mayLead;
+    return obstacleOf({ hasFailed, storeCondition, serverProblem, status, needsLeader, lagEntries }, lagMax);
   }
 
   /** Called when the log store stops or resumes writing. A leader that cannot write gives up leadership. */

@@ -15,6 +15,8 @@ interface Member {
   readonly storeCondition: StoreCondition;
   readonly serverProblem: string | undefined;
   readonly status: RaftStatus | undefined;
+  /** Whether the member is of no use while it knows no leader. */
+  readonly needsLeader: boolean;
   /** The number of committed entries that the member has not applied yet. */
   readonly lagEntries: number;
 }
@@ -26,7 +28,7 @@ interface Member {
  * @param lagMax - How many committed entries may be waiting to be applied before the member counts as behind.
  */
 export function obstacleOf(member: Member, lagMax = 1000): Obstacle | undefined {
-  const { hasFailed, storeCondition, serverProblem, status, lagEntries } = member;
+  const { hasFailed, storeCondition, serverProblem, status, needsLeader, lagEntries } = member;
   if (hasFailed)
     return { kind: 'stopped', why: 'the replica has stopped permanently; see its log output for the cause' };
   if (storeCondition !== 'writable') return storeObstacles[storeCondition];
@@ -34,7 +36,7 @@ export function obstacleOf(member: Member, lagMax = 1000): Obstacle | undefined 
   if (status === undefined) return notBegun;
   if (status.recovering)
     return { kind: 'recovering', why: 'its store was lost, and it cannot vote until it has caught up' };
-  if (status.leader === undefined) return { kind: 'noLeader', why: 'no leader is known' };
+  if (needsLeader && status.leader === undefined) return { kind: 'noLeader', why: 'no leader is known' };
   if (lagEntries > lagMax) return { kind: 'behind', why: `${lagEntries} entries have not been applied yet` };
   return undefined;
 }

@@ -20,6 +20,11 @@ export class UnfitStepDown {
     private readonly fitness: Fitness,
   ) {}
 
+  /** Whether the last check failed. */
+  get isUnfit(): boolean {
+    return this.unfitReason !== undefined;
+  }
+
   /** Keeps the replica from leading until its `@FitToLead` checks first pass. Call it before its driver starts. */
   begin(): void {
     if (this.fitness.hasChecks) this.replica.running.setUnfit?.(true);

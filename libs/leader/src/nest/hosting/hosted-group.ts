@@ -270,7 +270,7 @@ export class HostedGroup {
    * @param lagMax - How many committed entries may be waiting to be applied. Default: 1000.
    */
   obstacle(lagMax?: number): Obstacle | undefined {
-    return this.replica === undefined ? notBegun : this.replica.obstacle(lagMax);
+    return this.replica === undefined ? notBegun : this.replica.obstacle(lagMax, { needsCalls: this.needsCalls });
   }
 
   /**

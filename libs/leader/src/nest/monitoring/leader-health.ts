@@ -16,6 +16,10 @@ export interface GroupHealth {
    * Whether a leader is known and this replica has applied all but at most `lagMax` of the committed entries. Followers
    * and leaders are equally ready. A `recovering` replica is not ready, because a rolling restart that then stopped the
    * next member would leave no majority.
+   *
+   * On PostgreSQL and etcd, a process that cannot lead (`lead: false`, an observer, or unfit) is also ready without a
+   * leader, because it stores its job requests on the server. That does not apply if the group has a state machine,
+   * leader-only routes or the cache's `acrossInstances()`.
    */
   readonly ready: boolean;
   /** Whether the replica has lost its stored Raft state. It cannot vote until it has caught up. */

@@ -13,7 +13,7 @@ export interface Obstacle {
    * - `filesMissing`: files of the member's log were deleted, moved or replaced while it was running.
    * - `logServer`: the server that stores the group's log is unreachable or rejects writes.
    * - `recovering`: the member has lost its store and is downloading the data again.
-   * - `noLeader`: the member knows of no leader.
+   * - `noLeader`: the member needs a leader, and knows of none.
    * - `behind`: the member has many entries left to apply.
    */
   readonly kind: 'stopped' | 'diskFull' | 'filesMissing' | 'logServer' | 'recovering' | 'noLeader' | 'behind';
