@@ -42,7 +42,7 @@ export interface GroupSettings extends Omit<GroupOptions, 'nodeId' | 'members' |
   readonly dataDir?: string;
   /**
    * How calls between members are authenticated. Defaults to `sharedSecret(LEADER_SECRET, { second:
-   * LEADER_SECOND_SECRET })`. 
+   * LEADER_SECOND_SECRET })`.
    *
    * A group on PostgreSQL or etcd needs calls only for a state machine, for routes with `@LeaderOnly` or
    * `@ForwardToLeader`, and for the cache's `acrossInstances()`. If it has none of these and no secret, it serves only

@@ -78,9 +78,22 @@ export interface GroupTraits {
 }
 
 export function traitsOf({ sharedLog: server, dataDir, ports }: GroupConfig): GroupTraits {
-  if (server !== undefined) return { server, membersCallEachOther: false, hasPeerStreams: false, ownsUrl: false, reportsFitnessAsLeader: false };
+  if (server !== undefined)
+    return {
+      server,
+      membersCallEachOther: false,
+      hasPeerStreams: false,
+      ownsUrl: false,
+      reportsFitnessAsLeader: false,
+    };
   const logFolder = ports.logStore === undefined ? dataDir : undefined;
-  return { logFolder, membersCallEachOther: true, hasPeerStreams: ports.transport === undefined, ownsUrl: true, reportsFitnessAsLeader: true };
+  return {
+    logFolder,
+    membersCallEachOther: true,
+    hasPeerStreams: ports.transport === undefined,
+    ownsUrl: true,
+    reportsFitnessAsLeader: true,
+  };
 }
 
 /** Chooses a group's mode, and builds the group: on PostgreSQL or etcd, on embedded Raft, or as an observer of Raft. */

@@ -8,7 +8,13 @@ import { Reminders, createApplication, startApplication } from '../../../test/ht
 import { until } from '../../../test/until.js';
 import { etcd } from '../../engines/etcd/index.js';
 import { postgres } from '../../engines/postgres/index.js';
-import { type TestServer, hasEtcd, hasPostgres, startEtcd, startPostgres } from '../../engines/testing/server-process.js';
+import {
+  type TestServer,
+  hasEtcd,
+  hasPostgres,
+  startEtcd,
+  startPostgres,
+} from '../../engines/testing/server-process.js';
 import type { GroupSettings } from '../../group/options/group-settings.js';
 import { LeaderJobs } from '../../jobs/nest/leader-jobs.js';
 import { LeaderJobsModule } from '../../jobs/page/leader-jobs.module.js';
@@ -228,12 +234,15 @@ it('the calls of this file cover every route but status and fitness', () => {
   });
 });
 
-(hasEtcd ? it : it.skip)('a group on etcd that runs jobs and has no secret is closed [needs a POSIX shell]', async () => {
-  const server = await startEtcd();
-  afterTest(() => server.dispose());
-  group = { name: 'main', engine: etcd(server.url) };
+(hasEtcd ? it : it.skip)(
+  'a group on etcd that runs jobs and has no secret is closed [needs a POSIX shell]',
+  async () => {
+    const server = await startEtcd();
+    afterTest(() => server.dispose());
+    group = { name: 'main', engine: etcd(server.url) };
 
-  const { url } = await startApplication(group, { providers: [Reminders] });
+    const { url } = await startApplication(group, { providers: [Reminders] });
 
-  await expectClosed(url);
-});
+    await expectClosed(url);
+  },
+);

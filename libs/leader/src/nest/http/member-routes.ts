@@ -54,7 +54,8 @@ export class MemberRoutes {
       ['POST /leader/reports', ({ body }) => callExtension(groups, 'reports', body)],
       [
         `POST ${serviceCallPath}`,
-        ({ query, body, socket }) => groups.memberStreams.posted.handle(requestedGroup(groups, query.group), body, socket),
+        ({ query, body, socket }) =>
+          groups.memberStreams.posted.handle(requestedGroup(groups, query.group), body, socket),
       ],
     ]);
   }
