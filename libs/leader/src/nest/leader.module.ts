@@ -1,6 +1,14 @@
+import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type DynamicModule, type MiddlewareConsumer, Module, type NestModule, type Provider } from '@nestjs/common';
-import { APP_FILTER, DiscoveryModule, DiscoveryService, MetadataScanner, ModulesContainer } from '@nestjs/core';
+import {
+  APP_FILTER,
+  ApplicationConfig,
+  DiscoveryModule,
+  DiscoveryService,
+  MetadataScanner,
+  ModulesContainer,
+} from '@nestjs/core';
 import { InvalidOptionsError } from '../primitives/errors/leader-errors.js';
 import { continueTrace } from '../primitives/tracing.js';
 import { DurableFences } from './fencing/durable-fences.js';
@@ -24,6 +32,7 @@ import { OwnListener } from './http/own-listener.js';
 import { PeerMessagesController } from './http/peer-messages.controller.js';
 import { ProcessSockets } from './http/process-sockets.js';
 import { VerifiedCalls } from './http/verified-calls.js';
+import { perUriVersion } from './http/versioned-routes.js';
 import type { ForwardingMember } from './http/route-to-leader.js';
 import {
   type LeaderModuleAsyncOptions,
@@ -83,6 +92,7 @@ export class LeaderModule implements NestModule {
     private readonly discovery: DiscoveryService,
     private readonly scanner: MetadataScanner,
     private readonly modules: ModulesContainer,
+    private readonly application: ApplicationConfig,
   ) {}
 
   configure(consumer: MiddlewareConsumer): void {
@@ -110,8 +120,8 @@ export class LeaderModule implements NestModule {
         });
       consumer
         .apply(forward)
-        .exclude(...except)
-        .forRoutes(...routes);
+        .exclude(...perUriVersion(except, this.application))
+        .forRoutes(...perUriVersion(routes, this.application));
     }
   }
 
@@ -150,6 +160,8 @@ export class LeaderModule implements NestModule {
           useFactory: async (...args: never[]) => withGroups(await options.useFactory(...args), names[0]),
           inject: options.inject ?? [],
         },
+        // NestJS 10 merges dynamic modules that look alike, which would silently drop the options of a second one.
+        { provide: Symbol('registration'), useValue: randomUUID() },
         LeaderGroups,
         LeaderHealthIndicator,
         LeaderJobs,

@@ -9,7 +9,6 @@ import {
   type OnModuleInit,
 } from '@nestjs/common';
 import { ApplicationConfig, DiscoveryService, HttpAdapterHost, MetadataScanner, ModulesContainer } from '@nestjs/core';
-import { take } from 'rxjs';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import { messageOf } from '../../log-store/errors.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
@@ -36,6 +35,7 @@ import { describeOtherGroup } from '../../wire/group-id/describe-other-group.js'
 import { rejectSecondModule } from './single-module.js';
 import { describeTrace } from './trace-line.js';
 import { type GroupUserCode, UserCode } from './user-code.js';
+import { hasYetToListen, whenListening } from './when-listening.js';
 
 export const leaderOptionsToken = Symbol.for('@quorumkit/leader:options');
 
@@ -121,7 +121,8 @@ export class LeaderGroups
 
   /** @internal The path prefix that this application adds to the routes of its controllers. */
   get basePath(): string {
-    return pathBeforeRoutes(this.application);
+    // NestJS 10 injects no `ApplicationConfig` into a standalone application.
+    return this.adapterHost.httpAdapter ? pathBeforeRoutes(this.application) : '';
   }
 
   onModuleInit(): void {
@@ -156,7 +157,7 @@ export class LeaderGroups
         group.jobs.review();
       }
     };
-    if (this.waitsForListener) this.adapterHost.listen$.pipe(take(1)).subscribe(open);
+    if (this.waitsForListener) whenListening(this.adapterHost, open);
     else open();
   }
 
@@ -218,9 +219,7 @@ export class LeaderGroups
   }
 
   private get waitsForListener(): boolean {
-    const { httpAdapter, listening } = this.adapterHost;
-    // Despite its type, `httpAdapter` is null in an application without HTTP.
-    return (this.options.serveFrom ?? this.options.takeOffice) !== 'bootstrap' && Boolean(httpAdapter) && !listening;
+    return (this.options.serveFrom ?? this.options.takeOffice) !== 'bootstrap' && hasYetToListen(this.adapterHost);
   }
 
   private accept({ warnings, hasLeaderWork }: UserCode): void {
@@ -362,7 +361,8 @@ export class LeaderGroups
       this.options.onFatal(error);
       return;
     }
-    this.logger.fatal?.(
+    // Custom loggers, and that of NestJS 10.0, may lack the level `fatal`.
+    this.logger[this.logger.fatal === undefined ? 'error' : 'fatal']?.(
       `[${group}] this replica cannot keep its promises any more and ends its process: ${error.stack ?? error.message}`,
     );
     process.exit(1);

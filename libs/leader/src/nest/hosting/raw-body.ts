@@ -15,6 +15,7 @@ interface FastifyLike {
 }
 
 interface RequestLike {
+  readonly readableDidRead?: boolean;
   readonly body?: unknown;
   readonly rawBody?: unknown;
   /** The Node request that Fastify's request wraps. */
@@ -36,17 +37,27 @@ export function acceptRawBodies(adapter: AbstractHttpAdapter | undefined): void 
   );
 }
 
+/** Returns whether `body` may be the empty object that the parsers of Express 4 leave on a request that they skip. */
+export function isPlaceholder(body: unknown): boolean {
+  return typeof body === 'object' && body !== null && !Buffer.isBuffer(body) && Object.keys(body).length === 0;
+}
+
+/** Returns the body as a parser has left it, or undefined if no parser has read it. */
+export function parsedBody({ body, readableDidRead }: RequestLike): unknown {
+  return readableDidRead === false && isPlaceholder(body) ? undefined : body;
+}
+
 /** Returns the raw bytes of the body if the application kept them, or undefined if it parsed and discarded them. */
 export function storedBody(request: RequestLike): Buffer | undefined {
   if (Buffer.isBuffer(request.body)) return request.body;
   if (Buffer.isBuffer(request.rawBody)) return request.rawBody;
-  return request.body === undefined || request.body === null ? Buffer.alloc(0) : undefined;
+  return (parsedBody(request) ?? null) === null ? Buffer.alloc(0) : undefined;
 }
 
 /** Like `storedBody`, but reads the request stream if no parser has consumed it, as in Express without a raw parser. */
 export async function readBody(request: RequestLike): Promise<Buffer | undefined> {
   const stream = request as unknown as RequestStream;
-  const wasRead = request.body !== undefined || request.raw !== undefined || stream.readableEnded !== false;
+  const wasRead = parsedBody(request) !== undefined || request.raw !== undefined || stream.readableEnded !== false;
   if (wasRead) return storedBody(request);
   const chunks: Buffer[] = [];
   let bytes = 0;

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { HttpException } from '@nestjs/common';
+import { isPlaceholder } from '../hosting/raw-body.js';
 
 /** A request with the properties that an Express body parser may add. Fastify parses only after forwarding. */
 export type ParsedRequest = IncomingMessage & { readonly body?: unknown; readonly rawBody?: Buffer };
@@ -30,7 +31,8 @@ export function bodyOf(incoming: ParsedRequest): ForwardedBody {
   // The parser has decoded the text from its original charset, and it is forwarded as UTF-8.
   if (typeof body === 'string')
     return { body, described: { ...asParsed, 'content-type': `${mediaType}; charset=utf-8` } };
-  if (body === undefined || /^multipart\//i.test(mediaType))
+  const isLost = body === undefined || (isPlaceholder(body) && !/(json|urlencoded)$/i.test(mediaType));
+  if (isLost || /^multipart\//i.test(mediaType))
     throw new HttpException(
       `A middleware of this application read the request body (${mediaType}) before @ForwardToLeader, so the ` +
         'request cannot be forwarded to the leader. Nothing was done. Read such bodies in an interceptor or in ' +

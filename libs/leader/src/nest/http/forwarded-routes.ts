@@ -9,7 +9,7 @@ import {
 import type { DiscoveryService, MetadataScanner } from '@nestjs/core';
 import { type ForwardMetadata, forwardToLeaderMetadata } from './forward-to-leader.decorator.js';
 
-interface Route {
+export interface Route {
   readonly path: string;
   readonly method: RequestMethod;
   readonly version?: NonNullable<VersioningOptions['defaultVersion']>;
@@ -108,7 +108,7 @@ function isSpecialCase(special: Route, general: Route): boolean {
 }
 
 function isWildcard(part: string): boolean {
-  return /^\{?\*/.test(part);
+  return /^(\{?\*|\(\.\*\))/.test(part);
 }
 
 function pathsOf(target: object): readonly string[] {

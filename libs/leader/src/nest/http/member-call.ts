@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { BadRequestException, HttpException } from '@nestjs/common';
 import type { CallHeaders } from '../../wire/signing/call-authenticator.js';
-import { readBody } from '../hosting/raw-body.js';
+import { parsedBody, readBody } from '../hosting/raw-body.js';
 import { parseJson } from '../../primitives/parse-json.js';
 
 /** A request to one of this package's routes, in the shape that Express, Fastify and `callIn` all provide. */
@@ -75,7 +75,8 @@ export async function bytesIn(request: IncomingMessage): Promise<Buffer> {
 
 /** Returns the parsed content of the body, regardless of which body parser the application uses, if any. */
 export async function contentOf(call: MemberCall): Promise<unknown> {
-  if (call.body !== undefined && !Buffer.isBuffer(call.body)) return call.body;
+  const body = parsedBody(call);
+  if (body !== undefined && !Buffer.isBuffer(body)) return body;
   const bytes = await readBody(call);
   if (bytes === undefined || bytes.length === 0) return undefined;
   const content = jsonIn(bytes);
