@@ -54,7 +54,10 @@ export async function compile(application: string, options: Readonly<Record<stri
   await run(application, process.execPath, join(checkout, 'node_modules/typescript7/bin/tsc'));
 }
 
-export function copyFixtures(name: 'blog' | 'both' | 'nest11' | 'nest12' | 'transactions', folder: string): void {
+export function copyFixtures(
+  name: 'blog' | 'both' | 'generated' | 'nest10' | 'nest11' | 'nest12' | 'transactions',
+  folder: string,
+): void {
   cpSync(join(checkout, 'apps/packages-e2e/fixtures', name), folder, { recursive: true });
 }
 

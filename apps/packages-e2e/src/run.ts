@@ -56,7 +56,8 @@ export class RunningProgram {
 
   /** Signals the process group, because npx does not forward signals. Resolves to the exit code or signal. */
   async end(signal: NodeJS.Signals): Promise<number | NodeJS.Signals | null> {
-    if (this.child.pid !== undefined && this.child.exitCode === null) process.kill(-this.child.pid, signal);
+    if (this.child.pid !== undefined && (this.child.exitCode ?? this.child.signalCode) === null)
+      process.kill(-this.child.pid, signal);
     return this.ended;
   }
 }
