@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import type { INestApplicationContext, LoggerService } from '@nestjs/common';
 import { METHOD_METADATA } from '@nestjs/common/constants.js';
 import { type AbstractHttpAdapter, DiscoveryService, ModulesContainer, NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
@@ -9,6 +10,7 @@ import { cronFieldsOf } from '../jobs/calendar/cron-fields.js';
 import { interceptRequests } from './http/intercept-requests.js';
 import { memoryEngine } from '../../test/http/memory-engine.js';
 import { FirstDestroyedModule } from './hosting/first-destroyed.module.js';
+import { LeaderGroups } from './hosting/leader-groups.js';
 import { LeaderModule } from './leader.module.js';
 
 afterEach(() => void jest.restoreAllMocks());
@@ -17,11 +19,23 @@ function adapterOf(type: string, instance: object): AbstractHttpAdapter {
   return { getType: () => type, getInstance: () => instance } as AbstractHttpAdapter;
 }
 
-function start(): Promise<unknown> {
+function start(options: { readonly logger?: LoggerService } = {}): Promise<INestApplicationContext> {
   const members = [{ id: 'a', url: 'http://127.0.0.1:1' }];
-  const imports = [LeaderModule.forRoot({ members, engine: memoryEngine(), auth: 'none', metrics: false })];
+  const imports = [LeaderModule.forRoot({ members, engine: memoryEngine(), auth: 'none', metrics: false, ...options })];
   return NestFactory.createApplicationContext({ module: class {}, imports }, { logger: false, abortOnError: false });
 }
+
+it('logs a fatal error as an error if the logger has no level for it, as in NestJS 10.0', async () => {
+  const error = jest.fn();
+  const exit = jest.spyOn(process, 'exit').mockReturnValue(undefined as never);
+  const app = await start({ logger: { log: () => undefined, warn: () => undefined, error } });
+
+  app.get(LeaderGroups).find()?.replica?.fail(new Error('the log is damaged'));
+  await app.close();
+
+  expect(error).toHaveBeenCalledWith(expect.stringContaining('the log is damaged'));
+  expect(exit).toHaveBeenCalledWith(1);
+});
 
 describe('when a private API of a dependency is missing', () => {
   it('interceptRequests does not patch an Express application that has no handle method', () => {
