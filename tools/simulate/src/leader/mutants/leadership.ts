@@ -156,7 +156,7 @@ export const leadership = mutantsIn('libs/leader/src', { source, breaks: 'One Le
     description: 'Hooks run in an application that is still starting.',
     rule: 'No hook runs before the application listens.',
     where: 'nest/hosting/leadership-and-bootstrap.integration',
-    edits: [['nest/hosting/leader-groups.ts', 'this.adapterHost.listen$.pipe(take(1)).subscribe(open);', 'open();']],
+    edits: [['nest/hosting/leader-groups.ts', 'whenListening(this.adapterHost, open);', 'open();']],
   },
   {
     name: 'liveness-wants-a-leader',
