@@ -25,9 +25,9 @@ export interface LeaderJobsModuleOptions {
    * header `WWW-Authenticate: Basic` before you throw `UnauthorizedException`, so that the browser prompts for the
    * password.
    *
-   * Also set `LEADER_SECRET` on all members. Without it, the leader cannot distinguish another instance from a client
-   * that bypasses the guards, so it accepts no changes over HTTP. With embedded Raft, calls such as `run` then fail
-   * with `JobRefusedError` on other instances.
+   * With embedded Raft, also set `LEADER_SECRET` on all members. Without it, the leader cannot distinguish another
+   * instance from a client that bypasses the guards, so calls such as `run` fail with `JobRefusedError` on other
+   * instances.
    */
   readonly guards?: readonly (CanActivate | Type<CanActivate>)[];
   /** Whether every client that passes the application's global guards may view and control the jobs. Default: false. */
