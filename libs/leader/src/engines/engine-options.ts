@@ -1,13 +1,16 @@
 export const defaultLeaseMs = 1000;
 /** The default lease on PostgreSQL for a group that only runs jobs. It is long because each renewal is a write. */
 export const jobsLeaseMs = 20_000;
+/** The same through a pooler, where followers cannot detect a killed leader through the server and wait for its lease. */
+export const pooledJobsLeaseMs = 10_000;
 const defaultCallMs = 2000;
 
 /** The timing options that the PostgreSQL and etcd engines have in common. */
 export interface EngineTimes {
   /**
    * The duration of the leader's lease in ms, from 200 to 60000. A leader that cannot reach the server stops leading
-   * when its lease expires. The default is 1000, or 20000 on PostgreSQL for a group that only runs jobs.
+   * when its lease expires. The default is 1000. On PostgreSQL, a group that only runs jobs has a default of 20000, or
+   * 10000 through a connection pooler.
    *
    * A group only runs jobs if this instance has jobs or `lead: false`, and at startup has no state machine,
    * `@OnElected`, `@OnDeposed`, `@LeaderOnly`, `@ForwardToLeader` or `acrossInstances()`. If this option is set,

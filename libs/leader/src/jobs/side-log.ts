@@ -2,9 +2,9 @@ import type { SharedLog, SharedLogEngine } from '../log-store/shared-log.js';
 import { openUntraced } from '../log-store/untraced-log.js';
 import type { Clock, Timer } from '../primitives/clock.js';
 
-/** A reader also polls at this interval, because the server's notifications can get lost. */
+/** By default, a reader also polls at this interval, because the server's notifications can get lost. */
 const pollMs = 2000;
-/** A process that only appends closes its connections after it has been idle for this long. */
+/** A process that only appends closes the log after it has been idle for this long. */
 const idleMs = 15_000;
 
 export interface SideLogPlace {
@@ -15,7 +15,7 @@ export interface SideLogPlace {
 
 /** An additional log on the group's database server, to which every instance may append. Open only while in use. */
 export class SideLog {
-  private opened: { readonly log: SharedLog; isReady: boolean } | undefined;
+  private opened: { readonly log: SharedLog; isReady: boolean; unfollow?: (() => void) | undefined } | undefined;
   /** Serializes the operations, because the log supports only one at a time. */
   private queue: Promise<unknown> = Promise.resolve();
   private poll: (() => void) | undefined;
@@ -30,6 +30,7 @@ export class SideLog {
   /** Calls `poll` whenever the log may have grown since its last use. Pass undefined to stop. */
   watch(poll: (() => void) | undefined): void {
     this.poll = poll;
+    this.followWhileWatched();
   }
 
   /** Notifies this process's reader that the log has grown, without waiting for the server's notification. */
@@ -61,7 +62,8 @@ export class SideLog {
   private armTimer(): void {
     const { clock } = this.place;
     if (this.isClosed) return;
-    this.timer = clock.setTimer(clock.now() + (this.poll === undefined ? idleMs : pollMs), () => {
+    const delayMs = this.poll === undefined ? idleMs : (this.opened?.log.pollMs ?? pollMs);
+    this.timer = clock.setTimer(clock.now() + delayMs, () => {
       if (this.poll === undefined) return void Promise.allSettled([this.disconnect()]);
       // Re-arm the timer before polling. Otherwise polling would stop if the callback is busy and does not read the
       // log. If it does read the log, `use` replaces this timer.
@@ -77,8 +79,16 @@ export class SideLog {
     if (opened.isReady) return opened.log;
     await opened.log.open();
     opened.isReady = true;
-    if (!this.isClosed) opened.log.follow(() => this.poll?.());
+    this.followWhileWatched();
     return opened.log;
+  }
+
+  /** Follows the log only for a reader, because an engine without notifications has to poll a followed log. */
+  private followWhileWatched(): void {
+    const { opened } = this;
+    if (opened?.isReady !== true) return;
+    opened.unfollow?.();
+    opened.unfollow = this.poll && opened.log.follow(() => this.poll?.());
   }
 
   private async disconnect(): Promise<void> {

@@ -111,6 +111,13 @@ export interface SharedLog {
    * that unsubscribes.
    */
   follow(wake: () => void): () => void;
+  /** How often a reader should poll in ms, in case a notification was lost. It is set if that rarely happens. */
+  readonly pollMs?: number;
+  /**
+   * Set after `open` if `holdPresence` has no effect, as through a connection pooler. It is the lease in ms that then
+   * replaces the long one of `SharedLogEngine.holdsPresence`.
+   */
+  readonly leaseMsWithoutPresence?: number | undefined;
   /**
    * Opens a database session from which other members can tell that this process is alive, and passes its id to
    * `changed`. Calls `changed` with undefined as soon as the session's connection closes.
@@ -171,7 +178,8 @@ export interface SharedLogEngine {
    */
   readonly holdsPresence?: boolean;
   /**
-   * A variant of this engine with different lease settings, for a process that uses the group only for jobs.
+   * A variant of this engine for a process that uses the group only for jobs. It may have a longer lease, and accept
+   * a server that could lose acknowledged writes.
    *
    * @internal
    */

@@ -4,7 +4,7 @@ export { jobsLeaseMs } from '../engines/engine-options.js';
 export { TestAuthority, type TestCertificate } from '../engines/testing/certificates.js';
 export { engineAt } from '../engines/testing/engine-at.js';
 export { EtcdAdministrator } from '../engines/testing/etcd-administrator.js';
-export { hasPooler, startPooler } from '../engines/testing/postgres-poolers.js';
+export { hasPooler, redirectPooler, startPooler } from '../engines/testing/postgres-poolers.js';
 export {
   hasEtcd,
   hasPostgres,

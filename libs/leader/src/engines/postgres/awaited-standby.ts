@@ -1,4 +1,4 @@
-import type { Client } from 'pg';
+import type { Queries } from './server-settings.js';
 
 interface Waiting {
   readonly wanted: string;
@@ -6,8 +6,8 @@ interface Waiting {
 }
 
 /** Returns an explanation if commits are blocked waiting for a synchronous standby, and otherwise undefined. */
-export async function awaitedStandby(client: Client): Promise<string | undefined> {
-  const { rows } = await client.query<Waiting>(
+export async function awaitedStandby(queries: Queries): Promise<string | undefined> {
+  const { rows } = await queries.query<Waiting>(
     `SELECT current_setting('synchronous_standby_names') AS wanted,
         coalesce((SELECT string_agg(application_name, ', ') FROM pg_stat_replication), 'no standby') AS connected
       WHERE EXISTS (SELECT FROM pg_stat_activity 

@@ -2,6 +2,8 @@
 import pg, { type Client, type ClientConfig, type DatabaseError } from 'pg';
 import type { PostgresTls } from './postgres-tls.js';
 
+export const { Query } = pg;
+
 export function newClient(config: ClientConfig): Client {
   return new pg.Client(config);
 }

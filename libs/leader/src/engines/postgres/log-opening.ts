@@ -1,12 +1,14 @@
 import { unreachable } from '@quorumkit/raft/internal';
-import type { Client } from 'pg';
-import { genesis, SharedLogRefusedError } from '../../log-store/shared-log.js';
+import { genesis } from '../../log-store/shared-log.js';
+import type { LogConnection } from './log-connections.js';
 import type { PostgresAddress } from './postgres-address.js';
 import { PostgresTables } from './postgres-tables.js';
+import { rejection } from './primary-session.js';
 import { chooseSchema } from './schema-choice.js';
 import { createObjects, lacksObjects } from './schema-objects.js';
 import { ownSchema, publicSchema, type SchemaSurvey, surveySchemas } from './schema-survey.js';
-import { lossRiskOf, stateOf } from './server-settings.js';
+import { lossRiskOf, type Queries, stateOf } from './server-settings.js';
+import type { Statement } from './statement-batch.js';
 import { tablesLost } from './table-loss.js';
 import { accessDenied, exposureOf, lacksPrivilege } from './table-privileges.js';
 
@@ -19,6 +21,8 @@ export interface OpeningOptions {
   readonly schema: string | undefined;
   readonly group: string;
   readonly acceptLoss: boolean;
+  /** Whether the group only runs jobs, so that it may use a server that could lose acknowledged writes. */
+  readonly onlyJobs: boolean;
 }
 
 interface Located {
@@ -42,49 +46,50 @@ const splitLog =
  * loss, even if no trace of them remains.
  * @throws SharedLogRefusedError if the group has two logs, or if it is new and a failover could lose its writes.
  */
-export async function openLog(client: Client, options: OpeningOptions, schemaInUse?: string): Promise<string> {
-  const found = await locate(client, options, schemaInUse);
+export async function openLog(writer: LogConnection, options: OpeningOptions, schemaInUse?: string): Promise<string> {
+  const found = await locate(writer, options, schemaInUse);
   if (!found.isNew && !lacksObjects(found.place, found.surveys)) {
-    await register(client, found.place, options.group);
+    await register(found.place, options.group, (statements) => writer.write(...statements));
     return found.place.schema;
   }
-  // After a failure the caller closes the connection, which rolls this transaction back.
-  await client.query('BEGIN');
-  await client.query(`SELECT pg_advisory_xact_lock(${creationLock})`);
-  // Look again, because another instance may have created the group while this one waited for the lock.
-  const { isNew, place, surveys } = await locate(client, options, schemaInUse);
-  // Reject a new log if a PostgreSQL failover could lose its writes. The exception is an additional log of a group that
-  // is already running (`schemaInUse`), because that group must keep working.
-  const risk =
-    isNew && schemaInUse === undefined && !options.acceptLoss ? lossRiskOf(await stateOf(client)) : undefined;
-  if (risk !== undefined) throw rejection(options, risk);
-  await createObjects(client, place, surveys);
-  await register(client, place, options.group);
-  await client.query('COMMIT');
-  return place.schema;
+  return writer.transaction(async (queries) => {
+    await queries.query(`SELECT pg_advisory_xact_lock(${creationLock})`);
+    // Look again, because another instance may have created the group while this one waited for the lock.
+    const { isNew, place, surveys } = await locate(queries, options, schemaInUse);
+    // Reject a new log if a PostgreSQL failover could lose its writes. The exception is an additional log of a group
+    // that is already running (`schemaInUse`), because that group must keep working.
+    const mustBeSafe = isNew && schemaInUse === undefined && !options.acceptLoss && !options.onlyJobs;
+    const risk = mustBeSafe ? lossRiskOf(await stateOf(queries)) : undefined;
+    if (risk !== undefined) throw rejection(options.address, risk);
+    await createObjects(queries, place, surveys);
+    await register(place, options.group, async (statements) => {
+      for (const { text, values = [] } of statements) await queries.query(text, [...values]);
+    });
+    return place.schema;
+  });
 }
 
 /** Returns recommendations for the operator about the tables in `schema`, as one sentence each. */
-export async function adviceOn(client: Client, options: OpeningOptions, schema: string): Promise<readonly string[]> {
+export async function adviceOn(queries: Queries, options: OpeningOptions, schema: string): Promise<readonly string[]> {
   const advice: string[] = [];
   if (options.schema === undefined && schema === publicSchema)
     advice.push(
       `the group's tables are in the schema public, where a migration tool may drop them. Move them to the schema ${ownSchema}, ` +
         `or exclude quorumkit_* from migrations and set schema: 'public' to silence this warning`,
     );
-  const exposure = await exposureOf(client, schema);
+  const exposure = await exposureOf(queries, schema);
   return exposure === undefined ? advice : [...advice, exposure];
 }
 
 /** Returns a warning if no schema is configured and the group has a log in both `quorumkit` and `public`. */
-export async function splitLogOf(client: Client, { schema, group }: OpeningOptions): Promise<string | undefined> {
+export async function splitLogOf(queries: Queries, { schema, group }: OpeningOptions): Promise<string | undefined> {
   if (schema !== undefined) return undefined;
-  return chooseSchema(await surveySchemas(client, defaultSchemas, group)).kind === 'split' ? splitLog : undefined;
+  return chooseSchema(await surveySchemas(queries, defaultSchemas, group)).kind === 'split' ? splitLog : undefined;
 }
 
-async function locate(client: Client, options: OpeningOptions, schemaInUse: string | undefined): Promise<Located> {
+async function locate(queries: Queries, options: OpeningOptions, schemaInUse: string | undefined): Promise<Located> {
   const schema = schemaInUse ?? options.schema;
-  const surveys = await surveySchemas(client, schema === undefined ? defaultSchemas : [schema], options.group);
+  const surveys = await surveySchemas(queries, schema === undefined ? defaultSchemas : [schema], options.group);
   const choice = chooseSchema(surveys);
   switch (choice.kind) {
     case 'existing':
@@ -97,26 +102,26 @@ async function locate(client: Client, options: OpeningOptions, schemaInUse: stri
     case 'lost':
       throw tablesLost(choice.place.schema, choice.remains);
     case 'split':
-      throw rejection(options, splitLog);
+      throw rejection(options.address, splitLog);
     default:
       return unreachable(choice);
   }
 }
 
-async function register(client: Client, place: SchemaSurvey, group: string): Promise<void> {
+async function register(
+  place: SchemaSurvey,
+  group: string,
+  run: (statements: readonly Statement[]) => Promise<unknown>,
+): Promise<void> {
   const { log, snapshots, barriers } = new PostgresTables(place.schema);
+  const texts = [
+    `INSERT INTO ${barriers} VALUES ($1, 0) ON CONFLICT DO NOTHING`,
+    `INSERT INTO ${log} SELECT $1, ${genesis.slot}, '${genesis.id}', '' WHERE NOT EXISTS (SELECT FROM ${log} WHERE name = $1)
+      AND NOT EXISTS (SELECT FROM ${snapshots} WHERE name = $1) ON CONFLICT DO NOTHING`,
+  ];
   try {
-    await client.query(`INSERT INTO ${barriers} VALUES ($1, 0) ON CONFLICT DO NOTHING`, [group]);
-    await client.query(
-      `INSERT INTO ${log} SELECT $1, ${genesis.slot}, '${genesis.id}', '' WHERE NOT EXISTS (SELECT FROM ${log} WHERE name = $1)
-        AND NOT EXISTS (SELECT FROM ${snapshots} WHERE name = $1) ON CONFLICT DO NOTHING`,
-      [group],
-    );
+    await run(texts.map((text) => ({ text, values: [group] })));
   } catch (error) {
     throw lacksPrivilege(error) ? accessDenied(place, error) : error;
   }
-}
-
-function rejection({ address }: OpeningOptions, problem: string): SharedLogRefusedError {
-  return new SharedLogRefusedError(`PostgreSQL at ${address.name}`, [problem]);
 }

@@ -1,43 +1,33 @@
-import type { Client } from 'pg';
 import { isDatabaseError } from './installed-pg.js';
 import { serviceOf } from './managed-service.js';
 import type { PostgresHost } from './postgres-address.js';
 import type { PostgresClient } from './postgres-client.js';
+import type { PostgresSession } from './postgres-session.js';
 import type { ServerState } from './server-settings.js';
 
-const hides = 'which hides lost responses';
-
 /**
- * Detects a connection pooler between this client and the server, and returns a sentence that describes it.
- *
- * At startup, a server sends the id of the backend process that serves the connection. Poolers send an id of their own
- * (PgBouncer, Odyssey, PgCat, Supavisor) or none (RDS Proxy). Pgpool-II forwards the real id, but can be detected
- * because it responds to queries about itself.
+ * Detects a connection pooler between this client and the server. At startup, a server sends the id of the backend
+ * process that serves the connection. Poolers send an id of their own (PgBouncer, Odyssey, PgCat, Supavisor) or none
+ * (RDS Proxy).
  */
-export async function poolerBefore(
-  client: PostgresClient,
-  state: ServerState,
-  { host, port }: PostgresHost,
-): Promise<string | undefined> {
-  const isServedDirectly = client.processID === state.backend;
+export function isBehindPooler(client: PostgresClient, state: ServerState, { host }: PostgresHost): boolean {
   // Neon's gateway sends its own process id, like a pooler, but gives each connection a dedicated backend process.
-  if (serviceOf(state)?.name === 'Neon')
-    return host.includes('-pooler.')
-      ? `the connection goes through a connection pooler, ${hides}: remove -pooler from the host name`
-      : undefined;
-  if (!isServedDirectly)
-    return `the connection goes through a connection pooler, ${hides}: use the address of the server itself`;
-  const isRelayed = host.startsWith('/') ? state.listens !== port : state.caller !== client.connection.stream.localPort;
-  if (!isRelayed || !(await isPgpool(client))) return undefined;
-  return `the connection goes through Pgpool-II, ${hides}: use the address of the server itself`;
+  const isNeonGateway = serviceOf(state)?.name === 'Neon' && host.endsWith('.neon.tech') && !host.includes('-pooler.');
+  return client.processID !== state.backend && !isNeonGateway;
 }
 
-/**
- * Call this only if the connection goes through a proxy, because a plain PostgreSQL server logs the query as an error.
- */
-async function isPgpool(client: Client): Promise<boolean> {
+/** Detects Pgpool-II, which forwards the real process id, but responds to queries about itself. */
+export async function isBehindPgpool(
+  session: PostgresSession,
+  state: ServerState,
+  { host, port }: PostgresHost,
+): Promise<boolean> {
+  const { localPort } = session.client.connection.stream;
+  const isRelayed = host.startsWith('/') ? state.listens !== port : state.caller !== localPort;
+  // Send the query only through a proxy, because a plain PostgreSQL server logs it as an error.
+  if (!isRelayed || serviceOf(state)?.name === 'Neon') return false;
   try {
-    await client.query('SHOW pool_version');
+    await session.configure('SHOW pool_version');
     return true;
   } catch (error) {
     const isUnknownSetting = isDatabaseError(error) && error.code === '42704';

@@ -80,7 +80,6 @@ async function connectBy(
     ...session,
     enableChannelBinding: ssl !== false && tls.channelBinding !== 'disable',
     connectionTimeoutMillis: callMs,
-    query_timeout: callMs,
     keepAlive: true,
   }) as PostgresClient;
   requirePgInternals(client);

@@ -1,146 +1,127 @@
-import type { Client } from 'pg';
 import { SharedLogRefusedError } from '../../log-store/shared-log.js';
-import { isDatabaseError } from './installed-pg.js';
 import type { PostgresHost } from './postgres-address.js';
-import { destroyConnection, type PostgresClient } from './postgres-client.js';
-import { openSession, type SessionOptions } from './postgres-session.js';
+import type { ClientOptions } from './postgres-client.js';
+import { connectToPrimary, type PrimarySession } from './primary-session.js';
 
 /**
- * State that the connections of one log share, so that all of them use the same server, even while an old primary still
- * responds alongside the new one.
+ * State that the connections of one engine share, so that all of them use the same server, even while an old primary
+ * still responds alongside the new one.
  */
 export class PrimaryServer {
   /** The index of the host to try first, among the hosts in the address. */
   place = 0;
   /** The start time of the server that was most recently connected to. It identifies that server. */
   started: string | undefined;
+  /** Whether the most recent connection went through a pooler. */
+  isPooled = false;
 }
 
-export interface ConnectionSettings extends SessionOptions {
-  /** Tracks the current primary. All connections of one log share this object. */
-  readonly primary?: PrimaryServer;
+export interface ConnectionSettings extends ClientOptions {
+  readonly primary: PrimaryServer;
+  readonly opened?: (opened: PrimarySession) => Promise<void>;
   /** Whether the connection stays open while it is idle. By default, it does. */
   readonly staysOpen?: () => boolean;
 }
 
-interface Session {
-  readonly client: PostgresClient;
-  readonly place: number;
-  readonly started: string;
-}
-
 /**
- * The interval of keep-alive queries on an idle connection, in ms. Firewalls and load balancers silently drop idle
+ * The interval of keep-alive messages on an idle connection, in ms. Firewalls and load balancers silently drop idle
  * connections, which would delay a member that takes over leadership. With the default leases, a leader's heartbeats
- * are more frequent than this, so its connection needs no such queries.
+ * are more frequent than this, so its connection needs no such messages.
  */
 const idleMsMax = 7000;
 
 /** One connection to the host that is currently the primary. It is opened on demand, and reopened after a failure. */
 export class PostgresConnection {
-  /**
-   * The last notice from the server since this field was cleared. A notice may mean that a successful commit is not
-   * durable.
-   */
-  warning: string | undefined;
-  private current: Promise<Session> | undefined;
+  private current: PrimarySession | undefined;
+  private place = 0;
   private closed = false;
   private last: Promise<unknown> = Promise.resolve();
+  /** The most recent failure that closed the connection or prevented it from opening. */
+  private failure: { readonly error: unknown } | undefined;
   private idle: NodeJS.Timeout | undefined;
-  private readonly primary: PrimaryServer;
 
-  constructor(private readonly options: ConnectionSettings) {
-    this.primary = options.primary ?? new PrimaryServer();
-  }
+  constructor(private readonly options: ConnectionSettings) {}
 
-  /**
-   * Runs `work` on the connection after all earlier work has finished. After a failure, the next call opens a new
-   * connection.
-   */
-  use<Result>(work: (client: Client) => Promise<Result>): Promise<Result> {
-    const result = this.last.then(() => this.run(work));
+  /** Runs `work` on the connection after all earlier work has finished. */
+  use<Result>(work: (opened: PrimarySession) => Promise<Result>, timeoutMs = this.options.callMs): Promise<Result> {
+    const [queuedAt, earlier] = [performance.now(), this.failure];
+    const result = this.last.then(() => {
+      // Calls that are queued during an outage fail together. Otherwise each would wait for all timeouts before it.
+      const { failure } = this;
+      if (failure && failure !== earlier && performance.now() - queuedAt >= timeoutMs) throw failure.error;
+      return this.run(work, timeoutMs);
+    });
     this.last = result.catch(() => undefined).then(() => this.keepFresh());
     return result;
   }
 
-  async close(): Promise<void> {
+  /** Closes the connection after all earlier work has finished. The next call opens a new one. */
+  release(): void {
+    clearTimeout(this.idle);
+    this.idle = undefined;
+    this.last = this.last.then(() => this.current?.session.close());
+  }
+
+  /** Closes the connection for good, and immediately. */
+  close(): void {
     this.closed = true;
     clearTimeout(this.idle);
-    const { current } = this;
-    this.current = undefined;
-    await current?.then(
-      ({ client }) => destroyConnection(client),
-      () => undefined,
-    );
+    this.current?.session.close();
   }
 
   private keepFresh(): void {
     if (this.closed) return;
     this.idle ??= setTimeout(() => {
       if (this.options.staysOpen?.() === false) return this.release();
-      const ping = (): Promise<unknown> => this.use((client) => client.query('SELECT'));
-      // If the query fails, repeat it to open a new connection, so that the next real call finds one ready.
+      const ping = (): Promise<unknown> => this.use(({ session }) => session.ping());
+      // If the ping fails, repeat it to open a new connection, so that the next real call finds one ready.
       ping().catch(() => ping().catch(() => undefined));
     }, idleMsMax).unref();
     this.idle.refresh();
   }
 
-  /** Closes the connection after all earlier work has finished. The next call opens a new one. */
-  private release(): void {
-    this.last = this.last.then(() => {
-      if (this.current !== undefined) this.drop(this.current);
-    });
-  }
-
-  private async run<Result>(work: (client: Client) => Promise<Result>): Promise<Result> {
-    const mine = (this.current ??= this.connect());
+  private async run<Result>(work: (opened: PrimarySession) => Promise<Result>, timeoutMs: number): Promise<Result> {
+    const { primary, address } = this.options;
+    if (this.current?.state.started !== primary.started) this.current?.session.close();
+    if (this.current?.session.isClosed === true) this.current = undefined;
     try {
-      const { client, started } = await mine;
-      if (started === this.primary.started) return await work(client);
+      this.current ??= await this.connect();
+      this.current.session.timeoutMs = timeoutMs;
+      return await work(this.current);
     } catch (error) {
-      this.drop(mine);
+      const session = this.current?.session;
+      if (session?.isClosed !== false) this.failure = { error };
       // After a timeout or network error, try another host first, because it may have been promoted. An old primary
       // that has lost its standby still accepts connections, but its commits hang.
-      if (!isDatabaseError(error)) await mine.then(({ place }) => this.avoid(place)).catch(() => undefined);
+      if (session?.isUnresponsive === true && primary.place === this.place)
+        primary.place = (this.place + 1) % address.hosts.length;
       throw error;
     }
-    this.drop(mine);
-    return this.run(work);
   }
 
-  /** Closes a connection for good. A failed call may still be running on it, so it must not be reused. */
-  private drop(dropped: Promise<Session>): void {
-    if (this.current === dropped) this.current = undefined;
-    dropped.then(
-      ({ client }) => destroyConnection(client),
-      () => undefined,
-    );
-  }
-
-  private avoid(place: number): void {
-    if (this.primary.place === place) this.primary.place = (place + 1) % this.options.address.hosts.length;
-  }
-
-  private async connect(): Promise<Session> {
-    if (this.closed) throw new Error('The log was closed.');
-    const { primary } = this;
-    const { address } = this.options;
+  private async connect(): Promise<PrimarySession> {
+    const { primary, address } = this.options;
     const { place: first } = primary;
     const failures: string[] = [];
-    for (let tried = 0; tried < address.hosts.length; tried++) {
+    for (let tried = 0; tried < address.hosts.length && !this.closed; tried++) {
       const place = (first + tried) % address.hosts.length;
       const host = address.hosts[place] as PostgresHost;
+      let opened: PrimarySession | undefined;
       try {
-        const { client, state } = await openSession(this.options, host);
-        client.on('notice', ({ message }) => (this.warning = message ?? 'a warning'));
-        primary.place = place;
-        primary.started = state.started;
-        return { client, place, started: state.started };
+        opened = await connectToPrimary(this.options, host);
+        await this.options.opened?.(opened);
+        if (this.closed) throw new Error('it was closed');
+        this.place = primary.place = place;
+        primary.started = opened.state.started;
+        primary.isPooled = opened.isPooled;
+        return opened;
       } catch (error) {
+        opened?.session.close();
         if (error instanceof SharedLogRefusedError) throw error;
         failures.push(`${host.name}: ${error instanceof Error ? error.message : String(error)}`);
       }
     }
+    if (this.closed) throw new Error('The log was closed.');
     throw new Error(`No PostgreSQL primary responds at ${address.name} (${failures.join('; ')}).`);
   }
 }

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import type { Client } from 'pg';
 import type { Presence, PresencePoll } from '../../log-store/shared-log.js';
+import type { PostgresSession } from './postgres-session.js';
+import type { Queries } from './server-settings.js';
 
 /**
  * An SQL expression that identifies one run of one server. It includes the time of the last statistics reset, because
@@ -12,12 +13,23 @@ const serverRun = `concat(extract(epoch FROM pg_postmaster_start_time()), '/',
 /**
  * Takes a session-level advisory lock with a random key, which shows other members that this process is alive.
  * `changed` receives that key and the id of the server's current run, and later undefined when the connection ends.
+ * The connection must not go through a pooler.
+ *
+ * @returns A function that releases the lock.
  */
-export async function holdPresence(client: Client, changed: (presence: Presence | undefined) => void): Promise<void> {
+export async function holdPresence(
+  session: PostgresSession,
+  changed: (presence: Presence | undefined) => void,
+): Promise<() => Promise<void>> {
   const key = randomBytes(8).readBigInt64BE().toString();
-  const { rows } = await client.query<{ run: string }>(`SELECT pg_advisory_lock($1), ${serverRun} AS run`, [key]);
-  client.once('end', () => changed(undefined));
+  const { rows } = await session.query<{ run: string }>(`SELECT pg_advisory_lock($1), ${serverRun} AS run`, [key]);
+  const ended = (): void => changed(undefined);
+  session.client.once('end', ended);
   changed(`${key} ${rows[0]?.run}`);
+  return async () => {
+    session.client.off('end', ended);
+    if (!session.isClosed) await session.query('SELECT pg_advisory_unlock($1)', [key]);
+  };
 }
 
 /**
@@ -25,17 +37,16 @@ export async function holdPresence(client: Client, changed: (presence: Presence 
  * it is alive. The query writes nothing. Its shared lock ends with the statement, and does not block other polls.
  */
 export async function pollPresence(
-  client: Client,
+  queries: Queries,
   presence: Presence,
   log: { readonly table: string; readonly group: string; readonly from: number },
 ): Promise<PresencePoll> {
   const [key, run] = presence.split(' ');
-  const { rows } = await client.query<{ found: PresencePoll }>({
-    name: 'presence',
-    text: `SELECT CASE WHEN (SELECT max(slot) FROM ${log.table} WHERE name = $1) >= $2 THEN 'slots'
+  const { rows } = await queries.query<{ presence: PresencePoll }>(
+    `SELECT CASE WHEN (SELECT max(slot) FROM ${log.table} WHERE name = $1) >= $2 THEN 'slots'
       WHEN NOT pg_try_advisory_xact_lock_shared($3) THEN 'held'
-      WHEN ${serverRun} = $4 THEN 'ended' ELSE 'unknown' END AS found`,
-    values: [log.group, log.from, key, run],
-  });
-  return rows[0]?.found ?? 'unknown';
+      WHEN ${serverRun} = $4 THEN 'ended' ELSE 'unknown' END AS presence`,
+    [log.group, log.from, key, run],
+  );
+  return rows[0]?.presence ?? 'unknown';
 }

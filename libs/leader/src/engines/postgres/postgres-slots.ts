@@ -1,13 +1,15 @@
 import type { Slot } from '../../log-store/shared-log.js';
-import type { PostgresConnection } from './postgres-connection.js';
+import type { DurableSlots } from './durable-slots.js';
+import { type LogConnection, type LogConnections, longTimeoutMs } from './log-connections.js';
 import type { PostgresTables } from './postgres-tables.js';
-import { type TemporaryConnections, longTimeoutMs } from './temporary-connections.js';
 
 interface SlotRow {
   readonly slot: string;
   readonly id: string;
   readonly length: number;
   readonly record: string;
+  /** Whether the server has no synchronous standby, so that everything readable is durable. */
+  readonly alone: boolean;
 }
 
 /**
@@ -20,10 +22,10 @@ const deleteBatchSize = 1024;
 /** Reads a group's committed log slots (batches of entries) in order, and removes those that a snapshot covers. */
 export class PostgresSlots {
   constructor(
-    private readonly reader: PostgresConnection,
-    private readonly connections: TemporaryConnections,
+    private readonly connections: LogConnections,
     private readonly tables: PostgresTables,
     private readonly group: string,
+    private readonly durable: DurableSlots,
   ) {}
 
   /**
@@ -42,67 +44,61 @@ export class PostgresSlots {
     return slots;
   }
 
-  last(): Promise<Slot | undefined> {
-    return this.reader.use(async (client) => {
-      const { rows } = await client.query<Omit<SlotRow, 'length'>>(
-        `SELECT slot, id, encode(record, 'base64') AS record FROM ${this.tables.log} WHERE name = $1 ORDER BY slot DESC LIMIT 1`,
-        [this.group],
-      );
-      return rows.map(({ slot, id, record }) => ({ slot: Number(slot), id, record: Buffer.from(record, 'base64') }))[0];
-    });
+  async last(): Promise<Slot | undefined> {
+    const { rows } = await this.connections.reader.query<Pick<SlotRow, 'slot' | 'id' | 'record'>>(
+      `SELECT slot, id, encode(record, 'base64') AS record FROM ${this.tables.log} WHERE name = $1 ORDER BY slot DESC LIMIT 1`,
+      [this.group],
+    );
+    const [row] = rows;
+    return row && { slot: Number(row.slot), id: row.id, record: Buffer.from(row.record, 'base64') };
   }
 
   /** Deletes the log rows below `before` in batches, because a long log cannot be removed within one query. */
   async trim(before: number): Promise<void> {
-    await this.connections.during(async (connection) => {
+    await this.connections.inBackground(async (connection) => {
       for (let removed = deleteBatchSize; removed === deleteBatchSize;)
         removed = await this.removeSome(connection, before);
     }, longTimeoutMs);
   }
 
-  private rowsFrom(from: number, slotsMax: number): Promise<readonly SlotRow[]> {
-    return this.reader.use(async (client) => {
-      const { rows } = await client.query<SlotRow>({
-        name: 'read',
-        text: `SELECT slot, id, length, encode(substring(record FOR ${responseBytes}), 'base64') AS record
-          FROM (SELECT slot, id, record, octet_length(record) AS length,
-              sum(octet_length(record)) OVER (ORDER BY slot) - octet_length(record) AS before
-            FROM (SELECT * FROM ${this.tables.log} WHERE name = $1 AND slot >= $2 ORDER BY slot LIMIT $3) AS next) AS measured
-          WHERE before < ${responseBytes} ORDER BY slot`,
-        values: [this.group, from, slotsMax],
-      });
-      return rows;
-    });
+  private async rowsFrom(from: number, slotsMax: number): Promise<readonly SlotRow[]> {
+    const { rows } = await this.connections.reader.query<SlotRow>(
+      `SELECT slot, id, length, encode(substring(record FOR ${responseBytes}), 'base64') AS record,
+          current_setting('synchronous_standby_names') = '' AS alone
+        FROM (SELECT slot, id, record, octet_length(record) AS length,
+            sum(octet_length(record)) OVER (ORDER BY slot) - octet_length(record) AS before
+          FROM (SELECT * FROM ${this.tables.log} WHERE name = $1 AND slot >= $2 ORDER BY slot LIMIT $3) AS next) AS measured
+        WHERE before < ${responseBytes}`,
+      [this.group, from, slotsMax],
+    );
+    const last = rows.sort((left, right) => Number(left.slot) - Number(right.slot)).at(-1);
+    if (last?.alone === true) this.durable.note(Number(last.slot));
+    return rows;
   }
 
   private async whole(slot: number, beginning: Buffer, length: number): Promise<Buffer | undefined> {
     const stretches = [beginning];
     for (let at = beginning.length; at < length;) {
-      const stretch = await this.reader.use(async (client) => {
-        const { rows } = await client.query<{ stretch: string }>({
-          name: 'read-on',
-          text: `SELECT encode(substring(record FROM $3 FOR ${responseBytes}), 'base64') AS stretch
-            FROM ${this.tables.log} WHERE name = $1 AND slot = $2`,
-          values: [this.group, slot, at + 1],
-        });
-        return rows[0] && Buffer.from(rows[0].stretch, 'base64');
-      });
-      if (stretch === undefined) return undefined;
+      const { rows } = await this.connections.reader.query<{ stretch: string }>(
+        `SELECT encode(substring(record FROM $3 FOR ${responseBytes}), 'base64') AS stretch
+          FROM ${this.tables.log} WHERE name = $1 AND slot = $2`,
+        [this.group, slot, at + 1],
+      );
+      if (rows[0] === undefined) return undefined;
+      const stretch = Buffer.from(rows[0].stretch, 'base64');
       stretches.push(stretch);
       at += stretch.length;
     }
     return stretches.length === 1 ? beginning : Buffer.concat(stretches);
   }
 
-  private removeSome(connection: PostgresConnection, before: number): Promise<number> {
-    return connection.use(async (client) => {
-      const { rowCount } = await client.query(
-        `DELETE FROM ${this.tables.log} WHERE name = $1 AND slot < $2
-          AND slot < (SELECT max(slot) FROM ${this.tables.log} WHERE name = $1)
-          AND slot < (SELECT min(slot) FROM ${this.tables.log} WHERE name = $1) + ${deleteBatchSize}`,
-        [this.group, before],
-      );
-      return rowCount ?? 0;
+  private async removeSome(connection: LogConnection, before: number): Promise<number> {
+    const { result } = await connection.write({
+      text: `DELETE FROM ${this.tables.log} WHERE name = $1 AND slot < $2
+        AND slot < (SELECT max(slot) FROM ${this.tables.log} WHERE name = $1)
+        AND slot < (SELECT min(slot) FROM ${this.tables.log} WHERE name = $1) + ${deleteBatchSize}`,
+      values: [this.group, before],
     });
+    return result.rowCount ?? 0;
   }
 }

@@ -2,12 +2,16 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Mark } from '../../log-store/shared-log.js';
 import { hasPostgres, startPostgres, type TestServer } from '../testing/server-process.js';
 import { parsePostgresAddress } from './postgres-address.js';
-import { PostgresConnection } from './postgres-connection.js';
-import { PostgresLog } from './postgres-log.js';
+import { postgres } from './index.js';
+import { LogConnections } from './log-connections.js';
 import { PostgresSnapshots } from './postgres-snapshots.js';
 import { PostgresTables } from './postgres-tables.js';
-import { SchemasInUse } from './schemas-in-use.js';
-import { TemporaryConnections } from './temporary-connections.js';
+import { SharedConnections } from './shared-connections.js';
+
+interface Row {
+  readonly name: string;
+  readonly state: Buffer;
+}
 
 const table = 'public.quorumkit_snapshots';
 const markAt = (slot: number): Mark => ({ index: slot * 10, term: 3, slot, after: `s${slot - 1}` });
@@ -15,30 +19,28 @@ const stateOf = (letter: string, bytes = 700_001): Buffer => Buffer.alloc(bytes,
 
 (hasPostgres ? describe : describe.skip)('snapshots in PostgreSQL', () => {
   let server: TestServer;
-  let connection: PostgresConnection;
+  let connections: LogConnections;
   let snapshots: (wholeBytesMax?: number) => PostgresSnapshots;
 
   beforeAll(async () => {
     server = await startPostgres();
-    const options = { address: parsePostgresAddress(server.url), callMs: 30_000, acceptLoss: false };
-    const log = new PostgresLog(
-      { ...options, schema: 'public', group: 'any', maxSnapshotBytes: 1 },
-      new SchemasInUse(),
-    );
+    const log = postgres(server.url, { schema: 'public', callMs: 30_000 }).open('any');
     await log.open();
     await log.close();
-    connection = new PostgresConnection({ ...options, settings: '' });
-    const connections = { writer: connection, reader: connection, temporary: new TemporaryConnections(options) };
+    const options = { address: parsePostgresAddress(server.url), callMs: 30_000, onlyJobs: false };
+    connections = new LogConnections(new SharedConnections(options), options);
     snapshots = (wholeBytesMax) =>
       new PostgresSnapshots(connections, new PostgresTables('public'), 'orders', wholeBytesMax);
   });
   afterAll(async () => {
-    await connection?.close();
+    connections?.close();
     await server?.dispose();
   });
 
-  const rows = (): Promise<readonly { readonly name: string; readonly state: Buffer }[]> =>
-    connection.use(async (client) => (await client.query(`SELECT name, state FROM ${table} ORDER BY name`)).rows);
+  const rows = (): Promise<readonly Row[]> =>
+    connections.reader.transaction(
+      async (queries) => (await queries.query<Row>(`SELECT name, state FROM ${table} ORDER BY name`)).rows,
+    );
 
   it('are stored in a single row that earlier releases can read, with no leftover chunk rows', async () => {
     await snapshots().save(markAt(1), stateOf('a'));
@@ -56,8 +58,8 @@ const stateOf = (letter: string, bytes = 700_001): Buffer => Buffer.alloc(bytes,
   });
 
   it('are cleaned up on each save, which deletes the chunk rows left by an unfinished save but never those of a newer snapshot', async () => {
-    await connection.use((client) =>
-      client.query(
+    await connections.writer.transaction((queries) =>
+      queries.query(
         `INSERT INTO ${table} VALUES ('orders/died/000000000000', 0, 0, 3, '', 'x'), ('orders-2', 1, 1, 1, '', 'x')`,
       ),
     );
@@ -71,7 +73,9 @@ const stateOf = (letter: string, bytes = 700_001): Buffer => Buffer.alloc(bytes,
   });
 
   it('fail to load with an explanation if a chunk is permanently missing', async () => {
-    await connection.use((client) => client.query(`DELETE FROM ${table} WHERE name LIKE 'orders/%/000000262144'`));
+    await connections.writer.transaction((queries) =>
+      queries.query(`DELETE FROM ${table} WHERE name LIKE 'orders/%/000000262144'`),
+    );
 
     await expect(snapshots().load()).rejects.toThrow('Pieces of the snapshot of the first 40 entries are missing');
   });

@@ -1,16 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import type { Client } from 'pg';
 import type { Mark, StoredSnapshot } from '../../log-store/shared-log.js';
-import type { PostgresConnection } from './postgres-connection.js';
+import { type LogConnection, type LogConnections, longTimeoutMs } from './log-connections.js';
 import { encodeOutline, outlineIn } from './snapshot-outline.js';
 import type { PostgresTables } from './postgres-tables.js';
-import { type TemporaryConnections, longTimeoutMs } from './temporary-connections.js';
-
-interface SnapshotConnections {
-  readonly writer: PostgresConnection;
-  readonly reader: PostgresConnection;
-  readonly temporary: TemporaryConnections;
-}
 
 interface FoundSnapshot {
   readonly mark: Mark;
@@ -39,16 +31,16 @@ const readQueriesMax = 64;
  */
 export class PostgresSnapshots {
   constructor(
-    private readonly connections: SnapshotConnections,
+    private readonly connections: LogConnections,
     private readonly tables: PostgresTables,
     private readonly group: string,
     private readonly wholeBytesMax = releasedWholeBytesMax,
   ) {}
 
   async save(mark: Mark, state: Uint8Array): Promise<void> {
-    const { writer, temporary } = this.connections;
-    if (state.length <= pieceBytes) await writer.use((client) => this.publish(client, mark, '$6', state));
-    else await temporary.during((connection) => this.saveInPieces(connection, mark, state), longTimeoutMs);
+    const { connections } = this;
+    if (state.length <= pieceBytes) await this.publish(connections.writer, mark, '$6', state);
+    else await connections.inBackground((connection) => this.saveInPieces(connection, mark, state), longTimeoutMs);
   }
 
   async load(): Promise<StoredSnapshot | undefined> {
@@ -71,28 +63,23 @@ export class PostgresSnapshots {
     return (await this.find(0))?.mark;
   }
 
-  private async saveInPieces(connection: PostgresConnection, mark: Mark, state: Uint8Array): Promise<void> {
+  private async saveInPieces(connection: LogConnection, mark: Mark, state: Uint8Array): Promise<void> {
     const prefix = `${this.group}/${randomUUID()}/`;
     for (let start = 0; start < state.length; start += pieceBytes) {
       const values = [nameOf(prefix, start), mark.slot, state.subarray(start, start + pieceBytes)];
       const text = `INSERT INTO ${this.tables.snapshots} VALUES ($1, 0, 0, $2, '', $3)`;
-      await connection.use((client) => client.query({ name: 'piece', text, values }));
+      await connection.write({ text, values });
     }
-    await connection.use(async (client) => {
-      await client.query('BEGIN');
-      const isWhole = state.length <= this.wholeBytesMax;
-      const joined = `(SELECT string_agg(state, '' ORDER BY name) FROM ${this.tables.snapshots} WHERE starts_with(name, $6))`;
-      const isNewest = isWhole
-        ? await this.publish(client, mark, joined, prefix)
-        : await this.publish(client, mark, '$6', encodeOutline({ prefix, bytes: state.length }));
-      // Delete the rows of snapshot chunks that are no longer needed, including those of members that crashed mid-save.
-      const superfluous = isNewest ? `slot <= $3 AND ($4 OR NOT starts_with(name, $2))` : 'starts_with(name, $2)';
-      await client.query(`DELETE FROM ${this.tables.snapshots} WHERE starts_with(name, $1) AND ${superfluous}`, [
-        `${this.group}/`,
-        prefix,
-        ...(isNewest ? [mark.slot, isWhole] : []),
-      ]);
-      await client.query('COMMIT');
+    const isWhole = state.length <= this.wholeBytesMax;
+    const joined = `(SELECT string_agg(state, '' ORDER BY name) FROM ${this.tables.snapshots} WHERE starts_with(name, $6))`;
+    const isNewest = isWhole
+      ? await this.publish(connection, mark, joined, prefix)
+      : await this.publish(connection, mark, '$6', encodeOutline({ prefix, bytes: state.length }));
+    // Delete the rows of snapshot chunks that are no longer needed, including those of members that crashed mid-save.
+    const superfluous = isNewest ? `slot <= $3 AND ($4 OR NOT starts_with(name, $2))` : 'starts_with(name, $2)';
+    await connection.write({
+      text: `DELETE FROM ${this.tables.snapshots} WHERE starts_with(name, $1) AND ${superfluous}`,
+      values: [`${this.group}/`, prefix, ...(isNewest ? [mark.slot, isWhole] : [])],
     });
   }
 
@@ -101,31 +88,34 @@ export class PostgresSnapshots {
    *
    * @param state - An SQL expression for the state, in which `$6` is `parameter`.
    */
-  private async publish(client: Client, mark: Mark, state: string, parameter: string | Uint8Array): Promise<boolean> {
+  private async publish(
+    connection: LogConnection,
+    mark: Mark,
+    state: string,
+    parameter: string | Uint8Array,
+  ): Promise<boolean> {
     const { index, term, slot, after } = mark;
-    const { rowCount } = await client.query(
-      `INSERT INTO ${this.tables.snapshots} AS kept VALUES ($1, $2, $3, $4, $5, ${state}) ON CONFLICT (name) DO UPDATE
+    const { result } = await connection.write({
+      text: `INSERT INTO ${this.tables.snapshots} AS kept VALUES ($1, $2, $3, $4, $5, ${state}) ON CONFLICT (name) DO UPDATE
         SET index = excluded.index, term = excluded.term, slot = excluded.slot, after = excluded.after, state = excluded.state
         WHERE kept.slot < excluded.slot`,
-      [this.group, index, term, slot, after, parameter],
-    );
-    return rowCount === 1;
+      values: [this.group, index, term, slot, after, parameter],
+    });
+    return result.rowCount === 1;
   }
 
-  private find(bytes: number): Promise<FoundSnapshot | undefined> {
-    return this.connections.reader.use(async (client) => {
-      const { rows } = await client.query<
-        Record<'index' | 'term' | 'slot' | 'after' | 'beginning', string> & { bytes: number }
-      >(
-        `SELECT index, term, slot, after, octet_length(state) AS bytes, encode(substring(state FOR $2), 'base64') AS beginning
+  private async find(bytes: number): Promise<FoundSnapshot | undefined> {
+    const { rows } = await this.connections.reader.query<
+      Record<'index' | 'term' | 'slot' | 'after' | 'beginning', string> & { bytes: number }
+    >(
+      `SELECT index, term, slot, after, octet_length(state) AS bytes, encode(substring(state FOR $2), 'base64') AS beginning
           FROM ${this.tables.snapshots} WHERE name = $1`,
-        [this.group, bytes],
-      );
-      const [row] = rows;
-      if (row === undefined) return undefined;
-      const mark = { index: Number(row.index), term: Number(row.term), slot: Number(row.slot), after: row.after };
-      return { mark, bytes: row.bytes, beginning: Buffer.from(row.beginning, 'base64') };
-    });
+      [this.group, bytes],
+    );
+    const [row] = rows;
+    if (row === undefined) return undefined;
+    const mark = { index: Number(row.index), term: Number(row.term), slot: Number(row.slot), after: row.after };
+    return { mark, bytes: row.bytes, beginning: Buffer.from(row.beginning, 'base64') };
   }
 
   /** Reads the complete state of a snapshot. Returns undefined if another snapshot has replaced it in the meantime. */
@@ -134,20 +124,16 @@ export class PostgresSnapshots {
     if (outline === undefined && beginning.length === stored) return beginning;
     const bytes = outline?.bytes ?? stored;
     const stretch = outline === undefined ? Math.max(pieceBytes, Math.ceil(bytes / readQueriesMax)) : pieceBytes;
-    return this.connections.temporary.during(async (connection) => {
+    return this.connections.inBackground(async (connection) => {
       const state = Buffer.allocUnsafeSlow(bytes);
       for (let start = 0; start < bytes; start += stretch) {
         const [name, from] = outline === undefined ? [this.group, start + 1] : [nameOf(outline.prefix, start), 1];
-        const found = await connection.use(async (client) => {
-          const { rows } = await client.query<{ piece: string }>({
-            name: 'stretch',
-            text: `SELECT encode(substring(state FROM $3 FOR $4), 'base64') AS piece FROM ${this.tables.snapshots} WHERE name = $1 AND slot = $2`,
-            values: [name, mark.slot, from, stretch],
-          });
-          return rows[0];
-        });
-        if (found === undefined) return undefined;
-        state.write(found.piece, start, 'base64');
+        const { rows } = await connection.query<{ piece: string }>(
+          `SELECT encode(substring(state FROM $3 FOR $4), 'base64') AS piece FROM ${this.tables.snapshots} WHERE name = $1 AND slot = $2`,
+          [name, mark.slot, from, stretch],
+        );
+        if (rows[0] === undefined) return undefined;
+        state.write(rows[0].piece, start, 'base64');
       }
       return state;
     });

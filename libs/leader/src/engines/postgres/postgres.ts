@@ -12,6 +12,7 @@ import { parsePostgresAddress } from './postgres-address.js';
 import { PostgresLog } from './postgres-log.js';
 import { ownSchema } from './schema-survey.js';
 import { SchemasInUse } from './schemas-in-use.js';
+import { SharedConnections } from './shared-connections.js';
 
 /** The options of {@link postgres}. */
 export interface PostgresOptions extends EngineTimes, SnapshotLimit {
@@ -101,13 +102,19 @@ export function postgres(
   const schemasInUse = new SchemasInUse();
   const { leaseMs, callMs } = parseTimes(options);
   const maxSnapshotBytes = parseSnapshotLimit(options);
+  let connections: SharedConnections | undefined;
+  const open = (group: string, { onlyJobs }: { readonly onlyJobs: boolean }): PostgresLog => {
+    if (connections === undefined || connections.isClosed) connections = new SharedConnections({ address, callMs });
+    const log = { address, schema, group, acceptLoss, onlyJobs, maxSnapshotBytes };
+    return new PostgresLog(log, connections, schemasInUse);
+  };
   const engine: SharedLogEngine = {
     kind: 'sharedLog',
     server: `PostgreSQL at ${address.name}`,
     leaseMs,
     tablesOf: (group) => ({ database: address.database, schema: schemasInUse.of(group) ?? schema ?? ownSchema }),
-    open: (group) => new PostgresLog({ address, schema, group, acceptLoss, callMs, maxSnapshotBytes }, schemasInUse),
+    open: (group) => open(group, { onlyJobs: false }),
   };
-  if (options.leaseMs !== undefined) return engine;
-  return { ...engine, forJobs: { ...engine, leaseMs: jobsLeaseMs, holdsPresence: true } };
+  const longLease = options.leaseMs === undefined && { leaseMs: jobsLeaseMs, holdsPresence: true };
+  return { ...engine, forJobs: { ...engine, ...longLease, open: (group) => open(group, { onlyJobs: true }) } };
 }

@@ -1,4 +1,4 @@
-import type { Client } from 'pg';
+import type { Queries } from './server-settings.js';
 import { qualified, quoted, type TableName, tableNames } from './postgres-tables.js';
 import { guardName, markerName, ownSchema, publicSchema, type SchemaSurvey } from './schema-survey.js';
 import { revokeFromOthers, withRemedy } from './table-privileges.js';
@@ -21,38 +21,38 @@ export function lacksObjects(place: SchemaSurvey, surveys: readonly SchemaSurvey
 
 /** Creates only the missing tables and types, so the role needs no privilege for those an administrator created. */
 export async function createObjects(
-  client: Client,
+  queries: Queries,
   place: SchemaSurvey,
   surveys: readonly SchemaSurvey[],
 ): Promise<void> {
-  if (missingTables(place).length > 0) await createTables(client, place);
+  if (missingTables(place).length > 0) await createTables(queries, place);
   for (const { name, comment } of missingDomains(place, surveys))
-    await client.query(`CREATE DOMAIN ${name} AS boolean; COMMENT ON DOMAIN ${name} IS '${comment}'`);
+    await queries.query(`CREATE DOMAIN ${name} AS boolean; COMMENT ON DOMAIN ${name} IS '${comment}'`);
 }
 
-async function createTables(client: Client, place: SchemaSurvey): Promise<void> {
+async function createTables(queries: Queries, place: SchemaSurvey): Promise<void> {
   const [schema, role] = [quoted(place.schema), quoted(place.role)];
   if (!place.exists)
     await withRemedy(
-      client.query(`CREATE SCHEMA ${schema}`),
+      queries.query(`CREATE SCHEMA ${schema}`),
       `the schema ${schema} does not exist, and the role ${role} is not allowed to create it`,
       `CREATE SCHEMA ${schema} AUTHORIZATION ${role}`,
     );
   // With `schema: 'public'`, a dummy type may occupy the log table's name, to keep earlier releases from creating the
   // table there (see `guardName`). Drop it first.
-  if (place.domains.includes(guardName)) await client.query(`DROP DOMAIN ${qualified(place.schema, guardName)}`);
+  if (place.domains.includes(guardName)) await queries.query(`DROP DOMAIN ${qualified(place.schema, guardName)}`);
   const tables = missingTables(place);
   for (const table of tables) {
     const name = qualified(place.schema, table);
     await withRemedy(
-      client.query(`CREATE TABLE ${name} (${columns[table]})`),
+      queries.query(`CREATE TABLE ${name} (${columns[table]})`),
       `the role ${role} is not allowed to create tables in the schema ${schema}`,
       `GRANT USAGE, CREATE ON SCHEMA ${schema} TO ${role} (or set the schema option to a schema that the role owns)`,
     );
     // Turn off compression, because records do not compress well and are always read in full.
-    if (table === 'quorumkit_log') await client.query(`ALTER TABLE ${name} ALTER record SET STORAGE EXTERNAL`);
+    if (table === 'quorumkit_log') await queries.query(`ALTER TABLE ${name} ALTER record SET STORAGE EXTERNAL`);
   }
-  await revokeFromOthers(client, { schema: place.schema, isSchemaNew: !place.exists, tables });
+  await revokeFromOthers(queries, { schema: place.schema, isSchemaNew: !place.exists, tables });
 }
 
 function missingTables({ tables }: SchemaSurvey): readonly TableName[] {

@@ -1,4 +1,4 @@
-import type { Client } from 'pg';
+import type { Queries } from './server-settings.js';
 import { qualified, type TableName, tableNames } from './postgres-tables.js';
 
 /** The PostgreSQL schema in which a new replication group creates its tables by default. */
@@ -45,28 +45,28 @@ const catalogQuery = `SELECT wanted.name AS schema, current_user::text AS role, 
     array(SELECT typname::text FROM pg_type WHERE typnamespace = place.oid AND typname = ANY ($3) AND typtype = 'd') AS domains,
     EXISTS (SELECT FROM pg_class WHERE relnamespace = place.oid AND relname = 'quorumkit_log'
       AND has_schema_privilege(place.oid, 'USAGE') AND has_table_privilege(pg_class.oid, 'SELECT')) AS "mayRead"
-  FROM unnest($1::text[]) WITH ORDINALITY AS wanted (name, position)
-    LEFT JOIN pg_namespace AS place ON nspname = wanted.name ORDER BY position`;
+  FROM unnest($1::text[]) AS wanted (name) LEFT JOIN pg_namespace AS place ON nspname = wanted.name`;
 
 /** Returns the contents of each schema and the role's privileges on it, in the order of the given schemas. */
 export async function surveySchemas(
-  client: Client,
+  queries: Queries,
   schemas: readonly string[],
   log: string,
 ): Promise<readonly SchemaSurvey[]> {
-  const { rows } = await client.query<CatalogRow>(catalogQuery, [schemas, tableNames, [markerName, guardName]]);
+  const { rows } = await queries.query<CatalogRow>(catalogQuery, [schemas, tableNames, [markerName, guardName]]);
+  rows.sort((left, right) => schemas.indexOf(left.schema) - schemas.indexOf(right.schema));
   const surveys: SchemaSurvey[] = [];
   for (const { mayRead, ...row } of rows) {
     const withoutReading = row.tables.includes('quorumkit_log') ? 'unknown' : 'nothing';
-    surveys.push({ ...row, holds: mayRead ? await contentOf(client, row.schema, log) : withoutReading });
+    surveys.push({ ...row, holds: mayRead ? await contentOf(queries, row.schema, log) : withoutReading });
   }
   return surveys;
 }
 
 /** `log` is a group's name, which has no dot, or `<group>.<suffix>` for an additional log of that group (`SideLog`). */
-async function contentOf(client: Client, schema: string, log: string): Promise<SchemaSurvey['holds']> {
+async function contentOf(queries: Queries, schema: string, log: string): Promise<SchemaSurvey['holds']> {
   const table = qualified(schema, 'quorumkit_log');
-  const { rows } = await client.query<Pick<SchemaSurvey, 'holds'>>(
+  const { rows } = await queries.query<Pick<SchemaSurvey, 'holds'>>(
     `SELECT CASE WHEN EXISTS (SELECT FROM ${table} WHERE name = $1) THEN 'log'
       WHEN EXISTS (SELECT FROM ${table} WHERE name = split_part($1, '.', 1)) THEN 'group' ELSE 'nothing' END AS holds`,
     [log],

@@ -108,3 +108,28 @@ import { openingResult } from '../../../test/postgres/opening-result.js';
     await Promise.all([old.dispose(), next.dispose()]);
   },
 );
+
+(hasPostgres ? it : it.skip)(
+  'a server with fsync off and an asynchronous standby is accepted with one warning for a group that only runs jobs, and rejected for another group of the same engine [needs a POSIX shell]',
+  async () => {
+    const server = await startPostgres({ settings: ['fsync=off'] });
+    const standby = await startStandby(server);
+    const engine = postgres(server.url, { callMs: 30_000, leaseMs: 5000 });
+    const admin = new Client(server.url);
+    await admin.connect();
+    while ((await admin.query('SELECT FROM pg_stat_replication WHERE replay_lsn IS NOT NULL')).rowCount === 0);
+    await admin.end();
+    const jobs = engine.forJobs?.open('jobs');
+
+    await jobs?.open();
+
+    expect(await jobs?.append(1, 'genesis', 's1', Buffer.from('x'))).toBe('appended');
+    expect(await jobs?.inspect?.()).toEqual({
+      risksLoss: true,
+      warnings: [expect.stringMatching(/could repeat a job or a fencing token, because fsync is off.*1 standby/)],
+    });
+    expect(await openingResult(engine.open('orders'))).toMatch(/cannot store a group's log: fsync is off/);
+    await jobs?.close();
+    await Promise.all([standby.dispose(), server.dispose()]);
+  },
+);

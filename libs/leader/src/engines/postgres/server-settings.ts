@@ -1,6 +1,16 @@
-import type { Client } from 'pg';
+import type { QueryResultRow } from 'pg';
 import { serviceOf, type ManagedServiceMarkers, serviceSigns } from './managed-service.js';
 import { type ReplicationClient, riskOfFailover } from './standbys.js';
+
+/** Runs single statements. Outside a transaction, a statement must be a `SELECT` that writes nothing. */
+export interface Queries {
+  query<Row extends QueryResultRow>(text: string, values?: unknown[]): Promise<{ readonly rows: Row[] }>;
+}
+
+/** An SQL expression for the server's start time in microseconds, which distinguishes it from any other server. */
+export const serverId = `(extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint::text`;
+/** An SQL expression for `default_transaction_read_only` that ignores a `SET` by another client of a pooler. */
+export const configuredReadOnly = `(SELECT reset_val FROM pg_settings WHERE name = 'default_transaction_read_only')`;
 
 /** The settings and state that a server reports about itself and this connection. */
 export interface ServerState extends ManagedServiceMarkers {
@@ -12,7 +22,7 @@ export interface ServerState extends ManagedServiceMarkers {
   readonly recovering: boolean;
   readonly backend: number;
   readonly role: string;
-  /** The server's start time, to the microsecond, which distinguishes it from any other server. */
+  /** The value of `serverId`. */
   readonly started: string;
   /**
    * `listens` is the server's port. `caller` is this connection's source port as the server sees it, or null on a Unix
@@ -28,22 +38,19 @@ export interface ServerState extends ManagedServiceMarkers {
 const query = `SELECT current_setting('fsync') AS fsync, current_setting('full_page_writes') AS full_page_writes,
   current_setting('data_sync_retry', true) AS data_sync_retry,
   current_setting('synchronous_standby_names') AS synchronous_standby_names,
-  current_setting('default_transaction_read_only') AS read_only, pg_is_in_recovery() AS recovering,
-  pg_backend_pid() AS backend, current_user::text AS role, extract(epoch FROM pg_postmaster_start_time())::text AS started,
+  ${configuredReadOnly} AS read_only, pg_is_in_recovery() AS recovering,
+  pg_backend_pid() AS backend, current_user::text AS role, ${serverId} AS started,
   current_setting('port')::int AS listens, inet_client_port() AS caller, ${serviceSigns},
   (SELECT json_agg(json_build_object('name', taken.application_name, 'state', taken.state, 'sync', taken.sync_state,
     'replays', taken.replay_lsn IS NOT NULL, 'database', by.datid::bigint))
     FROM pg_stat_replication taken LEFT JOIN pg_stat_activity by USING (pid)) AS clients`;
 
-export async function stateOf(client: Client): Promise<ServerState> {
-  const { rows } = await client.query<ServerState>(query);
+export async function stateOf(queries: Queries): Promise<ServerState> {
+  const { rows } = await queries.query<ServerState>(query);
   return rows[0] as ServerState;
 }
 
-/**
- * Returns the settings that make the server unsuitable, such as those that could lose acknowledged writes, as one
- * sentence each.
- */
+/** Returns the settings with which a crash could lose acknowledged writes, as one sentence each. */
 export function unsafeSettings(state: ServerState): readonly string[] {
   const service = serviceOf(state);
   const problems: string[] = [];
@@ -54,10 +61,6 @@ export function unsafeSettings(state: ServerState): readonly string[] {
   if (state.data_sync_retry === 'on')
     problems.push(
       'data_sync_retry is on, so a retry of a failed fsync can falsely report success: set data_sync_retry = off',
-    );
-  if (state.read_only === 'on')
-    problems.push(
-      'it is a standby or read-only: use the address of the primary, or set default_transaction_read_only = off',
     );
   return problems;
 }

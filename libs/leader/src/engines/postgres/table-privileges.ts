@@ -1,4 +1,4 @@
-import type { Client } from 'pg';
+import type { Queries } from './server-settings.js';
 import { isDatabaseError } from './installed-pg.js';
 import { qualified, quoted, type TableName, tableNames } from './postgres-tables.js';
 
@@ -13,8 +13,8 @@ interface Created {
 }
 
 /** Revokes what default privileges have granted on objects that this transaction has created. */
-export async function revokeFromOthers(client: Client, { schema, isSchemaNew, tables }: Created): Promise<void> {
-  const { rows } = await client.query<{ readonly grantee: string }>(
+export async function revokeFromOthers(queries: Queries, { schema, isSchemaNew, tables }: Created): Promise<void> {
+  const { rows } = await queries.query<{ readonly grantee: string }>(
     `SELECT ${granteeName} AS grantee FROM pg_namespace AS place, aclexplode(nspacl) AS access
         WHERE nspname = $1 AND $3 AND access.grantee <> nspowner
       UNION SELECT ${granteeName} FROM pg_class JOIN pg_namespace AS place ON place.oid = relnamespace, aclexplode(relacl) AS access
@@ -23,28 +23,30 @@ export async function revokeFromOthers(client: Client, { schema, isSchemaNew, ta
   );
   if (rows.length === 0) return;
   const grantees = rows.map(({ grantee }) => grantee).join(', ');
-  await client.query(`REVOKE ALL ON ${listOf(schema, tables)} FROM ${grantees}`);
-  if (isSchemaNew) await client.query(`REVOKE ALL ON SCHEMA ${quoted(schema)} FROM ${grantees}`);
+  await queries.query(`REVOKE ALL ON ${listOf(schema, tables)} FROM ${grantees}`);
+  if (isSchemaNew) await queries.query(`REVOKE ALL ON SCHEMA ${quoted(schema)} FROM ${grantees}`);
 }
 
 /**
  * Returns a warning if `PUBLIC`, or a role that is named in default privileges, may write to the tables. Such a grant
  * on existing tables is not revoked, because other instances of the application may depend on it.
  */
-export async function exposureOf(client: Client, schema: string): Promise<string | undefined> {
-  const { rows } = await client.query<{ readonly grantee: string }>(
+export async function exposureOf(queries: Queries, schema: string): Promise<string | undefined> {
+  const { rows } = await queries.query<{ readonly grantee: string }>(
     `SELECT DISTINCT ${granteeName} AS grantee
       FROM pg_class JOIN pg_namespace AS place ON place.oid = relnamespace, aclexplode(relacl) AS access
       WHERE nspname = $1 AND relname = ANY ($2) AND access.grantee <> relowner
         AND access.privilege_type IN ('INSERT', 'UPDATE', 'DELETE', 'TRUNCATE')
         AND (access.grantee = 0 OR access.grantee <> (SELECT oid FROM pg_roles WHERE rolname = current_user)
           AND access.grantee IN (SELECT (aclexplode(defaclacl)).grantee FROM pg_default_acl
-            WHERE defaclobjtype = 'r' AND defaclnamespace IN (0, place.oid)))
-      ORDER BY 1`,
+            WHERE defaclobjtype = 'r' AND defaclnamespace IN (0, place.oid)))`,
     [schema, tableNames],
   );
   if (rows.length === 0) return undefined;
-  const grantees = rows.map(({ grantee }) => grantee).join(', ');
+  const grantees = rows
+    .map(({ grantee }) => grantee)
+    .sort()
+    .join(', ');
   return `${grantees} may write to the group's tables. Unless an instance connects with such a role, run: REVOKE ALL ON ${listOf(schema, tableNames)} FROM ${grantees}`;
 }
 

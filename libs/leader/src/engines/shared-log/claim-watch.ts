@@ -1,5 +1,5 @@
 import type { Presence, PresencePoll } from '../../log-store/shared-log.js';
-import { defaultLeaseMs } from '../engine-options.js';
+import { defaultLeaseMs, pooledJobsLeaseMs } from '../engine-options.js';
 import type { Claimant, LogRecord } from './log-record.js';
 
 /** The clock drift that is tolerated between members, as a fraction of the lease. */
@@ -7,6 +7,7 @@ const driftShare = 0.05;
 /** How much longer than the others a member that cannot serve as leader waits before it claims leadership. */
 const reluctanceMs = 500;
 const pollsInLease = 10;
+const pollsInLongLease = 5;
 /** The longest interval between checks that the leader's database session is still open, in ms. */
 const presencePollMs = 600;
 /** The time that followers give a running leader to notice that its database session has ended, in ms. */
@@ -71,7 +72,13 @@ export class ClaimWatch {
 
   /** How often a follower polls the log for appends that it was not notified about, in ms. */
   get pollMs(): number {
-    return Math.min(this.leaseMs / pollsInLease, this.leaderPresence === undefined ? Infinity : presencePollMs);
+    if (this.leaderPresence !== undefined) return Math.min(this.leaseMs / pollsInLease, presencePollMs);
+    return this.leaseMs / (this.isLeaseLong ? pollsInLongLease : pollsInLease);
+  }
+
+  /** Whether the leader's lease is long only to reduce the load on the server, and not because the server is slow. */
+  private get isLeaseLong(): boolean {
+    return this.leaderPresence !== undefined || this.leaseMs >= pooledJobsLeaseMs;
   }
 
   /**
@@ -158,9 +165,8 @@ export class ClaimWatch {
     const { random, self } = this.options;
     this.lastAppendSeenAt = now;
     // The extra delay `spreadMs` keeps members from claiming leadership concurrently, and is shorter for a higher
-    // priority. If followers monitor the leader's database session, its lease is long only to save writes, so the delay
-    // is based on at most the default lease.
-    const scaleMs = this.leaderPresence === undefined ? leaseMs : Math.min(leaseMs, defaultLeaseMs);
+    // priority. It does not grow with a lease that is long only to save writes.
+    const scaleMs = this.isLeaseLong ? Math.min(leaseMs, defaultLeaseMs) : leaseMs;
     const spreadMs = (scaleMs / 4) * (1 - Math.min(self.priority, 1000) / 1000) + (scaleMs / 10) * random();
     this.timeoutMs = leaseMs * (1 + driftShare) + spreadMs;
   }

@@ -239,12 +239,16 @@ export class SharedLogMember {
       return;
     }
     const before = this.status();
+    const { lastIndex } = this.log;
     for (const slot of unseen) if (!this.follow(slot)) return;
     // The leader is busier, so a follower takes a snapshot after half as much log growth as the leader (factor 1
     // instead of 2).
     this.effects.crowded = this.log.isSnapshotDue(1);
     this.sawNewSlots(now);
-    if (before.term !== this.term || before.leader !== this.status().leader) this.changed();
+    if (before.term !== this.term || before.leader !== this.status().leader) return this.changed();
+    // A single heartbeat means that the leader is idle, so another read would find nothing.
+    const isIdle = before.leader !== undefined && unseen.length === 1 && lastIndex === this.log.lastIndex;
+    if (isIdle && this.wokenAt <= this.readRequestedAt) this.readAt = now + this.watch.pollMs;
   }
 
   private foundNothing(presence: PresencePoll | undefined, now: number): void {

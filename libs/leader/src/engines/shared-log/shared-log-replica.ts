@@ -148,8 +148,10 @@ export class SharedLogReplica implements GroupEngine {
       if (!host.isStopped()) this.takePart(host, snapshot);
       return true;
     } catch (error) {
-      if (error instanceof InvalidOptionsError) await this.log.close();
-      if (error instanceof SharedLogRefusedError || error instanceof InvalidOptionsError) throw error;
+      if (error instanceof SharedLogRefusedError || error instanceof InvalidOptionsError) {
+        await this.log.close();
+        throw error;
+      }
       health.responded('read', error instanceof Error ? error.message : String(error), clock.now());
       return false;
     }
@@ -170,7 +172,7 @@ export class SharedLogReplica implements GroupEngine {
     const driver = new SharedLogDriver(
       {
         self: { id: self.id, url: self.url, priority: self.priority, bootId, fingerprint, readsRequests: true },
-        leaseMs: engine.leaseMs,
+        leaseMs: (engine.holdsPresence === true ? this.log.leaseMsWithoutPresence : undefined) ?? engine.leaseMs,
         startWaitMs: members.filter(({ priority }) => priority > self.priority).length * (raft.priorityWaitMs ?? 0),
         batchBytesMax,
         queueBytesMax: raft.maxUncommittedBytes,

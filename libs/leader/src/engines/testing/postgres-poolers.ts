@@ -1,4 +1,4 @@
-import { chownSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { chownSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { program, serve, type TestServer, unprivileged } from './server-process.js';
@@ -22,9 +22,12 @@ export async function startPooler(
   const url = server.url.replace(behind.host, `127.0.0.1:${port}`);
   const common = { command: program(pooler) ?? '', folder, user, url };
   if (pooler === 'pgbouncer') {
-    const own = [`listen_port=${port}`, 'listen_addr=127.0.0.1', 'unix_socket_dir=', 'auth_type=any', ...settings];
+    const own = [`listen_port=${port}`, 'listen_addr=127.0.0.1', 'unix_socket_dir=', 'auth_type=any'];
     const database = `postgres = host=127.0.0.1 port=${behind.port} user=${behind.username}`;
-    writeFileSync(config, ['[databases]', database, '[pgbouncer]', ...own].join('\n'));
+    writeFileSync(
+      config,
+      ['[databases]', database, '[pgbouncer]', ...own, `pidfile=${join(folder, 'pid')}`, ...settings].join('\n'),
+    );
     return serve({ ...common, args: [config] }, /process up/);
   }
   const texts = { listen_addresses: '127.0.0.1', backend_hostname0: '127.0.0.1', backend_clustering_mode: 'raw' };
@@ -38,4 +41,11 @@ export async function startPooler(
   ];
   writeFileSync(config, [...quoted.map(([name, value]) => `${name}='${value}'`), ...numbers, ...settings].join('\n'));
   return serve({ ...common, args: ['-n', '-f', config] }, /successfully started/);
+}
+
+/** Makes a running PgBouncer use another server, as after a failover. It does not wait for the change to take effect. */
+export function redirectPooler({ folder }: TestServer, server: TestServer): void {
+  const config = join(folder, 'config');
+  writeFileSync(config, readFileSync(config, 'utf8').replace(/ port=\d+/, ` port=${new URL(server.url).port}`));
+  process.kill(Number(readFileSync(join(folder, 'pid'), 'utf8')), 'SIGHUP');
 }

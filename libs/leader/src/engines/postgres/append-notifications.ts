@@ -1,0 +1,150 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { PostgresTables } from './postgres-tables.js';
+import type { PrimarySession } from './primary-session.js';
+import type { Queries } from './server-settings.js';
+
+/** The `NOTIFY` channel that announces durable appends. A payload names a log and its last durable position. */
+const durableChannel = 'quorumkit_kept';
+/** Appends within this many ms are announced in a single `NOTIFY`. */
+const notifyEveryMs = 5;
+/** The poll interval in ms right after a request or report, when a caller is likely to wait for a result. */
+const pollMsMin = 15;
+/** The poll interval in ms of an idle process that receives requests and reports, which only a leader does. */
+const receivingPollMs = 750;
+/** The poll interval in ms of any other idle process. Members also poll their group's log themselves. */
+const idlePollMs = 30_000;
+/** For how long after a request or report a group's appends count as awaited, in ms. */
+const awaitedMs = 2000;
+
+/** An open log, as seen by `AppendNotifications`. */
+export interface NotifiedLog {
+  readonly tables: PostgresTables;
+  readonly name: string;
+  /** The callbacks to call when the log may have grown. */
+  readonly wakes: ReadonlySet<() => void>;
+  /** The position of the last append that is known to be durable. */
+  readonly durable: { readonly newest: number; note(slot: number): void };
+}
+
+/**
+ * Announces the appends of this process, and detects those of others. A direct connection uses `LISTEN`. Through a
+ * pooler, one query polls the ends of all followed logs, at an interval that grows while nothing happens.
+ */
+export class AppendNotifications {
+  /** The open logs, each with the last position that a poll has seen. */
+  private readonly logs = new Map<NotifiedLog, number>();
+  private readonly unannounced = new Set<NotifiedLog>();
+  private lastAnnouncement: Promise<unknown> = Promise.resolve();
+  private activeAt = -Infinity;
+  private timer: NodeJS.Timeout | undefined;
+  /** When the timer fires. It is -Infinity during a poll, and Infinity if none is planned. */
+  private pollAt = Infinity;
+
+  constructor(private readonly server: Queries & { isPooled(): boolean }) {}
+
+  add(log: NotifiedLog): void {
+    this.logs.set(log, -1);
+  }
+
+  /** Waits until the last request or report has been announced, because the leader rarely polls for those. */
+  async delete(log: NotifiedLog): Promise<void> {
+    this.logs.delete(log);
+    if (isSideLog(log)) await this.lastAnnouncement;
+  }
+
+  close(): void {
+    clearTimeout(this.timer);
+  }
+
+  async listen({ session, isPooled }: PrimarySession): Promise<void> {
+    if (isPooled) return this.pollLater();
+    session.client.on('notification', ({ payload = '' }) => {
+      for (const log of this.logs.keys()) {
+        if (!payload.startsWith(prefixOf(log))) continue;
+        log.durable.note(Number(payload.slice(prefixOf(log).length)));
+        wake(log);
+      }
+    });
+    await session.configure(`LISTEN ${durableChannel}`);
+    // Notifications are missed while there is no connection. A woken reader opens a new one.
+    const wakeAll = (): void => this.followed.forEach(wake);
+    session.client.once('end', wakeAll);
+    wakeAll();
+  }
+
+  /** Through a pooler, polls more often for a while, because another process is likely to append soon. */
+  expectAppends(): void {
+    this.activeAt = performance.now();
+    if (this.server.isPooled()) this.pollLater();
+  }
+
+  /** `NOTIFY` never runs in an append's transaction, because it holds a server-wide lock until the commit is durable. */
+  announce(log: NotifiedLog): void {
+    if (isSideLog(log)) this.expectAppends();
+    // Behind a pooler, only members with a direct connection would receive it, so an idle group saves the statement.
+    if (this.server.isPooled() && performance.now() > this.activeAt + awaitedMs) return;
+    if (this.unannounced.has(log)) return;
+    this.unannounced.add(log);
+    // A notification is only a hint, so it need not be durable and may fail. A member that misses it polls the log.
+    const text = `SELECT pg_notify($1, $2), set_config('synchronous_commit', 'off', true)`;
+    const sending = sleep(notifyEveryMs).then(() => {
+      this.unannounced.delete(log);
+      return this.server.query(text, [durableChannel, `${prefixOf(log)}${log.durable.newest}`]);
+    });
+    this.lastAnnouncement = Promise.allSettled([sending]);
+  }
+
+  private get followed(): readonly NotifiedLog[] {
+    return [...this.logs.keys()].filter(({ wakes }) => wakes.size > 0);
+  }
+
+  private pollLater(): void {
+    const { followed } = this;
+    const now = performance.now();
+    const pollMsMax = followed.some(isSideLog) ? receivingPollMs : idlePollMs;
+    const delayMs = Math.min(Math.max((now - this.activeAt) / 3, pollMsMin), pollMsMax);
+    if (followed.length === 0 || now + delayMs >= this.pollAt) return;
+    clearTimeout(this.timer);
+    this.pollAt = now + delayMs;
+    this.timer = setTimeout(() => {
+      this.pollAt = -Infinity;
+      // A failure is ignored, because the logs' own reads report it.
+      void Promise.allSettled([this.poll(this.followed)]).then(() => {
+        this.pollAt = Infinity;
+        if (this.server.isPooled()) this.pollLater();
+      });
+    }, delayMs).unref();
+  }
+
+  private async poll(logs: readonly NotifiedLog[]): Promise<void> {
+    if (logs.length === 0) return;
+    const ends = logs.map(
+      ({ tables }, at) => `(SELECT max(slot) FROM ${tables.log} WHERE name = $${at + 1}) AS "${at}"`,
+    );
+    const { rows } = await this.server.query<Record<number, string | null>>(
+      `SELECT ${ends.join(', ')}`,
+      logs.map(({ name }) => name),
+    );
+    for (const [at, log] of logs.entries()) {
+      const [seen, end] = [this.logs.get(log), Number(rows[0]?.[at])];
+      if (seen === undefined || seen === end) continue;
+      this.logs.set(log, end);
+      if (isSideLog(log)) this.activeAt = performance.now();
+      wake(log);
+    }
+  }
+}
+
+/** The prefix includes the table's qualified name, because other schemas may have groups with the same name. */
+function prefixOf({ tables, name }: NotifiedLog): string {
+  return `${tables.log} ${name} `;
+}
+
+/** A group's name has no dot, unlike that of an additional log such as `jobs.requests`. */
+function isSideLog({ name }: NotifiedLog): boolean {
+  return name.includes('.');
+}
+
+function wake({ wakes }: NotifiedLog): void {
+  for (const each of wakes) each();
+}

@@ -1,0 +1,39 @@
+import type { Client, Connection, QueryResult } from 'pg';
+import { Query } from './installed-pg.js';
+
+export interface Statement {
+  readonly text: string;
+  readonly values?: readonly (string | number | boolean | Uint8Array)[];
+}
+
+/**
+ * Sends unnamed statements in one round trip, and returns their results in order. They end with a single Sync message,
+ * so PostgreSQL runs them as one transaction, and a pooler sends all of them to one server connection. Unlike a
+ * transaction of several round trips, a batch cannot be left open by a process that freezes.
+ */
+export function sendBatch(client: Client, statements: readonly Statement[]): Promise<readonly QueryResult[]> {
+  return new Promise((resolve, reject) => {
+    // The text is only for instrumentation that wraps `Client.query`, because `submit` writes the messages.
+    const batch = new Query(statements.map(({ text }) => text).join('; '), (error, results) =>
+      error ? reject(error) : resolve([results].flat()),
+    );
+    batch.submit = (connection) => submit(connection, statements);
+    client.query(batch);
+  });
+}
+
+function submit(connection: Connection, statements: readonly Statement[]): void {
+  connection.stream.cork();
+  for (const { text, values = [] } of statements) {
+    connection.parse({ name: '', text, types: [] }, true);
+    connection.bind({ values: values.map(encode) }, true);
+    connection.describe({ type: 'P', name: '' }, true);
+    connection.execute({}, true);
+  }
+  connection.sync();
+  connection.stream.uncork();
+}
+
+function encode(value: NonNullable<Statement['values']>[number]): string | Buffer {
+  return typeof value === 'object' ? Buffer.from(value.buffer, value.byteOffset, value.byteLength) : String(value);
+}
