@@ -85,7 +85,10 @@ export class NotLeaderError extends LeaderError {
   }
 }
 
-/** No leader was found before the deadline. Nothing was written, so a retry is safe. HTTP 503. */
+/**
+ * No leader was found before the deadline, or the group's database could not be used. The message names the cause if it
+ * is known. Nothing was written, so a retry is safe. HTTP 503.
+ */
 export class NoLeaderError extends LeaderError {
   override readonly name = 'NoLeaderError';
   readonly code = 'NO_LEADER';
@@ -96,10 +99,15 @@ export class NoLeaderError extends LeaderError {
     readonly waitedMs: number,
     options?: { readonly cause?: unknown },
   ) {
-    super(
-      `No leader of group ${group} was found within ${Math.round(waitedMs)} ms. Nothing was written; try again later.`,
-      options,
-    );
+    // The message of another `LeaderError` would add advice of its own, such as to retry at a former leader.
+    let cause = options?.cause;
+    while (cause instanceof LeaderError) cause = cause.cause;
+    const reason = cause instanceof Error ? cause.message : typeof cause === 'string' ? cause : '';
+    const problem =
+      reason === ''
+        ? `No leader of group ${group} was found within ${Math.round(waitedMs)} ms`
+        : `Group ${group} could not be reached within ${Math.round(waitedMs)} ms: ${reason.replace(/\.$/, '')}`;
+    super(`${problem}. Nothing was written; try again later.`, options);
   }
 }
 
