@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { jobsLeaseMs } from '../engine-options.js';
+import { jobsLeaseMs, pooledJobsLeaseMs } from '../engine-options.js';
 import type { LogCall, LogInput } from './member-effects.js';
 import { SharedLogMember } from './shared-log-member.js';
 import { SimulatedLog } from '../../../test/shared-log/simulated-log.js';
@@ -10,6 +10,8 @@ class QuietGroup {
   readonly members = new Set<SharedLogMember>();
   calls: LogCall[] = [];
   now = 0;
+
+  constructor(private readonly notifies = true) {}
 
   start(id: string, { leaseMs = jobsLeaseMs, isReluctant = false } = {}): SharedLogMember {
     const member = new SharedLogMember({
@@ -47,7 +49,7 @@ class QuietGroup {
       this.now += 0.001;
       this.calls.push(call);
       this.input(member, this.log.respond(call));
-      if (call.kind === 'append') for (const each of this.members) this.input(each, { kind: 'woken' });
+      if (call.kind === 'append' && this.notifies) for (const each of this.members) this.input(each, { kind: 'woken' });
     }
   }
 }
@@ -104,5 +106,35 @@ describe('a group with its log in a database, where a dead leader is detected by
     group.pass(1000);
 
     expect(restarted.status().role).toBe('leader');
+  });
+});
+
+describe('a group behind a pooler, which has no notifications and waits for the lease of a dead leader', () => {
+  const options = { leaseMs: pooledJobsLeaseMs };
+
+  it('makes only 18 writes, and 30 reads for each follower, in an idle minute', () => {
+    const group = new QuietGroup(false);
+    group.start('leader', options);
+    group.start('follower', options);
+    group.pass(11_000);
+    group.calls = [];
+
+    group.pass(60_000);
+
+    expect(group.calls.filter(({ kind }) => kind === 'append')).toHaveLength(18);
+    expect(group.calls.filter(({ kind }) => kind === 'read')).toHaveLength(30);
+  });
+
+  it.each([0, 700, 1400])('replaces a killed leader within 13 s if the follower started %d ms after it', (lagMs) => {
+    const group = new QuietGroup(false);
+    const leader = group.start('leader', options);
+    group.pass(lagMs);
+    const follower = group.start('follower', options);
+    group.pass(6700 - lagMs);
+
+    group.members.delete(leader);
+    group.pass(13_000);
+
+    expect(follower.status().role).toBe('leader');
   });
 });
