@@ -1,8 +1,8 @@
 export const defaultLeaseMs = 1000;
 /** The default lease on PostgreSQL for a group that only runs jobs. It is long because each renewal is a write. */
 export const jobsLeaseMs = 20_000;
-/** The same through a pooler, where followers cannot detect a killed leader through the server and wait for its lease. */
-export const pooledJobsLeaseMs = 10_000;
+/** The lease and the followers' poll interval of such a group behind a pooler, which hides a leader's death. */
+export const pooledJobsTimes = { leaseMs: 10_000, pollMs: 2000 } as const;
 const defaultCallMs = 2000;
 
 /** The timing options that the PostgreSQL and etcd engines have in common. */

@@ -114,10 +114,10 @@ export interface SharedLog {
   /** How often a reader should poll in ms, in case a notification was lost. It is set if that rarely happens. */
   readonly pollMs?: number;
   /**
-   * Set after `open` if `holdPresence` has no effect, as through a connection pooler. It is the lease in ms that then
-   * replaces the long one of `SharedLogEngine.holdsPresence`.
+   * Set after `open` if `holdPresence` has no effect, as through a connection pooler. It gives the lease that then
+   * replaces the long one of `SharedLogEngine.holdsPresence`, and the interval at which followers poll, both in ms.
    */
-  readonly leaseMsWithoutPresence?: number | undefined;
+  readonly withoutPresence?: { readonly leaseMs: number; readonly pollMs: number } | undefined;
   /**
    * Opens a database session from which other members can tell that this process is alive, and passes its id to
    * `changed`. Calls `changed` with undefined as soon as the session's connection closes.

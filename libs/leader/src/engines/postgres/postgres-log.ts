@@ -10,7 +10,7 @@ import type {
   SlotPosition,
   StoredSnapshot,
 } from '../../log-store/shared-log.js';
-import { pooledJobsLeaseMs } from '../engine-options.js';
+import { pooledJobsTimes } from '../engine-options.js';
 import { rejectTooLarge } from '../shared-log/snapshot-too-large-error.js';
 import { appendAtEndStatements } from './append-at-end.js';
 import type { NotifiedLog } from './append-notifications.js';
@@ -66,8 +66,8 @@ export class PostgresLog implements SharedLog {
     shared.notifications.add(this.notified);
   }
 
-  get leaseMsWithoutPresence(): number | undefined {
-    return this.shared.primary.isPooled ? pooledJobsLeaseMs : undefined;
+  get withoutPresence(): SharedLog['withoutPresence'] {
+    return this.shared.primary.isPooled ? pooledJobsTimes : undefined;
   }
 
   async open(): Promise<void> {

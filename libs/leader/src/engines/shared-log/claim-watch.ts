@@ -1,13 +1,13 @@
 import type { Presence, PresencePoll } from '../../log-store/shared-log.js';
-import { defaultLeaseMs, pooledJobsLeaseMs } from '../engine-options.js';
+import { defaultLeaseMs } from '../engine-options.js';
 import type { Claimant, LogRecord } from './log-record.js';
+import type { SharedLogMemberOptions } from './member-options.js';
 
 /** The clock drift that is tolerated between members, as a fraction of the lease. */
 const driftShare = 0.05;
 /** How much longer than the others a member that cannot serve as leader waits before it claims leadership. */
 const reluctanceMs = 500;
 const pollsInLease = 10;
-const pollsInLongLease = 5;
 /** The longest interval between checks that the leader's database session is still open, in ms. */
 const presencePollMs = 600;
 /** The time that followers give a running leader to notice that its database session has ended, in ms. */
@@ -37,6 +37,8 @@ export class ClaimWatch {
   private claimedTerm = 0;
   /** The leader's lease duration, according to the last log record. */
   private statedLeaseMs: number | undefined;
+  /** The poll interval that the leader has asked for in the last log record. */
+  private statedPollMs: number | undefined;
   /** The time since which every poll has found that the leader's database session has ended. */
   private absentSince = Infinity;
   /** The database session that shows that the leader is alive, according to the last log record. */
@@ -49,9 +51,7 @@ export class ClaimWatch {
   isUnfit = false;
   isReluctant = false;
 
-  constructor(
-    private readonly options: { readonly self: Claimant; readonly leaseMs: number; readonly random: () => number },
-  ) {}
+  constructor(private readonly options: Pick<SharedLogMemberOptions, 'self' | 'leaseMs' | 'random'>) {}
 
   /** The time at which this member last saw the log grow. */
   get seenAt(): number {
@@ -72,13 +72,8 @@ export class ClaimWatch {
 
   /** How often a follower polls the log for appends that it was not notified about, in ms. */
   get pollMs(): number {
-    if (this.leaderPresence !== undefined) return Math.min(this.leaseMs / pollsInLease, presencePollMs);
-    return this.leaseMs / (this.isLeaseLong ? pollsInLongLease : pollsInLease);
-  }
-
-  /** Whether the leader's lease is long only to reduce the load on the server, and not because the server is slow. */
-  private get isLeaseLong(): boolean {
-    return this.leaderPresence !== undefined || this.leaseMs >= pooledJobsLeaseMs;
+    const pollMs = this.statedPollMs ?? this.leaseMs / pollsInLease;
+    return Math.min(pollMs, this.leaderPresence === undefined ? Infinity : presencePollMs);
   }
 
   /**
@@ -166,7 +161,8 @@ export class ClaimWatch {
     this.lastAppendSeenAt = now;
     // The extra delay `spreadMs` keeps members from claiming leadership concurrently, and is shorter for a higher
     // priority. It does not grow with a lease that is long only to save writes.
-    const scaleMs = this.isLeaseLong ? Math.min(leaseMs, defaultLeaseMs) : leaseMs;
+    const isLeaseLong = this.leaderPresence !== undefined || this.statedPollMs !== undefined;
+    const scaleMs = isLeaseLong ? Math.min(leaseMs, defaultLeaseMs) : leaseMs;
     const spreadMs = (scaleMs / 4) * (1 - Math.min(self.priority, 1000) / 1000) + (scaleMs / 10) * random();
     this.timeoutMs = leaseMs * (1 + driftShare) + spreadMs;
   }
@@ -179,7 +175,9 @@ export class ClaimWatch {
     this.isClaimRequested = false;
     this.vacantAt = undefined;
     // A leader that steps down (`release`) has no lease. Followers wait only to let its successor take over first.
-    this.statedLeaseMs = isRelease ? Math.min(record.by.leaseMs ?? Infinity, defaultLeaseMs) : record.by.leaseMs;
+    const { leaseMs, pollMs } = record.by;
+    this.statedLeaseMs = isRelease ? Math.min(leaseMs ?? Infinity, defaultLeaseMs) + (pollMs ?? 0) : leaseMs;
+    this.statedPollMs = isRelease ? undefined : pollMs;
     this.leaderPresence = isRelease ? undefined : record.by.presence;
     this.absentSince = Infinity;
     // Only a new leader resets `hasLeaderEnded`: a dead leader's records may be read after its death was detected.
@@ -217,7 +215,8 @@ export class ClaimWatch {
 
   /** Called when this member has stepped down. It delays its next attempt to lead, so that others can go first. */
   yielded(now: number): void {
-    this.notBefore = now + Math.min(this.options.leaseMs / 2, reluctanceMs);
+    const { leaseMs, self } = this.options;
+    this.notBefore = now + Math.min(leaseMs / 2, reluctanceMs) + (self.pollMs ?? 0);
   }
 
   /** The time at which this member may claim leadership if the log does not grow. */

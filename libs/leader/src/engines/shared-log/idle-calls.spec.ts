@@ -1,8 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
-import { jobsLeaseMs, pooledJobsLeaseMs } from '../engine-options.js';
+import type { ReplicaId } from '@quorumkit/raft';
+import type { GroupInput } from '../../group/runtime/group-driver.js';
+import { jobsLeaseMs, pooledJobsTimes } from '../engine-options.js';
 import type { LogCall, LogInput } from './member-effects.js';
 import { SharedLogMember } from './shared-log-member.js';
 import { SimulatedLog } from '../../../test/shared-log/simulated-log.js';
+
+interface Setup {
+  readonly leaseMs?: number;
+  readonly pollMs?: number;
+  readonly isReluctant?: boolean;
+}
 
 /** A group in virtual time, whose simulated database responds and notifies within a microsecond. */
 class QuietGroup {
@@ -13,9 +21,9 @@ class QuietGroup {
 
   constructor(private readonly notifies = true) {}
 
-  start(id: string, { leaseMs = jobsLeaseMs, isReluctant = false } = {}): SharedLogMember {
+  start(id: string, { leaseMs = jobsLeaseMs, pollMs, isReluctant = false }: Setup = {}): SharedLogMember {
     const member = new SharedLogMember({
-      self: { id, url: `http://${id}`, priority: 1, bootId: id },
+      self: { id, url: `http://${id}`, priority: 1, bootId: id, pollMs },
       leaseMs,
       batchBytesMax: 1000,
       queueBytesMax: 1000,
@@ -44,7 +52,7 @@ class QuietGroup {
       for (const member of this.members) this.input(member, { kind: 'tick' });
   }
 
-  private input(member: SharedLogMember, input: LogInput | { readonly kind: 'tick' }): void {
+  input(member: SharedLogMember, input: LogInput | GroupInput): void {
     for (const call of member.step(input, this.now).calls) {
       this.now += 0.001;
       this.calls.push(call);
@@ -110,7 +118,7 @@ describe('a group with its log in a database, where a dead leader is detected by
 });
 
 describe('a group behind a pooler, which has no notifications and waits for the lease of a dead leader', () => {
-  const options = { leaseMs: pooledJobsLeaseMs };
+  const options = pooledJobsTimes;
 
   it('makes only 18 writes, and 30 reads for each follower, in an idle minute', () => {
     const group = new QuietGroup(false);
@@ -123,6 +131,21 @@ describe('a group behind a pooler, which has no notifications and waits for the 
 
     expect(group.calls.filter(({ kind }) => kind === 'append')).toHaveLength(18);
     expect(group.calls.filter(({ kind }) => kind === 'read')).toHaveLength(30);
+  });
+
+  it.each<[string, GroupInput]>([
+    ['steps down', { kind: 'stepDown' }],
+    ['transfers leadership', { kind: 'transferLeadership', target: 'follower' as ReplicaId }],
+  ])('lets a follower that has just polled take over when the leader %s', (_what, input) => {
+    const group = new QuietGroup(false);
+    const leader = group.start('leader', options);
+    const follower = group.start('follower', options);
+    group.pass(4100);
+
+    group.input(leader, input);
+    group.pass(2100);
+
+    expect(follower.status().role).toBe('leader');
   });
 
   it.each([0, 700, 1400])('replaces a killed leader within 13 s if the follower started %d ms after it', (lagMs) => {

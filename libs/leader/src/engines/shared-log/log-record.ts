@@ -11,6 +11,11 @@ export interface Claimant {
   readonly bootId: string;
   /** How long followers wait for this leader's lease, in ms. Records written by 0.1.2 and earlier do not have it. */
   readonly leaseMs?: number;
+  /**
+   * How often followers poll the log, in ms. A leader behind a pooler sets it to reduce the load on the server. When it
+   * steps down, its successor may take that long to notice.
+   */
+  readonly pollMs?: number | undefined;
   /** A database session that ends with the member's process. If set, the leader lease ends with that session. */
   readonly presence?: Presence;
   /** A public identifier of the secret that signs the member's calls. See `CallAuthenticator.fingerprints`. */

@@ -187,8 +187,9 @@ export class SharedLogMember {
         return;
       case 'transferLeadership':
       case 'stepDown':
-        if (this.role === 'leader') this.beginTransfer(input.kind === 'stepDown' ? undefined : input.target);
-        return;
+        if (this.role !== 'leader') return;
+        this.release = { to: input.kind === 'stepDown' ? undefined : input.target };
+        return this.changed();
       case 'changeMembership':
         this.effects.rejected.push({
           ...this.rejection(input.id),
@@ -239,7 +240,6 @@ export class SharedLogMember {
       return;
     }
     const before = this.status();
-    const { lastIndex } = this.log;
     for (const slot of unseen) if (!this.follow(slot)) return;
     // The leader is busier, so a follower takes a snapshot after half as much log growth as the leader (factor 1
     // instead of 2).
@@ -247,7 +247,7 @@ export class SharedLogMember {
     this.sawNewSlots(now);
     if (before.term !== this.term || before.leader !== this.status().leader) return this.changed();
     // A single heartbeat means that the leader is idle, so another read would find nothing.
-    const isIdle = before.leader !== undefined && unseen.length === 1 && lastIndex === this.log.lastIndex;
+    const isIdle = before.leader !== undefined && unseen.length === 1 && this.effects.committed.length === 0;
     if (isIdle && this.wokenAt <= this.readRequestedAt) this.readAt = now + this.watch.pollMs;
   }
 
@@ -466,11 +466,6 @@ export class SharedLogMember {
     this.reads = [];
     this.sawNewSlots(now);
     this.effects.trace.push({ kind: 'becameFollower', term: this.term as Term, leader: undefined, why });
-    this.changed();
-  }
-
-  private beginTransfer(to: string | undefined): void {
-    this.release = { to };
     this.changed();
   }
 

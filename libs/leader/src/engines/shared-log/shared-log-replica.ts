@@ -169,10 +169,12 @@ export class SharedLogReplica implements GroupEngine {
     });
     this.contact = contact;
     const fingerprint = auth === 'none' ? undefined : auth.fingerprints?.[0];
+    const times = engine.holdsPresence === true ? this.log.withoutPresence : undefined;
+    const { id, url, priority } = self;
     const driver = new SharedLogDriver(
       {
-        self: { id: self.id, url: self.url, priority: self.priority, bootId, fingerprint, readsRequests: true },
-        leaseMs: (engine.holdsPresence === true ? this.log.leaseMsWithoutPresence : undefined) ?? engine.leaseMs,
+        self: { id, url, priority, bootId, fingerprint, readsRequests: true, pollMs: times?.pollMs },
+        leaseMs: times?.leaseMs ?? engine.leaseMs,
         startWaitMs: members.filter(({ priority }) => priority > self.priority).length * (raft.priorityWaitMs ?? 0),
         batchBytesMax,
         queueBytesMax: raft.maxUncommittedBytes,
