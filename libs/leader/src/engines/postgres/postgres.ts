@@ -34,7 +34,7 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
    * writes. A member that has already read those writes detects the loss and exits.
    *
    * The default is `false`, unless the URL contains `acceptLoss=true`. On such a server, a new group then fails at
-   * startup, and an existing group logs a warning.
+   * startup. An existing group, and any group that only runs jobs, logs a warning instead.
    *
    * Each instance checks the server every 10 s. Only members of the role `pg_read_all_stats` can see whether a standby
    * is synchronous. For other roles, a server counts as safe if `synchronous_standby_names` is set, or if no
@@ -60,18 +60,23 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
  * - With `sslmode=verify-full`, or with `sslrootcert` alone, the certificate and the host name are verified. The engine
  *   trusts the authorities in `sslrootcert`, or otherwise those of Node.js.
  *
- * The engine checks the server on each new connection, and rejects it in these cases:
+ * The URL may lead to PgBouncer, in session or transaction mode. The engine leaves nothing behind in sessions that the
+ * application also uses. Through a pooler, instances poll instead of receiving notifications.
  *
- * - `fsync` or `full_page_writes` is off, or `data_sync_retry` is on.
+ * The engine checks the server on each new connection and after a failover behind a pooler. It rejects the server in
+ * these cases:
+ *
  * - The only host is a standby or a read-only server.
- * - The connection goes through a pooler.
+ * - The connection goes through Pgpool-II.
+ * - `fsync` or `full_page_writes` is off, or `data_sync_retry` is on.
  * - At a group's first start without `acceptLoss`, the server has standbys but no `synchronous_standby_names`, or a
  *   tool such as `pg_receivewal` could be the only one to confirm a commit.
  *
- * On Neon and Aurora, the engine does not check `fsync`, `full_page_writes` or standbys.
+ * In the last two cases, a group that only runs jobs (see `leaseMs`) starts and logs a warning. On Neon and Aurora, the
+ * engine does not check `fsync`, `full_page_writes` or standbys.
  *
- * Each instance keeps two connections open. The leader keeps two more, to receive job reports and job requests. Any
- * other instance opens two more while it sends reports, and two more while it sends requests.
+ * All groups and fence stores that use the returned engine share its connections. It keeps two open, or one through a
+ * pooler. It opens one more to transfer a large snapshot or to trim a log, but does not depend on that one.
  *
  * @param connection - A URL such as `postgres://user:password@host:5432/database`, or the connection options of `pg`.
  * If the URL lists several hosts, the engine uses the primary. The URL may contain `?acceptLoss=true`. Prisma's
