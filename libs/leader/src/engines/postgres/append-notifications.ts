@@ -10,7 +10,7 @@ const notifyEveryMs = 5;
 /** The poll interval in ms right after a request or report, when a caller is likely to wait for a result. */
 const pollMsMin = 15;
 /** The poll interval in ms of an idle process that receives requests and reports, which only a leader does. */
-const receivingPollMs = 750;
+const receivingPollMs = 800;
 /** The poll interval in ms of any other idle process. Members also poll their group's log themselves. */
 const idlePollMs = 30_000;
 /** For how long after a request or report a group's appends count as awaited, in ms. */
@@ -78,7 +78,7 @@ export class AppendNotifications {
     if (this.server.isPooled()) this.pollLater();
   }
 
-  /** `NOTIFY` never runs in an append's transaction, because it holds a server-wide lock until the commit is durable. */
+  /** `NOTIFY` never runs in an append's transaction, where it would hold a server-wide lock during the commit. */
   announce(log: NotifiedLog): void {
     if (isSideLog(log)) this.expectAppends();
     // Behind a pooler, only members with a direct connection would receive it, so an idle group saves the statement.
@@ -141,7 +141,7 @@ function prefixOf({ tables, name }: NotifiedLog): string {
 }
 
 /** A group's name has no dot, unlike that of an additional log such as `jobs.requests`. */
-function isSideLog({ name }: NotifiedLog): boolean {
+export function isSideLog({ name }: { readonly name: string }): boolean {
   return name.includes('.');
 }
 

@@ -1,4 +1,5 @@
 import type { Slot } from '../../log-store/shared-log.js';
+import { isSideLog } from './append-notifications.js';
 import type { DurableSlots } from './durable-slots.js';
 import { type LogConnection, type LogConnections, longTimeoutMs } from './log-connections.js';
 import type { PostgresTables } from './postgres-tables.js';
@@ -55,10 +56,14 @@ export class PostgresSlots {
 
   /** Deletes the log rows below `before` in batches, because a long log cannot be removed within one query. */
   async trim(before: number): Promise<void> {
-    await this.connections.inBackground(async (connection) => {
+    const { connections } = this;
+    const removeAll = async (connection: LogConnection): Promise<void> => {
       for (let removed = deleteBatchSize; removed === deleteBatchSize;)
         removed = await this.removeSome(connection, before);
-    }, longTimeoutMs);
+    };
+    // A side log is trimmed often and by little, and its reader must not wait for a connection that may be unavailable.
+    if (isSideLog({ name: this.group })) await removeAll(connections.reader);
+    else await connections.inBackground(removeAll, longTimeoutMs);
   }
 
   private async rowsFrom(from: number, slotsMax: number): Promise<readonly SlotRow[]> {

@@ -65,6 +65,24 @@ const record = Buffer.from('x');
     expect(await log.append(1, 'genesis', 's1', record)).toBe('appended');
   });
 
+  it('stop writing when an operator makes the server read-only', async () => {
+    const log = await opened(await engineWith(3), 'jobs');
+    const setReadOnly = async (value: string): Promise<void> => {
+      await admin.query(`ALTER SYSTEM SET default_transaction_read_only = ${value}`);
+      await admin.query('SELECT pg_reload_conf()');
+      while ((await admin.query('SHOW default_transaction_read_only')).rows[0].default_transaction_read_only !== value);
+    };
+    await setReadOnly('on');
+
+    // The log's session may reload its configuration a moment after the administrator's.
+    let outcome: string;
+    do outcome = await log.append(1, 'genesis', 's1', record).catch((error: Error) => error.message);
+    while (outcome === 'appended');
+
+    expect(outcome).toMatch(/read-only/);
+    await setReadOnly('off');
+  });
+
   it('name the cause if the server has no free connection', async () => {
     await expect(opened(await engineWith(1), 'jobs')).rejects.toThrow(/too many connections for role/);
   });

@@ -43,7 +43,7 @@ export async function startPooler(
   return serve({ ...common, args: ['-n', '-f', config] }, /successfully started/);
 }
 
-/** Makes a running PgBouncer use another server, as after a failover. It does not wait for the change to take effect. */
+/** Makes a running PgBouncer use another server, as after a failover. The change takes effect a moment later. */
 export function redirectPooler({ folder }: TestServer, server: TestServer): void {
   const config = join(folder, 'config');
   writeFileSync(config, readFileSync(config, 'utf8').replace(/ port=\d+/, ` port=${new URL(server.url).port}`));
