@@ -134,7 +134,7 @@ describe('a group behind a pooler, which has no notifications and waits for the 
   });
 
   it.each<[string, GroupInput]>([
-    ['steps down', { kind: 'stepDown' }],
+    ['steps down', { kind: 'stepDown', reason: 'a test' }],
     ['transfers leadership', { kind: 'transferLeadership', target: 'follower' as ReplicaId }],
   ])('lets a follower that has just polled take over when the leader %s', (_what, input) => {
     const group = new QuietGroup(false);
