@@ -120,7 +120,7 @@ describe('a group with its log in a database, where a dead leader is detected by
 describe('a group behind a pooler, which has no notifications and waits for the lease of a dead leader', () => {
   const options = pooledJobsTimes;
 
-  it('makes only 18 writes, and 30 reads for each follower, in an idle minute', () => {
+  it('makes only 12 writes, and 30 reads for each follower, in an idle minute', () => {
     const group = new QuietGroup(false);
     group.start('leader', options);
     group.start('follower', options);
@@ -129,7 +129,7 @@ describe('a group behind a pooler, which has no notifications and waits for the 
 
     group.pass(60_000);
 
-    expect(group.calls.filter(({ kind }) => kind === 'append')).toHaveLength(18);
+    expect(group.calls.filter(({ kind }) => kind === 'append')).toHaveLength(12);
     expect(group.calls.filter(({ kind }) => kind === 'read')).toHaveLength(30);
   });
 
@@ -153,7 +153,7 @@ describe('a group behind a pooler, which has no notifications and waits for the 
     const leader = group.start('leader', options);
     group.pass(lagMs);
     const follower = group.start('follower', options);
-    group.pass(6700 - lagMs);
+    group.pass(5100 - lagMs);
 
     group.members.delete(leader);
     group.pass(13_000);

@@ -341,7 +341,8 @@ export class SharedLogMember {
   }
 
   private get beatAt(): number {
-    return this.lastSentAt + this.options.leaseMs / 3;
+    // Behind a pooler the lease is shorter, so three heartbeats in each would write too much WAL.
+    return this.lastSentAt + this.options.leaseMs / (this.options.self.pollMs === undefined ? 3 : 2);
   }
 
   /**
