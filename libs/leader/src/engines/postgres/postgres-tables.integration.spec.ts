@@ -39,6 +39,16 @@ import { postgres } from './index.js';
       expect(await opened('Our "jobs"')).toBe('appended');
     });
 
+    it('creates tables for which ANALYZE stores only the statistics that queries of the log need', async () => {
+      await admin.query('CREATE SCHEMA analyzed AUTHORIZATION app');
+      await opened('analyzed');
+
+      await admin.query('ANALYZE analyzed.quorumkit_log, analyzed.quorumkit_barriers');
+
+      const { rows } = await admin.query(`SELECT attname FROM pg_stats WHERE schemaname = 'analyzed' ORDER BY 1`);
+      expect(rows).toEqual([{ attname: 'name' }, { attname: 'slot' }]);
+    });
+
     it('uses tables that another role created', async () => {
       const log = postgres(server.url, { schema: 'shared' }).open('jobs');
       await log.open();

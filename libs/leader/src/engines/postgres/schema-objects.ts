@@ -10,6 +10,13 @@ const columns: Readonly<Record<TableName, string>> = {
   quorumkit_barriers: 'name text PRIMARY KEY, count bigint NOT NULL',
 };
 
+// Records are not compressed, because they do not compress well and are always read in full. Columns that no query plan
+// depends on have no statistics, because updating those would be a large part of an idle group's WAL.
+const tuning: Readonly<Partial<Record<TableName, string>>> = {
+  quorumkit_log: 'ALTER record SET STORAGE EXTERNAL, ALTER record SET STATISTICS 0, ALTER id SET STATISTICS 0',
+  quorumkit_barriers: 'ALTER name SET STATISTICS 0, ALTER count SET STATISTICS 0',
+};
+
 interface Domain {
   readonly name: string;
   readonly comment: string;
@@ -49,8 +56,7 @@ async function createTables(queries: Queries, place: SchemaSurvey): Promise<void
       `the role ${role} is not allowed to create tables in the schema ${schema}`,
       `GRANT USAGE, CREATE ON SCHEMA ${schema} TO ${role} (or set the schema option to a schema that the role owns)`,
     );
-    // Turn off compression, because records do not compress well and are always read in full.
-    if (table === 'quorumkit_log') await queries.query(`ALTER TABLE ${name} ALTER record SET STORAGE EXTERNAL`);
+    if (tuning[table] !== undefined) await queries.query(`ALTER TABLE ${name} ${tuning[table]}`);
   }
   await revokeFromOthers(queries, { schema: place.schema, isSchemaNew: !place.exists, tables });
 }
