@@ -297,7 +297,9 @@ export class GroupReplica {
   }
 
   notLeader(): NotLeaderError {
-    return new NotLeaderError(this.config.nodeId, this.leaderRef(), this.status?.term ?? 0);
+    const cause = this.ports.engine.serverProblem;
+    const options = cause === undefined ? undefined : { cause };
+    return new NotLeaderError(this.config.nodeId, this.leaderRef(), this.status?.term ?? 0, options);
   }
 
   /** Queues one encoded command. All commands that are queued in one turn of the event loop are appended together. */

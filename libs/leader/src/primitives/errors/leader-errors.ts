@@ -78,10 +78,11 @@ export class NotLeaderError extends LeaderError {
     readonly replica: string,
     readonly leader: LeaderRef | undefined,
     readonly term: number,
+    options?: { readonly cause?: unknown },
   ) {
     const where =
       leader === undefined ? 'no leader is known; retry shortly' : `leader: ${leader.id} at ${leader.url}; retry there`;
-    super(`Replica ${replica} is not the leader in term ${term} (${where}). Nothing was written.`);
+    super(`Replica ${replica} is not the leader in term ${term} (${where}). Nothing was written.`, options);
   }
 }
 
