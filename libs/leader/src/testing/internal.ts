@@ -18,6 +18,7 @@ export {
 } from '../engines/testing/server-process.js';
 export { type Schedule, neverDue } from '../jobs/calendar/schedule.js';
 export type { HandlerPolicy, JobPolicy } from '../jobs/core/decide-job.js';
+export { ExpectedJobs } from '../jobs/core/expected-jobs.js';
 export { JobLedger, type JobsSnapshot } from '../jobs/core/job-ledger.js';
 export {
   type AttemptOwner,

@@ -9,7 +9,8 @@ import {
   type StoredRow,
   isUnstartedDueTime,
 } from './job-record.js';
-import { type JobResponse, type JobRequest, decideRequest } from './job-request.js';
+import { type JobResponse, type TimedRequest, decideRequest } from './job-request.js';
+import { settlePauses } from './pauses.js';
 import { targetOf } from './record-name.js';
 import { endReplacedRuns } from './replace-schedule.js';
 import { longestRetryDelayMs } from './retry-delay.js';
@@ -21,7 +22,7 @@ import { reschedule } from './reschedule.js';
  */
 const correctionMs = 3_600_000;
 /** The `catchUpMs` that a leader assumes when it replaces a schedule whose `@LeaderJob` method it lacks. */
-const unknownCatchUpMs = 60_000;
+export const unknownCatchUpMs = 60_000;
 const forgetAfterMs = 30 * 86_400_000;
 
 export interface JobPolicy {
@@ -70,6 +71,11 @@ export interface DecidingLeader {
   readonly owner: AttemptOwner;
   /** The leader's wall clock time. */
   readonly now: number;
+  /**
+   * The time up to which the leader knows all requests, at most `now`. Later due times stay pending, because a request
+   * that was stored before them may change them.
+   */
+  readonly knownThrough: number;
 }
 
 /** The inputs to `decideJob` that only the leader knows, because they are not in the replicated log. */
@@ -83,6 +89,8 @@ export interface JobInputs {
   readonly isUnrecorded: boolean;
   /** How the attempt that is recorded as running has ended, if it has. */
   readonly ended: AttemptEnd | undefined;
+  /** True if the method has not been called yet for the attempt that is recorded as running. */
+  readonly isUncalled: boolean;
   /** The last instant at which the running attempt is known to have been running. */
   readonly runningAt: number;
   /** True if the job's method is still running in this process, even if the run already has a recorded outcome. */
@@ -93,7 +101,7 @@ export interface JobInputs {
   readonly hasSlot: boolean;
   /** True if the group has fewer schedules than its limit, so another one may be added. */
   readonly hasRoom: boolean;
-  readonly requests: readonly JobRequest[];
+  readonly requests: readonly TimedRequest[];
 }
 
 export interface JobDecision {
@@ -115,7 +123,7 @@ export interface JobDecision {
 /** Decides what to record about one job now. All of the leader's earlier decisions must have been applied. */
 export function decideJob(leader: DecidingLeader, inputs: JobInputs): JobDecision {
   const { ledger, now } = leader;
-  const { name, declared, handler } = inputs;
+  const { name, declared, handler, requests } = inputs;
   const { id } = targetOf(name);
   const recorded = ledger.jobs.get(name);
   const draft = new JobDraft(recorded ?? { state: firstState(leader, inputs), history: [] }, now, handler);
@@ -123,12 +131,16 @@ export function decideJob(leader: DecidingLeader, inputs: JobInputs): JobDecisio
 
   draft.evaluate();
   if (draft.state.problem === undefined && now < draft.state.settledAt - correctionMs) draft.rewind();
-  settlePause(draft);
+  settlePauses(draft, { hasRequests: requests.length > 0 });
+  // Requests apply to an attempt whose method has not been called as if it had not started. If they spare its run, the
+  // same start is restored. A new one would wait for newer requests, and a steady stream of those would starve the run.
+  const withdrawn = inputs.isUncalled && requests.length > 0 ? draft.running : undefined;
+  if (withdrawn !== undefined) draft.endAttempt({ outcome: 'notCalled', endedAt: now }, name);
   settleAttempt(draft, inputs);
   if (id === undefined) takeOver(draft, leader, inputs);
   else if (draft.state.problem === undefined) endReplacedRuns(draft);
   if (declared !== undefined) adoptPolicy(draft, declared.policy);
-  settleDueTimes(draft, inputs);
+  if (requests[0]?.storedAt === undefined) settleDueTimes(draft, leader, inputs);
 
   const context = {
     ledger,
@@ -136,9 +148,11 @@ export function decideJob(leader: DecidingLeader, inputs: JobInputs): JobDecisio
     hasRoom: inputs.hasRoom,
     hasHandler: id !== undefined && (declared !== undefined || handler?.isHandler === true),
     catchUpMs: declared?.policy.catchUpMs ?? unknownCatchUpMs,
+    isStopped: declared?.isStopped,
   };
-  const responses = inputs.requests.map((request) => decideRequest(draft, request, context));
-  settleDueTimes(draft, inputs);
+  const responses = requests.map((request) => decideRequest(draft, request, context));
+  if (withdrawn !== undefined) draft.restoreStart(withdrawn);
+  settleDueTimes(draft, leader, inputs);
   const expiresAt = endLateRuns(draft, inputs);
   const ready = readyRow(draft, inputs);
   if (ready !== undefined && inputs.hasSlot && !inputs.isBusy)
@@ -148,9 +162,9 @@ export function decideJob(leader: DecidingLeader, inputs: JobInputs): JobDecisio
   if (id !== undefined) markRetirement(draft);
 
   const isRemoved =
-    inputs.requests.some(({ kind }, offset) => kind === 'remove' && responses[offset]?.kind === 'recorded') ||
+    requests.some(({ kind }, offset) => kind === 'remove' && responses[offset]?.kind === 'recorded') ||
     (id !== undefined && declared === undefined && handler === undefined) ||
-    (recorded === undefined && draft.state.isUnscheduled === true) ||
+    (recorded === undefined && draft.state.isUnscheduled === true && draft.rows.length === 0) ||
     now >= recordExpiresAt(draft.state);
   const { rows, withdrawAfter, started, dropped } = draft;
   const state = isRemoved ? null : draft.state;
@@ -188,26 +202,14 @@ function firstState(leader: DecidingLeader, { name, declared, requests }: JobInp
     if (declared !== undefined) return blank;
     if (requests.some(({ caller }) => caller?.declaresHandler)) return firstHandlerState(leader);
   }
-  return { ...blank, isUnscheduled: true, retiredAt: leader.now };
+  // A stored request may create the schedule as of an earlier time.
+  return { ...blank, settledAt: 0, isUnscheduled: true, retiredAt: leader.now };
 }
 
 function blankState({ entry: { term }, now }: DecidingLeader, policy?: JobPolicy): JobState {
   const { retries = 0, retryDelayMs = 0, historyMax = 1 } = policy ?? {};
   const times = { schedule: neverDue, settledAt: now, nextDueAt: null };
   return { term, ...times, paused: false, open: [], retries, retryDelayMs, historyMax };
-}
-
-/**
- * Applies a pause to a job's runs. The pause of a `@LeaderJob` handler is not written to its schedules, so each
- * schedule picks it up here.
- */
-function settlePause(draft: JobDraft): void {
-  const { resumedAt = -Infinity, heldUntil } = draft.handler ?? {};
-  const isSpared = draft.isOneOff && (resumedAt === heldUntil || resumedAt === draft.state.resumedAt);
-  if (resumedAt <= draft.now && !isSpared) draft.miss(resumedAt, 'paused');
-  if (draft.isPaused && !draft.isHeld) draft.endWaiting(() => true, 'paused');
-  // A leader whose release predates the `hold` option does not clear `isHeld` when it resumes a job.
-  if (draft.state.isHeld && !draft.state.paused) draft.set({ isHeld: undefined });
 }
 
 function settleAttempt(draft: JobDraft, { name, ended, runningAt, declared }: JobInputs): void {
@@ -260,20 +262,23 @@ function adoptPolicy(draft: JobDraft, { retries, retryDelayMs, retryDelayMaxMs, 
   draft.endWaiting(({ attempt }) => attempt > retries, 'cancelled');
 }
 
-/** Accounts for all due times up to now. At most the newest one runs, and the others are recorded as missed. */
-function settleDueTimes(draft: JobDraft, { declared, isBusy }: JobInputs): void {
+/** Accounts for the due times that have passed. At most the newest one runs, and the others are recorded as missed. */
+function settleDueTimes(draft: JobDraft, { knownThrough }: DecidingLeader, { declared, isBusy }: JobInputs): void {
   const { now } = draft;
-  if (declared?.servedMs === undefined || draft.state.problem !== undefined || draft.nextDueAt > now) return;
+  if (declared?.servedMs === undefined || draft.state.problem !== undefined || draft.nextDueAt > knownThrough) return;
   const { isHeld, isOneOff } = draft;
-  if (draft.isPaused && !(isHeld && draft.isOnce)) return draft.miss(now, 'paused');
-  if (declared.isStopped && !isHeld) return draft.miss(now, 'stopped');
-  if (isBusy && !isOneOff && !isHeld) return draft.miss(now, 'still running');
+  if (draft.isPaused && !(isHeld && draft.isOnce)) {
+    draft.missPaused(knownThrough);
+    return draft.miss(knownThrough, 'paused');
+  }
+  if (declared.isStopped && !isHeld) return draft.miss(knownThrough, 'stopped');
+  if (isBusy && !isOneOff && !isHeld) return draft.miss(knownThrough, 'still running');
   if (draft.running !== undefined) return;
   // A one-off run waits until the previous run has no retries left. The previous run's method may have scheduled it,
   // and a retry would schedule it again, which would repeat it or overwrite the follow-up run that it has scheduled.
   if (isOneOff && draft.state.open.some(({ key, attempt }) => key === undefined && attempt > 0)) return;
   const servingSince = Math.round(now - declared.servedMs);
-  const newest = lastDueTime(draft.calendar, { first: draft.nextDueAt, through: now });
+  const newest = lastDueTime(draft.calendar, { first: draft.nextDueAt, through: knownThrough });
   const { catchUpMs, lateMsMax } = declared.policy;
   const hasNoLimit = isHeld || (isOneOff && declared.handler?.alwaysRunsOnce === true);
   const isInTime = hasNoLimit || now - draft.lateFrom(newest) <= (newest < servingSince ? catchUpMs : lateMsMax);

@@ -38,10 +38,13 @@ export class JobDraft {
   /** How many waiting runs, retries and one-off runs were discarded because the job was paused. */
   dropped = 0;
 
-  /** @param handler - For a schedule created at run time, the state of the `@LeaderJob` method that it runs. */
+  /**
+   * @param now - The time at which changes take effect. It lies in the past while a stored request is applied.
+   * @param handler - For a schedule created at run time, the state of the `@LeaderJob` method that it runs.
+   */
   constructor(
     private readonly recorded: RecordedJob,
-    readonly now: number,
+    public now: number,
     readonly handler?: JobState,
   ) {
     this.state = recorded.state;
@@ -125,8 +128,9 @@ export class JobDraft {
 
   /** Makes the job due once at the given time, even if that time has passed. */
   followOnce(at: number): void {
-    this.set({ schedule: { kind: 'once', at }, ran: undefined, resumedAt: this.handler?.resumedAt });
+    this.set({ schedule: { kind: 'once', at }, ran: undefined });
     this.settle(Math.min(this.now, at - 1));
+    if (this.isPaused) this.miss(this.now, 'paused');
   }
 
   /**
@@ -145,13 +149,24 @@ export class JobDraft {
    * recorded. If the job is paused with the `hold` option, a one-off run stays pending instead.
    */
   miss(through: number, reason: MissedReason): void {
-    if (this.state.problem !== undefined || (reason === 'paused' && this.isHeld && this.isOnce)) return;
-    while (this.nextDueAt <= through) {
-      if (reason !== 'paused') this.endSuperseded();
-      const [from, until] = this.firstRunsFrom(this.nextDueAt);
-      if (from <= this.nextDueAt) this.settle(Math.min(through, until));
-      else this.settle(this.addMissed(Math.min(through, from - 1), reason));
-    }
+    if (!(reason === 'paused' && this.isHeld && this.isOnce)) this.missAll(through, reason);
+  }
+
+  /** Records the due times of the current pause as missed. */
+  missPaused(through = this.now): void {
+    if (!(this.isHeld && this.isOnce)) this.missBetween(this.pausedSince, through);
+  }
+
+  /**
+   * Records the due times of a pause as missed. Earlier due times found no leader. If the pause has no due time that
+   * supersedes them, they stay pending, so that the newest can be caught up.
+   */
+  missBetween(from: number, until: number): void {
+    if (this.state.problem !== undefined || this.nextDueAt > until) return;
+    const began = Math.min(from, this.pausedSince);
+    if (this.nextDueAt <= began && this.calendar.next(began) > until) return;
+    this.missAll(began, 'no leader');
+    this.missAll(until, 'paused');
   }
 
   /**
@@ -179,6 +194,12 @@ export class JobDraft {
     const attempt = row.attempt + 1;
     this.started = { dueAt, outcome: 'running', attempt, startedAt: this.now, instance, key, trace, origin, ownership };
     this.replace(row, this.started);
+  }
+
+  /** Restores a start that was withdrawn before its method was called, provided that its run may still start. */
+  restoreStart(started: StoredRow): void {
+    const row = this.state.open.find(({ dueAt, key }) => dueAt === started.dueAt && key === started.key);
+    if (row !== undefined && !this.isPaused) this.replace(row, { ...started, origin: row.origin });
   }
 
   /** @param name - The name of the job's record. */
@@ -215,6 +236,21 @@ export class JobDraft {
 
   replace(row: StoredRow, by: StoredRow): void {
     this.set({ open: this.state.open.map((each) => (each === row ? by : each)) });
+  }
+
+  /** When the pause of the job or of its handler began, whichever was first. Infinity if neither is paused. */
+  private get pausedSince(): number {
+    return Math.min(...[this.state, this.handler].map((each) => (each?.paused ? (each.pausedAt ?? 0) : Infinity)));
+  }
+
+  private missAll(through: number, reason: MissedReason): void {
+    if (this.state.problem !== undefined) return;
+    while (this.nextDueAt <= through) {
+      if (reason !== 'paused') this.endSuperseded();
+      const [from, until] = this.firstRunsFrom(this.nextDueAt);
+      if (from <= this.nextDueAt) this.settle(Math.min(through, until));
+      else this.settle(this.addMissed(Math.min(through, from - 1), reason));
+    }
   }
 
   /** When a recurring job is due again, this ends its previous run if that is still waiting to start or retry. */

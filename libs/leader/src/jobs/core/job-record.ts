@@ -62,6 +62,13 @@ export interface Ownership {
   readonly isCancelled?: true;
 }
 
+/** A pause of a `@LeaderJob` handler that has ended. It covers the due times after `from`, up to and including `until`. */
+export interface EndedPause {
+  readonly from: number;
+  readonly until: number;
+  readonly isHeld?: true | undefined;
+}
+
 /**
  * Everything about a job except its history and idempotency keys. A record represents a decorated job, a handler, or
  * one schedule of a handler (see `recordName`). All three have this shape, so that release 0.1.2 stores even the kinds
@@ -83,6 +90,8 @@ export interface JobState {
   /** The first due time that is not yet recorded as a run or as missed, or null if the schedule has no more. */
   readonly nextDueAt: number | null;
   readonly paused: boolean;
+  /** When the current pause began. Unset if a leader whose release predates this field paused the job. */
+  readonly pausedAt?: number | undefined;
   /** Set while the job is paused with `hold`, which keeps its waiting runs until it is resumed. */
   readonly isHeld?: true | undefined;
   /** The runs without a final outcome, oldest first. At most one is running. */
@@ -107,10 +116,12 @@ export interface JobState {
   /** Set once the `pauseJobs` option has paused this job, so that a job that is then resumed stays resumed. */
   readonly initialPause?: string | undefined;
   /**
-   * For a `@LeaderJob` handler, when it was last resumed. A one-off schedule copies its handler's value whenever its
-   * run is scheduled, so that a pause that had already ended does not affect that run.
+   * For a `@LeaderJob` handler, when it was last resumed. A schedule copies its handler's value when it has accounted
+   * for that pause, so that the pause does not affect the runs that are requested later.
    */
   readonly resumedAt?: number | undefined;
+  /** For a `@LeaderJob` handler, its latest pauses, oldest first. */
+  readonly pauses?: readonly EndedPause[] | undefined;
   /** When the job was last resumed from a pause with `hold`. Runs that waited count as late only from this time. */
   readonly heldUntil?: number | undefined;
   /** A schedule's payload, as JSON. */

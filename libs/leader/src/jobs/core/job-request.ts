@@ -1,7 +1,8 @@
-import type { Schedule } from '../calendar/schedule.js';
+import { type Schedule, lastDueTime } from '../calendar/schedule.js';
 import type { JobDraft } from './job-draft.js';
 import type { JobLedger } from './job-ledger.js';
 import type { StoredRow } from './job-record.js';
+import { pause, resume } from './pauses.js';
 import { type JobTarget, recordName } from './record-name.js';
 import { changesDueTimes, removeSchedule, replaceSchedule } from './replace-schedule.js';
 
@@ -10,6 +11,8 @@ import { changesDueTimes, removeSchedule, replaceSchedule } from './replace-sche
  * of its unfinished runs.
  */
 const openRowsMax = 16;
+/** How far a caller's clock may be ahead of another instance's, for a run that the caller considers due. */
+export const clockSkewMsMax = 60_000;
 
 interface RunRequest {
   readonly kind: 'run';
@@ -54,6 +57,9 @@ export type JobRequest = JobTarget & { readonly caller?: JobCaller | undefined }
     RunRequest | CancelRequest | ScheduleRequest | PauseRequest | { readonly kind: 'resume' | 'unschedule' | 'remove' }
   );
 
+/** A request as the leader applies it. `storedAt` is when it was stored in the `RequestLog`, if it was. */
+export type TimedRequest = JobRequest & { readonly storedAt?: number | undefined };
+
 type RejectionReason =
   'unknown' | 'paused' | 'tooManyWaiting' | 'tooManySchedules' | 'needsId' | 'declared' | 'notLeader';
 
@@ -78,7 +84,7 @@ export interface JobReceipt {
 }
 
 export interface RequestContext {
-  readonly ledger: JobLedger;
+  readonly ledger: Pick<JobLedger, 'coverage' | 'dueAtOf'>;
   /** Whether the leader's code declares the method that runs the job. */
   readonly isDeclared: boolean;
   /** Whether the request is for a schedule created at run time, whose `@LeaderJob` handler is known. */
@@ -86,13 +92,38 @@ export interface RequestContext {
   /** Whether another job schedule can be created without exceeding `jobs.schedulesMax`. */
   readonly hasRoom: boolean;
   readonly catchUpMs: number;
+  /** Whether the job is disabled or stopped in the leader's code. */
+  readonly isStopped?: boolean | undefined;
 }
 
 /**
  * Applies a request to `draft`, the leader's working copy of the job's state. The response is valid once that change is
  * applied from the log. For an accepted `remove` request, `decideJob` deletes the job.
+ *
+ * A stored request takes effect at the time at which it was stored. That time comes from the caller's clock, so it is
+ * kept between what the job has already recorded and the present.
  */
-export function decideRequest(draft: JobDraft, request: JobRequest, context: RequestContext): JobResponse {
+export function decideRequest(draft: JobDraft, request: TimedRequest, context: RequestContext): JobResponse {
+  if (request.storedAt === undefined) return applyRequest(draft, request, context);
+  const { now, state, handler } = draft;
+  const recordedTimes = [state, handler].flatMap((each) => [each?.pausedAt ?? 0, each?.resumedAt ?? 0]);
+  const settledAt = state.problem === undefined && !state.isHandler ? state.settledAt : 0;
+  draft.now = Math.min(now, Math.max(request.storedAt, settledAt, ...recordedTimes));
+  settleEarlierTimes(draft, context);
+  const response = applyRequest(draft, request, { ...context, catchUpMs: context.catchUpMs - (now - draft.now) });
+  draft.now = now;
+  return response;
+}
+
+/** Records the due times before a stored request. The newest stays pending, because it may still be caught up. */
+function settleEarlierTimes(draft: JobDraft, { isStopped }: RequestContext): void {
+  if (draft.isPaused) draft.missPaused();
+  if (draft.state.problem !== undefined || draft.nextDueAt > draft.now) return;
+  const newest = lastDueTime(draft.calendar, { first: draft.nextDueAt, through: draft.now });
+  draft.miss(newest - 1, isStopped ? 'stopped' : 'no leader');
+}
+
+function applyRequest(draft: JobDraft, request: JobRequest, context: RequestContext): JobResponse {
   if (request.kind === 'schedule') return schedule(draft, request, context);
   if (request.kind === 'unschedule') return unschedule(draft);
   if (request.kind === 'cancel') return cancel(draft, request);
@@ -102,13 +133,8 @@ export function decideRequest(draft: JobDraft, request: JobRequest, context: Req
     const isOffered = context.ledger.coverage?.lacks.includes(request.job) === true;
     return context.isDeclared || isOffered ? rejected('declared') : recorded(draft);
   }
-
-  const { now, state } = draft;
-  if (state.paused) draft.miss(now, 'paused');
-  if (state.paused && state.isHandler) draft.set({ resumedAt: now });
-  if (state.paused && state.isHeld) draft.set({ heldUntil: now });
-  draft.set({ paused: request.kind === 'pause', isHeld: request.kind === 'pause' ? request.hold : undefined });
-  if (draft.isPaused && !draft.isHeld) draft.endWaiting(() => true, 'paused');
+  if (request.kind === 'pause') pause(draft, request.hold);
+  else resume(draft);
   return recorded(draft);
 }
 
@@ -129,11 +155,20 @@ function run(draft: JobDraft, request: RunRequest & JobRequest, { ledger, isDecl
 
 function cancel(draft: JobDraft, { dueAt, key }: CancelRequest): JobResponse {
   const row = draft.state.open.find((each) => each.dueAt === dueAt && each.key === key);
-  if (row === undefined) return recorded(draft, { replayed: true });
+  if (row === undefined) return recorded(draft, { replayed: key !== undefined || !cancelDueTime(draft, dueAt) });
   if (row.outcome === 'running' && row.ownership !== undefined)
     draft.replace(row, { ...row, ownership: { ...row.ownership, isCancelled: true } });
   else draft.endWaiting((each) => each === row, 'cancelled');
   return recorded(draft);
+}
+
+/** Cancels a run that is due, but has no row yet. Returns false if there is no such run. */
+function cancelDueTime(draft: JobDraft, dueAt: number): boolean {
+  const isDue = draft.nextDueAt <= dueAt && dueAt <= draft.now + (draft.isOnce ? clockSkewMsMax : 0);
+  if (!isDue || draft.state.problem !== undefined || draft.calendar.next(dueAt - 1) !== dueAt) return false;
+  draft.miss(dueAt - 1, 'no leader');
+  draft.miss(dueAt, 'cancelled');
+  return true;
 }
 
 function schedule(draft: JobDraft, request: ScheduleRequest & JobRequest, context: RequestContext): JobResponse {

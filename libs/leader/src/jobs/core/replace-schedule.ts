@@ -48,7 +48,7 @@ export function removeSchedule(draft: JobDraft): void {
   draft.discardUnusable();
   draft.miss(draft.now, 'cancelled');
   draft.follow(neverDue);
-  draft.set({ isUnscheduled: true, paused: false, isHeld: undefined });
+  draft.set({ isUnscheduled: true, paused: false, isHeld: undefined, pausedAt: undefined });
 }
 
 /** Ends the runs that have not started, and whose time is not a due time of the current schedule. */

@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { inspect } from 'node:util';
 import { Injectable } from '@nestjs/common';
-import type { JobReceipt, JobRequest } from '../core/job-request.js';
+import { type JobReceipt, type JobRequest, clockSkewMsMax } from '../core/job-request.js';
 import type { JobRow, JobStatus, ListOptions, RequestedRun } from '../job-views.js';
 import { listJobs } from '../list-jobs.js';
 import { jobRequestProblem } from '../request-rules.js';
+import type { RequestOutbox } from '../requests/request-outbox.js';
 import {
   InvalidJobRequestError,
   JobRefusedError,
@@ -44,9 +45,6 @@ export interface RunOptions extends JobTargetOptions {
   /** The due time that the method receives. Set it to repeat a missed or failed run. Default: the current time. */
   readonly dueAt?: Date | undefined;
 }
-
-/** How far `dueAt` may lie in the future, to allow for clock skew between instances. */
-const clockSkewMsMax = 60_000;
 
 /**
  * Lists and controls the recorded jobs of all groups. It works on every instance, not only on the leader.
@@ -187,13 +185,13 @@ export class LeaderJobs {
    * to completion, and its outcome is `done`. Future due times are not affected.
    */
   async cancel(name: string, { id, group }: JobTargetOptions = {}): Promise<boolean> {
-    const rows = await this.history(name, { id, group });
-    if (id === undefined && rows.some((row) => row.id !== undefined)) throw new JobRefusedError(name, 'needsId');
-    const row =
-      rows.find(({ outcome }) => outcome === 'running') ?? rows.findLast(({ outcome }) => outcome === 'waiting');
-    if (row === undefined) return false;
-    const request = { kind: 'cancel', job: name, id, dueAt: row.dueAt.getTime(), key: row.key ?? undefined } as const;
-    return !(await this.request(request, group)).replayed;
+    // The outbox chooses the run, so the due time only serves to validate the name and the id.
+    const request = { kind: 'cancel', job: name, id, dueAt: 1 } as const;
+    const { replayed } = await this.request(request, group, (outbox) => outbox.cancel({ job: name, id }));
+    if (!replayed || id !== undefined) return !replayed;
+    const [newest] = groupWith(name, this.groupsCalled(group)).jobs.lists.history({ job: name }, 1) ?? [];
+    if (newest?.id !== undefined) throw new JobRefusedError(name, 'needsId');
+    return false;
   }
 
   /**
@@ -225,7 +223,11 @@ export class LeaderJobs {
     await this.request({ kind: 'remove', job: name }, group);
   }
 
-  private async request(request: JobRequest, groupName: string | undefined): Promise<JobReceipt> {
+  private async request(
+    request: JobRequest,
+    groupName: string | undefined,
+    send = (outbox: RequestOutbox) => outbox.send(request),
+  ): Promise<JobReceipt> {
     const problem = jobRequestProblem(request);
     if (problem !== undefined) throw new InvalidJobRequestError(problem);
     const groups = this.groupsCalled(groupName);
@@ -238,7 +240,7 @@ export class LeaderJobs {
     if (this.lookups.has(key)) await this.lookups.get(key);
     const group = groupWith(request.job, groups, { needsHandler: request.kind === 'schedule' });
     // `RequestOutbox` batches the requests, and stores them in the `RequestLog` or sends them to the leader.
-    return group.jobs.outbox.send(request);
+    return send(group.jobs.outbox);
   }
 
   private groupsCalled(name: string | undefined): readonly HostedGroup[] {

@@ -1,8 +1,10 @@
 import { GroupCalls } from '../../group/observing/group-calls.js';
+import { atLeader } from '../../group/observing/leader-calls.js';
 import { leaderErrorFrom } from '../../primitives/errors/leader-error-from.js';
 import { JobRefusedError } from '../../primitives/errors/leader-errors.js';
 import type { MemberOptions } from '../../primitives/member.js';
 import { classifyFailure } from '../../wire/calls/classify-failure.js';
+import { ExpectedJobs } from '../core/expected-jobs.js';
 import type { JobReceipt, JobRequest } from '../core/job-request.js';
 import type { Delivery } from './request-batch.js';
 import type { RequestChannel, RequestChannelPorts } from './request-channel.js';
@@ -33,6 +35,20 @@ export class DirectRequests implements RequestChannel {
         ),
       ),
     );
+  }
+
+  async expectedJobs(deadline: number): Promise<ExpectedJobs> {
+    const { replica, ledger } = this.ports;
+    const index = await atLeader(replica, deadline, {
+      send: async (leader, timeoutMs) =>
+        replica.status?.role === 'leader'
+          ? (await replica.confirmLeadership(deadline)).index
+          : this.readIndex(leader, timeoutMs),
+      isRepeatable: true,
+      noResponseError: () => replica.notLeader(),
+    });
+    await replica.applied(index, deadline);
+    return new ExpectedJobs(ledger);
   }
 
   readIndex(leader: MemberOptions, timeoutMs: number): Promise<number> {

@@ -1,5 +1,6 @@
 import type { RequestPosition } from '../core/job-record.js';
 import type { JobReceipt, JobRequest } from '../core/job-request.js';
+import { jobRequestProblem } from '../request-rules.js';
 
 /** The limits of a batch. It must fit into one log entry, and into the body limit of an application's JSON parser. */
 export const batchRequestsMax = 64;
@@ -12,7 +13,7 @@ export interface StoredBatch extends RequestPosition {
   /** The unique id of this batch's log entry. The caller uses it to find the results of its requests. */
   readonly id: string;
   readonly requests: readonly JobRequest[];
-  /** When the batch was stored, by the caller's wall clock. It only determines whether the leader logs a rejection. */
+  /** When the batch was stored, by the caller's wall clock. Its requests take effect as of this time. */
   readonly storedAt: number;
 }
 
@@ -21,6 +22,13 @@ export interface StoredBatch extends RequestPosition {
  * even if the promise has not resolved yet.
  */
 export type Delivery = { readonly receipt: Promise<JobReceipt> } | { readonly error: unknown };
+
+/** Returns why a stored request cannot be applied, for example because a later release has stored it. */
+export function storedRequestProblem(request: JobRequest): string | undefined {
+  // Skip validating the schedule's timing: if this Node.js version cannot evaluate it, a later leader's may.
+  const isSchedule = request.kind === 'schedule' && typeof request.schedule?.kind === 'string';
+  return jobRequestProblem(isSchedule ? { ...request, schedule: { kind: 'once', at: 1 } } : request);
+}
 
 /**
  * Returns how many requests from the start of the list fit into one log entry, with the same effect as processing them

@@ -1,5 +1,6 @@
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import type { MemberOptions } from '../../primitives/member.js';
+import type { ExpectedJobs } from '../core/expected-jobs.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { JobReceipt, JobRequest } from '../core/job-request.js';
 import type { Delivery } from './request-batch.js';
@@ -10,6 +11,8 @@ export interface RequestChannel {
   /** The stored requests, if the leader must read them from this channel. */
   readonly stored?: RequestSource;
   deliver(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]>;
+  /** Returns the job records as they will be after every request that was delivered before the call. */
+  expectedJobs(deadline: number): Promise<ExpectedJobs>;
   /** Queries a log index that covers every write that was acknowledged before the call. */
   readIndex(leader: MemberOptions, timeoutMs: number): Promise<number>;
   /** Queries how many stored requests no leader has applied yet, as far as this process knows. */

@@ -2,9 +2,9 @@ import type { Clock, Timer } from '../../primitives/clock.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { RequestPosition } from '../core/job-record.js';
 import type { JobResponse, JobRequest } from '../core/job-request.js';
-import { jobRequestProblem } from '../request-rules.js';
 import type { JobScheduler } from '../scheduling/job-scheduler.js';
-import { type StoredBatch, batchLength } from './request-batch.js';
+import type { ReadMark } from '../scheduling/request-barrier.js';
+import { type StoredBatch, batchLength, storedRequestProblem } from './request-batch.js';
 
 const tryAgainMs = 250;
 /**
@@ -38,16 +38,25 @@ interface Cursor {
   readonly backlogEnd: number;
 }
 
+interface Pass {
+  readonly mark: ReadMark;
+  /** A position at or after that of every request that was stored before `mark`. */
+  readonly end: number;
+}
+
 /**
  * Passes the job requests that are stored in PostgreSQL or etcd to the scheduler of one term, in order. The log entry
  * with their effects also records the read position, so each request takes effect once, whichever leader applies it.
  *
- * A caller may have been told that its request is stored while there was no leader. The scheduler therefore starts no
- * run until it has applied everything that was stored before its term.
+ * The feed works in passes. Each pass finds the end of the log, applies everything up to there, and then notifies the
+ * scheduler that it has caught up. A pass thus ends even if requests keep arriving.
  */
 export class RequestFeed {
   /** The read position in the log of job requests. Undefined until PostgreSQL or etcd has responded. */
   private cursor: Cursor | undefined;
+  private pass: Pass | undefined;
+  /** When the last complete pass began. The requests that it did not find were stored later, whatever they state. */
+  private passedAt = 0;
   private unapplied: readonly StoredBatch[] = [];
   private isBusy = false;
   private isWoken = false;
@@ -59,7 +68,7 @@ export class RequestFeed {
     private readonly source: RequestSource,
     private readonly ports: RequestFeedPorts,
   ) {
-    scheduler.hasBacklog = true;
+    scheduler.awaitStored(() => this.wake());
     source.watch(() => this.wake());
     this.wake();
   }
@@ -75,46 +84,49 @@ export class RequestFeed {
     if (this.isBusy || this.isOver) return;
     this.timer?.cancel();
     this.isBusy = true;
-    this.isWoken = false;
-    if (this.cursor === undefined) this.locate();
-    else this.read(this.cursor);
+    // A pass that continues after a failure began before this call, so another must follow it.
+    this.isWoken = this.pass !== undefined;
+    if (this.cursor === undefined) this.locate(this.scheduler.beginRead());
+    else this.read(this.cursor, this.pass?.mark ?? this.scheduler.beginRead());
   }
 
-  private locate(): void {
+  private locate(mark: ReadMark): void {
     this.source.last((last) => {
       if (this.isOver) return;
       if (last === undefined) return this.tryAgain();
-      this.cursor = { next: this.ports.ledger.lastAppliedSlot(last.log) + 1, backlogEnd: last.slot };
-      if (this.cursor.next > last.slot) this.endBacklog();
-      this.read(this.cursor);
+      this.cursor ??= { next: this.ports.ledger.lastAppliedSlot(last.log) + 1, backlogEnd: last.slot };
+      this.pass = { mark, end: last.slot };
+      this.apply(this.cursor, this.pass);
     });
   }
 
-  private read(cursor: Cursor): void {
+  private read(cursor: Cursor, mark: ReadMark): void {
     this.source.read(cursor.next, (batches) => {
       if (this.isOver) return;
       if (batches === undefined) return this.tryAgain();
       this.unapplied = batches;
-      if (batches.length > 0) return this.apply(cursor);
-      this.endBacklog();
-      this.isBusy = false;
-      if (this.isWoken) this.wake();
+      if (batches.length === 0) this.endPass(mark);
+      // A read may return only a part of the log, so it does not show where the log ends.
+      else if (this.pass === undefined) this.locate(mark);
+      else this.apply(cursor, this.pass);
     });
   }
 
-  private apply(cursor: Cursor): void {
+  private apply(cursor: Cursor, pass: Pass): void {
     const batches = leadingBatches(this.unapplied);
     const last = batches.at(-1);
-    if (last === undefined) return this.read(cursor);
+    if (last === undefined) return cursor.next > pass.end ? this.endPass(pass.mark) : this.read(cursor, pass.mark);
     this.unapplied = this.unapplied.slice(batches.length);
-    const stored = batches.flatMap(({ requests }) => requests);
+    const storedAt = new Map(batches.flatMap((batch) => batch.requests.map((request) => [request, batch.storedAt])));
+    const stored = [...storedAt.keys()];
     // Validate the job requests, because a later release may have stored request types that this one does not know.
     const invalid = new Map(stored.flatMap((request) => problemOf(request)));
     const valid = stored.filter((request) => !invalid.has(request));
     const responseTo = (request: JobRequest, responses: readonly JobResponse[]): JobResponse =>
       invalid.get(request) ?? (responses[valid.indexOf(request)] as JobResponse);
     this.scheduler.decideTogether({
-      requests: valid,
+      requests: valid.map((request) => ({ ...request, storedAt: Math.max(storedAt.get(request) ?? 0, this.passedAt) })),
+      completes: last.slot >= pass.end ? pass.mark : undefined,
       receipt: (responses) => ({
         log: last.log,
         slot: last.slot,
@@ -132,17 +144,17 @@ export class RequestFeed {
         }
         this.source.applied(cursor.next, last.slot);
         cursor.next = last.slot + 1;
-        if (cursor.next > cursor.backlogEnd) this.endBacklog();
-        this.apply(cursor);
+        this.apply(cursor, pass);
       },
     });
   }
 
-  private endBacklog(): void {
-    const { scheduler } = this;
-    if (!scheduler.hasBacklog) return;
-    scheduler.hasBacklog = false;
-    scheduler.reviewAll();
+  private endPass(mark: ReadMark): void {
+    this.pass = undefined;
+    this.passedAt = mark.at;
+    this.isBusy = false;
+    this.scheduler.caughtUp(mark);
+    if (this.isWoken) this.wake();
   }
 
   private tryAgain(): void {
@@ -160,8 +172,6 @@ function leadingBatches(batches: readonly StoredBatch[]): readonly StoredBatch[]
 }
 
 function problemOf(request: JobRequest): [JobRequest, JobResponse][] {
-  // Skip validating the schedule's timing: if this Node.js version cannot evaluate it, a later leader's may.
-  const isSchedule = request.kind === 'schedule' && typeof request.schedule?.kind === 'string';
-  const problem = jobRequestProblem(isSchedule ? { ...request, schedule: { kind: 'once', at: 1 } } : request);
+  const problem = storedRequestProblem(request);
   return problem === undefined ? [] : [[request, { kind: 'invalid', problem }]];
 }

@@ -10,12 +10,14 @@ import {
   NoLeaderError,
 } from '../../primitives/errors/leader-errors.js';
 import { SideLog } from '../side-log.js';
+import type { ExpectedJobs } from '../core/expected-jobs.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { RequestPosition } from '../core/job-record.js';
 import type { JobRequest } from '../core/job-request.js';
 import { type Delivery, type StoredBatch, batchRequestsMax } from './request-batch.js';
 import type { RequestChannel, RequestChannelPorts } from './request-channel.js';
 import type { RequestSource } from './request-feed.js';
+import { RequestForecast } from './request-forecast.js';
 import { RequestResults, type ServerLog } from './request-results.js';
 import { parseJsonFields } from '../../primitives/parse-json.js';
 import { type Clock, sleep } from '../../primitives/clock.js';
@@ -47,10 +49,11 @@ interface StoredRecord {
  */
 export class RequestLog implements RequestChannel, RequestSource {
   readonly stored: RequestSource = this;
+  private readonly forecast: RequestForecast;
   private readonly results: RequestResults;
   private readonly group: string;
   private readonly ledger: JobLedger;
-  /** Called once when the leader begins to fail to read the log. */
+  /** Called once when this process begins to fail to read the log. */
   private readonly warn: (text: string) => void;
   private readonly clock: Clock;
   private readonly log: SideLog;
@@ -67,7 +70,8 @@ export class RequestLog implements RequestChannel, RequestSource {
     this.ledger = ledger;
     this.warn = warn;
     this.log = new SideLog({ engine, group: this.group, clock: this.clock }, 'requests');
-    this.results = new RequestResults(replica, ledger, server, engine.leaseMs);
+    this.forecast = new RequestForecast(replica, ledger, this, () => server.readEnd());
+    this.results = new RequestResults(replica, ledger, server, this.forecast);
   }
 
   /**
@@ -105,6 +109,10 @@ export class RequestLog implements RequestChannel, RequestSource {
     }
   }
 
+  expectedJobs(deadline: number): Promise<ExpectedJobs> {
+    return this.forecast.refresh(deadline);
+  }
+
   readIndex(): Promise<number> {
     return this.server.readEnd();
   }
@@ -117,6 +125,7 @@ export class RequestLog implements RequestChannel, RequestSource {
   }
 
   ledgerChanged(): void {
+    this.forecast.ledgerChanged();
     this.results.ledgerChanged();
   }
 
@@ -132,7 +141,11 @@ export class RequestLog implements RequestChannel, RequestSource {
   }
 
   read(from: number, callback: (batches: readonly StoredBatch[] | undefined) => void): void {
-    this.query(callback, async (log) => (await log.read(from, slotsPerRead)).map(batchIn));
+    this.query(callback, async (log) => {
+      const slots = await log.read(from, slotsPerRead);
+      this.tailSlot = Math.max(this.tailSlot, slots.at(-1)?.slot ?? genesis.slot);
+      return slots.map(batchIn);
+    });
   }
 
   applied(from: number, through: number): void {
@@ -215,7 +228,7 @@ export class RequestLog implements RequestChannel, RequestSource {
       (error: unknown) => {
         if (!this.isFailing)
           this.warn(
-            `the stored job requests cannot be read, and a new leader starts no job before it has read them: ${(error as Error).message}`,
+            `the stored job requests cannot be read, and no job starts before the leader has read them: ${(error as Error).message}`,
           );
         this.isFailing = true;
         callback(undefined);

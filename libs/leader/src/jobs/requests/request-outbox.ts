@@ -9,14 +9,16 @@ import {
 import { classifyFailure } from '../../wire/calls/classify-failure.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { JobCaller, JobReceipt, JobRequest } from '../core/job-request.js';
-import type { JobTarget } from '../core/record-name.js';
+import { type JobTarget, recordName } from '../core/record-name.js';
 import { type Delivery, batchLength } from './request-batch.js';
 import type { RequestChannel } from './request-channel.js';
 
 const tryAgainMs = 50;
 
 interface Call {
-  readonly request: JobRequest;
+  request: JobRequest;
+  /** True for a `cancel` whose run has not been chosen yet. */
+  needsRun: boolean;
   readonly calledAt: number;
   readonly resolve: (receipt: Promise<JobReceipt>) => void;
   readonly reject: (error: unknown) => void;
@@ -48,14 +50,26 @@ export class RequestOutbox {
    * Requests a job change, such as a pause. Resolves once it is applied here, or stored for a leader to apply. A request
    * without a `caller` counts as this process's own.
    */
-  async send(request: JobRequest): Promise<JobReceipt> {
+  send(request: JobRequest): Promise<JobReceipt> {
+    return this.enqueue({ request, needsRun: false });
+  }
+
+  /**
+   * Cancels the run that is current once this process's earlier calls, and all requests that are stored by then, have
+   * taken effect. The request names that run, so it cannot affect another one, however late it is applied.
+   */
+  cancel(target: JobTarget): Promise<JobReceipt> {
+    return this.enqueue({ request: { kind: 'cancel', ...target, dueAt: 0 }, needsRun: true });
+  }
+
+  private async enqueue({ request, needsRun }: Pick<Call, 'request' | 'needsRun'>): Promise<JobReceipt> {
     const { ports } = this.replica;
     const caller = request.caller ?? this.callerOf(request);
     const isHandler = caller.declaresHandler ?? this.ledger.jobs.get(request.job)?.state.isHandler ?? false;
     // Check the job here: a request that is stored on PostgreSQL or etcd may be acknowledged before a leader sees it.
     if (request.kind === 'schedule' && !isHandler) throw new UnknownJobError(request.job, { needsHandler: true });
     return new Promise((resolve, reject) => {
-      this.waiting.add({ request: { ...request, caller }, calledAt: ports.clock.now(), resolve, reject });
+      this.waiting.add({ request: { ...request, caller }, needsRun, calledAt: ports.clock.now(), resolve, reject });
       if (!this.isSending) void this.sendAll();
     });
   }
@@ -65,9 +79,7 @@ export class RequestOutbox {
     // Wait one microtask, so that calls that are made synchronously share the first batch.
     await Promise.resolve();
     while (this.waiting.size > 0) {
-      const batch: Call[] = [];
-      const length = batchLength(requestsOf(this.waiting));
-      for (const call of this.waiting) if (batch.push(call) === length) break;
+      const batch = firstBatchOf(this.waiting);
       for (const call of batch) this.waiting.delete(call);
       await this.sendBatch(batch);
     }
@@ -101,8 +113,16 @@ export class RequestOutbox {
   }
 
   /** Settles the calls that need no further attempt, and returns the others. */
-  private async attempt(calls: readonly Call[], deadline: number): Promise<readonly Call[]> {
+  private async attempt(given: readonly Call[], deadline: number): Promise<readonly Call[]> {
     const { replica, destination } = this;
+    let calls = given;
+    try {
+      if (calls.some(({ needsRun }) => needsRun)) calls = await this.chooseRuns(calls, deadline);
+    } catch (cause) {
+      for (const call of calls) call.lastFailure = cause;
+      return calls;
+    }
+    if (calls.length === 0) return calls;
     const delivered =
       replica.status === undefined
         ? Promise.reject(replica.notLeader())
@@ -117,6 +137,23 @@ export class RequestOutbox {
     });
   }
 
+  /** Completes each `cancel` request, or settles its call if there is nothing to cancel. Returns the calls to send. */
+  private async chooseRuns(calls: readonly Call[], deadline: number): Promise<readonly Call[]> {
+    const { replica } = this;
+    const expected = await this.destination.expectedJobs(deadline);
+    const now = replica.ports.clock.epochMs();
+    return calls.filter((call) => {
+      if (!call.needsRun) return true;
+      const { job, id, caller } = call.request;
+      const run = expected.currentRunOf({ job, id }, now);
+      call.needsRun = false;
+      if (run !== undefined) call.request = { kind: 'cancel', job, id, caller, ...run };
+      else if (id !== undefined && !expected.has({ job, id })) call.reject(new UnknownJobError(job, { id }));
+      else call.resolve(Promise.resolve({ index: replica.state.appliedIndex, dueAt: now, replayed: true }));
+      return run !== undefined;
+    });
+  }
+
   private noteFailure(call: Call, cause: unknown): true {
     const { replica } = this;
     const term = replica.status?.term ?? 0;
@@ -125,6 +162,20 @@ export class RequestOutbox {
       call.unknownOutcome = new IndeterminateError(0, term, 'deadlinePassed', replica.leaderRef(), { cause });
     return true;
   }
+}
+
+/** A batch ends before a `cancel` that follows another call for the same job, whose effect decides what it cancels. */
+function firstBatchOf(calls: ReadonlySet<Call>): readonly Call[] {
+  const length = batchLength(requestsOf(calls));
+  const batch: Call[] = [];
+  const names = new Set<string>();
+  for (const call of calls) {
+    const name = recordName(call.request);
+    if (batch.length === length || (call.needsRun && names.has(name))) break;
+    batch.push(call);
+    names.add(name);
+  }
+  return batch;
 }
 
 function* requestsOf(calls: Iterable<Call>): Iterable<JobRequest> {

@@ -1,16 +1,22 @@
-import { IndeterminateError, UnknownJobError } from '../../primitives/errors/leader-errors.js';
+import { UnknownJobError } from '../../primitives/errors/leader-errors.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { JobResponse, JobReceipt, JobRequest } from '../core/job-request.js';
 import { recordName } from '../core/record-name.js';
 import type { Delivery, StoredBatch } from './request-batch.js';
 import { rejectionOf } from './request-errors.js';
+import type { RequestForecast } from './request-forecast.js';
 
 /**
  * How long a group may be without a leader before callers stop waiting for one. It is long enough for the election at
  * startup and for a leadership transfer.
  */
 const electionMs = 1500;
+/**
+ * How long a caller waits for a leader that applies no request. It is longer than the interval at which the leader
+ * polls, so that a lost notification does not end the wait.
+ */
+const stallMs = 3000;
 const pollMs = 100;
 
 /** What a member knows about the group's replicated log on PostgreSQL or etcd. */
@@ -23,7 +29,10 @@ export interface ServerLog {
   readEnd(): Promise<number>;
 }
 
-/** Waits for a leader's results of the job requests that this process has stored in the `RequestLog`. */
+/**
+ * Waits briefly for a leader's results of the job requests that this process has stored in the `RequestLog`. No
+ * guarantee depends on this wait, because the leader applies stored requests before it calls a method.
+ */
 export class RequestResults {
   private readonly waiters = new Set<() => void>();
 
@@ -31,7 +40,7 @@ export class RequestResults {
     private readonly replica: GroupReplica,
     private readonly ledger: JobLedger,
     private readonly server: ServerLog,
-    private readonly leaseMs: number,
+    private readonly forecast: RequestForecast,
   ) {}
 
   ledgerChanged(): void {
@@ -40,49 +49,51 @@ export class RequestResults {
 
   /** Returns the pending result of each request of a batch that has just been stored. */
   of(batch: StoredBatch, deadline: number): readonly Delivery[] {
-    const { ports } = this.replica;
-    // Extend the deadline, because a dead leader is known to be gone only when its lease has expired.
-    const isSettled = this.untilSettled(batch, deadline + 2 * this.leaseMs);
-    const isDurable = new Promise<true>((resolve) => {
-      const timer = ports.clock.setTimer(deadline, () => resolve(true));
-      void isSettled.then(() => resolve(true)).finally(() => timer.cancel());
-    });
+    const waited = this.untilApplied(batch, deadline);
+    const expected = waited.then(() => this.expectedResults(batch, deadline));
     return batch.requests.map((request, offset) => ({
-      // A request to create or change a schedule succeeds once it is durable. Other requests, such as `pause`, wait
-      // until they are sure to take effect before the job's next run.
-      receipt: (request.kind === 'schedule' ? isDurable : isSettled).then((isCertain) =>
-        this.receiptOf(request, this.ledger.resultsOf(batch.id)?.[offset], isCertain),
-      ),
+      receipt: expected.then((results) => {
+        const response = this.ledger.resultsOf(batch.id)?.[offset];
+        // An expected rejection is not thrown, because the request is stored and the leader may still accept it.
+        return this.receiptOf(
+          request,
+          response ?? (results[offset]?.kind === 'recorded' ? results[offset] : undefined),
+        );
+      }),
     }));
   }
 
-  /**
-   * Resolves to true once the stored job requests are applied, or are certain to be applied before another job run
-   * starts, which holds if the group has no leader after they were stored. Resolves to false at the deadline.
-   */
-  private async untilSettled({ log, slot }: StoredBatch, deadline: number): Promise<boolean> {
-    const { replica } = this;
+  /** Resolves when the batch is applied, when the leader is absent or has stalled, or at the deadline. */
+  private async untilApplied({ log, slot }: StoredBatch, deadline: number): Promise<void> {
+    const { replica, ledger } = this;
     const { clock } = replica.ports;
-    while (this.ledger.lastAppliedSlot(log) < slot) {
-      if (replica.status === undefined || clock.now() >= deadline) return false;
-      if (this.isVacant && (await this.catchUp(deadline)) && this.isVacant) break;
-      await this.ledgerChange();
+    let progress = { slot: ledger.lastAppliedSlot(log), at: clock.now() };
+    while (progress.slot < slot && replica.status !== undefined) {
+      const until = Math.min(deadline, progress.at + stallMs);
+      if (clock.now() >= until || (await this.hasNoLeader(until))) return;
+      if (ledger.lastAppliedSlot(log) === progress.slot) await this.ledgerChange(until);
+      if (ledger.lastAppliedSlot(log) !== progress.slot)
+        progress = { slot: ledger.lastAppliedSlot(log), at: clock.now() };
     }
-    return true;
   }
 
-  private get isVacant(): boolean {
-    return this.replica.ports.clock.now() - (this.server.vacantSince ?? Infinity) >= electionMs;
+  /** Confirms a vacancy with the server, because this process may not have read a new leader's claim yet. */
+  private async hasNoLeader(deadline: number): Promise<boolean> {
+    const { replica, server } = this;
+    const { clock } = replica.ports;
+    const isVacant = (): boolean => clock.now() - (server.vacantSince ?? Infinity) >= electionMs;
+    if (!isVacant()) return false;
+    await new Promise<void>((resolve) => {
+      const timer = clock.setTimer(deadline, resolve);
+      void Promise.allSettled([server.readEnd().then((end) => replica.applied(end, deadline))]).then(() => {
+        timer.cancel();
+        resolve();
+      });
+    });
+    return isVacant();
   }
 
-  private async catchUp(deadline: number): Promise<boolean> {
-    const [caughtUp] = await Promise.allSettled([
-      this.server.readEnd().then((end) => this.replica.applied(end, deadline)),
-    ]);
-    return caughtUp.status === 'fulfilled';
-  }
-
-  private ledgerChange(): Promise<void> {
+  private ledgerChange(deadline: number): Promise<void> {
     const { clock } = this.replica.ports;
     return new Promise((resolve) => {
       const wake = (): void => {
@@ -90,25 +101,27 @@ export class RequestResults {
         this.waiters.delete(wake);
         resolve();
       };
-      const timer = clock.setTimer(clock.now() + pollMs, wake);
+      const timer = clock.setTimer(Math.min(deadline, clock.now() + pollMs), wake);
       this.waiters.add(wake);
     });
   }
 
-  /** @param response - The leader's result for the job request, or undefined if no leader has processed it yet. */
-  private async receiptOf(
-    request: JobRequest,
-    response: JobResponse | undefined,
-    isCertain: boolean,
-  ): Promise<JobReceipt> {
-    const { status, state } = this.replica;
-    if (response?.kind === 'recorded')
-      return { index: state.appliedIndex, dueAt: response.dueAt, replayed: response.replayed };
+  /** Forecasts the results of a batch that no leader has applied, if a caller receives one of them. */
+  private async expectedResults(batch: StoredBatch, deadline: number): Promise<readonly (JobResponse | undefined)[]> {
+    const isNeeded = batch.requests.some(({ kind }) => kind === 'run' || kind === 'unschedule');
+    if (!isNeeded || this.ledger.lastAppliedSlot(batch.log) >= batch.slot) return [];
+    const [expected] = await Promise.allSettled([this.forecast.resultsOf(batch, deadline)]);
+    return expected.status === 'fulfilled' ? expected.value : [];
+  }
+
+  /** @param response - Undefined if the result is unknown. The request then counts as having had an effect. */
+  private receiptOf(request: JobRequest, response: JobResponse | undefined): JobReceipt {
+    const { appliedIndex: index } = this.replica.state;
+    if (response?.kind === 'recorded') return { index, dueAt: response.dueAt, replayed: response.replayed };
     if (response !== undefined) throw rejectionOf(request, response) ?? new UnknownJobError(request.job);
-    if (!isCertain) throw new IndeterminateError(0, status?.term ?? 0, 'deadlinePassed', this.replica.leaderRef());
     const earlier =
       request.kind === 'run' ? this.ledger.dueAtOf({ job: recordName(request), key: request.key }) : undefined;
     const dueAt = earlier ?? ('dueAt' in request ? request.dueAt : undefined) ?? 0;
-    return { index: state.appliedIndex, dueAt, replayed: earlier !== undefined };
+    return { index, dueAt, replayed: earlier !== undefined };
   }
 }

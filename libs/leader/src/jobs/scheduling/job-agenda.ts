@@ -7,6 +7,8 @@ import { WakeTimes } from './wake-times.js';
 /** Whether this process is running a job's method at the time `now`, and whether that call has timed out. */
 export interface CallState {
   readonly now: number;
+  /** See `DecidingLeader.knownThrough`. */
+  readonly knownThrough: number;
   readonly isBusy: boolean;
   readonly isOverrunning: boolean;
 }
@@ -78,11 +80,11 @@ export class JobAgenda {
     name: string,
     state: JobState | null,
     { needsSlot, isBlocked = false, expiresAt = Infinity }: Pick<JobDecision, 'needsSlot' | 'isBlocked' | 'expiresAt'>,
-    { now, isBusy, isOverrunning }: CallState,
+    { now, knownThrough, isBusy, isOverrunning }: CallState,
   ): void {
     this.urgent.delete(name);
     this.due.delete(name);
-    this.wakeTimes.set(name, state === null ? Infinity : Math.min(nextDecisionAt(state, now), expiresAt));
+    this.wakeTimes.set(name, state === null ? Infinity : Math.min(nextDecisionAt(state, knownThrough), expiresAt));
     const { job, id } = targetOf(name);
     if (id === undefined) return;
     const isRunning = !isOverrunning && (isBusy || runningRowOf(state) !== undefined);

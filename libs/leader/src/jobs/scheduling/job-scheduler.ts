@@ -13,18 +13,21 @@ import {
   type JobCoverage,
   type JobState,
   type JobsEntry,
+  type Ownership,
   type StoredRow,
   bytesOf,
   dataOf,
   runningRowOf,
 } from '../core/job-record.js';
-import type { JobResponse, JobRequest } from '../core/job-request.js';
+import type { JobResponse, JobRequest, TimedRequest } from '../core/job-request.js';
 import { recordName, targetOf } from '../core/record-name.js';
+import { rowOf } from '../ownership/attempt-report.js';
 import type { OtherOwners } from '../ownership/other-owners.js';
 import type { OwnAttempts, RunnableJob } from '../ownership/own-attempts.js';
 import { type CallState, JobAgenda } from './job-agenda.js';
 import { SchedulerWarnings } from './scheduler-warnings.js';
 import { InitialPause } from './initial-pause.js';
+import { type ReadMark, RequestBarrier } from './request-barrier.js';
 
 /** These three limits bound the size of one log entry, and how long building it blocks the event loop. */
 const changesMax = 100;
@@ -38,6 +41,8 @@ const requestsMax = 256;
  */
 const reviewEveryMs = 1000;
 const tryAgainMs = 50;
+/** If methods block the event loop for longer than this, the stored requests are read again before the next call. */
+const blockedMsMax = 500;
 
 /** The dependencies of a scheduler. They are the same for all terms of a process. */
 export interface SchedulerPorts {
@@ -65,14 +70,16 @@ export interface SchedulerPorts {
 
 /** Job requests from the `RequestLog` whose effects go into a single log entry. */
 interface StoredRequests {
-  readonly requests: readonly JobRequest[];
+  readonly requests: readonly TimedRequest[];
+  /** Set if these are the last of the requests that were stored before that mark. */
+  readonly completes: ReadMark | undefined;
   /** Returns what to record in the log entry: these job requests' position in the request log, and the responses. */
   receipt(responses: readonly JobResponse[]): AppliedRequests;
   applied(responses: readonly JobResponse[]): void;
 }
 
 interface PendingRequest {
-  readonly request: JobRequest;
+  readonly request: TimedRequest;
   readonly respond: (response: JobResponse) => void;
 }
 
@@ -96,14 +103,19 @@ interface Round {
  *
  * Only one entry is in flight at a time, so each decision is based on all earlier ones. A start therefore cannot
  * overtake a pause, and no idempotency key is used twice.
+ *
+ * If requests are stored on a server, a `RequestBarrier` keeps due times and calls from overtaking them.
  */
 export class JobScheduler {
   /**
    * True until the job requests that were stored before this leader's term are applied. No run becomes due or starts
    * meanwhile, because such a request may reschedule or cancel it.
    */
-  hasBacklog = false;
+  private hasBacklog = false;
+  private barrier: RequestBarrier | undefined;
   private stored: StoredRequests | undefined;
+  /** The committed starts whose methods have not been called yet, by name, oldest first. */
+  private readonly uncalled = new Map<string, StoredRow>();
   private readonly agenda: JobAgenda;
   private readonly warnings: SchedulerWarnings;
   private readonly pendingRequests = new Map<string, PendingRequest[]>();
@@ -135,7 +147,7 @@ export class JobScheduler {
       ([, one], [, other]) => (one.state.retiredAt ?? 0) - (other.state.retiredAt ?? 0),
     );
     for (const [name, { state }] of byAge)
-      this.agenda.decided(name, state, { needsSlot: false }, this.callOf(name, now));
+      this.agenda.decided(name, state, { needsSlot: false }, this.callOf(name, { now, knownThrough: now }));
     this.reviewAll();
   }
 
@@ -165,6 +177,29 @@ export class JobScheduler {
     this.review(name);
   }
 
+  /**
+   * Makes the scheduler wait for stored requests. It calls `read` when it needs a read of their log, and the reader
+   * reports each read with `beginRead` and `caughtUp`.
+   */
+  awaitStored(read: () => void): void {
+    this.hasBacklog = true;
+    this.barrier = new RequestBarrier(read);
+  }
+
+  beginRead(): ReadMark {
+    const mark = { at: this.ports.clock.epochMs(), sequence: this.sequence - Number(this.pending !== undefined) };
+    this.barrier?.began(mark);
+    return mark;
+  }
+
+  /** Call it when every request that was stored before `mark` has been applied. */
+  caughtUp(mark: ReadMark): void {
+    this.barrier?.passed(mark);
+    if (!this.hasBacklog) return this.wake();
+    this.hasBacklog = false;
+    this.reviewAll();
+  }
+
   /** Processes these job requests together in the next log entry. Wait for `applied` before passing more. */
   decideTogether(stored: StoredRequests): void {
     this.stored = stored;
@@ -190,6 +225,7 @@ export class JobScheduler {
     this.isOver = true;
     this.warnings.flush();
     this.timer?.cancel();
+    for (const [name, row] of this.uncalled) this.own.skip(name, row);
     for (const { name, started, pendingRequests } of this.pending?.decided ?? []) {
       if (started !== undefined) this.own.skip(name, started);
       for (const { respond } of pendingRequests) respond({ kind: 'indeterminate' });
@@ -210,18 +246,22 @@ export class JobScheduler {
   private step(): void {
     if (this.isOver || this.pending !== undefined) return;
     this.timer?.cancel();
+    this.callStarted();
+    if (this.isOver) return;
     const { agenda, coverage } = this;
     const { clock, jobs, ledger, instance, owner } = this.ports;
     this.awaitingInitialPause = this.initialPause.pendingOf(this.awaitingInitialPause, ledger, jobs);
     const stored = this.isPausing ? undefined : this.stored;
     const now = clock.epochMs();
-    this.fillAgenda(now);
+    const knownThrough = this.knownThrough(now, stored?.completes);
+    this.fillAgenda(now, knownThrough);
+    if (agenda.wakeAt <= now) this.barrier?.awaitTime(agenda.wakeAt);
     const id = { term: this.term, sequence: this.sequence + 1 };
     const required = (stored?.requests ?? []).map((request): PendingRequest => ({
       request,
       respond: () => undefined,
     }));
-    const decided = this.decideRound({ ledger, entry: id, instance, owner, now }, required);
+    const decided = this.decideRound({ ledger, entry: id, instance, owner, now, knownThrough }, required);
     // Even a job request that changes nothing goes through the replicated log, so that a deposed leader cannot respond
     // from stale state.
     if (decided.length > 0 || coverage !== undefined || stored !== undefined) {
@@ -235,15 +275,21 @@ export class JobScheduler {
       return this.append(entry);
     }
     if (!agenda.isEmpty) return this.wake();
-    this.after(Math.min(agenda.wakeAt - now, this.reviewAt - clock.now()), () => this.step());
+    this.after(Math.min(agenda.wakeAt > now ? agenda.wakeAt - now : Infinity, this.reviewAt - clock.now()), () =>
+      this.step(),
+    );
     for (const done of this.flushCallbacks.splice(0)) done();
   }
 
-  private fillAgenda(now: number): void {
+  private knownThrough(now: number, mark = this.barrier?.lastPassed): number {
+    return Math.min(now, mark?.at ?? now);
+  }
+
+  private fillAgenda(now: number, knownThrough: number): void {
     const { clock, jobs, ledger } = this.ports;
     if (now < this.lastNow - reviewEveryMs) this.agenda.add(ledger.jobs.keys());
     this.lastNow = now;
-    this.agenda.addDue(now);
+    this.agenda.addDue(knownThrough);
     if (clock.now() < this.reviewAt) return;
     this.reviewAt = clock.now() + reviewEveryMs;
     this.agenda.add(jobs.keys());
@@ -337,6 +383,7 @@ export class JobScheduler {
       declared: this.hasBacklog ? notServing(declared) : declared,
       name,
       isUnrecorded: unrecorded.has(name),
+      isUncalled: this.uncalled.has(name),
       hasRoom: this.agenda.hasRoom,
       ...this.updateOfAttempt(name, runningRowOf(ledger.jobs.get(name)?.state), round.leader.now),
       isBusy: this.own.isBusy(name) || declared?.isFired === true,
@@ -358,8 +405,8 @@ export class JobScheduler {
     round.decided.push({ name, change, started: undefined, responses: [], pendingRequests: [], needsSlot: false });
   }
 
-  private callOf(name: string, now: number): CallState {
-    return { now, isBusy: this.own.isBusy(name), isOverrunning: this.own.isOverrunning(name) };
+  private callOf(name: string, { now, knownThrough }: Pick<CallState, 'now' | 'knownThrough'>): CallState {
+    return { now, knownThrough, isBusy: this.own.isBusy(name), isOverrunning: this.own.isOverrunning(name) };
   }
 
   private updateOfAttempt(
@@ -367,7 +414,7 @@ export class JobScheduler {
     running: StoredRow | undefined,
     now: number,
   ): ReturnType<OtherOwners['updateOf']> {
-    if (running === undefined) return { ended: undefined, runningAt: -Infinity };
+    if (running === undefined || this.uncalled.has(name)) return { ended: undefined, runningAt: -Infinity };
     if (running.ownership?.owner.bootId !== this.ports.owner.bootId) return this.others.updateOf(name, running, now);
     const ended = this.own.endOf(name, running.ownership.start);
     return { ended, runningAt: ended?.outcome === 'notCalled' ? -Infinity : (ended?.endedAt ?? now) };
@@ -376,7 +423,7 @@ export class JobScheduler {
   private addToRound(round: Round, decided: Decided): void {
     const { name, change, pendingRequests } = decided;
     const state = change === undefined ? (this.ports.ledger.jobs.get(name)?.state ?? null) : change.state;
-    this.agenda.decided(name, state, decided, this.callOf(name, round.leader.now));
+    this.agenda.decided(name, state, decided, this.callOf(name, round.leader));
     this.warnings.evaluated(name, state?.problem);
     if (change === undefined && pendingRequests.length === 0) return;
     round.decided.push(decided);
@@ -399,7 +446,7 @@ export class JobScheduler {
       this.warnings.dropped(name, dropped);
       for (const row of change?.rows ?? []) this.ports.recorded(name, row);
       if (change?.state === null || change?.state.isHandler) this.reviewSchedulesOf(name);
-      if (started !== undefined) this.call(name, started, dataOf(started, change?.state));
+      if (started !== undefined) this.committed(name, started);
       responses.forEach((response, offset) => pendingRequests[offset]?.respond(response));
     }
     applied();
@@ -423,13 +470,40 @@ export class JobScheduler {
       .map(({ name }) => name);
   }
 
-  private call(name: string, row: StoredRow, data: string | undefined): void {
-    // The job may have been deleted from the `SchedulerRegistry` while its start was being committed.
-    const job = this.ports.jobs.get(targetOf(name).job);
+  private committed(name: string, started: StoredRow): void {
+    if (this.barrier === undefined) return this.call(name, started);
+    // An earlier start under this name was withdrawn. The new one must not take its place at the head of the queue.
+    this.uncalled.delete(name);
+    this.uncalled.set(name, started);
+  }
+
+  /** Calls the methods of the committed starts that no unapplied request precedes. */
+  private callStarted(): void {
+    const { barrier, uncalled } = this;
+    const { clock, jobs, ledger } = this.ports;
+    const began = clock.now();
+    for (const [name, { ownership }] of uncalled) {
+      if (barrier === undefined || this.isOver) return;
+      if (clock.now() - began > blockedMsMax) return barrier.renew();
+      const { start } = ownership as Ownership;
+      const row = rowOf({ name, start }, ledger);
+      const isServing = jobs.get(targetOf(name).job)?.servedMs !== undefined;
+      if (row !== undefined && isServing && !barrier.covers(start)) return;
+      uncalled.delete(name);
+      if (row !== undefined) this.call(name, row);
+    }
+  }
+
+  private call(name: string, row: StoredRow): void {
+    const { jobs, ledger } = this.ports;
+    const { job: jobName } = targetOf(name);
+    const job = jobs.get(jobName) as RunnableJob;
+    // A handler's pause does not change its schedules, so it has not withdrawn this start.
+    const isPaused = this.barrier !== undefined && ledger.jobs.get(jobName)?.state.paused === true;
     // Check the leader lease again. If this process was frozen, or the previous job blocked the event loop, a new
     // leader may already have recorded this attempt as interrupted.
-    if (job === undefined || job.servedMs === undefined || !this.ports.holdsLease()) this.own.skip(name, row);
-    else this.own.start(job, { name, row, data });
+    if (isPaused || job.servedMs === undefined || !this.ports.holdsLease()) this.own.skip(name, row);
+    else this.own.start(job, { name, row, data: dataOf(row, ledger.jobs.get(name)?.state) });
   }
 
   private after(delayMs: number, run: () => void): void {

@@ -1,0 +1,81 @@
+import { lastDueTime, neverDue } from '../calendar/schedule.js';
+import { unknownCatchUpMs } from './decide-job.js';
+import { JobDraft } from './job-draft.js';
+import type { JobLedger, RecordedJob } from './job-ledger.js';
+import { type JobState, type StoredRow, runningRowOf } from './job-record.js';
+import { type JobResponse, type TimedRequest, decideRequest } from './job-request.js';
+import { settlePauses } from './pauses.js';
+import { type JobTarget, recordName } from './record-name.js';
+
+/** How many history rows a forecast keeps for a job. It needs only the newest, to recognize a missed one-off run. */
+const rowsMax = 16;
+
+/**
+ * A caller's forecast of the job records after the stored requests that no leader has applied yet. It follows the
+ * leader's rules, but assumes that the leader has every job and room for every schedule. It is valid until the ledger
+ * changes.
+ */
+export class ExpectedJobs {
+  private readonly changed = new Map<string, RecordedJob>();
+  private readonly keys = new Map<string, number>();
+  /** When each schedule was last stored. What was due for that caller is due here too, even if its clock is ahead. */
+  private readonly scheduledAt = new Map<string, number>();
+
+  constructor(private readonly ledger: JobLedger) {}
+
+  /** Adds the next stored request, and returns the response that a leader is expected to give. */
+  add(request: TimedRequest, now: number): JobResponse {
+    const { ledger, keys } = this;
+    const name = recordName(request);
+    const draft = this.draftOf(request, now);
+    const response = decideRequest(draft, request, {
+      ledger: {
+        coverage: ledger.coverage,
+        dueAtOf: (run) => keys.get(`${run.key} ${run.job}`) ?? ledger.dueAtOf(run),
+      },
+      isDeclared: true,
+      hasHandler: true,
+      hasRoom: true,
+      catchUpMs: unknownCatchUpMs,
+    });
+    if (request.kind === 'run' && response.kind === 'recorded') keys.set(`${request.key} ${name}`, response.dueAt);
+    if (request.kind === 'schedule') this.scheduledAt.set(name, request.storedAt ?? now);
+    const recorded = this.recordOf(name);
+    const history = [...(recorded?.history.slice(-rowsMax) ?? []), ...draft.rows];
+    if (recorded !== undefined || !draft.state.isUnscheduled) this.changed.set(name, { state: draft.state, history });
+    return response;
+  }
+
+  has(target: JobTarget): boolean {
+    return this.recordOf(recordName(target)) !== undefined;
+  }
+
+  /** Returns the running attempt, or else the oldest waiting run, or else a run that is due but not recorded yet. */
+  currentRunOf(target: JobTarget, now: number): Pick<StoredRow, 'dueAt' | 'key'> | undefined {
+    const draft = this.draftOf(target, now);
+    const { state, nextDueAt: first } = draft;
+    const row = runningRowOf(state) ?? state.open.toSorted((one, other) => one.dueAt - other.dueAt)[0];
+    if (row !== undefined) return { dueAt: row.dueAt, key: row.key };
+    const isDropped = draft.isPaused && !(draft.isHeld && draft.isOnce);
+    const through = draft.isOnce ? Math.max(now, this.scheduledAt.get(recordName(target)) ?? now) : now;
+    if (first > through || isDropped || state.problem !== undefined) return undefined;
+    return { dueAt: lastDueTime(draft.calendar, { first, through }) };
+  }
+
+  private draftOf(target: JobTarget, now: number): JobDraft {
+    const { job, id } = target;
+    const blank: JobState = {
+      ...{ term: 0, schedule: neverDue, settledAt: 0, nextDueAt: null, paused: false, open: [] },
+      ...{ retries: 0, retryDelayMs: 0, historyMax: 1, isUnscheduled: id === undefined ? undefined : true },
+    };
+    const handler = id === undefined ? undefined : (this.recordOf(job)?.state ?? blank);
+    const draft = new JobDraft(this.recordOf(recordName(target)) ?? { state: blank, history: [] }, now, handler);
+    draft.evaluate();
+    settlePauses(draft, { hasRequests: true });
+    return draft;
+  }
+
+  private recordOf(name: string): RecordedJob | undefined {
+    return this.changed.get(name) ?? this.ledger.jobs.get(name);
+  }
+}
