@@ -10,6 +10,8 @@ export const jobGuarantees = {
   'Once a Key': 'A run that was acknowledged with an idempotency key has exactly one history row.',
   'In Time': 'No run starts early or later than allowed, and every job runs again when the faults end.',
   'Stored Requests': 'Stored requests take effect once and in order, before a later leader starts any run.',
+  'Stored Time': 'A stored request takes effect at the time at which it was stored, however late a leader reads it.',
+  'Requests First': 'No method is called before every request that was stored ahead of its start has been applied.',
   'Own Data': 'Every attempt of a run gets the data with which that run was scheduled.',
   'Last Request': 'A schedule is stored, and follows the last request that was made for it.',
   'No Crash': 'A schedule that cannot be evaluated does not end the process.',

@@ -181,10 +181,7 @@ const runMutants = mutantsIn('libs/leader/dist/jobs', shared, [
     description: 'A pending retry starts after the job is paused.',
     rule: 'Pausing a job cancels its pending retries.',
     breaks: 'Paused',
-    edits: [
-      ['core/job-request.js', "draft.endWaiting(() => true, 'paused');", ';'],
-      ['core/decide-job.js', "draft.endWaiting(() => true, 'paused');", ';'],
-    ],
+    edits: [['core/pauses.js', "draft.endWaiting(() => true, 'paused');", ';']],
   },
   {
     name: 'resume-catches-up',
@@ -192,7 +189,7 @@ const runMutants = mutantsIn('libs/leader/dist/jobs', shared, [
     description: 'A due time from within the pause runs when the job is resumed.',
     rule: 'Resuming a job first settles the due times of the pause.',
     breaks: 'Paused',
-    edits: [['core/job-request.js', "draft.miss(now, 'paused');", ';']],
+    edits: [['core/pauses.js', 'draft.missPaused();', ';']],
   },
   {
     name: 'nothing-caught-up',

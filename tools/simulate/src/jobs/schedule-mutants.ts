@@ -53,7 +53,7 @@ export const scheduleMutants = mutantsIn('libs/leader/dist/jobs', shared, [
     description: 'A one-off run that is moved while no leader serves is recorded with the wrong reason.',
     rule: 'A one-off run that is replaced before it starts is recorded as cancelled.',
     breaks: 'Progress',
-    edits: [['core/reschedule.js', 'draft.isOneOff ||', 'false ||']],
+    edits: [['core/reschedule.js', 'draft.handler === undefined ?', 'true ?']],
   },
   {
     name: 'missed-one-off-stays-missed',
@@ -69,7 +69,7 @@ export const scheduleMutants = mutantsIn('libs/leader/dist/jobs', shared, [
     description: 'A pause with hold ends waiting runs and retries.',
     rule: 'A pause with hold keeps waiting runs and retries.',
     breaks: 'Progress',
-    edits: [['core/job-request.js', 'draft.isPaused && !draft.isHeld', 'draft.isPaused']],
+    edits: [['core/pauses.js', 'draft.isPaused && !draft.isHeld', 'draft.isPaused']],
   },
   {
     name: 'hold-misses-one-offs',

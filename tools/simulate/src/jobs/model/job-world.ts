@@ -33,7 +33,7 @@ export function runJobPlan(plan: JobPlan, random: Prng, witness?: Witness): Pick
   try {
     const world = new JobWorld(plan, random, time, witness);
     const counts = world.run();
-    if (plan.reports === 'stored') new RequestWorld(random).run();
+    if (plan.reports === 'stored') new RequestWorld(random, witness?.trace).run();
     return { breach: undefined, counts };
   } catch (error) {
     // Count a RangeError as a crash: `Intl` throws one for an unknown time zone, which would end a real process.

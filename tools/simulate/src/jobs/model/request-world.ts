@@ -1,45 +1,62 @@
 import {
   batchLength,
-  JobLedger,
+  ExpectedJobs,
   type JobRequest,
-  type JobResponse,
   JobRuntime,
   type JobsEntry,
   neverDue,
+  recordName,
   type RequestSource,
   type RunnableJob,
-  type StartedAttempt,
-  type StoredBatch,
-  targetOf,
+  type Schedule,
 } from '@quorumkit/leader/internal/testing';
 import { VirtualClock } from '@quorumkit/raft/internal/testing';
 import type { Prng } from '../../world/prng.js';
 import { GuaranteeViolation } from './guarantee-violation.js';
 import { origin } from './job-plan.js';
+import { RequestChecks, type TimedBatch } from './request-checks.js';
 import { type CommittedLog, SimulatedMember } from './simulated-member.js';
 
-const faultsEndMs = 6000;
-const policy = { catchUpMs: 0, lateMsMax: 1000, retries: 0, retryDelayMs: 0, timeoutMs: undefined, historyMax: 5 };
+const faultsEndMs = 9000;
+const pollMs = 2000;
+const policy = {
+  catchUpMs: 60_000,
+  lateMsMax: 60_000,
+  retries: 0,
+  retryDelayMs: 0,
+  timeoutMs: undefined,
+  historyMax: 1000,
+};
+const cronIds = ['cron-1', 'cron-2'];
+const ids = ['once-1', 'once-2', ...cronIds];
 
 /**
  * Simulates the log in which callers store job requests (schedule, run, pause) even while there is no leader. The
- * leader is killed and restarted from snapshots. The results are compared with a model that applies requests in order.
+ * leader is frozen, killed and restarted from snapshots. `RequestChecks` compares the results with a model.
  */
 export class RequestWorld {
   private readonly time = new VirtualClock();
   private readonly log: CommittedLog = [];
   private readonly member = new SimulatedMember('A', this.time, this.log);
-  /** The job records of an ideal member that applies every log entry immediately. */
-  private readonly ledger = new JobLedger();
-  private readonly stored: StoredBatch[] = [];
+  private readonly stored: TimedBatch[] = [];
+  private readonly checks = new RequestChecks(this.stored);
+  /** The largest error of a caller's clock. */
+  private readonly skewMsMax: number;
   private trimmed = 0;
+  private queries = 0;
   private wake: (() => void) | undefined;
   private term = 0;
-  /** The number of request batches that were stored before the current leader's term. */
-  private backlog = 0;
-  private readonly model = { slot: 0, isPaused: false, data: new Map<string | undefined, string | undefined>() };
 
-  constructor(private readonly random: Prng) {}
+  constructor(
+    private readonly random: Prng,
+    private readonly print?: (line: string) => void,
+  ) {
+    this.skewMsMax = random.pick([0, 0, 0, 0, 2000, 600_000]);
+  }
+
+  private get now(): number {
+    return origin + this.time.now;
+  }
 
   /**
    * Runs the simulation.
@@ -47,46 +64,109 @@ export class RequestWorld {
    * @throws GuaranteeViolation if a check fails.
    */
   run(): void {
-    const { time, random, member, stored, model } = this;
+    const { time, random } = this;
     this.lead();
-    for (let count = 0; count < 25; count++) time.schedule(random.integer(500, faultsEndMs), () => this.store());
-    for (time.runUntil(500); time.now < faultsEndMs; this.lead()) {
-      time.runUntil(time.now + random.integer(1, 900));
-      if (random.chance(0.5)) member.takeSnapshot();
-      member.restart();
-      this.term++;
-      this.wake = undefined;
-      time.runUntil(time.now + random.pick([0, 100, 1500]));
-    }
-    time.runUntil(time.now + 8000);
-    check(model.slot === stored.length, `only ${model.slot} of ${stored.length} slots were applied`);
-    for (const [name, { state }] of this.ledger.jobs)
-      check(state.data === model.data.get(targetOf(name).id), `${name} does not have the data of its last request`);
+    // Each batch has its own instant, so that the model can order it against the due times.
+    for (let atMs = 501; atMs < faultsEndMs; atMs += 4 * random.integer(1, random.pick([10, 200])))
+      time.schedule(atMs, () => this.store(this.generateRequests()));
+    for (this.runAwake(500); time.now < faultsEndMs; this.injectFault()) this.runAwake(random.integer(1, 1200));
+    for (const id of [undefined, ...cronIds]) this.store([{ kind: 'resume', job: 'h', id }]);
+    this.runAwake(pollMs + 1000);
+    if (random.chance(0.2)) this.checkSteadyStream();
+    for (const id of cronIds) this.store([{ kind: 'unschedule', job: 'h', id }]);
+    this.runAwake(pollMs + 4000);
+    this.checks.atRest({ isExact: this.skewMsMax === 0, now: this.now });
+    this.queries = 0;
+    this.runAwake(3 * pollMs);
+    checkProgress(this.queries <= 3, `an idle leader has queried the request log ${this.queries} times in three polls`);
   }
 
-  private store(): void {
-    const { random, stored } = this;
-    const slot = stored.length + 1;
-    const wanted = Array.from({ length: random.integer(1, 3) }, (_, offset): JobRequest => {
-      const target = { job: 'h', id: `user-${random.integer(1, 3)}` };
-      const schedule = { kind: 'once', at: origin + this.time.now + offset + random.pick([0, 0, 600]) } as const;
-      const scheduling = { kind: 'schedule', ...target, schedule, data: String(slot + offset / 10) } as const;
+  private get trace(): ((line: string) => void) | undefined {
+    return this.print && ((line) => this.print?.(`stored requests, at ${this.time.now} ms: ${line}`));
+  }
+
+  private runAwake(forMs: number): void {
+    this.checks.awake.push({ from: this.now, until: this.now + forMs });
+    this.time.runUntil(this.time.now + forMs);
+  }
+
+  private injectFault(): void {
+    const { time, random, member } = this;
+    const until = time.now + random.pick([0, 100, 1500, 3500]);
+    if (random.chance(0.5)) {
+      this.trace?.(`the leader freezes until ${until} ms`);
+      member.frozenUntil = until;
+      return time.runUntil(until);
+    }
+    if (random.chance(0.5)) member.takeSnapshot();
+    this.trace?.(`the leader is killed, and the next one leads at ${until} ms`);
+    member.restart();
+    this.term++;
+    this.wake = undefined;
+    time.runUntil(until);
+    this.lead();
+  }
+
+  /** Checks that a schedule runs although its data changes faster than the leader can read and commit. */
+  private checkSteadyStream(): void {
+    const target = { job: 'h', id: 'cron-1' };
+    const from = this.now + 1000;
+    for (let count = 0; count < 400; count++) {
+      this.store([{ kind: 'schedule', ...target, schedule: everySeconds(1), data: String(count) }]);
+      this.runAwake(10);
+    }
+    const hasRun = this.checks.calls.some(({ name, at }) => name === recordName(target) && at > from);
+    checkProgress(hasRun, 'a schedule has not run during a steady stream of requests');
+  }
+
+  private generateRequests(): readonly JobRequest[] {
+    const { random, now } = this;
+    const slot = this.stored.length + 1;
+    const id = random.pick(ids);
+    const current = this.expectedJobs().currentRunOf({ job: 'h', id }, now);
+    if (current !== undefined && random.chance(0.3)) return [{ kind: 'cancel', job: 'h', id, ...current }];
+    const wanted = ids.slice(ids.indexOf(id)).slice(0, random.integer(1, 3));
+    const requests = wanted.map((each): JobRequest => {
+      const target = { job: 'h', id: each };
+      const isCron = cronIds.includes(each);
+      const at = now + random.pick([0, 0, 401, 1202]);
+      const schedule = isCron ? everySeconds(random.integer(1, 2)) : ({ kind: 'once', at } as const);
+      const scheduling = { kind: 'schedule', ...target, schedule, data: String(slot) } as const;
+      const paused = isCron && random.chance(0.5) ? target : { job: 'h' };
       return random.pick<JobRequest>([
-        ...[scheduling, scheduling, scheduling],
+        ...[scheduling, scheduling, scheduling, scheduling],
         { kind: 'unschedule', ...target },
-        { kind: 'run', ...target, key: `key-${slot}-${offset}` },
-        { kind: random.pick(['pause', 'resume', 'resume'] as const), job: 'h' },
+        { kind: 'run', ...target, key: `key-${slot}` },
+        { kind: 'pause', ...paused, hold: random.chance(0.3) || undefined },
+        { kind: 'resume', ...paused },
+        { kind: 'resume', ...paused },
       ]);
     });
-    stored.push({ log: 'log', slot, id: `log-${slot}`, storedAt: 0, requests: wanted.slice(0, batchLength(wanted)) });
+    return requests.slice(0, batchLength(requests));
+  }
+
+  private expectedJobs(): ExpectedJobs {
+    const expected = new ExpectedJobs(this.checks.ledger);
+    for (const { requests, storedAt } of this.stored.slice(this.checks.applied))
+      for (const request of requests) expected.add({ ...request, storedAt }, this.now);
+    return expected;
+  }
+
+  private store(requests: readonly JobRequest[]): void {
+    const { random, stored, skewMsMax, now: at } = this;
+    const slot = stored.length + 1;
+    // A cancel was aimed by the exact clock, and a caller uses one clock for both.
+    const storedAt = requests[0]?.kind === 'cancel' ? at : at + random.integer(-skewMsMax, skewMsMax);
+    const dated = requests.map((request) => (request.kind === 'run' ? { ...request, dueAt: storedAt } : request));
+    stored.push({ log: 'log', slot, id: `log-${slot}`, at, storedAt, requests: dated });
+    this.trace?.(`slot ${slot} has ${JSON.stringify(dated)}`);
     // The notification that wakes the leader for a newly stored request may be lost.
-    if (random.chance(0.8)) this.wake?.();
+    if (random.chance(0.8)) this.member.defer(() => this.wake?.());
   }
 
   private lead(): void {
     const { member, random } = this;
     const term = ++this.term;
-    this.backlog = this.stored.length;
     this.commit(term);
     member.apply();
     const job: RunnableJob = {
@@ -96,7 +176,8 @@ export class RequestWorld {
       isStopped: false,
       servedMs: 0,
       call: (attempt, settled) => {
-        this.called(attempt);
+        this.trace?.(`called: ${attempt.name} for ${attempt.row.key ?? attempt.row.dueAt - origin}`);
+        this.checks.called(attempt, this.now);
         member.defer(() => settled({ outcome: 'done' }));
         return () => undefined;
       },
@@ -136,53 +217,46 @@ export class RequestWorld {
 
   private source(): RequestSource {
     const { random, stored, member } = this;
-    const respond = <T>(callback: (result: T | undefined) => void, result: () => T): void =>
-      this.later(() => callback(random.chance(0.1) ? undefined : result()));
+    // The server answers at some moment between the query and the arrival of its response.
+    const respond = <T>(callback: (result: T | undefined) => void, query: () => T): void => {
+      this.queries++;
+      this.later(() => {
+        const result = this.time.now < faultsEndMs && random.chance(0.1) ? undefined : query();
+        this.later(() => callback(result));
+      });
+    };
     const poll = (): void => {
       this.wake?.();
-      member.setTimer(this.time.now + 2000, poll);
+      member.setTimer(this.time.now + pollMs, poll);
     };
     member.defer(poll);
     return {
       watch: (wake) => (this.wake = wake),
       last: (callback) => respond(callback, () => ({ log: 'log', slot: stored.length })),
-      read: (from, callback) => respond(callback, () => stored.slice(Math.max(from - 1, this.trimmed)).slice(0, 4)),
+      read: (from, callback) =>
+        respond(callback, () => stored.slice(Math.max(from - 1, this.trimmed)).slice(0, random.pick([2, 64]))),
       applied: (_, through) => void (random.chance(0.2) && (this.trimmed = through - 1)),
     };
   }
 
   private later(run: () => void): void {
-    this.member.setTimer(this.time.now + this.random.integer(1, 60), run);
+    this.member.setTimer(this.time.now + this.random.integer(1, 30), run);
   }
 
   private commit(term: number, entry?: JobsEntry): void {
     this.log.push(entry === undefined ? { term } : { term, entry });
-    this.ledger.apply(term, entry);
-    for (const { id, answers: responses } of entry?.requests?.results ?? []) {
-      const batch = this.stored[this.model.slot++];
-      check(id === batch?.id, `${id} was applied instead of ${batch?.id}`);
-      for (const [offset, request] of (batch?.requests ?? []).entries()) this.decided(request, responses[offset]);
-    }
-  }
-
-  private decided(request: JobRequest, response: JobResponse | undefined): void {
-    const { model } = this;
-    const { kind, id } = request;
-    const isAccepted = kind !== 'run' || (model.data.has(id) && !model.isPaused);
-    check(
-      (response?.kind === 'recorded') === isAccepted,
-      `${kind} of ${id} has the result ${JSON.stringify(response)}`,
-    );
-    if (request.kind === 'schedule') model.data.set(id, request.data);
-    if (kind === 'unschedule') model.data.delete(id);
-    if (kind === 'pause' || kind === 'resume') model.isPaused = kind === 'pause';
-  }
-
-  private called({ name }: StartedAttempt): void {
-    check(this.model.slot >= this.backlog, `${name} started before the requests of earlier terms were applied`);
+    if (entry?.requests !== undefined) this.trace?.(`applied through slot ${entry.requests.slot}`);
+    for (const { name, rows, state } of entry?.changes ?? [])
+      for (const { key, dueAt, reason, outcome } of [...rows, ...(state?.open ?? [])])
+        this.trace?.(`committed: ${name} for ${key ?? dueAt - origin} is ${reason ?? outcome}`);
+    this.checks.committed(term, entry, this.now);
   }
 }
 
-function check(holds: boolean, otherwise: string): void {
-  if (!holds) throw new GuaranteeViolation('Stored Requests', otherwise);
+function everySeconds(seconds: number): Schedule {
+  return { kind: 'cron', expression: `*/${seconds} * * * * *`, zone: 0 };
+}
+
+function checkProgress(holds: boolean, otherwise: string): void {
+  if (!holds) throw new GuaranteeViolation('Progress', otherwise);
 }
