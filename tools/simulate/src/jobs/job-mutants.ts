@@ -20,7 +20,7 @@ const runMutants = mutantsIn('libs/leader/dist/jobs', shared, [
     breaks: 'Recorded Start',
     edits: [
       ['scheduling/job-scheduler.js', 'if (!this.ports.holdsLease())', 'if (false)'],
-      ['scheduling/job-scheduler.js', ' || !this.ports.holdsLease()', ''],
+      ['scheduling/method-calls.js', ' || !this.ports.holdsLease()', ''],
     ],
   },
   {
@@ -29,7 +29,7 @@ const runMutants = mutantsIn('libs/leader/dist/jobs', shared, [
     description: 'A leader calls the method after it has stopped serving.',
     rule: 'No run starts during a leadership transfer.',
     breaks: 'Recorded Start',
-    edits: [['scheduling/job-scheduler.js', 'job.servedMs === undefined', 'false']],
+    edits: [['scheduling/method-calls.js', 'job.servedMs === undefined', 'false']],
   },
   {
     name: 'two-entries-at-once',

@@ -2,7 +2,6 @@ import { mutantsIn } from '../mutants/mutant.js';
 
 const shared = { source: 'docs/internals/protocols.md#how-job-requests-reach-the-leader', breaks: 'Stored Requests' };
 const feed = 'requests/request-feed.js';
-const scheduler = 'scheduling/job-scheduler.js';
 
 export const requestMutants = mutantsIn('libs/leader/dist/jobs', shared, [
   {
@@ -42,7 +41,7 @@ export const requestMutants = mutantsIn('libs/leader/dist/jobs', shared, [
     description: 'A leader that has stalled records due times before it reads the requests that were stored meanwhile.',
     rule: 'A due time is recorded only when the requests that were stored before it are applied.',
     breaks: 'Stored Time',
-    edits: [[scheduler, 'Math.min(now, mark?.at ?? now)', 'now']],
+    edits: [['scheduling/job-scheduler.js', 'Math.min(now, mark?.at ?? now)', 'now']],
   },
   {
     name: 'handler-remembers-one-pause',
@@ -70,7 +69,7 @@ export const requestMutants = mutantsIn('libs/leader/dist/jobs', shared, [
     description: 'A method is called although its handler was paused after the start was decided.',
     rule: "The leader checks the handler's pause again before it calls the method.",
     breaks: 'Requests First',
-    edits: [[scheduler, 'isPaused || job.servedMs', 'job.servedMs']],
+    edits: [['scheduling/method-calls.js', 'ledger.jobs.get(job)?.state.paused', 'false']],
   },
   {
     name: 'every-request-restarts',

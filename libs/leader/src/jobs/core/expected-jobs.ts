@@ -9,6 +9,18 @@ import { type JobTarget, recordName } from './record-name.js';
 
 /** How many history rows a forecast keeps for a job. It needs only the newest, to recognize a missed one-off run. */
 const rowsMax = 16;
+/** Stands in for a job that no leader has recorded yet. */
+const blankJob: JobState = {
+  term: 0,
+  schedule: neverDue,
+  settledAt: 0,
+  nextDueAt: null,
+  paused: false,
+  open: [],
+  retries: 0,
+  retryDelayMs: 0,
+  historyMax: 1,
+};
 
 /**
  * A caller's forecast of the job records after the stored requests that no leader has applied yet. It follows the
@@ -64,11 +76,8 @@ export class ExpectedJobs {
 
   private draftOf(target: JobTarget, now: number): JobDraft {
     const { job, id } = target;
-    const blank: JobState = {
-      ...{ term: 0, schedule: neverDue, settledAt: 0, nextDueAt: null, paused: false, open: [] },
-      ...{ retries: 0, retryDelayMs: 0, historyMax: 1, isUnscheduled: id === undefined ? undefined : true },
-    };
-    const handler = id === undefined ? undefined : (this.recordOf(job)?.state ?? blank);
+    const blank = id === undefined ? blankJob : { ...blankJob, isUnscheduled: true as const };
+    const handler = id === undefined ? undefined : (this.recordOf(job)?.state ?? blankJob);
     const draft = new JobDraft(this.recordOf(recordName(target)) ?? { state: blank, history: [] }, now, handler);
     draft.evaluate();
     settlePauses(draft, { hasRequests: true });

@@ -62,7 +62,7 @@ export interface Ownership {
   readonly isCancelled?: true;
 }
 
-/** A pause of a `@LeaderJob` handler that has ended. It covers the due times after `from`, up to and including `until`. */
+/** An earlier pause of a `@LeaderJob` handler. It covers the due times after `from`, up to and including `until`. */
 export interface EndedPause {
   readonly from: number;
   readonly until: number;

@@ -261,6 +261,60 @@ describe('job requests (schedule, pause, run) that instances send to the leader 
   });
 });
 
+describe('the results of job requests that no leader has answered', () => {
+  async function startApis() {
+    const worker = await startWorker({}, await freePort());
+    const [{ jobs }, { jobs: other }] = [await startApi(), await startApi()];
+    await jobs.schedule('mail', { id: 'known', at: nextWeek, data: 'manual' });
+    await worker.stop();
+    return { jobs, other };
+  }
+
+  it('include the stored requests of every instance, and a cancel affects only the run that it found', async () => {
+    const { jobs, other } = await startApis();
+    const [known, due] = [{ id: 'known' }, { id: 'due' }];
+    await jobs.schedule('mail', { ...due, at: new Date(), data: 'today' });
+    await jobs.run('mail', { ...known, key: 'first' });
+
+    const cancelled = [await other.cancel('mail', due), await other.cancel('mail', due)];
+    const inOrder = await Promise.all([
+      other.cancel('mail', known),
+      other.cancel('mail', known),
+      other.run('mail', { ...known, key: 'second' }).then(({ replayed }) => replayed),
+      other.run('mail', { ...known, key: 'second' }).then(({ replayed }) => replayed),
+    ]);
+    const next = await startWorker({}, await freePort());
+    await until(() => sent.length > 0);
+
+    expect([cancelled, inOrder]).toEqual([
+      [true, false],
+      [true, false, false, true],
+    ]);
+    expect(await next.jobs.history('mail', due)).toMatchObject([{ reason: 'cancelled' }]);
+    expect(await next.jobs.history('mail', known)).toMatchObject([{ key: 'second' }, { reason: 'cancelled' }]);
+    expect(sent).toEqual(['known manual']);
+  });
+
+  it('show whether a schedule exists by then', async () => {
+    const { jobs, other } = await startApis();
+    await jobs.schedule('mail', { id: 'stored', at: nextWeek });
+
+    const future = await other.cancel('mail', { id: 'stored' });
+    const removed = await Promise.all(['known', 'known', 'stored', 'never'].map((id) => other.unschedule('mail', id)));
+
+    expect([future, removed]).toEqual([false, [true, false, true, false]]);
+    await expect(other.cancel('mail', { id: 'never' })).rejects.toMatchObject({ name: 'UnknownJobError' });
+  });
+
+  it('are not false for a cancel that cannot read the stored requests', async () => {
+    await startWorker({}, await freePort());
+    const { jobs } = await startApi({ limits: { deadlineMs: 200 } });
+    engine.open('main.requests').read = () => Promise.reject(new Error('timed out'));
+
+    await expect(jobs.cancel('mail', { id: 'user-1' })).rejects.toMatchObject({ name: 'NoLeaderError' });
+  });
+});
+
 describe('job requests with embedded Raft', () => {
   async function startGroup() {
     const ports = [await freePort(), await freePort(), await freePort()];
@@ -289,6 +343,19 @@ describe('job requests with embedded Raft', () => {
 
     expect(rejections).toBeGreaterThan(0);
     expect((await follower?.jobs.list())?.at(-1)).toMatchObject({ id: 'user-1', data: 15 });
+  });
+
+  it('take effect in order if a cancel follows calls that are not awaited', async () => {
+    const { follower } = await startGroup();
+    const target = { id: 'user-1' };
+    await follower?.jobs.pause('mail', { hold: true });
+
+    const [, cancelled] = await Promise.all([
+      follower?.jobs.schedule('mail', { ...target, at: new Date() }),
+      follower?.jobs.cancel('mail', target),
+    ]);
+
+    expect([cancelled, await follower?.jobs.history('mail', target)]).toMatchObject([true, [{ reason: 'cancelled' }]]);
   });
 
   it('are sent to the leader in batches over a persistent connection', async () => {

@@ -52,16 +52,18 @@ export interface RunOptions extends JobTargetOptions {
  * A read reflects every change that a leader recorded before it. If that cannot be confirmed within one second, the
  * read returns this instance's local copy instead.
  *
- * A method that changes a job resolves when the change is in the log. On PostgreSQL and etcd, it also resolves while
- * there is no leader: the request is then stored, and the next leader applies it before it starts any run. It is safe to
- * repeat the call after an `IndeterminateError`, provided that a repeated `run` has the same `key`.
+ * A method that changes a job resolves when the change is durable. It is safe to repeat the call after an
+ * `IndeterminateError`, provided that a repeated `run` has the same `key`.
  *
  * The calls of one process take effect in the order in which it made them, even if it does not await each one. Every
  * method accepts the option `group`, which is required if two groups have a job with the same name.
  *
- * A stored request resolves once the group has been without a leader for 1.5 s. Until a leader applies it, `list` and
- * `history` do not show it, and `unschedule` and `cancel` resolve to true. If the leader then rejects it, the leader
- * logs a warning and increments `leader_job_requests_rejected_total`. At most 20,000 requests can wait for a leader.
+ * On PostgreSQL and etcd, a request is stored on the server. It takes effect as of that time, and before the leader
+ * calls the method for any start that it records later. The call waits for the leader's result. It resolves without one
+ * if the group has had no leader for 1.5 s, if the leader has applied no request for 3 s, or at `limits.deadlineMs`.
+ *
+ * Until a leader applies a stored request, `list` and `history` do not show it. If the leader then rejects it, the
+ * leader logs a warning and increments `leader_job_requests_rejected_total`. At most 20,000 requests can wait.
  *
  * With embedded Raft, requests go to the leader's URL, and fail with `NoLeaderError` if there is no leader for 5 s.
  */
@@ -144,6 +146,9 @@ export class LeaderJobs {
   /**
    * Removes a schedule and its waiting runs. A running attempt may finish, but it is not retried. To abort that
    * attempt, call `cancel` first. Resolves to false if the schedule did not exist.
+   *
+   * If no leader responds, the result states whether the schedule exists after the requests that were stored earlier,
+   * assuming that a leader accepts them. It is true if those requests cannot be read in time.
    */
   async unschedule(name: string, id: string, { group }: JobGroupOptions = {}): Promise<boolean> {
     return !(await this.request({ kind: 'unschedule', job: name, id }, group)).replayed;
@@ -181,8 +186,15 @@ export class LeaderJobs {
    * Aborts the signal of the running attempt, on whichever instance it runs, and prevents its retries. If no attempt is
    * running, it cancels the first waiting run. Resolves to false if there was no run to cancel.
    *
+   * A run counts as waiting as soon as it is due or its `run` request is stored, even if no leader has seen it. The
+   * call chooses one run and never affects another. If no leader responds, true means that the cancellation of that run
+   * is stored: the run may have ended already, but it does not start again.
+   *
    * A cancelled run has the outcome `running` until its method returns or throws. A method that ignores its signal runs
-   * to completion, and its outcome is `done`. Future due times are not affected.
+   * to completion, and its outcome is `done`. Future due times are not affected: use `unschedule` for those.
+   *
+   * @throws `UnknownJobError` if there is no such job or schedule.
+   * @throws `NoLeaderError` if neither a leader nor the log's server responded. Nothing was changed.
    */
   async cancel(name: string, { id, group }: JobTargetOptions = {}): Promise<boolean> {
     // The outbox chooses the run, so the due time only serves to validate the name and the id.

@@ -113,19 +113,21 @@ export class RequestFeed {
   }
 
   private apply(cursor: Cursor, pass: Pass): void {
-    const batches = leadingBatches(this.unapplied);
+    const batches = leadingBatches(this.unapplied).map((batch): StoredBatch => {
+      const storedAt = Math.max(batch.storedAt, this.passedAt);
+      return { ...batch, requests: batch.requests.map((request) => ({ ...request, storedAt })) };
+    });
     const last = batches.at(-1);
     if (last === undefined) return cursor.next > pass.end ? this.endPass(pass.mark) : this.read(cursor, pass.mark);
     this.unapplied = this.unapplied.slice(batches.length);
-    const storedAt = new Map(batches.flatMap((batch) => batch.requests.map((request) => [request, batch.storedAt])));
-    const stored = [...storedAt.keys()];
+    const stored = batches.flatMap(({ requests }) => requests);
     // Validate the job requests, because a later release may have stored request types that this one does not know.
     const invalid = new Map(stored.flatMap((request) => problemOf(request)));
     const valid = stored.filter((request) => !invalid.has(request));
     const responseTo = (request: JobRequest, responses: readonly JobResponse[]): JobResponse =>
       invalid.get(request) ?? (responses[valid.indexOf(request)] as JobResponse);
     this.scheduler.decideTogether({
-      requests: valid.map((request) => ({ ...request, storedAt: Math.max(storedAt.get(request) ?? 0, this.passedAt) })),
+      requests: valid,
       completes: last.slot >= pass.end ? pass.mark : undefined,
       receipt: (responses) => ({
         log: last.log,

@@ -13,20 +13,18 @@ import {
   type JobCoverage,
   type JobState,
   type JobsEntry,
-  type Ownership,
   type StoredRow,
   bytesOf,
-  dataOf,
   runningRowOf,
 } from '../core/job-record.js';
 import type { JobResponse, JobRequest, TimedRequest } from '../core/job-request.js';
 import { recordName, targetOf } from '../core/record-name.js';
-import { rowOf } from '../ownership/attempt-report.js';
 import type { OtherOwners } from '../ownership/other-owners.js';
 import type { OwnAttempts, RunnableJob } from '../ownership/own-attempts.js';
 import { type CallState, JobAgenda } from './job-agenda.js';
 import { SchedulerWarnings } from './scheduler-warnings.js';
 import { InitialPause } from './initial-pause.js';
+import { MethodCalls } from './method-calls.js';
 import { type ReadMark, RequestBarrier } from './request-barrier.js';
 
 /** These three limits bound the size of one log entry, and how long building it blocks the event loop. */
@@ -41,8 +39,6 @@ const requestsMax = 256;
  */
 const reviewEveryMs = 1000;
 const tryAgainMs = 50;
-/** If methods block the event loop for longer than this, the stored requests are read again before the next call. */
-const blockedMsMax = 500;
 
 /** The dependencies of a scheduler. They are the same for all terms of a process. */
 export interface SchedulerPorts {
@@ -114,8 +110,7 @@ export class JobScheduler {
   private hasBacklog = false;
   private barrier: RequestBarrier | undefined;
   private stored: StoredRequests | undefined;
-  /** The committed starts whose methods have not been called yet, by name, oldest first. */
-  private readonly uncalled = new Map<string, StoredRow>();
+  private readonly calls: MethodCalls;
   private readonly agenda: JobAgenda;
   private readonly warnings: SchedulerWarnings;
   private readonly pendingRequests = new Map<string, PendingRequest[]>();
@@ -139,6 +134,7 @@ export class JobScheduler {
     private readonly own: OwnAttempts,
     private readonly others: OtherOwners,
   ) {
+    this.calls = new MethodCalls(ports, own);
     this.agenda = new JobAgenda(ports.schedulesMax);
     this.warnings = new SchedulerWarnings(ports);
     this.initialPause = ports.initialPause ?? new InitialPause();
@@ -225,7 +221,7 @@ export class JobScheduler {
     this.isOver = true;
     this.warnings.flush();
     this.timer?.cancel();
-    for (const [name, row] of this.uncalled) this.own.skip(name, row);
+    this.calls.end();
     for (const { name, started, pendingRequests } of this.pending?.decided ?? []) {
       if (started !== undefined) this.own.skip(name, started);
       for (const { respond } of pendingRequests) respond({ kind: 'indeterminate' });
@@ -246,7 +242,8 @@ export class JobScheduler {
   private step(): void {
     if (this.isOver || this.pending !== undefined) return;
     this.timer?.cancel();
-    this.callStarted();
+    if (this.barrier !== undefined) this.calls.release(this.barrier);
+    // A method may have ended the term.
     if (this.isOver) return;
     const { agenda, coverage } = this;
     const { clock, jobs, ledger, instance, owner } = this.ports;
@@ -255,13 +252,13 @@ export class JobScheduler {
     const now = clock.epochMs();
     const knownThrough = this.knownThrough(now, stored?.completes);
     this.fillAgenda(now, knownThrough);
-    if (agenda.wakeAt <= now) this.barrier?.awaitTime(agenda.wakeAt);
     const id = { term: this.term, sequence: this.sequence + 1 };
     const required = (stored?.requests ?? []).map((request): PendingRequest => ({
       request,
       respond: () => undefined,
     }));
     const decided = this.decideRound({ ledger, entry: id, instance, owner, now, knownThrough }, required);
+    if (agenda.wakeAt <= now) this.barrier?.awaitTime(agenda.wakeAt);
     // Even a job request that changes nothing goes through the replicated log, so that a deposed leader cannot respond
     // from stale state.
     if (decided.length > 0 || coverage !== undefined || stored !== undefined) {
@@ -383,7 +380,7 @@ export class JobScheduler {
       declared: this.hasBacklog ? notServing(declared) : declared,
       name,
       isUnrecorded: unrecorded.has(name),
-      isUncalled: this.uncalled.has(name),
+      isUncalled: this.calls.isWaiting(name),
       hasRoom: this.agenda.hasRoom,
       ...this.updateOfAttempt(name, runningRowOf(ledger.jobs.get(name)?.state), round.leader.now),
       isBusy: this.own.isBusy(name) || declared?.isFired === true,
@@ -414,7 +411,7 @@ export class JobScheduler {
     running: StoredRow | undefined,
     now: number,
   ): ReturnType<OtherOwners['updateOf']> {
-    if (running === undefined || this.uncalled.has(name)) return { ended: undefined, runningAt: -Infinity };
+    if (running === undefined || this.calls.isWaiting(name)) return { ended: undefined, runningAt: -Infinity };
     if (running.ownership?.owner.bootId !== this.ports.owner.bootId) return this.others.updateOf(name, running, now);
     const ended = this.own.endOf(name, running.ownership.start);
     return { ended, runningAt: ended?.outcome === 'notCalled' ? -Infinity : (ended?.endedAt ?? now) };
@@ -446,7 +443,8 @@ export class JobScheduler {
       this.warnings.dropped(name, dropped);
       for (const row of change?.rows ?? []) this.ports.recorded(name, row);
       if (change?.state === null || change?.state.isHandler) this.reviewSchedulesOf(name);
-      if (started !== undefined) this.committed(name, started);
+      if (started !== undefined && this.barrier === undefined) this.calls.call(name, started);
+      else if (started !== undefined) this.calls.callAfterRequests(name, started);
       responses.forEach((response, offset) => pendingRequests[offset]?.respond(response));
     }
     applied();
@@ -468,42 +466,6 @@ export class JobScheduler {
       .map(([name, { state }]) => ({ name, dueAt: state.open[0]?.dueAt ?? state.nextDueAt ?? Number.MAX_VALUE }))
       .sort((one, other) => one.dueAt - other.dueAt)
       .map(({ name }) => name);
-  }
-
-  private committed(name: string, started: StoredRow): void {
-    if (this.barrier === undefined) return this.call(name, started);
-    // An earlier start under this name was withdrawn. The new one must not take its place at the head of the queue.
-    this.uncalled.delete(name);
-    this.uncalled.set(name, started);
-  }
-
-  /** Calls the methods of the committed starts that no unapplied request precedes. */
-  private callStarted(): void {
-    const { barrier, uncalled } = this;
-    const { clock, jobs, ledger } = this.ports;
-    const began = clock.now();
-    for (const [name, { ownership }] of uncalled) {
-      if (barrier === undefined || this.isOver) return;
-      if (clock.now() - began > blockedMsMax) return barrier.renew();
-      const { start } = ownership as Ownership;
-      const row = rowOf({ name, start }, ledger);
-      const isServing = jobs.get(targetOf(name).job)?.servedMs !== undefined;
-      if (row !== undefined && isServing && !barrier.covers(start)) return;
-      uncalled.delete(name);
-      if (row !== undefined) this.call(name, row);
-    }
-  }
-
-  private call(name: string, row: StoredRow): void {
-    const { jobs, ledger } = this.ports;
-    const { job: jobName } = targetOf(name);
-    const job = jobs.get(jobName) as RunnableJob;
-    // A handler's pause does not change its schedules, so it has not withdrawn this start.
-    const isPaused = this.barrier !== undefined && ledger.jobs.get(jobName)?.state.paused === true;
-    // Check the leader lease again. If this process was frozen, or the previous job blocked the event loop, a new
-    // leader may already have recorded this attempt as interrupted.
-    if (isPaused || job.servedMs === undefined || !this.ports.holdsLease()) this.own.skip(name, row);
-    else this.own.start(job, { name, row, data: dataOf(row, ledger.jobs.get(name)?.state) });
   }
 
   private after(delayMs: number, run: () => void): void {

@@ -37,7 +37,7 @@ export class RequestBarrier {
     if (this.lastBegun.at < at) this.read();
   }
 
-  /** Returns whether every request that was stored before this entry has been applied, and asks for a read if needed. */
+  /** Returns whether all requests that were stored before this entry are applied, and asks for a read if needed. */
   covers({ sequence }: EntryId): boolean {
     if (this.lastBegun.sequence < sequence) this.read();
     return this.lastPassed !== this.outdated && this.lastPassed.sequence >= sequence;
