@@ -1,0 +1,61 @@
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import type { JobRow } from '@quorumkit/leader';
+import { hasEtcd, hasPostgres, startEtcd, startPostgres } from '@quorumkit/leader/internal/testing';
+import { JobFleet } from './programs/job-fleet.js';
+
+jest.setTimeout(180_000);
+
+const engines = [
+  ['PostgreSQL', hasPostgres, startPostgres],
+  ['etcd', hasEtcd, startEtcd],
+] as const;
+
+let fleet: JobFleet;
+afterEach(() => fleet.dispose());
+
+for (const [engine, isInstalled, startServer] of engines) {
+  (isInstalled ? describe : describe.skip)(`job requests that are stored on ${engine}`, () => {
+    it('resolve while the leader is frozen, and take effect before it calls a method [needs POSIX signals]', async () => {
+      fleet = await JobFleet.on(await startServer());
+      // The lease outlasts the freeze, so the same leader continues afterwards.
+      const leaseMs = 60_000;
+      const [api, worker] = await Promise.all([
+        fleet.start('a', { has: [], lead: false, leaseMs }),
+        fleet.start('b', { leaseMs }),
+      ]);
+      await fleet.leaderAmong([worker]);
+      const call = (method: string, ...args: unknown[]) => api.call('jobs', method, 'digest', ...args);
+      const nextWeek = new Date(Date.now() + 7 * 86_400_000);
+      await fleet.until('the handler is known', async () => (await api.call<unknown[]>('jobs', 'list')).length > 0);
+      const ids = ['postponed', 'unscheduled', 'paused', 'cancelled', 'kept'];
+      // The runs are overdue and held, so the leader starts them as soon as it has read the resume.
+      await call('pause', { hold: true });
+      await Promise.all(ids.map((id) => call('schedule', { id, at: new Date(), data: 'today' })));
+      worker.signal('SIGSTOP');
+
+      const [, , unscheduled, unknown, , cancelled] = await Promise.all([
+        call('resume'),
+        call('schedule', { id: 'postponed', at: nextWeek }),
+        call('unschedule', 'unscheduled'),
+        call('unschedule', 'unknown'),
+        call('pause', { id: 'paused' }),
+        call('cancel', { id: 'cancelled' }),
+      ]);
+      worker.signal('SIGCONT');
+      const outcomes = async () =>
+        ((await call('history')) as JobRow[]).map(({ id, outcome, reason }) => `${id} ${reason ?? outcome}`).sort();
+      await fleet.until('all runs have ended', async () => !/waiting|running/.test((await outcomes()).join()));
+
+      expect({ unscheduled, unknown, cancelled }).toEqual({ unscheduled: true, unknown: false, cancelled: true });
+      expect(await outcomes()).toEqual([
+        'cancelled cancelled',
+        'kept done',
+        'paused paused',
+        'postponed cancelled',
+        'unscheduled cancelled',
+      ]);
+      await fleet.until('the call is reported', () => worker.events.includes('digest kept today'));
+      expect(worker.events.filter((event) => event.startsWith('digest'))).toEqual(['digest kept today']);
+    });
+  });
+}
