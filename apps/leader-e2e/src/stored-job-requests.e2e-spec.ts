@@ -57,5 +57,31 @@ for (const [engine, isInstalled, startServer] of engines) {
       await fleet.until('the call is reported', () => worker.events.includes('digest kept today'));
       expect(worker.events.filter((event) => event.startsWith('digest'))).toEqual(['digest kept today']);
     });
+
+    it('take effect as of their time if the worker starts later [needs POSIX signals]', async () => {
+      fleet = await JobFleet.on(await startServer());
+      const [api, first] = await Promise.all([fleet.start('a', { has: [], lead: false }), fleet.start('b')]);
+      const call = (method: string, ...args: unknown[]) => api.call('jobs', method, 'digest', ...args);
+      await fleet.until('the handler is known', async () => (await api.call<unknown[]>('jobs', 'list')).length > 0);
+      first.signal('SIGTERM');
+      await first.exited;
+
+      await call('schedule', { id: 'before', at: new Date(), data: 'today' });
+      await call('pause');
+      await call('schedule', { id: 'during', at: new Date(), data: 'today' });
+      await call('resume');
+      await call('schedule', { id: 'cron', cron: '* * * * * *', timeZone: 'UTC', data: 'often' });
+      const dueBy = Date.now() + 1000;
+      await fleet.until('the cron schedule has been due', () => Date.now() > dueBy);
+      const { events } = await fleet.start('b');
+      await fleet.until(
+        'both have run',
+        () => events.includes('digest before today') && events.includes('digest cron often'),
+      );
+
+      expect(await call('history', { id: 'during' })).toMatchObject([{ reason: 'paused' }]);
+      const oldest = ((await call('history', { id: 'cron' })) as JobRow[]).at(-1);
+      expect(oldest?.dueAt.getTime()).toBeLessThanOrEqual(dueBy);
+    });
   });
 }
