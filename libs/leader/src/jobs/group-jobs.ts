@@ -18,7 +18,7 @@ import { JobLedger } from './core/job-ledger.js';
 import type { AttemptOwner, JobsEntry, StoredRow } from './core/job-record.js';
 import type { JobResponse, JobCaller, JobReceipt, JobRequest } from './core/job-request.js';
 import { type JobTarget, recordName, targetOf } from './core/record-name.js';
-import { InterventionLog } from './intervention-log.js';
+import { type Intervention, InterventionLog } from './intervention-log.js';
 import { jobCalls } from './job-calls.js';
 import { JobLists } from './job-lists.js';
 import type { JobObserver, ObservedRun } from './job-observers.js';
@@ -33,7 +33,7 @@ import { replicatedJobs } from './replicated-jobs.js';
 import { RejectionLog } from './requests/rejection-log.js';
 import type { RequestChannel, RequestChannelPorts } from './requests/request-channel.js';
 import { rejectionOf } from './requests/request-errors.js';
-import { RequestOutbox } from './requests/request-outbox.js';
+import { type OwnRequests, RequestOutbox } from './requests/request-outbox.js';
 import { showRow } from './show-job.js';
 import { InitialPause } from './scheduling/initial-pause.js';
 import { WaitingRequests } from './waiting-requests.js';
@@ -362,14 +362,15 @@ export class GroupJobs {
    *
    * @throws GroupStoppedError
    */
-  get outbox(): Pick<RequestOutbox, 'send'> {
+  get outbox(): OwnRequests {
     const { replica, outbox } = this.running;
+    const watch = (request: Intervention, receipt: Promise<JobReceipt>): Promise<JobReceipt> => {
+      if (replica.leadership.untimed(receipt)) this.warnOfSlowHook(replica);
+      return this.interventions.watch(request, receipt);
+    };
     return {
-      send: (request) => {
-        const receipt = outbox.send(request);
-        if (replica.leadership.untimed(receipt)) this.warnOfSlowHook(replica);
-        return this.interventions.watch(request, receipt);
-      },
+      send: (request) => watch(request, outbox.send(request)),
+      cancel: (target) => watch({ kind: 'cancel', ...target }, outbox.cancel(target)),
     };
   }
 

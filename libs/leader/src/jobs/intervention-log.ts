@@ -11,6 +11,8 @@ const actions: Readonly<Partial<Record<JobRequest['kind'], string>>> = {
   unschedule: 'remove',
 };
 
+export type Intervention = Pick<JobRequest, 'kind' | 'job' | 'id'> & { readonly hold?: true | undefined };
+
 interface Line {
   readonly before: string;
   readonly after: string;
@@ -31,7 +33,7 @@ export class InterventionLog {
    *
    * @param route - The route by which another process sent the request.
    */
-  watch(request: JobRequest, receipt: Promise<JobReceipt>, route?: string): Promise<JobReceipt> {
+  watch(request: Intervention, receipt: Promise<JobReceipt>, route?: string): Promise<JobReceipt> {
     const action = actions[request.kind];
     if (action === undefined) return receipt;
     const hold = request.kind === 'pause' && request.hold ? ' with hold' : '';

@@ -5,7 +5,7 @@ import { type JobReceipt, type JobRequest, clockSkewMsMax } from '../core/job-re
 import type { JobRow, JobStatus, ListOptions, RequestedRun } from '../job-views.js';
 import { listJobs } from '../list-jobs.js';
 import { jobRequestProblem } from '../request-rules.js';
-import type { RequestOutbox } from '../requests/request-outbox.js';
+import type { OwnRequests } from '../requests/request-outbox.js';
 import {
   InvalidJobRequestError,
   JobRefusedError,
@@ -238,7 +238,7 @@ export class LeaderJobs {
   private async request(
     request: JobRequest,
     groupName: string | undefined,
-    send = (outbox: RequestOutbox) => outbox.send(request),
+    send = (outbox: OwnRequests) => outbox.send(request),
   ): Promise<JobReceipt> {
     const problem = jobRequestProblem(request);
     if (problem !== undefined) throw new InvalidJobRequestError(problem);

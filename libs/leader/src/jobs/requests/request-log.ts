@@ -1,5 +1,4 @@
 import { randomBytes, randomInt } from 'node:crypto';
-import { lastSlotOf } from '../../log-store/last-slot.js';
 import { appendAtEnd, appendNext, endOf } from '../../log-store/log-end.js';
 import { type SharedLog, type SharedLogEngine, type Slot, genesis } from '../../log-store/shared-log.js';
 import {
@@ -57,7 +56,6 @@ export class RequestLog implements RequestChannel, RequestSource {
   private readonly warn: (text: string) => void;
   private readonly clock: Clock;
   private readonly log: SideLog;
-  private tailSlot: number = genesis.slot;
   private isFailing = false;
 
   constructor(
@@ -135,17 +133,15 @@ export class RequestLog implements RequestChannel, RequestSource {
 
   last(callback: (position: RequestPosition | undefined) => void): void {
     this.query(callback, async (log) => {
-      const tail = await this.tailOf(log);
+      // Read the slot again, because only a read proves that it is durable.
+      const [tail] = await log.read((await endOf(log)).slot, 1);
+      if (tail === undefined) throw new Error('the server has lost the last request');
       return { log: logIdOf(tail), slot: tail.slot };
     });
   }
 
   read(from: number, callback: (batches: readonly StoredBatch[] | undefined) => void): void {
-    this.query(callback, async (log) => {
-      const slots = await log.read(from, slotsPerRead);
-      this.tailSlot = Math.max(this.tailSlot, slots.at(-1)?.slot ?? genesis.slot);
-      return slots.map(batchIn);
-    });
+    this.query(callback, async (log) => (await log.read(from, slotsPerRead)).map(batchIn));
   }
 
   applied(from: number, through: number): void {
@@ -204,16 +200,6 @@ export class RequestLog implements RequestChannel, RequestSource {
     const [first] = applied < tail.slot ? await log.read(applied + 1, 1) : [];
     if (first === undefined) return 0;
     return Math.max(0, total - (await requestsThrough(log, first)) + recordIn(first).requests.length);
-  }
-
-  /** Returns the last durable slot. */
-  private async tailOf(log: SharedLog): Promise<Slot> {
-    if (this.tailSlot === genesis.slot) this.tailSlot = (await endOf(log)).slot;
-    // If nothing is found from the last known position, search from the start: the database may have lost writes.
-    const tail = (await lastSlotOf(log, this.tailSlot)) ?? (await lastSlotOf(log, genesis.slot));
-    if (tail === undefined) throw new Error('the request log has been removed from the server');
-    this.tailSlot = tail.slot;
-    return tail;
   }
 
   private query<Result>(

@@ -27,6 +27,8 @@ interface Call {
   lastFailure?: unknown;
 }
 
+export type OwnRequests = Pick<RequestOutbox, 'send' | 'cancel'>;
+
 /**
  * Sends the job requests of one process in the order of their calls. Only one batch is in flight, and the calls that
  * arrive in the meantime form the next one. A burst therefore needs one connection and few round trips.

@@ -13,8 +13,8 @@ import type { RequestForecast } from './request-forecast.js';
  */
 const electionMs = 1500;
 /**
- * How long a caller waits for a leader that applies no request. It is longer than the interval at which the leader
- * polls, so that a lost notification does not end the wait.
+ * How long a caller waits for a leader that applies no request. It is longer than the interval at which a leader
+ * without notifications polls.
  */
 const stallMs = 3000;
 const pollMs = 100;

@@ -59,10 +59,11 @@ export class MethodCalls {
 
   call(name: string, row: StoredRow): void {
     const { jobs, ledger } = this.ports;
-    const job = jobs.get(targetOf(name).job) as RunnableJob;
+    // The job may have been deleted from the `SchedulerRegistry` while its start was being committed.
+    const job = jobs.get(targetOf(name).job);
     // Check the leader lease again. If this process was frozen, or the previous job blocked the event loop, a new
     // leader may already have recorded this attempt as interrupted.
-    if (job.servedMs === undefined || !this.ports.holdsLease()) this.own.skip(name, row);
+    if (job === undefined || job.servedMs === undefined || !this.ports.holdsLease()) this.own.skip(name, row);
     else this.own.start(job, { name, row, data: dataOf(row, ledger.jobs.get(name)?.state) });
   }
 
