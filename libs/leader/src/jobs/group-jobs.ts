@@ -15,7 +15,7 @@ import type { MemberReport, ReportChannel } from './reports/report-channel.js';
 import type { GroupExtension } from '../group/runtime/group-extension.js';
 import type { GroupReplica } from '../group/runtime/group-replica.js';
 import { JobLedger } from './core/job-ledger.js';
-import type { AttemptOwner, JobsEntry, StoredRow } from './core/job-record.js';
+import type { AttemptOwner, JobsEntry } from './core/job-record.js';
 import type { JobResponse, JobCaller, JobReceipt, JobRequest } from './core/job-request.js';
 import { type JobTarget, recordName, targetOf } from './core/record-name.js';
 import { type Intervention, InterventionLog } from './intervention-log.js';
@@ -26,9 +26,8 @@ import { JobRuntime } from './job-runtime.js';
 import type { JobEnded, JobStatus } from './job-views.js';
 import { encodeJobsEntry } from './jobs-entry.js';
 import { listJobs } from './list-jobs.js';
-import type { ReportedEnd } from './ownership/attempt-report.js';
+import { describeJob, describeLateOutcome } from './ownership/attempt-messages.js';
 import type { OwnerState } from './ownership/other-owners.js';
-import { quoted } from './quoted.js';
 import { replicatedJobs } from './replicated-jobs.js';
 import { RejectionLog } from './requests/rejection-log.js';
 import type { RequestChannel, RequestChannelPorts } from './requests/request-channel.js';
@@ -182,6 +181,8 @@ export class GroupJobs {
 
   /** Returns the extension through which a replica replicates, drives and stops these jobs. */
   extension(links: JobLinks): GroupExtension {
+    // A replica that replaces another one reads the log from its start.
+    this.ledger.restore(undefined);
     return {
       state: replicatedJobs(this.ledger),
       calls: jobCalls({
@@ -256,9 +257,9 @@ export class GroupJobs {
       probeOwner: (owner, instance, onState) =>
         void probeOwner(owner, instance).then(onState, () => onState('unknown')),
       lost: (name, instance, why) =>
-        this.warn(`an attempt of ${describe(name)} on ${instance} was interrupted. ${why}`),
+        this.warn(`an attempt of ${describeJob(name)} on ${instance} was interrupted. ${why}`),
       warn,
-      outcomeIgnored: (row, end) => this.warn(lateOutcome(row, end)),
+      outcomeIgnored: (row, end) => this.warn(describeLateOutcome(row, end)),
     });
     const offers = reports && new LeadershipOffers({ replica, ledger, declarations, isLeaderReluctant, send });
     // An observer has no `reports`. It never runs a job, so its schedules do not matter.
@@ -347,14 +348,14 @@ export class GroupJobs {
     for (const { name, outcome } of isStored() ? [] : runtime.own.ends)
       if (outcome === 'done' || outcome === 'failed')
         this.warn(
-          `${describe(name)} ended as ${outcome}, but no leader recorded that before the shutdown. The next leader will record it as interrupted`,
+          `${describeJob(name)} ended as ${outcome}, but no leader recorded that before the shutdown. The next leader will record it as interrupted`,
         );
   }
 
   private async close(): Promise<void> {
     this.refreshTimer?.cancel();
-    await this.started?.reports?.close?.();
-    await this.started?.requests.close();
+    this.refreshTimer = undefined;
+    await Promise.all([this.started?.reports?.close?.(), this.started?.requests.close()]);
   }
 
   /**
@@ -485,14 +486,4 @@ async function append(replica: GroupReplica, entry: JobsEntry): Promise<void> {
   const { id, outcome } = flights.begin(undefined, deadline, { isInternal: true });
   running.submit({ kind: 'propose', proposals: [{ id, data: encodeJobsEntry(entry), kind: 'noop' }] });
   await outcome;
-}
-
-function lateOutcome({ dueAt, attempt }: StoredRow, { name, outcome }: ReportedEnd): string {
-  const due = new Date(dueAt).toISOString();
-  return `attempt ${attempt} of ${describe(name)} for ${due} ended as ${outcome} after a leader had recorded it as interrupted. The record is unchanged`;
-}
-
-function describe(name: string): string {
-  const { job, id } = targetOf(name);
-  return `job ${quoted(job)}${id === undefined ? '' : ` (id ${quoted(id)})`}`;
 }

@@ -4,6 +4,7 @@ import type { Clock } from '../../primitives/clock.js';
 import type { DriverListener, GroupDriver, GroupInput, SharedSnapshots } from '../../group/runtime/group-driver.js';
 import { SerialDriver } from '../../group/runtime/serial-driver.js';
 import type { LeaderContact } from './leader-contact.js';
+import { LostWritesError } from './lost-writes-error.js';
 import type { LogCall, LogInput } from './member-effects.js';
 import { OwnPresence } from './own-presence.js';
 import type { ServerHealth } from './server-health.js';
@@ -150,7 +151,7 @@ export class SharedLogDriver extends SerialDriver<GroupInput | LogInput> impleme
       listener.status(effects.status);
     }
     if (effects.crowded) listener.crowded?.();
-    if (effects.broken !== undefined) this.fail(new Error(effects.broken));
+    if (effects.broken !== undefined) this.fail(new LostWritesError(effects.broken));
   }
 
   private call(call: LogCall): void {

@@ -74,6 +74,12 @@ export class SharedLogReplica implements GroupEngine {
     return problem && `${this.settings.engine.server} does not take part (${problem})`;
   }
 
+  get leaderSeenWithinMs(): number {
+    const { holdsPresence, leaseMs } = this.settings.engine;
+    // Unless the leader holds a database session, only its next heartbeat shows that it is alive.
+    return holdsPresence === true ? (this.log.withoutPresence?.leaseMs ?? 0) : leaseMs / 2;
+  }
+
   /** Whether a failover of the database could lose acknowledged writes; undefined if that is not known. */
   get risksLoss(): boolean | undefined {
     return this.watch.risksLoss;

@@ -48,12 +48,10 @@ export class ColocatedApplicationCheck implements FitnessCheck {
   };
 
   private async wouldLead(replica: GroupReplica): Promise<boolean> {
-    const { self, sharedLog } = replica.config;
+    const { self } = replica.config;
     const anyone = { ...self, id: anyMember };
     if (!(await this.calls.responds(anyone, requestTimeoutMs))) return false;
-    // Unless the leader holds a database session, only its next heartbeat may show that it is alive.
-    const heartbeatWaitMs = sharedLog === undefined || sharedLog.holdsPresence === true ? 0 : sharedLog.leaseMs / 2;
-    const deadline = replica.ports.clock.now() + Math.max(leaderKnownMs, heartbeatWaitMs);
+    const deadline = replica.ports.clock.now() + Math.max(leaderKnownMs, replica.ports.engine.leaderSeenWithinMs ?? 0);
     await Promise.allSettled([replica.changes.until(() => replica.leaderRef() !== undefined, deadline, 'a leader')]);
     const leader = replica.leaderRef();
     if (leader === undefined) return false;

@@ -45,6 +45,8 @@ export interface GroupEngine {
   open(host: EngineHost): Promise<void>;
   /** The reason why the server that stores the log is currently unavailable, if it is. */
   readonly serverProblem?: string | undefined;
+  /** How long a member that has just started may need to learn that a leader is alive, in ms. */
+  readonly leaderSeenWithinMs?: number;
   /** Releases the engine's resources. Call it after the driver has stopped. */
   close(): Promise<void>;
 }

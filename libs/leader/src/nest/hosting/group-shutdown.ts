@@ -18,6 +18,10 @@ export class GroupShutdown {
 
   constructor(private readonly group: StoppingGroup) {}
 
+  get hasBegun(): boolean {
+    return this.handedOver !== undefined;
+  }
+
   /** Hands over leadership and waits for pending work. Later calls return the promise of the first call. */
   handOver(report: Report): Promise<void> {
     this.handedOver ??= this.handOverOnce(report);

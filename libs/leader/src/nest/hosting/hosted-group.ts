@@ -1,6 +1,7 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import type { ReplicaId, Term } from '@quorumkit/raft';
 import { encodeExport } from '../../engines/moving/exported-state.js';
+import { LostWritesError } from '../../engines/shared-log/lost-writes-error.js';
 import type { FitnessCheck } from '../../group/election/fitness.js';
 import { GroupElection } from '../../group/election/group-election.js';
 import { GroupMembership } from '../../group/membership/group-membership.js';
@@ -51,8 +52,8 @@ export class HostedGroup {
   readonly membership: GroupMembership;
   /** @internal Applications use `LeaderJobs`. */
   readonly jobs: GroupJobs;
-  /** A random id that identifies this run of the process. It changes with every restart. */
-  readonly bootId = randomUUID();
+  /** A random id that identifies this run of the member. It changes with every restart. */
+  bootId = randomUUID();
   readonly clock: Clock;
   /** @internal Whether the application has no HTTP server of its own. */
   isStandalone = false;
@@ -64,11 +65,12 @@ export class HostedGroup {
   peerIdentities: PeerIdentities | undefined;
   /** @internal Tracks the members whose URL is served by something else, such as an unrelated server. */
   readonly refusals: MemberRejections;
-  private readonly parts: GroupParts;
+  private parts: GroupParts;
   private readonly shutdown = new GroupShutdown(this);
   private declared: GroupDeclaration;
   private parsed: GroupConfig;
   private assembled: AssembledGroup | undefined;
+  private restarting: Promise<void> | undefined;
 
   /** @internal */
   constructor(options: GroupOptions & { readonly observer?: boolean }, jobOptions?: GroupJobsOptions) {
@@ -169,8 +171,23 @@ export class HostedGroup {
   /** @internal Assembles the group from what the application declares, and starts it. */
   async start(user: ReplicaUser, declared: Partial<GroupDeclaration> = {}): Promise<void> {
     this.declare(declared);
+    const group = await this.assemble(user);
+    // Waiting would deadlock if it needs other members, or a test clock that is advanced only after startup.
+    const canWait = !group.needsPeers && group.config.ports.clock === undefined;
+    if (this.isObserver || (this.isStandalone && canWait)) await catchUpAtStart(group.replica, this.log, group.server);
+  }
+
+  private async assemble(user: ReplicaUser): Promise<AssembledGroup> {
     const reluctance = this.declared.options.lead === false ? 'configured' : user.reluctance;
-    const group = await assembleGroup(this.declared, this.parts, { ...user, reluctance });
+    const onFatal = (error: Error): void => {
+      if (!(error instanceof LostWritesError) || this.declared.onlyJobs === undefined) return user.onFatal(error);
+      user.observer.problem?.(
+        'this member restarts within the process, and may repeat a job or a fencing token',
+        error,
+      );
+      this.restarting = this.restart(group.replica, user).catch((cause: unknown) => user.onFatal(cause as Error));
+    };
+    const group = await assembleGroup(this.declared, this.parts, { ...user, reluctance, onFatal });
     this.assembled = group;
     this.parsed = group.config;
     this.http = group.http;
@@ -181,9 +198,23 @@ export class HostedGroup {
       if (problem !== undefined) user.observer.problem?.(problem, error);
       throw withRestoreAdvice(error, group.config);
     });
-    // Waiting would deadlock if it needs other members, or a test clock that is advanced only after startup.
-    const canWait = !group.needsPeers && group.config.ports.clock === undefined;
-    if (this.isObserver || (this.isStandalone && canWait)) await catchUpAtStart(group.replica, this.log, group.server);
+    return group;
+  }
+
+  /**
+   * Replaces a replica whose server has lost writes. A group that only runs jobs has no state in the application, so
+   * the process need not exit. The new boot id keeps the attempts of the old replica from counting as the new one's.
+   */
+  private async restart(failed: GroupReplica, user: ReplicaUser): Promise<void> {
+    const ended = Promise.allSettled([failed.leadership.release(), failed.stop(), failed.extension.close?.()]);
+    if (this.shutdown.hasBegun) return void (await ended);
+    const hadStarted = failed.reluctance !== 'starting';
+    this.bootId = randomUUID();
+    this.parts = { ...this.parts, bootId: this.bootId };
+    await this.assemble({ ...user, reluctance: 'starting' });
+    await ended;
+    if (hadStarted && !this.shutdown.hasBegun) this.replica?.allowServing();
+    this.jobs.review();
   }
 
   private declare(declared: Partial<GroupDeclaration>): void {
@@ -223,6 +254,7 @@ export class HostedGroup {
 
   /** @internal */
   async stop(): Promise<void> {
+    await this.restarting;
     await this.replica?.stop();
     await this.replica?.extension.close?.();
     await this.assembled?.identityFile?.idle();

@@ -1,0 +1,62 @@
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { Client } from 'pg';
+import type { JobRow } from '@quorumkit/leader';
+import { hasPostgres, startPostgres, startStandby, type TestServer } from '@quorumkit/leader/internal/testing';
+import { JobFleet, type JobProcess } from '../programs/job-fleet.js';
+
+jest.setTimeout(120_000);
+
+async function query({ url }: TestServer, text: string): Promise<void> {
+  const client = new Client(url);
+  await client.connect();
+  await client.query(text).finally(() => client.end());
+}
+
+(hasPostgres ? describe : describe.skip)('instances that only run jobs', () => {
+  let fleet: JobFleet;
+  let servers: TestServer[] = [];
+  afterEach(async () => {
+    await fleet.dispose();
+    await Promise.all(servers.map((server) => server.dispose()));
+  });
+
+  it('keep running, and run jobs again, after a failover to a standby that lacks their latest writes', async () => {
+    const primary = await startPostgres();
+    const standby = await startStandby(primary);
+    servers = [primary, standby];
+    const url = primary.url.replace(/@([^/]+)/, `@$1,${new URL(standby.url).host}`);
+    fleet = await JobFleet.on({ ...primary, url });
+    const all = await Promise.all(['a', 'b'].map((id) => fleet.start(id, { leaseMs: 2000 })));
+    const [caller] = all as [JobProcess];
+    async function runs(id: string): Promise<void> {
+      await fleet.until(`${id} is accepted`, async () => {
+        const scheduled = caller.call('jobs', 'schedule', 'digest', { id, at: new Date(), data: '' });
+        return (await Promise.allSettled([scheduled]))[0].status === 'fulfilled';
+      });
+      await fleet.until(`${id} runs`, () => fleet.events.includes(`digest ${id} `));
+    }
+    await runs('replicated');
+    await fleet.until('the standby has the first request', () =>
+      query(standby, `SELECT 1 / count(*) FROM quorumkit.quorumkit_log WHERE name = 'main.requests' AND slot > 0`).then(
+        () => true,
+        () => false,
+      ),
+    );
+    await query(standby, 'SELECT pg_promote()');
+    await runs('lost');
+    for (const each of all)
+      await fleet.until(`${each.id} has read the run`, async () =>
+        (await each.call<JobRow[]>('jobs', 'history', 'digest')).some(({ id }) => id === 'lost'),
+      );
+
+    await primary.crash();
+    await fleet.until('both instances have restarted', () =>
+      all.every(({ events }) => events.some((line) => line.includes('restarts within the process'))),
+    );
+    await runs('afterwards');
+
+    const rows = await caller.call<JobRow[]>('jobs', 'history', 'digest');
+    expect(rows.map(({ id }) => id)).not.toContain('lost');
+    expect(all.map(({ isUp }) => isUp)).toEqual([true, true]);
+  });
+});
