@@ -42,7 +42,7 @@ export class SharedLogMember {
   /** The time since which this member has known that no process holds the lease. */
   vacantSince: number | undefined;
   private readonly claimants: Claimants;
-  private readonly log = new LogMemory();
+  readonly log = new LogMemory();
   private readonly watch: ClaimWatch;
 
   private open = false;

@@ -118,7 +118,7 @@ export class SharedLogReplica implements GroupEngine {
 
   /** Queries the database for the last log index, which covers every write that was acknowledged before the call. */
   async readEnd(): Promise<number> {
-    const last = await lastSlotOf(this.log, this.end.slot);
+    const last = await lastSlotOf(this.log, Math.max(this.end.slot, this.driver?.member.log.tail.slot ?? genesis.slot));
     if (last !== undefined && last.slot > genesis.slot)
       this.end = { slot: last.slot, record: decodeRecord(last.record) };
     this.driver?.submit({ kind: 'woken' });
