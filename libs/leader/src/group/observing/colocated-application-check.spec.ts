@@ -11,8 +11,8 @@ function script({ isFit = true, leader = 'web', leaseMs = 1000, heartbeatAt = 0 
   const seenAt = clock.now() + heartbeatAt;
   const application = { answers: true };
   const replica = {
-    config: { self: { id: 'command', url: 'http://here:3000', priority: 1 }, sharedLog: { leaseMs } },
-    ports: { clock },
+    config: { self: { id: 'command', url: 'http://here:3000', priority: 1 } },
+    ports: { clock, engine: { leaderSeenWithinMs: leaseMs / 2 } },
     changes: new StatusWatch(clock),
     leaderRef: () => (clock.now() < seenAt ? undefined : { id: 'web', url: 'http://there:3000/api' }),
   } as unknown as GroupReplica;
