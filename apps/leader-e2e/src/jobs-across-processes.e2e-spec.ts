@@ -151,7 +151,9 @@ for (const [engine, isInstalled, startServer] of engines) {
       const users = Array.from({ length: 1000 }, (_, user) => user);
       const idsOf = (rest: number) => users.flatMap((user) => (user % 3 === rest ? `u${user}` : [])).sort();
       const waiting = async () =>
-        (await api.call<JobStatus[]>('jobs', 'list', { name: 'digest' })).filter(({ nextDueAt }) => nextDueAt !== null);
+        (await api.call<JobStatus[]>('jobs', 'list', { name: 'digest' })).filter(
+          ({ id, nextDueAt }) => id !== null && nextDueAt !== null,
+        );
       const ended = async () =>
         (await api.call<JobRow[]>('jobs', 'history', 'digest')).filter(({ endedAt }) => endedAt !== null);
       await fleet.until('the due runs have ended', async () => (await ended()).length >= idsOf(0).length);
