@@ -91,7 +91,9 @@ function hookFor(runtime: CacheRuntime, routes: ReadonlyMap<CachedOptions, Cache
     const route = options === undefined ? undefined : routes.get(options);
     if (route === undefined || request.method !== 'GET') return done();
     const found = requestKey(runtime, route.options, request);
-    if (found.kind === 'bypass') return done();
+    if (found.kind === 'bypass' || runtime.exposureOf(route.options, reply) !== 'nothing') return done();
+    // An earlier hook has chosen the content type, which decides how Fastify serializes the value.
+    if (reply.getHeader('content-type') !== undefined) return done();
     const { database } = runtime;
     if (database === undefined) return serve(runtime, route, found.key, [request, reply, done]);
 

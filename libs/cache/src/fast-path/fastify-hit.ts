@@ -28,6 +28,7 @@ export interface FastifyRequestLike extends IncomingRequest {
 export interface FastifyReplyLike {
   readonly raw: RawResponse;
   getHeaders(): Readonly<Record<string, string | number | readonly string[] | undefined>>;
+  getHeader(name: string): string | number | readonly string[] | undefined;
   header(name: string, value: string): void;
   hijack(): void;
 }
@@ -43,7 +44,7 @@ export function sendHit(
     moreHeaders: moreHeaders(reply, options, declared),
     status: declared.status,
     contentType: declared.contentType,
-    cacheControl: declared.cacheControl(),
+    cacheControl: declared.cacheControl() ?? reply.getHeader('cache-control')?.toString(),
   });
   reply.hijack();
   // Set the header for hooks that log the response. The reply is hijacked, so Fastify does not send it.

@@ -85,3 +85,20 @@ describe.each<[string, () => void]>([
     });
   },
 );
+
+it.each(['fastify.context', 'fastify.reply.serializer', 'fastify.replySerializerDefault'])(
+  'a hit has no ETag if the symbol %s is missing, because the cache cannot rule out a change to the body',
+  async (description) => {
+    hideSymbol(description);
+    const app = await start({});
+    await app.inject('/products/tux');
+
+    const { statusCode, headers } = await app.inject({ url: '/products/tux', headers: { 'if-none-match': '*' } });
+
+    expect([statusCode, headers['cache-status'], headers.etag]).toEqual([
+      200,
+      expect.stringContaining('; hit'),
+      undefined,
+    ]);
+  },
+);

@@ -118,6 +118,13 @@ export class RouteSurvey {
     return isExactlyTheCache(this.interceptorsOf(route)[0]);
   }
 
+  /** Returns whether the route has no other interceptor between `CacheInterceptor` itself and the handler. */
+  isCacheInnermost(route: CachedRoute): boolean {
+    const bindings = this.interceptorsOf(route);
+    const first = bindings.findIndex(isCache);
+    return first !== -1 && bindings.slice(first).every(isExactlyTheCache);
+  }
+
   /** A private API that this version of Nest lacks. While one is missing, no route qualifies for a fast path. */
   private get missingInternal(): string | undefined {
     if (this.checked !== undefined) return this.checked.missing;

@@ -1,5 +1,6 @@
 import { Logger } from '@nestjs/common';
 
+import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import type { CacheKey } from '../core/cache-key.js';
 import type { Version } from '../core/version.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
@@ -17,6 +18,6 @@ export function logDecision(runtime: CacheRuntime, key: CacheKey, minimum: Versi
   logger.debug(`${JSON.stringify(key)} ${wouldServe}: ${because}`);
 }
 
-export function logBypass(runtime: CacheRuntime, what: string, because: string): void {
-  if (runtime.config.logDecisions) logger.debug(`${what} bypass: ${because}`);
+export function logBypass(runtime: CacheRuntime, request: IncomingRequest, because: string): void {
+  if (runtime.config.logDecisions) logger.debug(`${request.method} ${request.url} bypass: ${because}`);
 }

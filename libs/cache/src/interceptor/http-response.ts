@@ -1,97 +1,112 @@
+import type { HttpServer } from '@nestjs/common';
+
 import type { CacheKey } from '../core/cache-key.js';
+import type { Entry } from '../core/cache-state.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
-import type { CachedResponse } from '../serving/response/cached-response.js';
-import { cacheControlFor, jsonContentType, matchesEtag, representationOf } from '../serving/response/representation.js';
 import type { Served } from '../serving/read-through.js';
-import type { ServedAs } from '../serving/served-as.js';
+import type { HeaderValue } from '../serving/response/cached-response.js';
+import { mergedVary } from '../serving/response/merged-vary.js';
+import type { Payload } from '../serving/response/payload.js';
+import {
+  cacheControlFor,
+  cacheControlOf,
+  isConditional,
+  jsonContentType,
+  matchesEtag,
+  representationOf,
+  type Exposure,
+} from '../serving/response/representation.js';
+import type { UnshareableReason } from '../serving/response/unshareable-response.js';
 import { cacheStatus } from './cache-status.js';
-import type { CachedOptions } from './cached.decorator.js';
+import type { BypassReason } from './request-key.js';
+import type { Exchange } from './run-handler.js';
 
-/** A complete response to send, independent of the HTTP framework. */
-export interface HttpCacheResponse {
-  /** 200 means that the response keeps the handler's status, whatever that is. */
-  readonly status: 200 | 304;
-  readonly headers: readonly Header[];
-  /** The status and headers that the handler set. They must be applied before `headers`. */
-  readonly response: CachedResponse | undefined;
-  /** The body, or undefined for a 304. It can be pre-serialized JSON only if `RequestFacts.acceptsJson` is set. */
-  readonly body: unknown;
+/** The members that a Fastify reply and an Express response have in common. A test double may lack them. */
+interface AnyResponse {
+  readonly statusCode?: number;
+  getHeader?(name: string): HeaderValue | undefined;
+  removeHeader?(name: string): unknown;
 }
 
-export interface RequestFacts {
-  readonly key: CacheKey;
-  readonly options: CachedOptions;
-  readonly ifNoneMatch: string | undefined;
-  /** The `Cache-Control` value from the route's `@Header`. */
-  readonly declaredCacheControl?: string | undefined;
-  /** True if no later step needs the original object, so that the entry's stored JSON may be used as the body. */
-  readonly acceptsJson: boolean;
-}
+/** Writes the cache's own headers, and its 304, to the response of one request. */
+export class HttpResponse {
+  constructor(
+    private readonly runtime: CacheRuntime,
+    private readonly adapter: HttpServer,
+    private readonly exchange: Pick<Exchange, 'request' | 'response' | 'options'>,
+  ) {}
 
-export type Header = readonly [name: string, value: string];
+  /**
+   * Sets `Cache-Control` and `Vary`, which every response of the route needs, including bypasses and errors. Without
+   * them, a downstream cache might store a response and serve it to clients that need a different variant.
+   */
+  setRouteHeaders(): void {
+    const own = this.header('cache-control');
+    const cacheControl = cacheControlFor(this.exchange.options.scope ?? 'shared', own);
+    if (cacheControl !== own) this.setHeader('cache-control', cacheControl);
+    const { vary } = this.exchange.options;
+    if (vary === undefined || vary.length === 0) return;
+    const others = this.header('vary');
+    this.setHeader('vary', others === undefined ? vary.join(', ') : mergedVary(others, vary.join(', ')));
+  }
 
-/**
- * Returns the `Cache-Control` and `Vary` headers for every response of the route, including bypasses and errors.
- * Without them, a downstream cache might store a response and serve it to clients that need a different variant.
- */
-export function routeHeaders(options: CachedOptions, declaredCacheControl?: string): readonly Header[] {
-  return [['cache-control', cacheControlFor(options.scope ?? 'shared', declaredCacheControl)], ...varyHeader(options)];
-}
+  /** Sets the headers for an entry, which may be a "not found" result. */
+  describe({ entry, as }: Served): void {
+    const { config, scheduler } = this.runtime;
+    this.setRouteHeaders();
+    this.setHeader('cache-status', cacheStatus(config.name, as));
+    // Only a response from a stored entry carries `Age` (RFC 9111 §4 and §5.1).
+    if (as.kind !== 'forward')
+      this.setHeader('age', String(Math.max(0, Math.floor((scheduler.now() - entry.readAt) / 1000))));
+  }
 
-/** Returns the response headers for a "not found" result, which means that the key has no value. */
-export function absenceHeaders(
-  runtime: CacheRuntime,
-  { entry, as }: Served,
-  { options }: RequestFacts,
-): readonly Header[] {
-  const headers: readonly Header[] = [...routeHeaders(options), ['cache-status', cacheStatus(runtime.config.name, as)]];
-  return isStored(as) ? [...headers, ['age', ageOf(runtime, entry.readAt)]] : headers;
-}
+  describeBypass(because: BypassReason | UnshareableReason): void {
+    this.setRouteHeaders();
+    this.setHeader('cache-status', cacheStatus(this.runtime.config.name, { kind: 'bypass', because }));
+  }
 
-/** Builds the HTTP response for a cache entry. Returns undefined if the entry is a "not found" result. */
-export function responseOf(
-  runtime: CacheRuntime,
-  served: Served,
-  { key, options, ifNoneMatch, declaredCacheControl, acceptsJson }: RequestFacts,
-): HttpCacheResponse | undefined {
-  const { entry, as } = served;
-  if (entry.kind === 'absence') return undefined;
-  const representation = representationOf(key, entry);
-  const { response } = entry.value;
-  const isSetByHandler = response?.headers.has('cache-control') === true;
-  const headers: Header[] = [
-    [
-      'cache-control',
-      isSetByHandler ? representation.cacheControl : cacheControlFor(entry.scope, declaredCacheControl),
-    ],
-    ['cache-status', cacheStatus(runtime.config.name, as)],
-    ...varyHeader(options),
-  ];
-  if (representation.etag !== undefined) headers.push(['etag', representation.etag]);
-  if (isStored(as)) headers.push(['age', ageOf(runtime, entry.readAt)]);
-  if (runtime.config.groupsHeader && representation.groups !== undefined)
-    headers.push(['cache-groups', representation.groups]);
-  // A 304 response must carry all of the headers above too (RFC 9110 §15.4.5).
-  if (matchesEtag(ifNoneMatch, representation.etag)) return { status: 304, headers, response, body: undefined };
-  if (!acceptsJson || representation.text === undefined)
-    return { status: 200, headers, response, body: entry.value.value };
-  headers.push(['content-type', jsonContentType]);
-  return { status: 200, headers, response, body: representation.text };
-}
+  /** Sets the headers for a response that is meant for one client. */
+  describeUnshared(because: UnshareableReason): void {
+    if (this.header('cache-control') === undefined) this.setHeader('cache-control', cacheControlOf('private'));
+    this.describeBypass(because);
+  }
 
-/**
- * Whether the response comes from a stored entry and not from a load. Exactly these responses carry `Age` (RFC 9111 §4
- * and §5.1).
- */
-function isStored(as: ServedAs): boolean {
-  return as.kind !== 'forward';
-}
+  /**
+   * Returns the entry's value, its stored JSON, or undefined for a 304. Only the code that produces the final bytes may
+   * validate them, so the `ETag` and the 304 are left to the framework if anything can still change the body.
+   */
+  bodyOf(key: CacheKey, entry: Entry<Payload> & { readonly kind: 'value' }, exposure: Exposure): unknown {
+    const { config, acceptsJson } = this.runtime;
+    const { options, response } = this.exchange;
+    const groups = config.groupsHeader ? representationOf(key, entry).groups : undefined;
+    if (groups !== undefined) this.setHeader('cache-groups', groups);
+    if (exposure === 'nothing' && this.validate(representationOf(key, entry).etag)) return undefined;
+    const isJson = exposure !== 'value' && acceptsJson?.(options, response) === true;
+    const text = isJson ? representationOf(key, entry).text : undefined;
+    if (text === undefined) return entry.value.value;
+    this.setHeader('content-type', jsonContentType);
+    return text;
+  }
 
-/** Returns the value of the `Age` header: the whole seconds since the entry's load started. */
-export function ageOf({ scheduler }: CacheRuntime, readAt: number): string {
-  return String(Math.max(0, Math.floor((scheduler.now() - readAt) / 1000)));
-}
+  setHeader(name: string, value: HeaderValue): void {
+    this.adapter.setHeader(this.exchange.response, name, value as string);
+  }
 
-function varyHeader({ vary }: CachedOptions): readonly Header[] {
-  return vary === undefined || vary.length === 0 ? [] : [['vary', vary.join(', ')]];
+  /** Sets the `ETag`. If the client already has that version, this method sets the status 304 and returns true. */
+  private validate(etag: string | undefined): boolean {
+    if (etag === undefined) return false;
+    const { request, response } = this.exchange;
+    this.setHeader('etag', etag);
+    if (!matchesEtag(request.headers['if-none-match']?.toString(), etag)) return false;
+    if (!isConditional((response as AnyResponse).statusCode ?? 200)) return false;
+    this.adapter.status(response, 304);
+    // Fastify would send the type without the charset that it adds for a body, and the client would update its copy.
+    (response as AnyResponse).removeHeader?.('content-type');
+    return true;
+  }
+
+  private header(name: string): string | undefined {
+    const value = (this.exchange.response as AnyResponse | undefined)?.getHeader?.(name);
+    return Array.isArray(value) ? value.join(', ') : value?.toString();
+  }
 }

@@ -25,8 +25,6 @@ export interface Exchange {
   readonly record: ResponseRecord;
   /** The `Cache-Control` value from the route's `@Header`. */
   readonly declaredCacheControl: string | undefined;
-  /** The route has `@Redirect`, whose status Nest sets after the interceptors. */
-  readonly redirects: boolean;
   /**
    * True if the request has already been served. The handler then runs only to refresh the entry, and has no response
    * on which to set a status or headers.

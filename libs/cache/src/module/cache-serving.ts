@@ -1,6 +1,7 @@
 import { ExpressFastPath } from '../fast-path/express-fast-path.js';
 import { FastifyFastPath } from '../fast-path/fastify-fast-path.js';
 import { FastifyRoutes } from '../fast-path/fastify-routes.js';
+import { ResponseExposure } from '../fast-path/response-exposure.js';
 import { RouteSurvey } from '../fast-path/route-survey.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { RequestArrivals } from './request-arrivals.js';
@@ -17,6 +18,7 @@ export const cacheServing = [
   RouteCheck,
   RouteAdvice,
   RequestArrivals,
+  ResponseExposure,
   ExpressFastPath,
   FastifyRoutes,
   FastifyFastPath,

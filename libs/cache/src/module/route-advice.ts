@@ -4,7 +4,7 @@ import { DiscoveryService, MetadataScanner } from '@nestjs/core';
 
 import { wholeCollection } from '../core/cache-key.js';
 import { inspectProvider } from '../fast-path/inspect-provider.js';
-import { RouteSurvey, sentByDecorator } from '../fast-path/route-survey.js';
+import { RouteSurvey } from '../fast-path/route-survey.js';
 import { cachedMetadata } from '../interceptor/cached.decorator.js';
 import { pathCollection } from '../interceptor/path-key.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
@@ -22,7 +22,7 @@ export class RouteAdvice implements OnModuleInit {
   ) {}
 
   onModuleInit(): void {
-    const { advice, routesCachedAlone } = this.cache.runtime;
+    const { advice, routesCachedInnermost } = this.cache.runtime;
     const all = this.survey.cachedRoutes();
     for (const route of all) {
       const method = Reflect.getMetadata(METHOD_METADATA, route.handler) as RequestMethod | undefined;
@@ -34,16 +34,15 @@ export class RouteAdvice implements OnModuleInit {
       const collection = route.options.key === undefined ? pathCollection(route.options) : undefined;
       if (collection === undefined) advice.unknownRoutes.add(route.options);
       else advice.cached(wholeCollection(collection));
-      if (this.survey.isCachedAlone(route) && sentByDecorator(route.handler).length === 0)
-        routesCachedAlone.add(route.options);
+      routesCachedInnermost.add(route.options);
     }
     for (const { name, options, caches } of all)
       if (options.tables !== undefined && caches.includes(this.cache) && this.cache.runtime.database === undefined)
         new Logger('CoherentCache').warn(
           `The option tables of ${name} has no effect, because the cache follows no database. Set the module's option database`,
         );
-    // Routes that inherit one handler share one options object. Remove it if any of them also has another interceptor.
-    for (const route of all) if (!this.survey.isCachedAlone(route)) routesCachedAlone.delete(route.options);
+    // Routes that inherit one handler share one options object. Remove it if any of them has an inner interceptor.
+    for (const route of all) if (!this.survey.isCacheInnermost(route)) routesCachedInnermost.delete(route.options);
     for (const name of this.methodsWithoutRoute())
       new Logger('CoherentCache').warn(
         `@Cached on ${name} has no effect, because it caches only HTTP routes. In a service or a resolver, use CoherentCache.wrap`,

@@ -10,6 +10,7 @@ import type { CacheConfig } from './cache-options.js';
 import type { FollowedDatabase } from './followed-database.js';
 import { InvalidationTally } from './invalidation-tally.js';
 import type { Payload } from './response/payload.js';
+import type { Exposure } from './response/representation.js';
 import type { OtherInstances } from './other-instances.js';
 import { PastRequests } from './past-requests.js';
 
@@ -29,10 +30,12 @@ export interface CacheRuntime {
   readonly misses: WeakMap<object, Miss>;
   readonly advice: CacheAdvice;
   /**
-   * The routes whose responses are not seen by any other interceptor. Each is identified by its `@Cached` options
-   * object.
+   * The routes that have no other interceptor between the cache and the handler. Each is identified by its `@Cached`
+   * options object.
    */
-  readonly routesCachedAlone: Set<object>;
+  readonly routesCachedInnermost: Set<object>;
+  /** Returns what the application can still change in this response of the route, after the cache. */
+  exposureOf: (route: object, response: unknown) => Exposure;
   /** Whether the interceptor may return an entry's stored JSON instead of its value without changing the response. */
   acceptsJson?: (route: object, response: unknown) => boolean;
   /**
@@ -86,7 +89,8 @@ export function createRuntime(config: CacheConfig, scheduler: Scheduler): CacheR
     past: new PastRequests(),
     misses: new WeakMap(),
     advice: new CacheAdvice(),
-    routesCachedAlone: new Set(),
+    routesCachedInnermost: new Set(),
+    exposureOf: () => 'value',
     firstHost: undefined,
     writesInFlight: 0,
     instance: randomBytes(16).toString('hex'),

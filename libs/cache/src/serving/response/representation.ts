@@ -33,6 +33,15 @@ export interface Representation {
   readonly groups: string | undefined;
 }
 
+/**
+ * What the application can still read or change after the cache has returned a result:
+ *
+ * - `nothing`: the client receives the entry's bytes, so the cache may send an ETag and a 304.
+ * - `bytes`: the serialized body, as in an `onSend` hook. An application that sets its own ETag counts too.
+ * - `value`: the result before it is serialized, as in an outer interceptor. The entry's JSON cannot replace it.
+ */
+export type Exposure = 'nothing' | 'bytes' | 'value';
+
 /** The maximum number of groups in `Cache-Groups`. More would exceed the header limits of common proxies. */
 const groupsInHeaderMax = 32;
 
@@ -101,7 +110,7 @@ function contentsOf(held: unknown): string | readonly (string | Uint8Array)[] | 
 }
 
 /**
- * Returns the `Cache-Control` value to send. The handler's own value takes precedence, unless it would let shared
+ * Returns the `Cache-Control` value to send. The application's value takes precedence, unless it would let shared
  * caches store a private response.
  */
 export function cacheControlFor(scope: EntryScope, own: string | undefined): string {

@@ -1,7 +1,7 @@
 import type { CachedResponse } from './cached-response.js';
 
 /** The reason why a response must not be shared with other clients. */
-export type UnshareableReason = 'set-cookie' | 'cache-control' | 'vary' | 'status' | 'body' | 'uncopyable';
+export type UnshareableReason = 'set-cookie' | 'cache-control' | 'vary' | 'status' | 'body' | 'uncopyable' | 'locals';
 
 /** Describes each reason why a response must not be shared between clients, for logs and error messages. */
 export const unshareableReasons = {
@@ -11,6 +11,7 @@ export const unshareableReasons = {
   status: 'its status code is not cacheable',
   body: 'its body is a stream that failed, is longer than streamBytesMax, or cannot be read twice',
   uncopyable: 'it contains an object that cannot be copied',
+  locals: 'the handler sets res.locals, which a template or an outer interceptor may read',
 } as const satisfies Record<UnshareableReason, string>;
 
 /**

@@ -103,9 +103,9 @@ const wiring = mutantsIn(
       rule: 'A cache serves an entry only if it is at least as new as the version that the client requires.',
       edits: [
         [
-          'interceptor/cache.interceptor.js',
-          'minimum: parseMinimumVersion(request.headers[runtime.config.minimumVersionHeader]),',
-          'minimum: undefined,',
+          'interceptor/route-request.js',
+          'const minimum = parseMinimumVersion(request.headers[runtime.config.minimumVersionHeader]);',
+          'const minimum = undefined;',
         ],
       ],
     },

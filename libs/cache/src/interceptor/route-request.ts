@@ -1,0 +1,218 @@
+import { NotFoundException, type CallHandler, type ExecutionContext, type HttpServer } from '@nestjs/common';
+import { lastValueFrom, map, type Observable } from 'rxjs';
+
+import type { IncomingRequest } from '../calls/call-auth.guard.js';
+import type { CacheKey } from '../core/cache-key.js';
+import type { RetentionOptions } from '../core/coherent-cache.js';
+import { arrivalOf } from '../serving/arrival.js';
+import type { CacheRuntime } from '../serving/cache-runtime.js';
+import { currentScope } from '../serving/call-context.js';
+import type { CoherentCache } from '../serving/coherent-cache.service.js';
+import type { LoadedResponse } from '../serving/load-result.js';
+import { Absent, Versioned } from '../serving/loaded.js';
+import type { LookUp, Served } from '../serving/read-through.js';
+import { ResponseRecord } from '../serving/response/cached-response.js';
+import type { Exposure } from '../serving/response/representation.js';
+import { BufferedStream } from '../serving/response/streamed-body.js';
+import { UnshareableResponse, unshareableReasons } from '../serving/response/unshareable-response.js';
+import type { CachedOptions } from './cached.decorator.js';
+import { logBypass, logDecision } from './decision-log.js';
+import { declaredCacheControl } from './declared-headers.js';
+import { HttpResponse } from './http-response.js';
+import { parseMinimumVersion } from './minimum-version.js';
+import { nodeRequestOf } from './node-request.js';
+import { bypassReasons, requestKey, sharedKey, type BypassReason, type RequestKey } from './request-key.js';
+import { handlerResult, runHandler, type Exchange } from './run-handler.js';
+import { isServerFault, rejectAsHttp } from './served-errors.js';
+import { HandlerCall } from './unwrapped-handler.js';
+
+/** Marks the execution context of a request that the cache has passed on to the handler. Nest creates one per request. */
+const passedOn = Symbol('passed on');
+
+/** The errors of handlers that set a status or a header before they threw, and the request that each belongs to. */
+const errorOwners = new WeakMap<object, RouteRequest>();
+
+/** The arguments of one call of the interceptor, and the `@Cached` options of its route. */
+export interface InterceptedCall {
+  readonly context: ExecutionContext & { [passedOn]?: true };
+  readonly next: CallHandler;
+  readonly options: CachedOptions;
+}
+
+/** One request for a cached route, with the steps that `CacheInterceptor` can take for it. */
+export class RouteRequest implements Exchange {
+  readonly request: IncomingRequest;
+  readonly response: unknown;
+  readonly options: CachedOptions;
+  hasResponded = false;
+  private readonly runtime: CacheRuntime;
+  private readonly output: HttpResponse;
+  private recorded: ResponseRecord | undefined;
+  private exposure: Exposure = 'value';
+
+  constructor(
+    cache: CoherentCache,
+    adapter: HttpServer,
+    private readonly call: InterceptedCall,
+  ) {
+    const http = call.context.switchToHttp();
+    this.request = http.getRequest<IncomingRequest>();
+    this.response = http.getResponse<unknown>();
+    this.options = call.options;
+    this.runtime = cache.runtime;
+    this.output = new HttpResponse(this.runtime, adapter, this);
+  }
+
+  /** Created on first use, because a bypass and most hits do not need it. */
+  get record(): ResponseRecord {
+    return (this.recorded ??= new ResponseRecord(this.response, (name, value) => this.output.setHeader(name, value)));
+  }
+
+  get declaredCacheControl(): string | undefined {
+    return declaredCacheControl(this.call.context.getHandler());
+  }
+
+  /** True if the interceptor is bound twice and this is the inner one, or if an outer interceptor is retrying. */
+  get isPassedOn(): boolean {
+    return this.call.context[passedOn] === true;
+  }
+
+  findKey(): RequestKey {
+    return requestKey(this.runtime, this.options, this.request);
+  }
+
+  /** Returns the options for the lookup of `key`. Call it once, immediately before that lookup. */
+  prepareLookUp(key: CacheKey): LookUp {
+    const { runtime, request, options } = this;
+    const { context } = this.call;
+    const { groups } = options;
+    const nodeRequest = nodeRequestOf(request);
+    const minimum = parseMinimumVersion(request.headers[runtime.config.minimumVersionHeader]);
+    runtime.advice.unknownRoutes.delete(options);
+    logDecision(runtime, key, minimum);
+    this.exposure = runtime.exposureOf(options, this.response);
+    return {
+      minimum,
+      keep: retentionOf(options),
+      groups: typeof groups === 'function' ? groups(request.params, request.query ?? {}) : groups,
+      mayHide: isServerFault,
+      ignoresSignal: true,
+      miss: runtime.misses.get(nodeRequest),
+      request: nodeRequest,
+      since: arrivalOf(runtime, nodeRequest),
+      mayKeepJson: this.exposure !== 'value' && runtime.routesCachedInnermost.has(options),
+      tables: options.tables,
+      ignoreTables: options.ignoreTables,
+      maxStalenessMs: options.maxStalenessMs,
+      route: runtime.database && `${context.getClass().name}.${context.getHandler().name}`,
+      routeOptions: options,
+    };
+  }
+
+  /** Runs the handler to load an entry. */
+  async load(): Promise<LoadedResponse> {
+    this.call.context[passedOn] = true;
+    // A template or an outer interceptor may read what the handler puts in `res.locals`, which a hit does not repeat.
+    const locals = this.exposure === 'value' ? localsOf(this.response) : undefined;
+    try {
+      const loaded = await runHandler(this.runtime, this, this.call.next);
+      if (locals === undefined || loaded.absent === true || isSame(locals, localsOf(this.response))) return loaded;
+      const body = loaded.value instanceof BufferedStream ? loaded.value.again() : loaded.value;
+      throw new UnshareableResponse('locals', nodeRequestOf(this.request), body);
+    } catch (error) {
+      if (error instanceof Object && this.record.changes() !== undefined) errorOwners.set(error, this);
+      throw error;
+    }
+  }
+
+  /** Sets the status and the headers of the entry, and returns the body for Nest to send. */
+  respond(key: CacheKey, served: Served): unknown {
+    const { entry } = served;
+    this.hasResponded = true;
+    this.recorded?.restore();
+    if (entry.kind === 'absence') {
+      this.output.describe(served);
+      throw this.notFound();
+    }
+    if (entry.value.response !== undefined) this.record.replay(entry.value.response);
+    this.output.describe(served);
+    return this.output.bodyOf(key, entry, this.exposure);
+  }
+
+  /**
+   * Responds after a lookup that produced no entry. If the load's result or error belongs to one client, the request
+   * that ran the load receives it, and each request that waited for the same load runs the handler itself.
+   */
+  respondWithoutEntry(error: unknown): unknown {
+    const { runtime, request } = this;
+    if (!(error instanceof UnshareableResponse)) {
+      this.output.setRouteHeaders();
+      const owner = errorOwners.get(error as object) ?? this;
+      return owner === this ? rejectAsHttp(error) : lastValueFrom(this.passOn());
+    }
+    logBypass(runtime, request, `${unshareableReasons[error.because]}.`);
+    runtime.counters.bypasses += 1;
+    const isOwn = error.request === nodeRequestOf(request);
+    if (!isOwn) this.recorded?.restore();
+    this.output.describeUnshared(error.because);
+    return isOwn ? this.unwrap(error.result) : lastValueFrom(this.passOn());
+  }
+
+  /** Runs the handler without the cache, for example for a request that carries credentials or has no valid key. */
+  bypass(because: BypassReason): Observable<unknown> {
+    const { runtime, request, options } = this;
+    logBypass(runtime, request, bypassReasons[because]);
+    runtime.counters.bypasses += 1;
+    // `CoherentCache.explain` finds a bypass under the key that the request would have had. It learns of a pause from
+    // the database, so a paused route need not compute a key.
+    if (because !== 'name' && because !== 'paused') {
+      const key = sharedKey(options, request);
+      if (key !== undefined) runtime.past.note(key, because, runtime.scheduler.now());
+    }
+    this.output.describeBypass(because);
+    return this.passOn();
+  }
+
+  /** Runs the handler and returns its plain result, unless an outer binding of the cache is waiting for that result. */
+  passOn(): Observable<unknown> {
+    const { context, next, options } = this.call;
+    if (this.isPassedOn && currentScope((scope) => scope instanceof HandlerCall)?.route === options)
+      return next.handle();
+    context[passedOn] = true;
+    // `handlerResult` hides the wrappers of `versioned()` and `absent()` from inner interceptors. It costs an async
+    // context, so a route that has no such interceptor skips it.
+    const result = this.runtime.routesCachedInnermost.has(options) ? next.handle() : handlerResult(this, next);
+    return result.pipe(map((each) => this.unwrap(each)));
+  }
+
+  /** Unwraps the result of `versioned()`, and throws the route's `notFound` error for the result of `absent()`. */
+  private unwrap(result: unknown): unknown {
+    if (result instanceof Absent) throw this.notFound();
+    return result instanceof Versioned ? (result.value as unknown) : result;
+  }
+
+  private notFound(): Error {
+    return this.options.notFound?.(this.request.params) ?? new NotFoundException();
+  }
+}
+
+/** Returns the names and values in `res.locals`, as one flat list. */
+function localsOf(response: unknown): readonly unknown[] {
+  return Object.entries((response as { readonly locals?: object | null }).locals ?? {}).flat();
+}
+
+function isSame(before: readonly unknown[], after: readonly unknown[]): boolean {
+  return before.length === after.length && before.every((each, offset) => Object.is(each, after[offset]));
+}
+
+const retentionByRoute = new WeakMap<CachedOptions, RetentionOptions>();
+
+/** Returns the route's `RetentionOptions`. The object is created once and reused for every request. */
+function retentionOf(options: CachedOptions): RetentionOptions {
+  const known = retentionByRoute.get(options);
+  if (known !== undefined) return known;
+  const { ttlMs, negativeTtlMs, staleWhileRevalidateMs, staleIfErrorMs, scope } = options;
+  const terms = { ttlMs, negativeTtlMs, staleWhileRevalidateMs, staleIfErrorMs, scope };
+  retentionByRoute.set(options, terms);
+  return terms;
+}
