@@ -53,7 +53,7 @@ export const inputScenarios: readonly Scenario[] = [
       };
       await expectOwnResponses(await bed.start({ guard, routes: { tenant: ({ row }) => row } }), 'tenant');
     },
-    bugs: [['postgres/header-key.js', 'headers[name] === undefined', 'false']],
+    bugs: [['interceptor/header-key.js', 'headers[name] === undefined', 'false']],
   },
   {
     title: 'a load gets rows from a memo that another load of its route has filled',

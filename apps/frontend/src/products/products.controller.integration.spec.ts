@@ -209,6 +209,13 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
     expect((await get('%74ux?a=1')).headers['cache-status']).toContain('hit');
   });
 
+  it('uses one cache entry for a toy, whatever headers the requests have', async () => {
+    await get('tux', { 'accept-language': 'de', origin: 'https://a.example' });
+    await get('tux', { 'accept-language': 'en', 'x-anything': '1' });
+
+    expect(application.get(CoherentCache).stats().keys).toEqual(['products/tux']);
+  });
+
   it('evicts the least recently requested toy when the cache is full (7 entries), but evicts no toy for an unknown name', async () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
     for (const name of names) catalog.set(name, { priceCents: 100, quantity: 1 });

@@ -74,6 +74,7 @@ export class ProductsController {
     key: ({ name }) => productKeyInPath(name),
     notFound: ({ name }) => unknownProduct(name),
     public: true,
+    ignoreHeaders: ['*'],
   })
   @ApiOperation({
     summary: 'Get a toy',

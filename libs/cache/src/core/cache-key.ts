@@ -70,9 +70,14 @@ export function canonicalKey(key: CacheKey): CacheKey {
  * harmless.
  */
 function digestName(name: string): string {
+  return `${name.slice(0, 100).replace(/[^\x20-\x7e]/g, '_')}~${(hashOf(name) >>> 0).toString(16)}`;
+}
+
+/** The 32-bit FNV-1a hash, which is fast but not collision-resistant. */
+export function hashOf(text: string): number {
   let hash = 0x811c9dc5;
-  for (let index = 0; index < name.length; index++) hash = Math.imul(hash ^ name.charCodeAt(index), 0x01000193);
-  return `${name.slice(0, 100).replace(/[^\x20-\x7e]/g, '_')}~${(hash >>> 0).toString(16)}`;
+  for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
+  return hash;
 }
 
 /**

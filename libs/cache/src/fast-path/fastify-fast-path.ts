@@ -1,10 +1,9 @@
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 
-import type { CacheKey } from '../core/cache-key.js';
 import { cachedRouteConfigKey, type CachedOptions } from '../interceptor/cached.decorator.js';
 import { nodeRequestOf } from '../interceptor/node-request.js';
-import { isForUser, requestKey } from '../interceptor/request-key.js';
+import { findKey, isStillKey, type FoundKey } from '../interceptor/request-key.js';
 import { arrivalOf, arrive } from '../serving/arrival.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
@@ -83,23 +82,23 @@ export class FastifyFastPath implements OnModuleInit {
 /**
  * Creates the hook that serves hits. On a miss, the request continues to Nest, and its guards run only there. Guards
  * run twice, first in the hook and then in Nest, in two cases: when a guard denies the request or throws, so that
- * Nest's exception filters respond, and when the entry was removed while an asynchronous guard was running.
+ * Nest's exception filters respond, and when the entry was removed or the key changed while a guard was running.
  */
 function hookFor(runtime: CacheRuntime, routes: ReadonlyMap<CachedOptions, CachedRoute & GuardedRoute>): FastifyHook {
   return (request, reply, done) => {
     const options = request.routeOptions.config?.[cachedRouteConfigKey];
     const route = options === undefined ? undefined : routes.get(options);
     if (route === undefined || request.method !== 'GET') return done();
-    const found = requestKey(runtime, route.options, request);
+    const found = findKey(runtime, route.options, request);
     if (found.kind === 'bypass' || runtime.exposureOf(route.options, reply) !== 'nothing') return done();
     // An earlier hook has chosen the content type, which decides how Fastify serializes the value.
     if (reply.getHeader('content-type') !== undefined) return done();
     const { database } = runtime;
-    if (database === undefined) return serve(runtime, route, found.key, [request, reply, done]);
+    if (database === undefined) return serve(runtime, route, found, [request, reply, done]);
 
     const since = arrivalOf(runtime, nodeRequestOf(request)) ?? arrive(runtime);
     const proceed = (isConfirmed: boolean): void =>
-      isConfirmed ? serve(runtime, route, found.key, [request, reply, done]) : done();
+      isConfirmed ? serve(runtime, route, found, [request, reply, done]) : done();
     const barrier = database.barrier(since, route.options.maxStalenessMs);
     if (typeof barrier === 'boolean') proceed(barrier);
     else barrier.then(proceed).catch(done);
@@ -109,15 +108,17 @@ function hookFor(runtime: CacheRuntime, routes: ReadonlyMap<CachedOptions, Cache
 function serve(
   runtime: CacheRuntime,
   route: CachedRoute & GuardedRoute,
-  key: CacheKey,
+  found: FoundKey,
   [request, reply, done]: Parameters<FastifyHook>,
 ): void {
+  const { key } = found;
   const hit = findHit(runtime, request, key);
   if (hit === undefined) return done();
   if (route.guards.length === 0) return sendHit(runtime, reply, hit, route);
 
   const afterGuards = (isAdmitted: boolean): void => {
-    const current = isAdmitted && !isForUser(request, route.options) ? findHit(runtime, request, key) : undefined;
+    const mayHit = isAdmitted && isStillKey(runtime, route.options, request, found);
+    const current = mayHit ? findHit(runtime, request, key) : undefined;
     if (current === undefined) done();
     else sendHit(runtime, reply, current, route);
   };

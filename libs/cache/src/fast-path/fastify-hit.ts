@@ -63,9 +63,13 @@ function moreHeaders(
     const value = given[name];
     headers.push(name, Array.isArray(value) ? value.map(String) : String(value));
   }
-  for (const [name, value] of declared.headers) headers.push(name, typeof value === 'function' ? value() : value);
+  let others = given['vary'];
+  for (const [name, value] of declared.headers) {
+    const text = typeof value === 'function' ? value() : value;
+    if (name === 'vary') others = text;
+    else headers.push(name, text);
+  }
   const ours = vary === undefined || vary.length === 0 ? undefined : vary.join(', ');
-  const others = given['vary'];
   if (ours !== undefined) headers.push('vary', others === undefined ? ours : mergedVary(others, ours));
   else if (others !== undefined) headers.push('vary', String(others));
   return headers;

@@ -100,7 +100,7 @@ class GuardedController {
 
   @Get(':name/slow')
   @UseGuards(SlowGuard)
-  @Cached({ key: ({ name }) => `slow/${name}`, public: true })
+  @Cached({ key: ({ name }) => `slow/${name}`, public: true, ignoreHeaders: ['x-token'] })
   slow(@Param('name') name: string) {
     return product(name);
   }

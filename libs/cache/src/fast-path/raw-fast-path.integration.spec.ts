@@ -17,7 +17,7 @@ describe('the raw fast path, which serves cache hits on the Node HTTP server bef
 
   beforeEach(async () => {
     scheduler = new ManualScheduler();
-    cache = createTestingCache({ name: 'frontend', scheduler, leaseMs: 10_000 });
+    cache = createTestingCache({ name: 'frontend', scheduler, leaseMs: 10_000, ignoreHeaders: ['accept*'] });
     log = [];
     const serveRaw = createRawFastPath(cache, {
       prefix: '/products/',

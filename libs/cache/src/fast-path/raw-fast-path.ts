@@ -2,9 +2,10 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import type { INestApplicationContext } from '@nestjs/common';
 
-import type { CacheKey } from '../core/cache-key.js';
+import { variantOf, type CacheKey } from '../core/cache-key.js';
 import { keyForHost } from '../interceptor/host-key.js';
 import { credentialIn } from '../interceptor/request-key.js';
+import { headerKeyOf } from '../interceptor/route-headers.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { FastPathRefusedError, UnknownFastRouteError } from './fast-path-errors.js';
 import { findHit, writeHit, type RouteResponse, type WrittenHit } from './hit.js';
@@ -27,7 +28,8 @@ export interface RawFastRoute {
    * application's global prefix and versioning first. The check does not detect middleware and framework hooks, which
    * are skipped too.
    *
-   * Pass `'unchecked'` if there is no such application, or if you know that skipping those steps is safe.
+   * Pass `'unchecked'` if there is no such application, or if you know that skipping those steps is safe. The route's
+   * own `ignoreHeaders` is then unknown, so set that option on the module.
    */
   readonly before: INestApplicationContext | 'unchecked';
   /** Called after each response. Use it for logging, because the framework's hooks do not see these requests. */
@@ -58,16 +60,21 @@ export function createRawFastPath(
   route: RawFastRoute,
 ): (request: IncomingMessage, response: ServerResponse) => boolean {
   const { prefix, key: keyOf, answered } = route;
-  if (route.before !== 'unchecked') rejectGuardedRoutes(route.before, prefix);
+  const routes = route.before === 'unchecked' ? [] : unguardedRoutes(route.before, prefix);
   const { runtime } = cache;
   if (runtime.database !== undefined) return () => false;
+  // The route's `vary` must reach the client, which only the framework ensures, so such a route's entries are not found.
+  const options = routes.length === 1 ? routes[0]?.options : undefined;
+  const headerKey = headerKeyOf(runtime, options !== undefined && options.vary === undefined ? options : {});
   return (request, response) => {
     const { method, url, headers } = request;
     if (method !== 'GET' || url === undefined || !url.startsWith(prefix)) return false;
     if (credentialIn(headers, route) !== undefined) return false;
     const name = nameIn(url, prefix.length);
-    const shared = name === undefined ? undefined : keyOf(name);
-    const key = shared === undefined ? undefined : keyForHost(runtime, shared, headers);
+    const base = name === undefined ? undefined : keyOf(name);
+    if (base === undefined) return false;
+    const variant = headerKey.variantOf(request);
+    const key = keyForHost(runtime, variant === undefined ? base : variantOf(base, variant), headers);
     const hit = key === undefined ? undefined : findHit(runtime, request, key);
     if (hit === undefined) return false;
     const written = writeHit(runtime, response, hit, plainResponse);
@@ -78,7 +85,8 @@ export function createRawFastPath(
 
 const plainResponse: RouteResponse = { moreHeaders: [] };
 
-function rejectGuardedRoutes(application: INestApplicationContext, prefix: string): void {
+/** Returns the cached routes under the prefix. Throws if there is none, or if one has a step that a hit would skip. */
+function unguardedRoutes(application: INestApplicationContext, prefix: string): readonly CachedRoute[] {
   const survey = application.get(RouteSurvey, { strict: false });
   const all = survey.cachedRoutes();
   const routes = all.filter(({ paths }) => paths.some((path) => isPrefixWithOneParameter(prefix, path)));
@@ -91,6 +99,7 @@ function rejectGuardedRoutes(application: INestApplicationContext, prefix: strin
     const skipped = [...survey.stepsBefore(route), ...declarations(route)];
     if (skipped.length > 0) throw new FastPathRefusedError(route.name, skipped);
   }
+  return routes;
 }
 
 /** Returns whether the path consists of the prefix followed by one parameter. */

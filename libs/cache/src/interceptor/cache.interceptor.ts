@@ -39,7 +39,7 @@ import { RouteRequest } from './route-request.js';
  *
  * - A `Set-Cookie` header.
  * - `Cache-Control: no-store`, or `Cache-Control: private` on a route that is not private.
- * - A `Vary` header that names a header that is missing from the route's `vary` option.
+ * - `Vary: *`, or a `Vary` header that adds a well-known or ignored header to the route's key for the first time.
  * - The status 206, 304 or 5xx, or a 4xx status other than 404 and 410.
  * - Values that the handler put in `res.locals`, if a template or other code receives the result after this interceptor.
  *
@@ -82,7 +82,7 @@ export class CacheInterceptor implements NestInterceptor {
     if (found.kind === 'bypass') return request.bypass(found.because);
     const { key } = found;
 
-    const served = this.cache.lookUp(key, () => request.load(), request.prepareLookUp(key));
+    const served = this.cache.lookUp(key, () => request.load(key), request.prepareLookUp(key));
 
     if (!(served instanceof Promise)) return of(request.respond(key, served));
     return from(

@@ -38,9 +38,9 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    * A route needs this option if its path begins with a parameter or has a wildcard, if it has several paths, or if its
    * handler is inherited.
    *
-   * A route without this option never shares an entry with `wrap` or `fetch`. A route with it does, so its handler must
-   * not call them with that same key. If the application serves several hosts, only the entries of the first host that
-   * sent a request are shared in this way.
+   * A route without this option never shares an entry with `wrap` or `fetch`. A route with it can, so its handler must
+   * not call them with that same key. The shared entry is the one for requests that have no header in their key (see
+   * `ignoreHeaders`) and that name the first host that sent a request.
    */
   readonly key?: (params: RouteParams, query: RouteQuery) => CacheKey | undefined;
   /** Creates the error to throw when the handler has returned {@link absent}. Default: Nest's `NotFoundException`. */
@@ -69,16 +69,16 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    */
   readonly user?: (request: R) => string | readonly string[] | number | null | undefined;
   /**
-   * The names of up to 8 request headers that the response depends on. Each combination of their values has its own
-   * entry. The names are sent in the `Vary` header.
+   * The names of up to 8 request headers that the response depends on. They are sent in the `Vary` header, and are part
+   * of the key even if they are well known or ignored.
    *
    * A request bypasses the cache if one of these values is longer than 256 characters. A route that lists `cookie` also
    * caches requests with cookies.
    */
   readonly vary?: readonly string[];
   /**
-   * Request headers that the response does not depend on, in addition to the `ignoreHeaders` of `followPostgres`. Only a
-   * cache that follows a database puts headers in the key without `vary`.
+   * Request headers that the response does not depend on, in addition to the module's
+   * {@link KeepingOptions.ignoreHeaders}. A name may end in `*`, and `'*'` ignores all headers.
    */
   readonly ignoreHeaders?: readonly string[];
   /**
@@ -135,7 +135,7 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    * treated like another interceptor.
    *
    * A guard runs a second time if it rejects the request, so that exception filters produce the response. It also runs
-   * a second time if the entry was removed while the guard was running.
+   * a second time if the entry was removed while the guard was running, or if the guard changed a header in the key.
    *
    * Write `@RouteConfig` below `@Cached`. If it is above, it replaces the route configuration by which the hook
    * recognizes a cached route.
@@ -184,16 +184,14 @@ export function Cached<R extends object = CachedRequest>(options: CachedOptions<
     propertyKey: string | symbol,
     descriptor: TypedPropertyDescriptor<H>,
   ): void => {
-    const frozen = checked(
-      options as unknown as CachedOptions,
-      `@Cached of ${target.constructor.name}.${String(propertyKey)}`,
-    );
+    const name = `${target.constructor.name}.${String(propertyKey)}`;
+    const frozen = checked(options as unknown as CachedOptions, `@Cached of ${name}`);
     SetMetadata(cachedMetadata, frozen)(target, propertyKey, descriptor);
     if (descriptor.value === undefined) return;
     descriptor.value = unwrappingHandler(descriptor.value, frozen);
     // The property is redefined here for callers that apply the decorator manually and then ignore the descriptor.
     Reflect.defineProperty(target, propertyKey, descriptor);
-    if (frozen.key === undefined) rememberHandler(frozen, target.constructor, descriptor.value);
+    rememberHandler(frozen, { name, controller: target.constructor, handler: descriptor.value });
     if (frozen.fastPath === false) return;
     const config: unknown = Reflect.getMetadata(fastifyRouteConfig, descriptor.value);
     SetMetadata(fastifyRouteConfig, { ...(config as object | undefined), [cachedRouteConfigKey]: frozen })(

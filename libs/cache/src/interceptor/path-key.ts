@@ -20,6 +20,8 @@ interface DeclaredRoute {
 }
 
 interface Handler {
+  /** The name of the route, as `Controller.method`. */
+  readonly name: string;
   readonly controller: object;
   readonly handler: object;
   place?: DeclaredRoute | 'unusable';
@@ -28,11 +30,15 @@ interface Handler {
 const handlers = new WeakMap<CachedOptions, Handler>();
 
 /**
- * Records the handler of a `@Cached` route without the `key` option. The route's path is read later, because a `@Get`
- * above `@Cached` has not been applied yet.
+ * Records the handler of a `@Cached` route. The route's path is read later, because a `@Get` above `@Cached` has not
+ * been applied yet.
  */
-export function rememberHandler(options: CachedOptions, controller: object, handler: object): void {
-  handlers.set(options, { controller, handler });
+export function rememberHandler(options: CachedOptions, handler: Omit<Handler, 'place'>): void {
+  handlers.set(options, handler);
+}
+
+export function handlerOf(options: CachedOptions): Omit<Handler, 'place'> | undefined {
+  return handlers.get(options);
 }
 
 /**
@@ -57,12 +63,16 @@ export function pathKey(
   const place = placeOf(options);
   const requested = originalUrl ?? url;
   if (place === undefined || requested.length > urlLengthMax) return undefined;
-  const [collection = indexName, ...others] = place.parts.map((part) =>
-    'text' in part ? part.text : (params[part.parameter] ?? ''),
-  );
+  const { parts } = place;
+  let name = parts.length < 2 ? indexName : textOf(parts[1] as Part, params);
+  for (let offset = 2; offset < parts.length; offset++) name += `/${textOf(parts[offset] as Part, params)}`;
   const host = place.isForHost ? `//${String(headers['host'])}` : '';
-  const key = cacheKey(collection, others.length === 0 ? indexName : others.join('/'));
+  const key = cacheKey(parts[0] === undefined ? indexName : textOf(parts[0], params), name);
   return key.includes('\n') ? undefined : variantOf(key, `${place.versions}${host}${requested}`);
+}
+
+function textOf(part: Part, params: IncomingRequest['params']): string {
+  return 'text' in part ? part.text : (params[part.parameter] ?? '');
 }
 
 /** Returns the collection (the first key segment) of a route without the `key` option. */

@@ -1,10 +1,12 @@
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import { isEntryKey, isVariant, variantOf, type CacheKey } from '../core/cache-key.js';
+import { heldUnder } from '../core/cache-state.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import type { CachedOptions } from './cached.decorator.js';
+import { withoutHeaders } from './header-key.js';
 import { keyForHost } from './host-key.js';
-import { nodeRequestOf } from './node-request.js';
-import { pathKey } from './path-key.js';
+import { handlerOf, pathKey } from './path-key.js';
+import { headerKeyOf } from './route-headers.js';
 
 /**
  * Why a request bypasses the cache:
@@ -28,16 +30,42 @@ export const bypassReasons = {
   paused: 'the route had so few hits that caching it cost more than it saved.',
 } satisfies Record<BypassReason, string>;
 
+export interface FoundKey {
+  readonly kind: 'key';
+  readonly key: CacheKey;
+  /** The part of `key` that comes from the request headers. */
+  readonly headers: string | undefined;
+}
+
 /** The key under which a request is served, or the reason why it bypasses the cache. */
-export type RequestKey =
-  { readonly kind: 'key'; readonly key: CacheKey } | { readonly kind: 'bypass'; readonly because: BypassReason };
+export type RequestKey = FoundKey | { readonly kind: 'bypass'; readonly because: BypassReason };
 
 type KeyedRequest = Pick<IncomingRequest, 'method' | 'url' | 'originalUrl' | 'headers' | 'params' | 'query'>;
 
 const userLengthMax = 256;
 const varyValueLengthMax = 256;
 
+/** Finds the request's key, and records a bypass for the advice in the log. Call it once for each request. */
 export function requestKey(runtime: CacheRuntime, options: CachedOptions, request: IncomingRequest): RequestKey {
+  const found = findKey(runtime, options, request);
+  if (found.kind === 'bypass' && found.because === 'cookie') runtime.advice.bypassedForCookie(options, nameOf(options));
+  return found;
+}
+
+/** Records for the advice in the log that the request has to load its entry. */
+export function noteMiss(runtime: CacheRuntime, options: CachedOptions, request: IncomingRequest, key: CacheKey): void {
+  const now = runtime.scheduler.now();
+  const isFresh = (other: CacheKey): boolean => now < (heldUnder(runtime.state, other)?.freshUntil ?? now);
+  const headers = headerKeyOf(runtime, options).headersOf(request);
+  runtime.advice.missed(options, nameOf(options), { key, resource: withoutHeaders(key), headers }, isFresh);
+}
+
+function nameOf(options: CachedOptions): string {
+  return handlerOf(options)?.name ?? 'a route';
+}
+
+/** Finds the request's key for the fast path, which leaves every bypass to the interceptor. */
+export function findKey(runtime: CacheRuntime, options: CachedOptions, request: IncomingRequest): RequestKey {
   if (request.method !== 'GET' && request.method !== 'HEAD') return { kind: 'bypass', because: 'method' };
   const isPrivate = options.scope === 'private';
   const credential = isPrivate ? undefined : credentialIn(request.headers, options);
@@ -46,18 +74,28 @@ export function requestKey(runtime: CacheRuntime, options: CachedOptions, reques
   if (runtime.database?.isPaused(options) === true) return { kind: 'bypass', because: 'paused' };
   const base = sharedKey(options, request);
   if (base === undefined) return { kind: 'bypass', because: 'name' };
-  const headers = runtime.database?.headerVariant(nodeRequestOf(request), options);
+  const headers = headerKeyOf(runtime, options).variantOf(request);
   const shared = headers === undefined ? base : variantOf(base, headers);
   const user = isPrivate ? userOf(options, request) : undefined;
   if (isPrivate) runtime.advice.privateRequest(options, user);
   if (isPrivate && user === undefined) return { kind: 'bypass', because: 'user' };
   const own = user === undefined ? shared : variantOf(shared, `user=${JSON.stringify(user)}`);
   const key = keyForHost(runtime, own, request.headers);
-  return key === undefined ? { kind: 'bypass', because: 'name' } : { kind: 'key', key };
+  return key === undefined ? { kind: 'bypass', because: 'name' } : { kind: 'key', key, headers };
+}
+
+/** Whether a key that was found before the guards ran still applies. A guard may set the user or change a header. */
+export function isStillKey(
+  runtime: CacheRuntime,
+  options: CachedOptions,
+  request: IncomingRequest,
+  { headers }: FoundKey,
+): boolean {
+  return !isForUser(request, options) && headerKeyOf(runtime, options).variantOf(request) === headers;
 }
 
 /** Whether a guard or a middleware has set `request.user`, on a route without `public` or `scope: 'private'`. */
-export function isForUser(request: object, route: Pick<CachedOptions, 'public' | 'scope'>): boolean {
+function isForUser(request: object, route: Pick<CachedOptions, 'public' | 'scope'>): boolean {
   if (route.public === true || route.scope === 'private') return false;
   // On Fastify, middleware sees only the Node.js request, so it sets `user` on `request.raw`.
   const { user, raw } = request as { readonly user?: unknown; readonly raw?: { readonly user?: unknown } };
@@ -85,22 +123,15 @@ function userOf(options: CachedOptions, request: IncomingRequest): string | unde
 }
 
 /**
- * Returns the request's key, including the values of the `vary` headers. Returns undefined if the route has no valid
- * key for the request, or if the result of `key` contains the separator that `variantOf` uses.
+ * Returns the request's key without its headers, user and host. Returns undefined if the route has no valid key for the
+ * request, or if the result of `key` contains the separator that `variantOf` uses.
  */
 export function sharedKey(options: CachedOptions, request: KeyedRequest): CacheKey | undefined {
   const key = options.key === undefined ? undefined : options.key(request.params, request.query ?? {});
   if (options.key !== undefined && (key === undefined || !isEntryKey(key) || isVariant(key))) return undefined;
   const base = key ?? pathKey(options, request);
   if (base === undefined || !isEntryKey(base)) return undefined;
-  if (options.vary === undefined) return base;
-  const variants: string[] = [];
-  for (const name of options.vary) {
-    const value = request.headers[name];
-    const text = Array.isArray(value) ? value.join(', ') : value;
-    // A missing header and an empty one are different variants. An overlong value is unusual, so it is not cached.
-    if (text !== undefined && text.length > varyValueLengthMax) return undefined;
-    variants.push(text === undefined ? '-' : JSON.stringify(text));
-  }
-  return variantOf(base, variants.join(' '));
+  // An overlong value of a `vary` header is unusual, so it is not cached.
+  const isOverlong = options.vary?.some((name) => String(request.headers[name]).length > varyValueLengthMax);
+  return isOverlong === true ? undefined : base;
 }

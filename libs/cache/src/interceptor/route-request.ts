@@ -110,12 +110,12 @@ export class RouteRequest implements Exchange {
   }
 
   /** Runs the handler to load an entry. */
-  async load(): Promise<LoadedResponse> {
+  async load(key: CacheKey): Promise<LoadedResponse> {
     this.call.context[passedOn] = true;
     // A template or an outer interceptor may read what the handler puts in `res.locals`, which a hit does not repeat.
     const locals = this.exposure === 'value' ? localsOf(this.response) : undefined;
     try {
-      const loaded = await runHandler(this.runtime, this, this.call.next);
+      const loaded = await runHandler(this.runtime, this, this.call.next, key);
       if (locals === undefined || loaded.absent === true || isSame(locals, localsOf(this.response))) return loaded;
       const body = loaded.value instanceof BufferedStream ? loaded.value.again() : loaded.value;
       throw new UnshareableResponse('locals', nodeRequestOf(this.request), body);

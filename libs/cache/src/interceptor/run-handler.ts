@@ -2,8 +2,9 @@ import type { CallHandler } from '@nestjs/common';
 import { lastValueFrom, map, type Observable } from 'rxjs';
 
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
+import type { CacheKey } from '../core/cache-key.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
-import { UnshareableResponse, whyUnshareable, namesIn } from '../serving/response/unshareable-response.js';
+import { UnshareableResponse, whyUnshareable } from '../serving/response/unshareable-response.js';
 import type { ResponseRecord } from '../serving/response/cached-response.js';
 import {
   isReadOnce,
@@ -16,6 +17,8 @@ import type { LoadedResponse } from '../serving/load-result.js';
 import { loadedFrom } from '../serving/loaded.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { nodeRequestOf } from './node-request.js';
+import { noteMiss } from './request-key.js';
+import { learnVary } from './route-headers.js';
 import { HandlerCall } from './unwrapped-handler.js';
 
 export interface Exchange {
@@ -33,27 +36,31 @@ export interface Exchange {
 }
 
 /**
- * Runs the route handler to load a cache entry, and returns a result that can be shared with other requests.
+ * Runs the route handler to load the entry for `key`, and returns a result that can be shared with other requests.
  *
  * @throws UnshareableResponse if the response cannot be shared, or the error that the handler throws.
  */
 export async function runHandler(
-  { config }: CacheRuntime,
+  runtime: CacheRuntime,
   exchange: Exchange,
   next: CallHandler,
+  key: CacheKey,
 ): Promise<LoadedResponse> {
-  const { record } = exchange;
+  const { record, options, response } = exchange;
   const request = nodeRequestOf(exchange.request);
+  noteMiss(runtime, options, exchange.request, key);
   record.begin();
   const result: unknown = await lastValueFrom(handlerResult(exchange, next));
   const set = exchange.hasResponded ? undefined : record.changes();
   const because = exchange.hasResponded ? undefined : whyUnshareable(factsOf(exchange, set));
   if (because !== undefined) throw new UnshareableResponse(because, request, result);
+  if (!exchange.hasResponded && !learnVary(runtime, { key, options, response, varyBefore: record.varyBefore, set }))
+    throw new UnshareableResponse('vary', request, result);
   const loaded = loadedFrom(result);
   if (loaded.absent === true) return loaded;
   const { value } = loaded;
   if (!isReadOnce(value)) return { ...loaded, response: set };
-  const body = isStreamedBody(value) ? await bufferStream(value, config.streamBytesMax) : value;
+  const body = isStreamedBody(value) ? await bufferStream(value, runtime.config.streamBytesMax) : value;
   if (body instanceof BufferedStream) return { ...loaded, value: body, response: set };
   if (exchange.hasResponded) destroyBody(body);
   throw new UnshareableResponse('body', request, body);
@@ -75,6 +82,5 @@ function factsOf({ record, options, declaredCacheControl }: Exchange, set: Loade
     status: record.status,
     cacheControl: cacheControl === undefined ? declaredCacheControl : String(cacheControl),
     isPrivateEntry: options.scope === 'private',
-    variesBy: [...(options.vary ?? []), ...namesIn(record.varyBefore)],
   };
 }

@@ -190,7 +190,7 @@ class UnshareableController {
     return this.count('private');
   }
   @Get('varying') @Cached() varying(@Res({ passthrough: true }) response: AnyResponse) {
-    response.header('Vary', 'Accept-Language');
+    response.header('Vary', '*');
     return this.count('varying');
   }
   @Get('unavailable') @Cached() unavailable(@Res({ passthrough: true }) response: AnyResponse) {

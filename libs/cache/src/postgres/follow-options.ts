@@ -25,8 +25,8 @@ export interface FollowPostgresOptions extends TableSelection {
    */
   readonly maxStalenessMs?: number | undefined;
   /**
-   * Request headers that no response depends on, such as your own request ID. Every other header is part of a route's
-   * key, except for the well-known ones of transport, conditional requests, browsers, proxies and tracing.
+   * Request headers that no response depends on, in addition to the module's `ignoreHeaders`. A name may end in `*`, and
+   * `'*'` ignores all headers.
    */
   readonly ignoreHeaders?: readonly string[] | undefined;
 }
@@ -56,7 +56,7 @@ export function parseFollowOptions(connection: unknown, options: FollowPostgresO
   const settings = {
     connection: connection as string | object,
     ...selectionOf(check, options),
-    ignoreHeaders: (check.names('ignoreHeaders', options?.ignoreHeaders) ?? []).map((name) => name.toLowerCase()),
+    ignoreHeaders: check.names('ignoreHeaders', options?.ignoreHeaders) ?? [],
     install,
     maxStalenessMs: check.integer('maxStalenessMs', options?.maxStalenessMs, { min: 0, max: 60_000, fallback: 0 }),
   };

@@ -60,7 +60,7 @@ export function followPostgres(
   options: FollowPostgresOptions,
 ): DatabaseSource {
   const settings = parseFollowOptions(connection, options);
-  return { follow: (runtime) => new FollowedPostgres(runtime, settings) };
+  return { ignoreHeaders: settings.ignoreHeaders, follow: (runtime) => new FollowedPostgres(runtime, settings) };
 }
 
 /**

@@ -13,7 +13,6 @@ import type { CachingBlocker } from './catalog.js';
 import { anyTable, dependenciesOf, lateStatementBlocker } from './dependencies.js';
 import type { FollowSettings } from './follow-options.js';
 import { FollowedRoutes, type Origin } from './followed-routes.js';
-import { digestOf, relevantHeaders } from './header-key.js';
 import { observeLoad } from './load-tracking.js';
 import { LogFollower } from './log-follower.js';
 import { registerPostgresMetrics } from './postgres-metrics.js';
@@ -98,11 +97,6 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     }
     if (next === undefined) this.tracker.enter(scope);
     else this.tracker.run(scope, next);
-  }
-
-  headerVariant(request: object, route: RouteOptions): string | undefined {
-    const headers = this.headersOf(request, route);
-    return headers.length === 0 ? undefined : `headers=${digestOf(headers)}`;
   }
 
   isPaused(route: RouteOptions | CacheKey): boolean {
@@ -208,12 +202,6 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     return { address: this.follower.connection.server, startedAt: this.follower.feed.serverStartedAt };
   }
 
-  private headersOf(request: object, route: RouteOptions): ReturnType<typeof relevantHeaders> {
-    const isIgnored = (name: string): boolean =>
-      this.settings.ignoreHeaders.includes(name) || route.ignoreHeaders?.includes(name) === true;
-    return relevantHeaders(request, isIgnored);
-  }
-
   /** Records a finished load in its route's set of tables read and in the route's hit rate. */
   private learn(
     { route, report }: Reported,
@@ -223,8 +211,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       readonly blocker: CachingBlocker | undefined;
     },
   ): void {
-    const { scheduler, state } = this.runtime;
-    const { request, routeOptions } = load.terms;
+    const { scheduler, state, advice } = this.runtime;
     route.hasStored ||= load.blocker === undefined;
     for (const table of load.ownTables) {
       if (route.tables.has(table)) continue;
@@ -234,11 +221,9 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       const group = this.groupOf(table);
       this.routes.removeEntries(route, ({ groups }) => !groups.includes(group));
     }
-    const headers = (): (readonly [string, string])[] =>
-      (request && routeOptions ? this.headersOf(request, routeOptions) : []).map(([name, v]) => [name, digestOf(v)]);
-    const loss = route.hitRate.loaded(scheduler.now(), load.blocker !== undefined, headers);
+    const loss = route.hitRate.loaded(scheduler.now(), load.blocker !== undefined);
     if (loss !== undefined) {
-      this.reports.paused(report, route.hitRate, loss);
+      this.reports.paused(report, route.hitRate, loss, advice.headersBehindMisses(load.terms.routeOptions));
       this.routes.removeEntries(route);
     }
     for (const [group, tick] of load.readAt)

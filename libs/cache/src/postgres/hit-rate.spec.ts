@@ -6,12 +6,9 @@ import { HitRate, type PauseReason } from './hit-rate.js';
 function route() {
   const state = { now: 0, entries: 0, losses: [] as PauseReason[] };
   const hitRate = new HitRate(() => state.entries);
-  const run = (
-    loads: number,
-    { hits = 0, everyMs = 10, isStored = false, table = '', header = (): string => 'same' } = {},
-  ) => {
+  const run = (loads: number, { hits = 0, everyMs = 10, isStored = false, table = '' } = {}) => {
     for (let load = 0; load < loads && !hitRate.isPaused(state.now); load++, state.now += everyMs) {
-      const loss = hitRate.loaded(state.now, false, () => [['x-job', header()]]);
+      const loss = hitRate.loaded(state.now, false);
       if (loss !== undefined) return void state.losses.push(loss);
       if (isStored) state.entries += 1;
       if (table !== '') hitRate.lostTo(table);
@@ -48,23 +45,8 @@ describe('HitRate, which pauses the caching of a route that rarely hits', () => 
 
     run(1000, { hits: 1 / 4, table: 'public.likes' });
 
-    expect(state.losses).toEqual([{ hitRate: 0.2, table: 'public.likes', header: undefined, isUncacheable: false }]);
+    expect(state.losses).toEqual([{ hitRate: 0.2, table: 'public.likes', isUncacheable: false }]);
   });
-
-  it.each([
-    ['blames a request header whose value never repeats for the low hit rate', 1e9, 'x-job'],
-    ['does not blame a request header with only 50 distinct values', 50, undefined],
-  ])(
-    'names a request header as the cause only if its value differs in nearly every request: %s',
-    (_, values, expected) => {
-      const { state, run } = route();
-      let count = 0;
-
-      run(1000, { header: () => String(count++ % values) });
-
-      expect(state.losses).toMatchObject([{ header: expected, table: undefined }]);
-    },
-  );
 
   it('pauses a route whose hit rate drops after a long period of hits', () => {
     const { state, hitRate, run } = route();

@@ -12,16 +12,13 @@ const lostLoadsMinAfterPause = 50;
 const hitRateMin = 1 / 3;
 const pauseMsMin = 10_000;
 const pauseMsMax = 300_000;
-const headersMax = 32;
 
 /**
- * Why caching of a route has been paused. If none of `header`, `table` and `isUncacheable` is set, the cause is that
- * the route's URLs are rarely requested twice.
+ * Why caching of a route has been paused. If neither `table` nor `isUncacheable` is set, the cause is that the
+ * route's keys are rarely requested twice.
  */
 export interface PauseReason {
   readonly hitRate: number;
-  /** The request header that prevents hits, because it is in the cache key and differs in nearly every request. */
-  readonly header: string | undefined;
   /** The table whose writes invalidated the most results, if writes caused at least half of the discarded results. */
   readonly table: string | undefined;
   /** Whether at least half of the route's misses produced a result that could not be cached at all. */
@@ -34,8 +31,6 @@ class Observation {
   loads = 0;
   uncacheableLoads = 0;
   readonly lossesByTable = new Map<string, number>();
-  /** The distinct values of each request header in the first `lostLoadsMin` loads of this observation period. */
-  readonly headerValues = new Map<string, Set<string>>();
 
   constructor(
     readonly startedAt: number,
@@ -74,19 +69,16 @@ export class HitRate {
   /**
    * Records a cache miss, before the loaded result is stored.
    *
-   * @param headers - Returns the request headers in the cache key, with a digest of each value.
    * @returns The reason for the low hit rate, if this call pauses caching of the route.
    */
-  loaded(
-    now: number,
-    isUncacheable: boolean,
-    headers: () => Iterable<readonly [string, string]>,
-  ): PauseReason | undefined {
+  loaded(now: number, isUncacheable: boolean): PauseReason | undefined {
     if (this.isPaused(now)) return undefined;
     const observation = (this.observation ??= new Observation(now, 0));
     const loss = observation.loads >= this.evaluateAtLoads ? this.evaluate(observation, now) : undefined;
-    if (loss === undefined) record(this.observation, isUncacheable, headers);
-    return loss;
+    if (loss !== undefined) return loss;
+    this.observation.loads += 1;
+    if (isUncacheable) this.observation.uncacheableLoads += 1;
+    return undefined;
   }
 
   private evaluate(observation: Observation, now: number): PauseReason | undefined {
@@ -115,27 +107,11 @@ export class HitRate {
   }
 }
 
-function record(
-  observation: Observation,
-  isUncacheable: boolean,
-  headers: () => Iterable<readonly [string, string]>,
-): void {
-  const { headerValues } = observation;
-  observation.loads += 1;
-  if (isUncacheable) observation.uncacheableLoads += 1;
-  if (observation.loads > lostLoadsMin) return;
-  for (const [name, value] of headers())
-    if (headerValues.has(name) || headerValues.size < headersMax)
-      headerValues.set(name, (headerValues.get(name) ?? new Set<string>()).add(value));
-}
-
 function causeOf(observation: Observation, lost: number): Omit<PauseReason, 'hitRate'> {
-  const { loads, headerValues, lossesByTable, uncacheableLoads } = observation;
-  const [header] = [...headerValues].find(([, { size }]) => size >= 0.9 * Math.min(loads, lostLoadsMin)) ?? [];
+  const { lossesByTable, uncacheableLoads } = observation;
   const tables = [...lossesByTable].sort(([, one], [, other]) => other - one);
   const lostToWrites = tables.reduce((sum, [, count]) => sum + count, 0);
   return {
-    header,
     table: lostToWrites >= lost / 2 ? tables[0]?.[0] : undefined,
     isUncacheable: uncacheableLoads >= lost / 2,
   };

@@ -58,9 +58,9 @@ export class RouteReports {
    * Warns the first time that a low hit rate pauses a route's caching. It does nothing if the cause is uncacheable
    * results, because those have a warning of their own.
    */
-  paused(report: RouteReport, hitRate: HitRate, reason: PauseReason): void {
+  paused(report: RouteReport, hitRate: HitRate, reason: PauseReason, headers: readonly string[]): void {
     if (reason.isUncacheable) return;
-    const because = `only ${Math.round(100 * reason.hitRate)} % of its requests were hits: ${causeOf(reason)}`;
+    const because = `only ${Math.round(100 * reason.hitRate)} % of its requests were hits: ${causeOf(reason, headers)}`;
     if (report.pause === undefined)
       this.logger.warn(`${report.route} is not cached for now, because ${because}. The cache tries again occasionally`);
     report.pause = { hitRate, because };
@@ -84,9 +84,9 @@ export class RouteReports {
   }
 }
 
-function causeOf({ header, table }: PauseReason): string {
-  if (header !== undefined)
-    return `the header ${header} differs in nearly every request. If no response depends on it, name it in \`ignoreHeaders\``;
+function causeOf({ table }: PauseReason, headers: readonly string[]): string {
+  if (headers.length > 0)
+    return `the header ${headers.join(' or ')} differs between requests that could otherwise share an entry. If no response depends on it, name it in \`ignoreHeaders\``;
   if (table === anyTable) return 'its queries cannot be tracked, so every write invalidates it. Declare its `tables`';
   if (table !== undefined) return `${table} is written too often. Invalidate such data by key, or do not cache it`;
   return 'its entries expire or are evicted before they are requested again. Raise `ttlMs` or `capacity`, or do not cache it';

@@ -1,6 +1,7 @@
 import { Logger } from '@nestjs/common';
 
 import { collectionOf, isGroup, type CacheKey } from '../core/cache-key.js';
+import { MissCauses, type MissCause, type MissedRequest } from './miss-causes.js';
 import type { UncopyableError } from './response/copy.js';
 
 /**
@@ -8,6 +9,11 @@ import type { UncopyableError } from './response/copy.js';
  * prefixes are probably generated from data, so the warning about writes to unknown collections is then turned off.
  */
 const namesMax = 1000;
+
+/** The `@Cached` options object of a route, which also identifies the route. */
+interface Route {
+  readonly vary?: readonly string[] | undefined;
+}
 
 /** Logs a warning for uses of the cache that are probably mistakes. Each warning is logged only once. */
 export class CacheAdvice {
@@ -18,6 +24,7 @@ export class CacheAdvice {
   private readonly logger = new Logger('CoherentCache');
   private readonly collections = new Set<string>();
   private readonly given = new Set<string>();
+  private readonly missCauses = new MissCauses();
 
   cached(key: CacheKey): void {
     if (this.collections.size < namesMax) this.collections.add(collectionOf(key));
@@ -64,6 +71,37 @@ export class CacheAdvice {
         'Check that the function reads the property that your guard sets, such as request.user.sub. ' +
         'If login is optional, return a fixed ID for requests without credentials: see "One entry per user" in docs/cache/usage.md',
     );
+  }
+
+  bypassedForCookie(route: Route, name: string): void {
+    this.explainMisses(route, name, this.missCauses.bypassedForCookie(route));
+  }
+
+  missed(route: Route, name: string, request: MissedRequest, isFresh: (key: CacheKey) => boolean): void {
+    this.explainMisses(route, name, this.missCauses.missed(route, request, isFresh));
+  }
+
+  /** Returns the request headers that have caused most of the route's recent misses, if there are any. */
+  headersBehindMisses(route: object | undefined): readonly string[] {
+    return (route && this.missCauses.of(route)?.headers) ?? [];
+  }
+
+  private explainMisses({ vary }: Route, name: string, cause: MissCause | undefined): void {
+    if (cause === undefined) return;
+    if (cause.kind === 'cookie')
+      this.once(
+        `cookie ${name}`,
+        `Most misses of ${name} are requests that bypass the cache because they have a Cookie header, which may be only an analytics cookie. ` +
+          `If the response is the same for all users, set public: true in @Cached. Otherwise, set scope: 'private' and user`,
+      );
+    const undeclared = cause.headers.filter((header) => vary?.includes(header) !== true);
+    if (undeclared.length > 0)
+      this.once(
+        `headers ${name}`,
+        `Most misses of ${name} differ from a stored entry only by these request headers: ${undeclared.join(', ')}. ` +
+          'If the response does not depend on a header, name it in ignoreHeaders, and leave it out of Vary. ' +
+          'If it does, name it in the vary option of @Cached, which turns off this warning',
+      );
   }
 
   private once(topic: string, text: string): void {

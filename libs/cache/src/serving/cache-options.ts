@@ -43,6 +43,18 @@ export interface KeepingOptions {
    */
   readonly perHost?: boolean;
   /**
+   * Request headers that no response depends on, such as your own request ID. A name may end in `*`, and `'*'` ignores
+   * all headers. Every other header is part of a route's key, except for the well-known ones of transport, conditional
+   * requests, browsers, proxies and tracing. This option affects neither `perHost` nor the rules for `Authorization`
+   * and `Cookie`. Default: none.
+   *
+   * A header that a response names in `Vary` is part of that route's key from then on, even if it is ignored or well
+   * known. The exceptions are `Accept-Encoding` and `Origin` if middleware names them, as it does for compression and
+   * CORS. If an outer interceptor or a hook names a header only after the handler has returned, the cache detects it
+   * when that response ends, so requests until then may share the response. The route's `vary` option has no such delay.
+   */
+  readonly ignoreHeaders?: readonly string[] | undefined;
+  /**
    * The fraction of hits, from 0 to 1, that the cache loads again and compares with the cached value. Use it to find
    * writes that fail to invalidate a key. Default: 0.
    *
@@ -260,6 +272,8 @@ export interface CacheConfig {
   readonly capacity: number;
   readonly maxBytes: number;
   readonly perHost: boolean;
+  /** In lower case. It includes those of `followPostgres`, and `minimumVersionHeader`. */
+  readonly ignoreHeaders: readonly string[];
   readonly verify: number;
   readonly onMismatch: KeepingOptions['onMismatch'];
   readonly eviction: EvictionPolicy;

@@ -51,8 +51,6 @@ export interface FollowedDatabase {
    * code runs from here on.
    */
   enterRequest(request: object, response: object, next?: () => void): void;
-  /** Returns the cache key suffix derived from a Node.js request's headers, or undefined if none is relevant. */
-  headerVariant(request: object, route: RouteOptions): string | undefined;
   /** Whether a low hit rate has paused caching for a route, or for the collection of a `wrap()` key. */
   isPaused(route: RouteOptions | CacheKey): boolean;
   /**
@@ -85,6 +83,8 @@ export interface FollowedDatabase {
 
 /** The result of `followPostgres()` from `@quorumkit/cache/postgres`. */
 export interface DatabaseSource {
+  /** @internal The `ignoreHeaders` option of `followPostgres`. */
+  readonly ignoreHeaders?: readonly string[];
   /**
    * Returns a provider with lifecycle hooks. `CoherentCacheModule` calls this method, and applications should not.
    *

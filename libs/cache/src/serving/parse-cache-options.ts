@@ -44,6 +44,13 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
   check.must(typeof perHost === 'boolean', 'perHost must be true or false');
   check.must(onMismatch === undefined || typeof onMismatch === 'function', 'onMismatch must be a function');
   const maxTtlMs = integer('maxTtlMs', { min: 1, max: dayMs, fallback: subscriber ? 60_000 : dayMs });
+  // Requesting a minimum version needs a remote data owner. Without one, the version is constant, so disable it.
+  const minimumVersionHeader = subscriber === undefined ? '' : minimumVersionHeaderOf(check, subscriber);
+  const ignoreHeaders = [
+    ...(check.names('ignoreHeaders', options.ignoreHeaders) ?? []),
+    ...(database?.ignoreHeaders ?? []),
+    ...(subscriber === undefined ? [] : [minimumVersionHeader]),
+  ];
 
   const config: CacheConfig = {
     name,
@@ -53,6 +60,7 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
     capacity: integer('capacity', { min: 0, max: 100_000, fallback: 1_000 }),
     maxBytes: integer('maxBytes', { min: 0, max: 2 ** 40, fallback: 64 * 2 ** 20 }),
     perHost,
+    ignoreHeaders: Object.freeze(ignoreHeaders.map((header) => header.toLowerCase())),
     verify,
     onMismatch,
     eviction:
@@ -71,8 +79,7 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
     fillsInFlightMax: integer('fillsInFlightMax', { min: 1, max: 100_000, fallback: 1_024 }),
     fillTimeoutMs: integer('fillTimeoutMs', { min: 1, max: 600_000, fallback: database ? 60_000 : 5_000 }),
     leaseMarginMs: check.integer('leaseMarginMs', subscriber?.leaseMarginMs, { min: 0, max: 60_000, fallback: 50 }),
-    // Requesting a minimum version needs a remote data owner. Without one, the version is constant, so disable it.
-    minimumVersionHeader: subscriber === undefined ? '' : minimumVersionHeaderOf(check, subscriber),
+    minimumVersionHeader,
     groupsHeader: options.groupsHeader ?? false,
     logDecisions: options.logDecisions ?? false,
     fastPath: options.fastPath ?? true,

@@ -7,7 +7,7 @@ export type UnshareableReason = 'set-cookie' | 'cache-control' | 'vary' | 'statu
 export const unshareableReasons = {
   'set-cookie': 'the handler sets a cookie, which is meant for one client',
   'cache-control': 'the handler marks the response as private or no-store',
-  vary: 'the handler sets Vary to a header that the `vary` option of @Cached does not list',
+  vary: 'its Vary header is *, or names a header that was not yet part of the key',
   status: 'its status code is not cacheable',
   body: 'its body is a stream that failed, is longer than streamBytesMax, or cannot be read twice',
   uncopyable: 'it contains an object that cannot be copied',
@@ -38,11 +38,6 @@ export interface ResponseFacts {
   /** The `Cache-Control` value from the handler or from the route's `@Header`. */
   readonly cacheControl: string | undefined;
   readonly isPrivateEntry: boolean;
-  /**
-   * The header names, in lower case, from the route's `vary` option and from the `Vary` header as it was before the
-   * handler ran.
-   */
-  readonly variesBy: readonly string[];
 }
 
 /**
@@ -53,13 +48,10 @@ export function whyUnshareable({
   status,
   cacheControl,
   isPrivateEntry,
-  variesBy,
 }: ResponseFacts): UnshareableReason | undefined {
   if (set?.headers.get('set-cookie') !== undefined) return 'set-cookie';
   if (directive(cacheControl, 'no-store') || (!isPrivateEntry && directive(cacheControl, 'private')))
     return 'cache-control';
-  const vary = set?.headers.get('vary');
-  if (vary !== undefined && !namesIn(String(vary)).every((name) => variesBy.includes(name))) return 'vary';
   return isCacheableStatus(status) ? undefined : 'status';
 }
 
@@ -69,13 +61,6 @@ export function whyUnshareable({
  */
 function directive(cacheControl: string | undefined, name: string): boolean {
   return cacheControl !== undefined && new RegExp(`(?:^|[\\s,])${name}(?:$|[\\s,=])`, 'i').test(cacheControl);
-}
-
-export function namesIn(list: string): readonly string[] {
-  return list
-    .split(',')
-    .map((name) => name.trim().toLowerCase())
-    .filter((name) => name !== '');
 }
 
 /**
