@@ -62,6 +62,7 @@ async function compare(blueprint: Blueprint, source: Source, prng: Prng): Promis
   try {
     for (const route of blueprint.routes) {
       const isStrict = isChangedOutside(blueprint, route);
+      const tenantHeader = handlers[route.handler]?.tenantHeader;
       const conditions = [undefined, '$tag', '$tag', '$tag', '"other", $tag', isStrict ? '*' : '"other"'];
       for (let step = 0; step < stepsPerRoute; step++) {
         if (prng.chance(0.4)) outside.banner += 1;
@@ -70,7 +71,10 @@ async function compare(blueprint: Blueprint, source: Source, prng: Prng): Promis
         const visit: Visit = {
           method: prng.chance(0.1) ? 'HEAD' : 'GET',
           path: route.path,
-          headers: prng.chance(0.2) ? prng.pick(requestHeaders) : {},
+          headers: {
+            ...(prng.chance(0.2) && prng.pick(requestHeaders)),
+            ...(tenantHeader && { [tenantHeader]: prng.pick(['ann', 'bob']) }),
+          },
           condition: prng.pick(conditions),
         };
         const visits = prng.chance(0.2) ? [visit, visit] : [visit];

@@ -1,3 +1,4 @@
+import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import {
@@ -53,6 +54,14 @@ export async function startApplication(
   const app = await NestFactory.create(root, adapter, { logger: false, abortOnError: false });
   installViews(app, platform);
   prepare?.(app);
+  for (const { path, handler } of routes) {
+    const vary = handlers[handler]?.middlewareVary;
+    if (vary === undefined) continue;
+    app.use(`/${path}`, (_: unknown, response: ServerResponse, next: () => void) => {
+      response.setHeader('Vary', vary);
+      next();
+    });
+  }
   const cache = source.imports.length > 0 ? app.get(CoherentCache) : undefined;
   if (cache !== undefined) await source.connect?.(cache);
   await app.listen(0, '127.0.0.1');

@@ -36,6 +36,10 @@ export interface Handler {
   readonly decorators?: readonly MethodDecorator[];
   /** Whether the client receives something other than the result. */
   readonly changesBody?: boolean;
+  /** The request header that names the tenant. */
+  readonly tenantHeader?: string;
+  /** The `Vary` header that a middleware sets for the route. */
+  readonly middlewareVary?: string;
   respond(revision: number, response: AnyResponse, headers: Readonly<Record<string, string | undefined>>): unknown;
 }
 
@@ -75,6 +79,20 @@ export const handlers: Readonly<Record<string, Handler>> = {
     respond: (revision, response) => (response.status(302), response.header('Location', `/${revision}`), ''),
   },
   cookie: { respond: (revision, response) => (response.header('Set-Cookie', `seen=${revision}`), { revision }) },
+  'tenant header': { tenantHeader: 'x-tenant', respond: (revision, _, headers) => [revision, headers['x-tenant']] },
+  // The cache ignores `User-Agent` and `Referer` unless the response names them in `Vary`.
+  'Vary from the handler': {
+    tenantHeader: 'user-agent',
+    respond: (revision, response, headers) => (
+      response.header('Vary', 'User-Agent'),
+      [revision, headers['user-agent']]
+    ),
+  },
+  'Vary from a middleware': {
+    tenantHeader: 'referer',
+    middlewareVary: 'Referer',
+    respond: (revision, _, headers) => [revision, headers['referer']],
+  },
   absent: { respond: (revision) => (revision % 2 === 0 ? missing : { revision }) },
   error: {
     respond: (revision, response) => {
