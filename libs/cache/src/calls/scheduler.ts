@@ -1,4 +1,5 @@
 import { sleepCountingClock } from './sleep-counting-clock.js';
+import { steadyClock } from './steady-clock.js';
 
 /** Cancels a timer. Calling it after the timer has fired has no effect. */
 export type Cancel = () => void;
@@ -20,7 +21,7 @@ export interface Scheduler {
  * timers do not keep the process alive.
  */
 export const systemScheduler: Scheduler = Object.freeze<Scheduler>({
-  now: () => performance.now(),
+  now: steadyClock(),
   after(delayMs, wake) {
     const timer = setTimeout(wake, delayMs);
     timer.unref();
@@ -34,8 +35,5 @@ export const systemScheduler: Scheduler = Object.freeze<Scheduler>({
  */
 export const leaseholderScheduler: Scheduler = Object.freeze<Scheduler>({
   ...systemScheduler,
-  now: sleepCountingClock(
-    () => performance.now(),
-    () => Date.now(),
-  ),
+  now: sleepCountingClock(systemScheduler.now, () => Date.now()),
 });

@@ -1,4 +1,4 @@
-import { setImmediate } from 'node:timers/promises';
+import { nextTurn } from './next-turn.js';
 
 /** When a change log poll started, on the cache's logical clock (`tick`) and on the monotonic clock (`now`). */
 export interface PollStart {
@@ -47,7 +47,7 @@ export class Barrier {
   private async startWhenIdle(): Promise<boolean> {
     const hasFailed = (await this.running?.done) === false;
     // Requests that arrive in the same turn of the event loop share the poll.
-    await setImmediate();
+    await nextTurn();
     this.next = undefined;
     if (hasFailed) return false;
     const started = { tick: this.clock.tick(), now: this.clock.now() };

@@ -1,7 +1,6 @@
-import { setImmediate } from 'node:timers/promises';
-
 import type { TrackedTerms } from '../serving/followed-database.js';
 import type { FinishedLoad } from './dependencies.js';
+import { nextTurn } from './next-turn.js';
 import { ReadScope } from './tracking/read-scope.js';
 import type { ReadTracker } from './tracking/read-tracker.js';
 
@@ -46,7 +45,7 @@ export async function observeLoad<T>(
 
   // Wait for queries that the load did not await. They reach the driver within one event loop turn if a connection is
   // free.
-  if (isFirst || own.connectionsAwaited > 0) await setImmediate();
+  if (isFirst || own.connectionsAwaited > 0) await nextTurn();
   // A `wrap` function may use rows that its request read earlier, for example through an ORM's identity map.
   if (!isRoute && terms.tables === undefined && open !== undefined) own.borrow(open.outermost(tracker.background));
   for (const read of scope.reads.keys())
