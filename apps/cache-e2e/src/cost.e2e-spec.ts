@@ -1,5 +1,5 @@
 import 'reflect-metadata';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 
 import * as cache from '@quorumkit/cache';
@@ -93,6 +93,58 @@ async function requestUntilPaused({ advanceClock }: Instance, request: (count: n
     expect(bed.logged(/not cached/)).toEqual([expect.stringMatching(/^wrap\(toys\) is not cached for now/)]);
     expect((await instance.get('menu')).value).toEqual([1, 0]);
   });
+
+  it('pauses a route that gets two hits for every three misses', async () => {
+    const { cache, advanceClock } = await bed.start();
+
+    for (let round = 0; round < 10; round++) {
+      for (const keys of [60, 40])
+        await Promise.all(Array.from({ length: keys }, (_, id) => cache.wrap(`toys/${id}`, () => bed.read(price))));
+      await bed.read('update toys set price = price + 1');
+      advanceClock(1000);
+    }
+
+    expect(bed.logged(/not cached/)).toEqual([expect.stringContaining('public.toys is written too often')]);
+  });
+
+  it.each([
+    [1, 1],
+    [10, 2],
+  ])(
+    'caches every tenant after a cold start with one schema for each, at a concurrency of %i',
+    async (concurrency, passes) => {
+      const tenants = Array.from({ length: 300 }, (_, id) => `tenant${id}`);
+      await bed.sql(tenants.map((name) => `create schema ${name}; create table ${name}.shop (id int);`).join(''));
+      await bed.sql(postgres.installSql({ tables: 'all' }));
+      const { cache, advanceClock } = await bed.start();
+      const read = (name: string) =>
+        cache.wrap(`shops/${name}`, () => bed.read(`table ${name}.shop`), { keep: { ttlMs: 600_000 } });
+      const readAll = async () => {
+        for (let first = 0; first < tenants.length; first += concurrency) {
+          await Promise.all(tenants.slice(first, first + concurrency).map(read));
+          if (first % 50 === 0) advanceClock(2000);
+        }
+      };
+
+      for (let pass = 0; pass < passes; pass++) await readAll();
+
+      expect([cache.stats().keys.length, bed.logged(/not cached/)]).toEqual([300, []]);
+    },
+  );
+
+  it.each(['2000-01-01', '2100-01-01'])(
+    'serves a fresh response after a write while fake timers are set to %s',
+    async (date) => {
+      const { get, warm } = await bed.start();
+      await warm('price');
+      jest.useFakeTimers({ now: new Date(date), doNotFake: ['nextTick', 'queueMicrotask', 'setImmediate'] });
+      bed.onClose(() => jest.useRealTimers());
+
+      await bed.sql('update toys set price = 11');
+
+      expect((await get('price')).value).toBe(11);
+    },
+  );
 
   it('does not reload an entry in the background to check it for staleness if its route sets ttlMs', async () => {
     let loads = 0;

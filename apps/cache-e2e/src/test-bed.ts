@@ -5,6 +5,8 @@ import {
   Get,
   Module,
   Req,
+  Res,
+  StreamableFile,
   type ExecutionContext,
   type INestApplication,
   type LoggerService,
@@ -36,12 +38,18 @@ export interface Server {
 
 export interface Route extends CachedOptions {
   /** A route handler, or an SQL query whose first result value becomes the response. */
-  readonly handler: string | ((request: Request) => unknown);
+  readonly handler: string | ((request: Request, response: Response) => unknown);
 }
 
 export interface Request {
   readonly headers: Readonly<Record<string, string | undefined>>;
   row?: unknown;
+}
+
+/** The members that the responses of Express and Fastify have in common. */
+export interface Response {
+  status(code: number): unknown;
+  header(name: string, value: string): unknown;
 }
 
 export interface Setup extends Partial<FollowPostgresOptions> {
@@ -58,6 +66,7 @@ export interface Reply {
   readonly status: number;
   readonly isHit: boolean;
   readonly cacheStatus: string;
+  readonly headers: Headers;
 }
 
 export interface Instance {
@@ -205,10 +214,14 @@ export class TestBed {
     for (const [name, route] of Object.entries(routes)) {
       const { handler, ...options }: Route = typeof route === 'object' ? route : { handler: route };
       const run = typeof handler === 'string' ? () => this.read(handler) : handler;
-      const method = async (request: Request): Promise<object> => ({ value: await run(request) });
+      const method = async (request: Request, response: Response): Promise<object> => {
+        const value = await run(request, response);
+        return value instanceof StreamableFile ? value : { value };
+      };
       const descriptor = { value: Object.defineProperty(method, 'name', { value: name }), configurable: true };
       Object.defineProperty(Shop.prototype, name, descriptor);
       Req()(Shop.prototype, name, 0);
+      Res({ passthrough: true })(Shop.prototype, name, 1);
       this.build.Cached(options)(Shop.prototype, name, descriptor);
       Get(name)(Shop.prototype, name, descriptor);
     }
@@ -222,7 +235,13 @@ function clientOf(origin: string): Pick<Instance, 'get' | 'warm'> {
     const response = await fetch(`${origin}/${route}`, { headers });
     const cacheStatus = response.headers.get('cache-status') ?? '';
     const { value } = JSON.parse(await response.text()) as { readonly value?: unknown };
-    return { value, status: response.status, cacheStatus, isHit: cacheStatus.includes('; hit') };
+    return {
+      value,
+      status: response.status,
+      headers: response.headers,
+      cacheStatus,
+      isHit: cacheStatus.includes('; hit'),
+    };
   };
   const warm = async (route: string): Promise<unknown> => {
     let reply: Reply | undefined;

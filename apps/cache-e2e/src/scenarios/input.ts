@@ -125,11 +125,16 @@ export const inputScenarios: readonly Scenario[] = [
         instance.advanceClock(5000);
 
         deepStrictEqual((await instance.get('quote')).value, [10, 2]);
+        deepStrictEqual(bed.logged(/^Shop.quote is not cached for now.* changed at "value\[1\]"/).length, 1);
+        bed.log.length = 0;
+        instance.rate.now = 3;
+        deepStrictEqual((await instance.get('quote')).value, [10, 3]);
         await expectUncached(bed, instance, 'quote', /changed at "value\[1\]" although.*set ttlMs/);
       }
     },
     bugs: [
       ['postgres/followed-routes.js', 'now >= origin.checkAt', 'false'],
+      ['postgres/followed-routes.js', '|| isOnProbation(origin)', ''],
       ['fast-path/hit.js', 'runtime.database?.isCheckDue(entry, now) === true', 'false'],
     ],
   },
@@ -163,7 +168,7 @@ export const inputScenarios: readonly Scenario[] = [
 
       deepStrictEqual([(await get('price')).value, bed.logged(/not cached/)], [11, []]);
     },
-    bugs: [['postgres/followed-postgres.js', '|| heldUnder(state, key) !== entry', '']],
+    bugs: [['postgres/followed-postgres.js', '|| isExplained', '']],
   },
   {
     title: 'the handler does not await a write',

@@ -4,9 +4,10 @@ import { cacheGroup, collectionOf, type CacheKey } from '../core/cache-key.js';
 import { flush } from '../core/cache-session.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
 import { forget } from '../core/coherent-cache.js';
-import { groupChangedSince, nextTick } from '../core/recent-changes.js';
+import { groupChangedSince, keyChangedSince, nextTick } from '../core/recent-changes.js';
 import type { DatabaseExplanation } from '../serving/cache-report.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
+import type { Comparison } from '../serving/difference.js';
 import type { FollowedDatabase, RouteOptions, TrackedLoad, TrackedTerms } from '../serving/followed-database.js';
 import { everything } from '../serving/other-instances.js';
 import type { CachingBlocker } from './catalog.js';
@@ -104,6 +105,11 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     return found?.hitRate.isPaused(this.runtime.scheduler.now()) === true;
   }
 
+  isSuspended(route: RouteOptions | CacheKey): boolean {
+    const found = this.routes.find(typeof route === 'string' ? collectionOf(route) : route);
+    return found?.blocker !== undefined || found?.probation.isRunning === true || this.isPaused(route);
+  }
+
   barrier(since: number, maxStalenessMs = this.settings.maxStalenessMs): boolean | Promise<boolean> {
     return this.tracker.runDetached(() => this.follower.barrier.pass(since, maxStalenessMs));
   }
@@ -135,7 +141,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       own.outer?.add({ kind: 'entry', tables: [], blockers: [blocker], startedAt, endedAt: this.tick() });
     const readAt = new Map([...tables].map(([table, tick]) => [this.groupOf(table), tick]));
     if (!isReported)
-      return { loaded, readAt, isUncacheable: isPaused || blocker !== undefined, storedAs: () => undefined };
+      return { loaded, readAt, isUncacheable: blocker !== undefined, isPaused, storedAs: () => undefined };
 
     const name = terms.route ?? `wrap(${collectionOf(key)})`;
     const report = this.reports.loaded(key, name, [...tables.keys()].sort(), blocker);
@@ -146,6 +152,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       loaded,
       readAt,
       isUncacheable: blocker !== undefined,
+      isPaused,
       storedAs: (groups) => routes.loaded(key, groups, { route, report, hasTtl }),
     };
   }
@@ -156,25 +163,43 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
 
   isCheckDue(entry: Entry<unknown>, now: number): boolean {
     // Do not compare the entry with a fresh load inside a transaction, whose snapshot may be older than the entry.
-    return this.routes.isCheckDue(entry, now) && !this.isInTransaction;
+    return this.routes.isCheckDue(entry, now) && (!this.isInTransaction || this.isOnProbation(entry));
   }
 
-  async check(key: CacheKey, entry: Entry<unknown>, compare: () => Promise<string | undefined>): Promise<boolean> {
+  isOnProbation(entry: Entry<unknown>): boolean {
+    return this.routes.isOnProbation(entry);
+  }
+
+  async check(
+    key: CacheKey,
+    entry: Entry<unknown>,
+    since: number,
+    compare: () => Promise<Comparison>,
+  ): Promise<boolean> {
     const { state, scheduler, counters } = this.runtime;
+    const origin = this.routes.originOf(entry) as Origin;
+    const { probation, hitRate } = origin.route;
+    const isOnProbation = probation.isRunning;
     this.routes.postponeCheck(entry, scheduler.now());
-    const path = await compare();
-    if (path === undefined) return true;
+    const comparison = await compare();
+    if (comparison.kind === 'equal' && isOnProbation) {
+      probation.confirm(entry.readAt, scheduler.now());
+      // Without the probation, this miss would have been a hit.
+      hitRate.hit();
+      hitRate.excuseLoss();
+    }
+    if (comparison.kind !== 'different') return true;
     // The entry differs from a fresh load, so poll the change log again. A write or DDL that committed since the
-    // request's poll would explain the difference, and the new poll then removes the entry.
+    // request's poll would explain the difference.
     this.follower.feed.expireCheck();
     const isConfirmed = await this.barrier(this.tick(), 0);
-    const origin = this.routes.originOf(entry);
-    if (!isConfirmed || origin === undefined || heldUnder(state, key) !== entry) return false;
+    const isExplained =
+      keyChangedSince(state.changes, since, key) || groupChangedSince(state.changes, since, entry.groups);
+    // An entry from before the probation shows the change that started it, which must count only once.
+    const isCounted = origin.route.blocker !== undefined || entry.readAt < probation.startedAt;
+    if (!isConfirmed || isExplained || isCounted) return false;
     counters.mismatches += 1;
-    this.stop(origin, {
-      reason: 'mismatch',
-      because: `its result has changed${path === '' ? '' : ` at ${JSON.stringify(path)}`} although none of its tables was written. If it depends on the clock, another service or a cache of the application, set ttlMs on the route or in wrap to the staleness that you accept. If it reads through another driver than pg, declare the tables`,
-    });
+    this.mismatched(origin, comparison.path);
     return false;
   }
 
@@ -216,10 +241,11 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     for (const table of load.ownTables) {
       if (route.tables.has(table)) continue;
       route.tables.add(table);
-      // The route reads this table for the first time. Remove its entries that are not tagged with the table, because
-      // they may have received the table's rows by sharing this load's query.
+      // The route reads this table for the first time. Remove its entries that are not tagged with the table, if they
+      // may have received the table's rows by sharing this load's query. Those that were complete by then have not.
       const group = this.groupOf(table);
-      this.routes.removeEntries(route, ({ groups }) => !groups.includes(group));
+      const readAt = load.readAt.get(group) ?? load.readAt.get(this.groupOf(anyTable)) ?? 0;
+      this.routes.removeEntries(route, ({ groups }, { endedAt }) => endedAt > readAt && !groups.includes(group));
     }
     const loss = route.hitRate.loaded(scheduler.now(), load.blocker !== undefined);
     if (loss !== undefined) {
@@ -230,10 +256,23 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       if (groupChangedSince(state.changes, tick, [group])) route.hitRate.lostTo(this.tableNames.get(group) as string);
   }
 
+  /** Puts the route on probation, or turns it off if it already is on probation. */
+  private mismatched({ route, report }: Reported, path: string): void {
+    const changed = `its result has changed${path === '' ? '' : ` at ${JSON.stringify(path)}`} although none of its tables was written`;
+    if (route.probation.isRunning) {
+      const because = `${changed}. If it depends on the clock, another service or a cache of the application, set ttlMs on the route or in wrap to the staleness that you accept. If it reads through another driver than pg, declare the tables`;
+      return this.stop({ route, report }, { reason: 'mismatch', because });
+    }
+    route.probation.start(this.runtime.scheduler.now());
+    this.routes.removeEntries(route);
+    this.reports.onProbation(report, route.probation, changed);
+  }
+
   /** If `blocker` gives a reason not to cache, removes the route's entries and never caches the route again. */
   private stop({ route, report }: Reported, blocker: CachingBlocker | undefined): void {
     if (blocker === undefined || route.blocker !== undefined) return;
     route.blocker = blocker;
+    route.probation.end();
     this.routes.removeEntries(route);
     this.reports.warn(report, blocker);
   }

@@ -1,9 +1,11 @@
 import type { CacheKey } from '../core/cache-key.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
 import { remove } from '../core/held-entries.js';
+import { nextTick } from '../core/recent-changes.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import type { CachingBlocker } from './catalog.js';
 import { HitRate } from './hit-rate.js';
+import { Probation } from './probation.js';
 import { routesMax, type RouteReport } from './route-reports.js';
 
 /** Without an explicit `ttlMs`, an entry is compared with a fresh load on its first hit after reaching this age. */
@@ -21,6 +23,7 @@ export interface FollowedRoute {
   /** The keys of the route's loads, including some that have no entry any more. */
   readonly keys: Set<CacheKey>;
   readonly hitRate: HitRate;
+  readonly probation: Probation;
   /** Whether one of the route's loads has been cacheable. */
   hasStored: boolean;
   /** The reason why the route cannot be cached, once one has been found. */
@@ -30,6 +33,8 @@ export interface FollowedRoute {
 export interface Origin {
   readonly route: FollowedRoute;
   readonly report: RouteReport;
+  /** The logical time at which the entry's load ended. */
+  readonly endedAt: number;
   /** The time from which a hit compares the entry with a fresh load, provided that `hitsUntilCheck` is not positive. */
   checkAt: number;
   hitsUntilCheck: number;
@@ -52,7 +57,14 @@ export class FollowedRoutes {
     const known = this.find(id);
     if (known !== undefined) return known;
     const hitRate = new HitRate((now) => this.countEntries(route, now));
-    const route: FollowedRoute = { tables: new Set(), keys: new Set(), hitRate, hasStored: false, blocker: undefined };
+    const route: FollowedRoute = {
+      tables: new Set(),
+      keys: new Set(),
+      hitRate,
+      probation: new Probation(),
+      hasStored: false,
+      blocker: undefined,
+    };
     this.routes.set(this.limited(id), route);
     return route;
   }
@@ -65,7 +77,13 @@ export class FollowedRoutes {
   ): void {
     const checkAt = hasTtl ? Infinity : this.runtime.scheduler.now() + checkAfterMs;
     route.keys.add(key);
-    this.origins.set(groups, { route, report, checkAt, hitsUntilCheck: 0 });
+    this.origins.set(groups, {
+      route,
+      report,
+      endedAt: nextTick(this.runtime.state.changes),
+      checkAt,
+      hitsUntilCheck: 0,
+    });
   }
 
   originOf(entry: Entry<unknown> | undefined): Origin | undefined {
@@ -81,7 +99,12 @@ export class FollowedRoutes {
 
   isCheckDue(entry: Entry<unknown>, now: number): boolean {
     const origin = this.originOf(entry);
-    return origin !== undefined && now >= origin.checkAt && origin.hitsUntilCheck <= 0;
+    return origin !== undefined && ((now >= origin.checkAt && origin.hitsUntilCheck <= 0) || isOnProbation(origin));
+  }
+
+  isOnProbation(entry: Entry<unknown>): boolean {
+    const origin = this.originOf(entry);
+    return origin !== undefined && isOnProbation(origin);
   }
 
   postponeCheck(entry: Entry<unknown>, now: number): void {
@@ -89,11 +112,18 @@ export class FollowedRoutes {
     if (origin !== undefined) [origin.checkAt, origin.hitsUntilCheck] = [now + checkAfterMs, hitsBetweenChecks];
   }
 
-  removeEntries(route: FollowedRoute, isAffected: (entry: Entry<unknown>) => boolean = () => true): void {
+  /** Removes entries of the route. That says nothing about its traffic, so they do not count against its hit rate. */
+  removeEntries(
+    route: FollowedRoute,
+    isAffected: (entry: Entry<unknown>, origin: Origin) => boolean = () => true,
+  ): void {
     const { state } = this.runtime;
     for (const key of route.keys) {
       const entry = heldUnder(state, key);
-      if (entry !== undefined && this.originOf(entry)?.route === route && isAffected(entry)) remove(state, key);
+      const origin = this.originOf(entry);
+      if (entry === undefined || origin?.route !== route || !isAffected(entry, origin)) continue;
+      remove(state, key);
+      route.hitRate.excuseLoss();
     }
   }
 
@@ -114,4 +144,9 @@ export class FollowedRoutes {
   private limited(id: object | string): object | string {
     return typeof id === 'object' || this.routes.size < routesMax || this.routes.has(id) ? id : '';
   }
+}
+
+/** An entry with its own `ttlMs` is never compared, so its route's probation does not apply to it. */
+function isOnProbation({ route, checkAt }: Origin): boolean {
+  return route.probation.isRunning && checkAt !== Infinity;
 }

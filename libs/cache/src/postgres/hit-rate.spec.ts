@@ -12,7 +12,7 @@ function route() {
       if (loss !== undefined) return void state.losses.push(loss);
       if (isStored) state.entries += 1;
       if (table !== '') hitRate.lostTo(table);
-      if (Math.floor(load * hits) < Math.floor((load + 1) * hits)) hitRate.hit();
+      for (let hit = Math.floor(load * hits); hit < Math.floor((load + 1) * hits); hit++) hitRate.hit();
     }
   };
   const waitOutPause = () => {
@@ -28,17 +28,36 @@ describe('HitRate, which pauses the caching of a route that rarely hits', () => 
     ['a cold start', 50_000, { isStored: true }],
     ['a test suite that writes before each of 150 reads', 150, { everyMs: 1000 }],
     ['a burst of writes that lasts 4 s', 4000, { everyMs: 1 }],
-    ['two hits for every three misses', 50_000, { hits: 2 / 3 }],
-  ])(
-    'does not pause caching if the misses are temporary or at least a third of requests hit: %s',
-    (_, loads, traffic) => {
-      const { state, run } = route();
+    ['three hits for every two misses', 50_000, { hits: 3 / 2 }],
+  ])('does not pause caching if the misses are temporary or at least half of requests hit: %s', (_, loads, traffic) => {
+    const { state, run } = route();
 
-      run(loads, traffic);
+    run(loads, traffic);
 
-      expect(state.losses).toEqual([]);
-    },
-  );
+    expect(state.losses).toEqual([]);
+  });
+
+  it('pauses a route with 45 % hits, and then caches only about 50 of its loads between two pauses', () => {
+    const { state, run, waitOutPause } = route();
+    run(1000, { hits: 45 / 55 });
+    waitOutPause();
+    const resumedAt = state.now;
+
+    run(1000, { hits: 45 / 55 });
+
+    expect([state.losses.length, (state.now - resumedAt) / 10]).toEqual([2, 50]);
+  });
+
+  it('does not reset the length of the pause because of a few hits right after it', () => {
+    const { run, waitOutPause } = route();
+    run(1000);
+    waitOutPause();
+
+    run(60, { hits: 1.1 });
+    run(1000);
+
+    expect(waitOutPause()).toBe(20_000);
+  });
 
   it('reports the table whose writes caused the low hit rate', () => {
     const { state, run } = route();
@@ -72,7 +91,7 @@ describe('HitRate, which pauses the caching of a route that rarely hits', () => 
     const lose = () => (run(2000), waitOutPause() / 1000);
 
     const pauses = Array.from({ length: 7 }, lose);
-    run(300, { hits: 1 });
+    run(300, { hits: 2 });
 
     expect([...pauses, lose()]).toEqual([10, 20, 40, 80, 160, 300, 300, 10]);
   });

@@ -6,10 +6,10 @@ const lostLoadsMin = 200;
 const observationMsMin = 5000;
 const lostLoadsMinAfterPause = 50;
 /**
- * A miss costs about 1.4 times as much as an uncached request and a hit about 0.3 times, so below this hit rate caching
- * makes a route slower.
+ * On a typical CRUD route, whose guards and serializer also run on hits, a hit costs about 0.6 times as much as an
+ * uncached request and a miss about 1.4 times. Below this hit rate, caching makes such a route slower.
  */
-const hitRateMin = 1 / 3;
+const hitRateMin = 1 / 2;
 const pauseMsMin = 10_000;
 const pauseMsMax = 300_000;
 
@@ -30,6 +30,7 @@ class Observation {
   hits = 0;
   loads = 0;
   uncacheableLoads = 0;
+  excusedLosses = 0;
   readonly lossesByTable = new Map<string, number>();
 
   constructor(
@@ -60,6 +61,11 @@ export class HitRate {
     if (this.observation !== undefined) this.observation.hits += 1;
   }
 
+  /** Records that an entry was removed for a reason that is not expected to recur. */
+  excuseLoss(): void {
+    if (this.observation !== undefined) this.observation.excusedLosses += 1;
+  }
+
   /** Records that a write to the table has evicted a cached result, or has prevented a result from being cached. */
   lostTo(table: string): void {
     const losses = this.observation?.lossesByTable;
@@ -84,7 +90,7 @@ export class HitRate {
   private evaluate(observation: Observation, now: number): PauseReason | undefined {
     const entries = this.countEntries(now);
     const { hits, loads, entriesAtStart, startedAt } = observation;
-    const lost = loads - (entries - entriesAtStart);
+    const lost = loads - (entries - entriesAtStart) - observation.excusedLosses;
     // The more entries are cached, the more misses pass between two evaluations of the hit rate. Counting the entries
     // therefore takes amortized constant time per miss.
     const lostMin = this.pauseMs === 0 ? lostLoadsMin : lostLoadsMinAfterPause;
@@ -93,6 +99,9 @@ export class HitRate {
     if (lost < lostMin) return undefined;
     const hitRate = hits / (hits + lost);
     if (hitRate >= hitRateMin) {
+      // The short observation after a pause can prove that the route still loses, but not that it has recovered: it
+      // counts the hits of entries that the next write will remove, and not their misses.
+      if (lost < lostLoadsMin) return undefined;
       [this.observation, this.evaluateAtLoads, this.pauseMs] = [new Observation(now, entries), interval, 0];
       return undefined;
     }

@@ -6,6 +6,7 @@ import type { DatabaseExplanation } from '../serving/cache-report.js';
 import type { CachingBlocker } from './catalog.js';
 import { anyTable } from './dependencies.js';
 import type { HitRate, PauseReason } from './hit-rate.js';
+import type { Probation } from './probation.js';
 
 /**
  * The maximum number of routes whose cache statistics are kept separately. Further routes are counted together. An
@@ -22,6 +23,7 @@ export interface RouteReport {
   readonly uncached: Map<CachingBlocker['reason'], number>;
   readonly logged: Set<string>;
   pause?: { readonly hitRate: HitRate; readonly because: string };
+  suspicion?: { readonly probation: Probation; readonly because: string };
 }
 
 interface LastLoad {
@@ -66,6 +68,15 @@ export class RouteReports {
     report.pause = { hitRate, because };
   }
 
+  /** Warns the first time that a route is put on probation. */
+  onProbation(report: RouteReport, probation: Probation, because: string): void {
+    if (report.suspicion === undefined)
+      this.logger.warn(
+        `${report.route} is not cached for now, because ${because}. Caching resumes if the result stays the same. A query without ORDER BY can cause this, so add one if it is missing`,
+      );
+    report.suspicion = { probation, because };
+  }
+
   explain(key: CacheKey, now: number): DatabaseExplanation {
     const { report, tables = [], blocker } = this.lastLoads.peek(baseOf(key)) ?? {};
     const invalidatedBy = [...(report?.invalidations ?? [])]
@@ -73,7 +84,8 @@ export class RouteReports {
       .map(([table, count]) => ({ table, count }))
       .sort((a, b) => b.count - a.count);
     const pause = report?.pause?.hitRate.isPaused(now) === true ? report.pause : undefined;
-    return { route: report?.route, tables, invalidatedBy, notCachedBecause: (blocker ?? pause)?.because };
+    const suspicion = report?.suspicion?.probation.isRunning === true ? report.suspicion : undefined;
+    return { route: report?.route, tables, invalidatedBy, notCachedBecause: (blocker ?? pause ?? suspicion)?.because };
   }
 
   private reportOf(route: string): RouteReport {

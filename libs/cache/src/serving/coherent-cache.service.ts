@@ -71,7 +71,8 @@ export class CoherentCache {
    * @returns The value, or `undefined` if the load reported that there is none.
    * @throws {@link UnusableCacheKeyError} if the key is invalid.
    * @throws {@link FillTimeoutError} if the load takes longer than `fillTimeoutMs`.
-   * @throws {@link CacheOverloadedError} if `fillsInFlightMax` loads are already in flight.
+   * @throws {@link CacheOverloadedError} if `fillsInFlightMax` loads are already in flight. A call is exempt
+   * while the cache cannot reach its database, or has suspended the caching of the key's collection.
    * @throws {@link UnversionedValueError} if another service owns the data and the result has no version.
    * @throws {@link UnusableGroupsError} if a group name is not a string.
    */

@@ -3,6 +3,7 @@ import type { Entry } from '../core/cache-state.js';
 import type { RetentionOptions } from '../core/coherent-cache.js';
 import type { DatabaseExplanation } from './cache-report.js';
 import type { CacheRuntime } from './cache-runtime.js';
+import type { Comparison } from './difference.js';
 
 /** Options of a route or of `wrap` that apply when database writes invalidate the cache (`followPostgres`). */
 export interface DatabaseTerms {
@@ -37,6 +38,8 @@ export interface TrackedLoad<T> {
   readonly readAt: ReadonlyMap<CacheKey, number>;
   /** The result must be neither stored nor given to another caller. */
   readonly isUncacheable: boolean;
+  /** The result must not be stored, because a low hit rate has paused caching. Concurrent callers may share it. */
+  readonly isPaused: boolean;
   /** Call this with the result's `groups` array (its tags), which links the stored entry to its route. */
   storedAs(groups: readonly CacheKey[]): void;
 }
@@ -53,6 +56,8 @@ export interface FollowedDatabase {
   enterRequest(request: object, response: object, next?: () => void): void;
   /** Whether a low hit rate has paused caching for a route, or for the collection of a `wrap()` key. */
   isPaused(route: RouteOptions | CacheKey): boolean;
+  /** Whether the route, or the collection of a `wrap()` key, is paused, on probation or turned off. */
+  isSuspended(route: RouteOptions | CacheKey): boolean;
   /**
    * A read barrier. It yields true once every commit from before the logical time `since` has been applied to the
    * cache, and false if that cannot be confirmed.
@@ -61,16 +66,20 @@ export interface FollowedDatabase {
   track<T>(key: CacheKey, terms: TrackedTerms, load: () => Promise<T>): Promise<TrackedLoad<T>>;
   /** Records a hit on the entry, for the hit rate of its route. */
   hit(entry: Entry<unknown>): void;
-  /** Whether the entry is due to be compared with a fresh load (see `check`) before it is served again. */
+  /** Whether the entry must be compared with a fresh load (see `check`) instead of simply being served. */
   isCheckDue(entry: Entry<unknown>, now: number): boolean;
+  /** Whether the entry must not be served at all, and is stored only to be compared with the next result. */
+  isOnProbation(entry: Entry<unknown>): boolean;
   /**
    * Compares a cached entry with a fresh load, to verify that the value depends only on its key and its database
-   * tables. If it does not, the entry's route is no longer cached.
+   * tables. A difference puts the entry's route on probation, and a difference during the probation turns it off.
    *
-   * @param compare - Loads the value again, and resolves with the path of a property that differs, if there is one.
-   * @returns Whether the entry may be served.
+   * @param since - The logical time at which the request arrived. A later write to the entry's data explains a
+   * difference.
+   * @param compare - Loads the value again, and compares it with the entry.
+   * @returns False if the entry differs.
    */
-  check(key: CacheKey, entry: Entry<unknown>, compare: () => Promise<string | undefined>): Promise<boolean>;
+  check(key: CacheKey, entry: Entry<unknown>, since: number, compare: () => Promise<Comparison>): Promise<boolean>;
   /**
    * Records that the calling code has read a cached entry, so that its result depends on the same tables as that entry.
    * `tick` is the logical time at which the entry was known to be valid.

@@ -40,7 +40,7 @@ export async function performLoad(
   try {
     const result = toResult(config, key, loaded, { ...how, groups });
     if (tracked === undefined) return { ...result, version: scope.versionOf(result.version) };
-    const { readAt, isUncacheable } = tracked;
+    const { readAt, isUncacheable, isPaused } = tracked;
     // Copy `groups`, because the array's identity is used to find the entry's route, and an empty array may be shared.
     const ownGroups = [...(result.groups ?? [])];
     tracked.storedAs(ownGroups);
@@ -49,7 +49,7 @@ export async function performLoad(
       groups: ownGroups,
       groupsReadAt: readAt,
       isUncacheable,
-      ...(isUncacheable && { bytes: Infinity }),
+      ...((isUncacheable || isPaused) && { bytes: Infinity }),
     };
   } catch (error) {
     if (!(error instanceof UncopyableError)) throw error;

@@ -1,6 +1,6 @@
 import { abandonFill, releaseFill } from '../core/abandoned-fill.js';
 import type { CacheKey } from '../core/cache-key.js';
-import type { Entry } from '../core/cache-state.js';
+import { heldUnder, type Entry } from '../core/cache-state.js';
 import type { StoreVerdict } from '../core/coherence-rules.js';
 import {
   failFill,
@@ -17,12 +17,14 @@ import {
   type ServeDecision,
 } from '../core/coherent-cache.js';
 import type { FillTicket } from '../core/fill-ticket.js';
+import { remove } from '../core/held-entries.js';
 import { invariant, unreachable } from '../core/invariant.js';
 import { leaseInForce } from '../core/lease.js';
 import { arrive } from './arrival.js';
 import { CacheOverloadedError, FillTimeoutError } from './cache-errors.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, currentWrite, type LoadScope } from './call-context.js';
+import { compareResults, compareWithError, inconclusive } from './difference.js';
 import type { FollowedDatabase } from './followed-database.js';
 import { groupKeys } from './group-keys.js';
 import { UnshareableResponse } from './response/unshareable-response.js';
@@ -96,9 +98,14 @@ interface ReadRequest {
   readonly knownGroups?: readonly CacheKey[] | undefined;
   /** True if no poll of the database for recent writes has confirmed that the cache is up to date. */
   readonly isUnconfirmed?: boolean;
-  /** The key's collection has had so few hits that it bypasses the cache, and the database is not polled for it. */
+  /** The key's collection has had so few hits that its results are not stored. */
   readonly isPaused?: boolean;
+  /** True if the request has waited for a load whose result could be neither stored nor shared. */
+  readonly isUncacheable?: boolean;
 }
+
+/** `bypass` runs a load that the cache takes no part in, so it does not count towards `fillsInFlightMax`. */
+type Decision = ServeDecision<Payload> | { readonly kind: 'bypass' };
 
 interface Forwarding {
   readonly because: MissReason;
@@ -128,6 +135,8 @@ export class ReadThrough {
   private readonly starters = new Map<number, () => void>();
   /** For each queued load, by ticket id, the request that arrived last. That request's load function will run. */
   private readonly latest = new Map<number, ReadRequest>();
+  /** The keys of paused collections for which a load is running that has not waited for a poll. */
+  private readonly unpolledLoads = new Set<CacheKey>();
 
   constructor(private readonly runtime: CacheRuntime) {}
 
@@ -157,14 +166,21 @@ export class ReadThrough {
     const isRoute = given.how.request !== undefined;
     // Caching may be paused because of a low hit rate. For a route, the interceptor has already checked that.
     const isPaused = !isRoute && database.isPaused(given.key);
-    const barrier = !isPaused && (database.isInWrite || database.barrier(given.since, given.how.maxStalenessMs));
+    // A paused call saves the poll, unless its key is already loading. Concurrent calls need it to share a load safely.
+    const skipsPoll = isPaused && !this.unpolledLoads.has(given.key);
+    if (skipsPoll) this.unpolledLoads.add(given.key);
+    const barrier = !skipsPoll && (database.isInWrite || database.barrier(given.since, given.how.maxStalenessMs));
     // For a route, the poll for database writes starts when the request arrives, so it has usually completed by now.
     if (isRoute && barrier === true) return this.respond(given);
     return Promise.resolve(barrier).then(async (isConfirmed) => {
       const tick = arrive(this.runtime);
-      const served = await this.respond({ ...given, isUnconfirmed: !isConfirmed, isPaused });
-      if (!isRoute) database.readEntry(served.entry, tick);
-      return served;
+      try {
+        const served = await this.respond({ ...given, isUnconfirmed: !isConfirmed, isPaused });
+        if (!isRoute) database.readEntry(served.entry, tick);
+        return served;
+      } finally {
+        if (skipsPoll) this.unpolledLoads.delete(given.key);
+      }
     });
   }
 
@@ -200,11 +216,13 @@ export class ReadThrough {
       case 'stale-hit': {
         const { entry } = decision;
         const negative = entry.kind === 'absence';
-        counters[decision.kind === 'stale-hit' ? 'staleHits' : negative ? 'negativeHits' : 'hits'] += 1;
         if (decision.kind === 'stale-hit' && decision.revalidation !== undefined)
           this.revalidate(decision.revalidation, request);
+        const isDue = database?.isCheckDue(entry, now) === true;
+        if (isDue && database.isOnProbation(entry)) return this.replaced(entry, request, database);
+        counters[decision.kind === 'stale-hit' ? 'staleHits' : negative ? 'negativeHits' : 'hits'] += 1;
         const served: Served = { entry, as: { kind: 'hit', negative, ttlMs: entry.freshUntil - now } };
-        const isCheckDue = decision.kind === 'hit' && database?.isCheckDue(entry, now) === true;
+        const isCheckDue = isDue && decision.kind === 'hit';
         if (!isCheckDue) database?.hit(entry);
         if (!isCheckDue && (decision.kind !== 'hit' || !isSampled(this.runtime, how.request))) return served;
         return this.verified(served, request, isCheckDue ? database : undefined);
@@ -222,8 +240,7 @@ export class ReadThrough {
         );
       case 'pass': {
         const { ticket, role, because } = decision;
-        const isBypass = detail === 'write' || detail === 'paused';
-        counters[detail === 'lease' || detail === 'database' ? 'passes' : isBypass ? 'bypasses' : 'misses'] += 1;
+        counters[detail === 'lease' ? 'passes' : detail === 'write' ? 'bypasses' : 'misses'] += 1;
         if (role === 'joins') counters.collapsed += 1;
         if (request.since > (this.latest.get(ticket.id)?.since ?? Infinity)) this.latest.set(ticket.id, request);
         const outcome =
@@ -234,7 +251,11 @@ export class ReadThrough {
               : this.outcomeOf(ticket);
         return this.forwarded(outcome, { because, collapsed: role === 'joins', detail }, request);
       }
+      case 'bypass':
+        return this.bypassed(request, detail);
       case 'refuse':
+        // Without the suspension, the request might have been a hit.
+        if (database?.isSuspended(how.routeOptions ?? key) === true) return this.bypassed(request, undefined);
         counters.refused += 1;
         return this.forwarded(
           Promise.reject(new CacheOverloadedError(key, config.fillsInFlightMax, state.fillsAbandoned)),
@@ -258,26 +279,64 @@ export class ReadThrough {
     const { runtime } = this;
     const load = (): Promise<PerformedLoad> =>
       performLoad(runtime, request, AbortSignal.timeout(runtime.config.fillTimeoutMs));
-    const hit = { key: request.key, entry: served.entry, load };
+    const hit = { key: request.key, entry: served.entry, how: request.how, load };
     if (database === undefined) return verify(runtime, hit).then(() => served);
-    const isValid = await database.check(hit.key, hit.entry, () => compareWithLoad(runtime, hit));
-    return isValid ? served : this.respond({ ...request, staleJoins: staleJoinsMax });
+    const isValid = await database.check(hit.key, hit.entry, request.since, () => compareWithLoad(runtime, hit));
+    if (isValid) return served;
+    if (heldUnder(runtime.state, hit.key) === hit.entry) remove(runtime.state, hit.key);
+    return this.respond(request);
   }
 
-  /** Decides how to serve the request. If it bypasses the cache (the decision `pass`), `detail` gives the reason. */
-  private decide(
-    request: ReadRequest,
-    now: number,
-  ): { decision: ServeDecision<Payload>; detail: Forwarding['detail'] } {
+  /** Serves a request during a probation. It is an ordinary miss, whose result is compared with the previous one. */
+  private async replaced(previous: Entry<Payload>, request: ReadRequest, database: FollowedDatabase): Promise<Served> {
+    const { key, how, since } = request;
+    remove(this.runtime.state, key);
+    const pending = Promise.resolve(this.respond(request));
+    // A result that was not stored may have been read before a write that the previous one reflects.
+    const compare = ({ entry, as }: Served) =>
+      as.kind === 'forward' && as.verdict === 'stored' ? compareResults(previous, entry, how) : inconclusive;
+    await database.check(key, previous, since, () => pending.then(compare, compareWithError));
+    return pending;
+  }
+
+  /** Runs the request's own load as it would run without the cache, except that `fillTimeoutMs` applies. */
+  private bypassed(request: ReadRequest, detail: Forwarding['detail']): Promise<Served> {
+    const { counters, scheduler } = this.runtime;
+    const { since, how } = request;
+    counters[detail === 'database' ? 'passes' : detail === 'paused' ? 'bypasses' : 'misses'] += 1;
+    const now = scheduler.now();
+    const outcome = this.loadInTime(undefined, request).then(
+      ({ groups = [], isUncacheable = false, ...result }): LoadOutcome => ({
+        entry: {
+          ...result,
+          groups,
+          scope: how.keep?.scope ?? 'shared',
+          readAt: now,
+          freshUntil: now,
+          revalidatedUntil: now,
+          onErrorUntil: now,
+        },
+        verdict: 'private',
+        overtaken: false,
+        since,
+        firstReadAt: since,
+        isInChangedGroup: false,
+        isStaleAfterRetry: false,
+        isUncacheable,
+      }),
+    );
+    return this.forwarded(outcome, { because: 'miss', collapsed: false, detail }, request);
+  }
+
+  /** Decides how to serve the request. If it bypasses the cache (`pass` or `bypass`), `detail` gives the reason. */
+  private decide(request: ReadRequest, now: number): { decision: Decision; detail: Forwarding['detail'] } {
     const { key, how, since } = request;
     const { state, instances, database } = this.runtime;
     if (currentWrite(this.runtime) !== undefined || database?.isInWrite === true)
       return { decision: loadAlone(state, key, now, 'miss'), detail: 'write' };
     if (request.isUnconfirmed === true)
-      return {
-        decision: loadAlone(state, key, now, 'miss'),
-        detail: request.isPaused === true ? 'paused' : 'database',
-      };
+      return { decision: { kind: 'bypass' }, detail: request.isPaused === true ? 'paused' : 'database' };
+    if (request.isUncacheable === true) return { decision: { kind: 'bypass' }, detail: 'uncacheable' };
     // The caller holds a database connection, and the load in flight may be waiting for one. Joining it could deadlock.
     if (database?.isInTransaction === true && state.flights.has(key))
       return { decision: loadAlone(state, key, now, 'miss'), detail: undefined };
@@ -325,8 +384,7 @@ export class ReadThrough {
     const { anyGroupAt } = changes;
     try {
       const { entry, verdict, overtaken, ...load } = await pending;
-      if (load.isUncacheable && load.since !== since)
-        return await this.respond({ ...request, staleJoins: staleJoinsMax });
+      if (load.isUncacheable && load.since !== since) return await this.respond({ ...request, isUncacheable: true });
       // A load reports its invalidation groups only when it finishes. If one was invalidated before this caller joined
       // the load, the result is too old for this caller.
       const isLate = load.isInChangedGroup && anyGroupAt > load.firstReadAt && rules.lateJoinerAsksAgain();
@@ -334,7 +392,9 @@ export class ReadThrough {
         return await this.respond({ ...request, staleJoins: request.staleJoins + 1 });
       if (forwarding.collapsed && verdict === 'stored') this.runtime.database?.hit(entry);
       const isUncacheable = load.isUncacheable && forwarding.detail !== 'write' && request.isUnconfirmed !== true;
-      const detail = isUncacheable ? 'uncacheable' : (forwarding.detail ?? (overtaken ? 'overtaken' : undefined));
+      const detail = isUncacheable
+        ? 'uncacheable'
+        : (forwarding.detail ?? (request.isPaused === true ? 'paused' : overtaken ? 'overtaken' : undefined));
       return {
         entry,
         as: { kind: 'forward', because: forwarding.because, verdict, collapsed: forwarding.collapsed, detail },
@@ -430,13 +490,14 @@ export class ReadThrough {
     };
   }
 
-  private async loadInTime(ticket: FillTicket, request: ReadRequest): Promise<PerformedLoad> {
+  /** @param ticket - Undefined for a load that bypasses the cache. */
+  private async loadInTime(ticket: FillTicket | undefined, request: ReadRequest): Promise<PerformedLoad> {
     const { state, scheduler, config, counters } = this.runtime;
     const abort = new AbortController();
     let cancel = () => {};
     const timeout = new Promise<never>((_resolve, reject) => {
       cancel = scheduler.after(config.fillTimeoutMs, () => {
-        const error = new FillTimeoutError(ticket.key, config.fillTimeoutMs);
+        const error = new FillTimeoutError(request.key, config.fillTimeoutMs);
         reject(error);
         abort.abort(error);
       });
@@ -452,6 +513,7 @@ export class ReadThrough {
       return await Promise.race([loaded, timeout]);
     } catch (error) {
       if (!(error instanceof UnshareableResponse)) counters.loadErrors += 1;
+      if (ticket === undefined) throw error;
       if (abort.signal.aborted && loading !== undefined) this.abandon(ticket, loading);
       else failFill(state, ticket);
       throw error;

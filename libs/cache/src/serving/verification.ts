@@ -1,6 +1,4 @@
-import { isDeepStrictEqual } from 'node:util';
-
-import { HttpException, Logger } from '@nestjs/common';
+import { Logger } from '@nestjs/common';
 
 import { baseOf, type CacheKey } from '../core/cache-key.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
@@ -9,7 +7,11 @@ import { remove } from '../core/held-entries.js';
 import { leaseInForce } from '../core/lease.js';
 import { groupChangedSince } from '../core/recent-changes.js';
 import type { CacheRuntime } from './cache-runtime.js';
+import { compareResults, compareWithError, inconclusive, type Comparison } from './difference.js';
+import type { LookUp } from './look-up-terms.js';
 import type { Payload } from './response/payload.js';
+import { destroyBody } from './response/streamed-body.js';
+import { UnshareableResponse } from './response/unshareable-response.js';
 
 /**
  * How long to wait before reporting that a cached value differs from a fresh load. If a write that has just committed
@@ -23,6 +25,7 @@ const samples = new WeakMap<object, boolean>();
 interface Hit {
   readonly key: CacheKey;
   readonly entry: Entry<Payload>;
+  readonly how: LookUp;
   readonly load: () => Promise<LoadResult<Payload>>;
 }
 
@@ -38,20 +41,22 @@ export function isSampled({ config }: CacheRuntime, request: object | undefined)
   return isChosen;
 }
 
-/** Reloads the value of a cache hit, and returns the property path at which the two values first differ, if any. */
-export async function compareWithLoad(runtime: CacheRuntime, { entry, load }: Hit): Promise<string | undefined> {
+/** Reloads the value of a cache hit, and compares the two. */
+export async function compareWithLoad(runtime: CacheRuntime, { entry, how, load }: Hit): Promise<Comparison> {
   const { changes } = runtime.state;
   // Skip the comparison if the reload read a table, for example in a guard, before that table's latest write. The
   // reloaded value is then older than the cached entry.
   const isOutdated = ({ groupsReadAt }: LoadResult<Payload>): boolean =>
     [...(groupsReadAt ?? [])].some(([group, tick]) => groupChangedSince(changes, tick, [group]));
-  const path = await load().then(
-    (fresh) => (isOutdated(fresh) ? undefined : differenceOf(entry, fresh)),
-    // A 404 or 410 means that the row was deleted, which is a difference. Other failures reveal nothing about the data.
-    (error: unknown) => (error instanceof HttpException && [404, 410].includes(error.getStatus()) ? '' : undefined),
+  const comparison = await load().then(
+    (fresh) => (isOutdated(fresh) ? inconclusive : compareResults(entry, fresh, how)),
+    (error: unknown) => {
+      if (error instanceof UnshareableResponse) destroyBody(error.result);
+      return compareWithError(error);
+    },
   );
   runtime.counters.verified += 1;
-  return path;
+  return comparison;
 }
 
 /**
@@ -61,8 +66,9 @@ export async function compareWithLoad(runtime: CacheRuntime, { entry, load }: Hi
 export async function verify(runtime: CacheRuntime, hit: Hit): Promise<void> {
   const { config, state, counters, scheduler } = runtime;
   const { key, entry } = hit;
-  const path = await compareWithLoad(runtime, hit);
-  if (path === undefined) return;
+  const comparison = await compareWithLoad(runtime, hit);
+  if (comparison.kind !== 'different') return;
+  const { path } = comparison;
   const report = (): void => {
     if (heldUnder(state, key) !== entry || !leaseInForce(state.lease, scheduler.now())) return;
     remove(state, key);
@@ -83,29 +89,4 @@ export async function verify(runtime: CacheRuntime, hit: Hit): Promise<void> {
     }
   };
   setTimeout(reportLater, invalidationMsMax).unref();
-}
-
-function differenceOf(held: Entry<Payload>, fresh: LoadResult<Payload>): string | undefined {
-  if (held.kind === 'absence' || fresh.kind === 'absence') return held.kind === fresh.kind ? undefined : '';
-  if (held.value.response?.status !== fresh.value.response?.status) return '';
-  return isDeepStrictEqual(held.value.held, fresh.value.held) ? undefined : pathTo(held.value.held, fresh.value.held);
-}
-
-/** Returns the path of the first difference. It omits the values, because they may be personal data. */
-function pathTo(one: unknown, other: unknown): string {
-  let path = '';
-  for (let depth = 0; depth < 10 && isRecord(one) && isRecord(other); depth++) {
-    const [left, right] = [one, other];
-    const name = Object.keys({ ...left, ...right }).find((each) => !isDeepStrictEqual(left[each], right[each]));
-    if (name === undefined) break;
-    path += Array.isArray(left)
-      ? `[${name}]`
-      : `${path === '' ? '' : '.'}${JSON.stringify(name.slice(0, 50)).slice(1, -1)}`;
-    [one, other] = [left[name], right[name]];
-  }
-  return path;
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !ArrayBuffer.isView(value);
 }

@@ -42,6 +42,12 @@ export class BufferedStream {
     return withSource(this.like, Readable.from(this.chunks, { objectMode: stream.readableObjectMode }));
   }
 
+  /** The bytes that a client receives, however they were split into chunks, and the headers of a `StreamableFile`. */
+  get asSent(): { readonly headers: object | undefined; readonly bytes: Buffer } {
+    const headers = this.like instanceof StreamableFile ? this.like.getHeaders() : undefined;
+    return { headers, bytes: Buffer.concat(this.chunks.map((chunk) => Buffer.from(chunk))) };
+  }
+
   /** The buffered chunks, from which the ETag is computed. */
   get contents(): readonly (string | Uint8Array)[] {
     return this.chunks;

@@ -1,0 +1,133 @@
+import 'reflect-metadata';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { ForbiddenException, StreamableFile } from '@nestjs/common';
+import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+
+import * as cache from '@quorumkit/cache';
+import * as postgres from '@quorumkit/cache/postgres';
+import { createGate } from '@quorumkit/cache/testing';
+import { TestBed, until, type Response } from './test-bed.js';
+
+const price = 'select price from toys where id = 1';
+
+(hasPostgres ? describe : describe.skip)(
+  'the comparison of a cached response with a fresh one (followPostgres)',
+  () => {
+    let server: TestServer;
+    let bed: TestBed;
+
+    beforeAll(async () => {
+      server = await startPostgres({ settings: ['fsync=off'] });
+    });
+    beforeEach(async () => {
+      bed = await TestBed.open({ ...cache, ...postgres }, server);
+    });
+    afterEach(() => bed.close());
+    afterAll(() => server?.dispose());
+
+    /** Caches a route, and ages its entry until the next hit is compared. The handler then also calls `later`. */
+    async function startChanging(later: (response: Response) => unknown, platform?: 'express' | 'fastify') {
+      let hasChanged = false;
+      const handler = async (_: unknown, response: Response) => {
+        response.header('location', '/first');
+        const value = await bed.read(price);
+        return (hasChanged ? await later(response) : undefined) ?? value;
+      };
+      const instance = await bed.start({ routes: { price: handler }, ...(platform && { platform }) });
+      await Promise.all([instance.warm('price'), instance.warm('price?other')]);
+      hasChanged = true;
+      instance.advanceClock(5000);
+      return instance;
+    }
+
+    describe.each(['express', 'fastify'] as const)('on %s', (platform) => {
+      it.each<[string, (response: Response) => unknown, object]>([
+        ['changes a header', (response) => void response.header('location', '/second'), { location: '/second' }],
+        ['throws a 403', () => Promise.reject(new ForbiddenException()), { status: 403 }],
+        ['sets the status 403', (response) => void response.status(403), { status: 403 }],
+        ['sets a cookie', (response) => void response.header('set-cookie', 'a=b'), { 'set-cookie': 'a=b' }],
+      ])('serves no more hits once the handler %s', async (_, later, expected) => {
+        const { get } = await startChanging(later, platform);
+
+        for (const route of ['price', 'price', 'price?other']) {
+          const { status, isHit, headers } = await get(route);
+          expect({ status, isHit, ...Object.fromEntries(headers) }).toMatchObject({ ...expected, isHit: false });
+        }
+      });
+
+      it('keeps serving an unchanged file from the cache', async () => {
+        const file = async () => new StreamableFile(Buffer.from(JSON.stringify({ value: await bed.read(price) })));
+        const { get, warm, advanceClock, cache } = await bed.start({ platform, routes: { file } });
+        await warm('file');
+
+        advanceClock(5000);
+
+        expect(await get('file')).toMatchObject({ value: 10, isHit: true });
+        expect(cache.stats()).toMatchObject({ verified: 1, mismatches: 0 });
+      });
+    });
+
+    it('serves the hit if the handler fails with a server error', async () => {
+      const { get } = await startChanging(() => Promise.reject(new Error('The service is down.')));
+
+      expect(await get('price')).toMatchObject({ value: 10, isHit: true });
+    });
+
+    it('runs the handler once for each request after one difference, until the result has stayed equal for 10 s', async () => {
+      let runs = 0;
+      const { get, advanceClock, cache } = await startChanging(() => (runs++, 11));
+      await get('price');
+      runs = 0;
+
+      const replies = [await get('price?other')];
+      expect(cache.explain('price/index').because).toContain('its result has changed');
+      for (const ms of [0, 0, 0, 10_000, 0]) replies.push((advanceClock(ms), await get('price')));
+
+      expect(replies.map(({ value, isHit }) => `${String(value)} ${isHit}`)).toEqual([
+        ...Array(5).fill('11 false'),
+        '11 true',
+      ]);
+      expect([runs, bed.logged(/not cached/).length]).toEqual([5, 1]);
+    });
+
+    it('counts a change once if two comparisons see it concurrently', async () => {
+      const mayEnd = createGate();
+      let runs = 0;
+      const { get, cache } = await startChanging(() => (runs++, mayEnd.passed.then(() => 11)));
+
+      const replies = Promise.all([get('price'), get('price?other')]);
+      await until(() => runs === 2);
+      mayEnd.open();
+
+      expect(await replies).toMatchObject([{ value: 11 }, { value: 11 }]);
+      expect(cache.stats().mismatches).toBe(1);
+    });
+
+    it('does not turn a route off if a write during its probation explains the second difference', async () => {
+      const writes: string[] = [];
+      const { get, cache } = await startChanging(async () => {
+        for (const sql of writes.splice(0)) await bed.sql(sql);
+        return [await bed.read(price)];
+      });
+      await get('price');
+
+      writes.push('update toys set price = 11');
+
+      expect([(await get('price')).value, cache.stats().mismatches]).toEqual([[11], 1]);
+    });
+
+    it('does not pause a route because of the misses of its probation', async () => {
+      const { cache, advanceClock } = await bed.start();
+      let rate = 1;
+      const wrap = () => cache.wrap('rates/1', () => rate, { tables: ['toys'] });
+      await wrap();
+      rate = 2;
+      advanceClock(5000);
+
+      for (let call = 0; call < 300; call++) await wrap().then(() => advanceClock(25));
+
+      expect(bed.logged(/were hits/)).toEqual([]);
+      expect(cache.stats().mismatches).toBe(1);
+    });
+  },
+);

@@ -1,0 +1,93 @@
+import { isDeepStrictEqual } from 'node:util';
+
+import { HttpException } from '@nestjs/common';
+
+import type { LookUp } from './look-up-terms.js';
+import type { Payload } from './response/payload.js';
+import { jsonOf } from './response/representation.js';
+import { BufferedStream } from './response/streamed-body.js';
+import { UnshareableResponse } from './response/unshareable-response.js';
+
+type Result = { readonly kind: 'value'; readonly value: Payload } | { readonly kind: 'absence' };
+
+/**
+ * The outcome of comparing a cached result with a fresh one. `path` names a property of the body, or a header. It is
+ * empty if the results differ as a whole, and it never contains a value, because that may be personal data.
+ */
+export type Comparison =
+  { readonly kind: 'equal' | 'inconclusive' } | { readonly kind: 'different'; readonly path: string };
+
+export const inconclusive: Comparison = { kind: 'inconclusive' };
+
+/** Compares what a client would get from two results: the status, the body and the headers that the handler set. */
+export function compareResults(cached: Result, fresh: Result, { mayKeepJson }: LookUp): Comparison {
+  const path = differenceOf(cached, fresh, mayKeepJson === true ? jsonDifference : valueDifference);
+  return path === undefined ? { kind: 'equal' } : { kind: 'different', path };
+}
+
+/**
+ * Compares a cached result with the error of a fresh load. A 4xx error is a result, and so is a response that cannot be
+ * shared. Other failures reveal nothing about the data.
+ */
+export function compareWithError(error: unknown): Comparison {
+  const status = statusOf(error);
+  const isResult = error instanceof UnshareableResponse || (status >= 400 && status < 500);
+  return isResult ? { kind: 'different', path: '' } : inconclusive;
+}
+
+/** The status with which Nest responds to an error. It also accepts the `statusCode` of the package `http-errors`. */
+function statusOf(error: unknown): number {
+  if (error instanceof HttpException) return error.getStatus();
+  const { statusCode } = Object(error) as { readonly statusCode?: unknown };
+  return typeof statusCode === 'number' ? statusCode : 500;
+}
+
+function differenceOf(cached: Result, fresh: Result, bodyDifference: typeof valueDifference): string | undefined {
+  if (cached.kind === 'absence' || fresh.kind === 'absence') return cached.kind === fresh.kind ? undefined : '';
+  const [one, other] = [cached.value, fresh.value];
+  if (one.response?.status !== other.response?.status) return '';
+  return bodyDifference(one, other) ?? headerDifference(one, other);
+}
+
+function headerDifference(one: Payload, other: Payload): string | undefined {
+  const [left, right] = [one.response?.headers, other.response?.headers];
+  const name = [...(left?.keys() ?? []), ...(right?.keys() ?? [])].find(
+    (each) => left?.has(each) !== right?.has(each) || left?.get(each)?.toString() !== right?.get(each)?.toString(),
+  );
+  return name && `header ${name}`;
+}
+
+/** Compares whole values, because the caller or an outer interceptor may use any part of them. */
+function valueDifference({ held: one }: Payload, { held: other }: Payload): string | undefined {
+  if (one instanceof BufferedStream && other instanceof BufferedStream)
+    return isDeepStrictEqual(one.asSent, other.asSent) ? undefined : '';
+  if (one instanceof BufferedStream || other instanceof BufferedStream) return '';
+  return isDeepStrictEqual(one, other) ? undefined : pathTo(one, other);
+}
+
+/** Compares the JSON that is sent, if both bodies are sent as JSON. */
+function jsonDifference(one: Payload, other: Payload): string | undefined {
+  const [left, right] = [one, other].map(({ held, representation }) =>
+    isRecord(held) && !(held instanceof BufferedStream) ? (representation?.text ?? jsonOf(held)) : undefined,
+  );
+  if (left === undefined || right === undefined) return valueDifference(one, other);
+  return left === right ? undefined : pathTo(JSON.parse(left), JSON.parse(right));
+}
+
+function pathTo(one: unknown, other: unknown): string {
+  let path = '';
+  for (let depth = 0; depth < 10 && isRecord(one) && isRecord(other); depth++) {
+    const [left, right] = [one, other];
+    const name = Object.keys({ ...left, ...right }).find((each) => !isDeepStrictEqual(left[each], right[each]));
+    if (name === undefined) break;
+    path += Array.isArray(left)
+      ? `[${name}]`
+      : `${path === '' ? '' : '.'}${JSON.stringify(name.slice(0, 50)).slice(1, -1)}`;
+    [one, other] = [left[name], right[name]];
+  }
+  return path;
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !ArrayBuffer.isView(value);
+}
