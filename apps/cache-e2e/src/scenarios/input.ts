@@ -110,7 +110,7 @@ export const inputScenarios: readonly Scenario[] = [
       }
     },
     bugs: [
-      ['postgres/sql/statement.js', "statement.calls.add('now')", 'void 0'],
+      ['postgres/sql/clock-reads.js', 'clockKeywords.has(keyword)', 'false'],
       ['postgres/dependencies.js', 'isOfLoad && !load.hasTtl', '!load.hasTtl'],
     ],
   },

@@ -10,11 +10,34 @@ function relationsOf(sql: string) {
 
 describe('the analysis of an SQL statement', () => {
   it.each([
-    ['select localtimestamp(0)', true],
-    [`select from a where ends > 'Tomorrow 12:00'`, true],
-    [`select a.current_date, "current_time", 'nowhere' from a`, false],
-  ])('detects whether %s depends on the current time', (sql, expected) => {
-    expect(statementOf(sql).calls.has('now')).toBe(expected);
+    ['select localtimestamp(0)', 'now'],
+    ['select pg_catalog.now(), age(a), age(least(a, b)), age((array[a, b])[1])', 'now age age age'],
+    ['select age(a, b), age(least(a, b), c), age from t', ''],
+    ['select age(current_date, a), age(now(), a)', 'now now'],
+    [`select from a where ends > 'Tomorrow 12:00'`, 'now'],
+    [
+      `select E'now', $$now$$, ' today ', '8:00 pm today CET', 'today Europe/Rome', '[today,)'`,
+      'now now now now now now',
+    ],
+    [`select a.current_date, "current_time", 'nowhere', 'now playing', 'Get it now', 'Now!' from a`, ''],
+    [`select from a where b like 'today%' and c->>'now' = 'x'`, ''],
+    [`select from a where b like 'today'::date::text`, 'now'],
+    [`select from a join b on (a.id = b.id) where a.list = 'today' or 'now' <> "Tag" order by 1`, 'list? Tag?'],
+    [`select from a where (list not in ('inbox', 'today', 'tomorrow'))`, 'list? list?'],
+    [`select from a where list = 'today'::date::text or list = date 'today' or date 'today' = list`, 'now now now'],
+    [`select from a where due at time zone zone = 'today' or due + days = 'today' or x::list = 'now'`, 'now now now'],
+    [`select from a where 'today' = list::date or 'today' = list(x) or (a.x).list = 'today'`, 'now now now'],
+    [`select from a where list in ('today', due) or f(list, 'today')`, 'now now'],
+    [`select from (select due as list from a) b where list = 'today'`, 'now'],
+    [`select from a b (list) where list = 'today'`, 'now'],
+    [`select from a, unnest(dates) list where list = 'today'`, 'now'],
+    [`with b as (select due list from a) select from b where list = 'today'`, 'now'],
+  ])('finds where %s reads the clock, or which column decides that', (sql, expected) => {
+    const reads = statementOf(sql).clockReads.map(({ name, comparedWith }) =>
+      comparedWith ? `${comparedWith}?` : name,
+    );
+
+    expect(reads.join(' ')).toBe(expected);
   });
 
   it.each([

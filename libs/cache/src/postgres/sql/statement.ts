@@ -1,3 +1,4 @@
+import { clockReadsOf, type ClockRead } from './clock-reads.js';
 import { isPunctuation, tokensOf, type Token } from './tokens.js';
 
 export interface RelationName {
@@ -17,6 +18,7 @@ export interface Statement {
   readonly localNames: Set<string>;
   /** The functions and operators that the statement may call. */
   readonly calls: Set<string>;
+  readonly clockReads: ClockRead[];
   /** Each name after a dot. PostgreSQL treats `a.b` as the function call `b(a)` if `a` has no column `b`. */
   readonly attributes: Set<string>;
   /** Whether a transaction block is open after this SQL text. Undefined if the text neither opens nor ends one. */
@@ -43,10 +45,9 @@ const neutralCommands = words(
 const endsFromClause = words('select where group having window order limit offset union intersect except returning');
 /** Functions that use FROM as a separator between their arguments. */
 const keywordFunctions = words('extract substring trim overlay');
+/** In a FROM clause, a parenthesis after one of these keywords belongs to a join condition. */
+const beforeCondition = words('on using and or not in');
 const beforeUpdateWithoutTarget = words('do for key then');
-/** These keywords and literals read the clock, and count as calls of `now`. */
-const clockKeywords = words('current_date current_time current_timestamp localtime localtimestamp');
-const clockLiteral = /^'(now|today|tomorrow|yesterday)( [\d:]+)?'$/i;
 
 const analysed = new Map<string, Statement>();
 let analysedCharacters = 0;
@@ -69,7 +70,7 @@ export function statementOf(sql: string | undefined): Readonly<Statement> {
 function emptyStatement(kind: Statement['kind']): Statement {
   const [localNames, calls, attributes] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const effects = { leavesTransactionOpen: undefined, isReadOnly: false, commits: false, isDdl: false };
-  return { kind, relations: [], localNames, calls, attributes, ...effects };
+  return { kind, relations: [], clockReads: [], localNames, calls, attributes, ...effects };
 }
 
 function analyse(sql: string): Statement {
@@ -120,16 +121,22 @@ interface Position {
 function addAccesses(statement: Statement, tokens: readonly Token[]): void {
   raise(statement, 'read');
   const position: Position = { levels: [{ isInFrom: false, isKeywordFunction: false }], expects: undefined };
+  let hasDerivedColumns = false;
   for (const [offset, token] of tokens.entries()) {
     const near = (distance: number): Token | undefined => tokens[offset + distance];
     const level = position.levels.at(-1);
     if (level === undefined) return raise(statement, 'unknown');
     if (token.kind === 'operator') statement.calls.add(token.text);
-    if (token.kind === 'literal' ? clockLiteral.test(token.text) : clockKeywords.has(token.keyword))
-      statement.calls.add('now');
+    const opensInFrom = isPunctuation(token, '(') && (position.expects !== undefined || level.isInFrom);
+    hasDerivedColumns ||= token.keyword === 'with' || (opensInFrom && !beforeCondition.has(near(-1)?.keyword));
     if (token.kind !== 'name') position.expects = afterSymbol(position, level, near);
     else if (!followKeyword(position, level, near)) position.expects = addName(statement, position, near);
     if (['insert', 'update', 'delete', 'merge', 'into'].includes(token.keyword ?? '')) raise(statement, 'write');
+  }
+  for (const read of clockReadsOf(tokens, { hasDerivedColumns })) {
+    const name = detached(read.name);
+    statement.calls.add(name);
+    statement.clockReads.push({ name, comparedWith: read.comparedWith && detached(read.comparedWith) });
   }
 }
 

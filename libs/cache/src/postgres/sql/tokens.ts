@@ -38,9 +38,12 @@ export function tokensOf(sql: string): readonly Token[] | undefined {
     offset = lexeme.lastIndex;
     const { comment, literal, dollarQuote, quoted, word, operator, punctuation } = found;
     if (comment !== undefined) offset = endOfComment(sql, offset);
+    const start = offset;
     if (dollarQuote !== undefined) offset = endOfQuote(sql, offset, dollarQuote);
     if (offset < 0) return undefined;
-    if (literal !== undefined || dollarQuote !== undefined) tokens.push({ kind: 'literal', text: literal ?? '' });
+    if (literal !== undefined) tokens.push({ kind: 'literal', text: literal });
+    if (dollarQuote !== undefined)
+      tokens.push({ kind: 'literal', text: sql.slice(start, offset - dollarQuote.length) });
     if (operator !== undefined) tokens.push({ kind: 'operator', text: operator });
     if (punctuation !== undefined) tokens.push({ kind: 'punctuation', text: punctuation });
     if (quoted !== undefined) pushName(tokens, quoted.replaceAll('""', '"'), undefined);
