@@ -13,7 +13,7 @@ import type { LookUp } from './look-up-terms.js';
 
 export type PerformedLoad = LoadResult<Payload> & { readonly isUncacheable?: boolean };
 
-interface RequestedLoad {
+export interface RequestedLoad {
   readonly key: CacheKey;
   readonly load: (signal: AbortSignal) => Promise<Loaded<unknown>>;
   readonly how: LookUp;

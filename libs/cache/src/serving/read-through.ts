@@ -1,9 +1,7 @@
-import { abandonFill, releaseFill } from '../core/abandoned-fill.js';
 import type { CacheKey } from '../core/cache-key.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
 import type { StoreVerdict } from '../core/coherence-rules.js';
 import {
-  failFill,
   fill,
   isInChangedGroup,
   joinSuffices,
@@ -29,6 +27,7 @@ import type { FollowedDatabase } from './followed-database.js';
 import { groupKeys } from './group-keys.js';
 import { UnshareableResponse } from './response/unshareable-response.js';
 import type { Payload } from './response/payload.js';
+import { loadInTime } from './load-in-time.js';
 import type { Loaded } from './loaded.js';
 import type { LookUp } from './look-up-terms.js';
 import { reasonOf, type OutcomeReason } from './past-requests.js';
@@ -123,8 +122,6 @@ const nonStaleVerdicts: ReadonlySet<StoreVerdict> = new Set(['stored', 'private'
 
 /** After this many shared loads have turned out to be too old for a caller, the caller runs its own load. */
 const staleJoinsMax = 2;
-
-const neverAborted = new AbortController().signal;
 
 /**
  * Carries out the decisions of the state machine in `core/`. It runs loads, lets concurrent callers share them, and
@@ -305,7 +302,7 @@ export class ReadThrough {
     const { since, how } = request;
     counters[detail === 'database' ? 'passes' : detail === 'paused' ? 'bypasses' : 'misses'] += 1;
     const now = scheduler.now();
-    const outcome = this.loadInTime(undefined, request).then(
+    const outcome = loadInTime(this.runtime, undefined, request).then(
       ({ groups = [], isUncacheable = false, ...result }): LoadOutcome => ({
         entry: {
           ...result,
@@ -449,7 +446,7 @@ export class ReadThrough {
   private async perform(ticket: FillTicket, request: ReadRequest): Promise<LoadOutcome> {
     this.latest.delete(ticket.id);
     try {
-      const result = await this.loadInTime(ticket, request);
+      const result = await loadInTime(this.runtime, ticket, request);
       // `fill` is synchronous, so no invalidation can run between its checks and the storing of the result.
       const decision = fill(this.runtime.state, ticket, result, this.runtime.scheduler.now());
       return await this.conclude(decision, ticket, request, result);
@@ -488,46 +485,6 @@ export class ReadThrough {
       isInChangedGroup: isInChangedGroup(this.runtime.state, ticket, entry.groups, groupsReadAt),
       isStaleAfterRetry: regressed && verdict !== 'stored' && ticket.attempt > 1,
     };
-  }
-
-  /** @param ticket - Undefined for a load that bypasses the cache. */
-  private async loadInTime(ticket: FillTicket | undefined, request: ReadRequest): Promise<PerformedLoad> {
-    const { state, scheduler, config, counters } = this.runtime;
-    const abort = new AbortController();
-    let cancel = () => {};
-    const timeout = new Promise<never>((_resolve, reject) => {
-      cancel = scheduler.after(config.fillTimeoutMs, () => {
-        const error = new FillTimeoutError(request.key, config.fillTimeoutMs);
-        reject(error);
-        abort.abort(error);
-      });
-    });
-    let loading: Promise<unknown> | undefined;
-    try {
-      const loaded = performLoad(
-        this.runtime,
-        request,
-        request.how.ignoresSignal === true ? neverAborted : abort.signal,
-      );
-      loading = loaded;
-      return await Promise.race([loaded, timeout]);
-    } catch (error) {
-      if (!(error instanceof UnshareableResponse)) counters.loadErrors += 1;
-      if (ticket === undefined) throw error;
-      if (abort.signal.aborted && loading !== undefined) this.abandon(ticket, loading);
-      else failFill(state, ticket);
-      throw error;
-    } finally {
-      cancel();
-    }
-  }
-
-  /** Counts a timed-out load towards `fillsInFlightMax` until it ends, because it may ignore its abort signal. */
-  private abandon(ticket: FillTicket, loading: Promise<unknown>): void {
-    const { state } = this.runtime;
-    abandonFill(state, ticket);
-    const release = () => releaseFill(state);
-    void loading.then(release, release);
   }
 
   private releaseQueued(ticket: FillTicket): void {
