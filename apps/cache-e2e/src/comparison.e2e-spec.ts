@@ -73,6 +73,15 @@ const price = 'select price from toys where id = 1';
       expect(await get('price')).toMatchObject({ value: 10, isHit: true });
     });
 
+    it.each([206, 304, 503])(
+      'does not count the status %i, which the handler sets, as a difference',
+      async (status) => {
+        const { get } = await startChanging((response) => void response.status(status));
+
+        expect(await get('price')).toMatchObject({ value: 10, status: 200, isHit: true });
+      },
+    );
+
     it('runs the handler once for each request after one difference, until the result has stayed equal for 10 s', async () => {
       let runs = 0;
       const { get, advanceClock, cache } = await startChanging(() => (runs++, 11));

@@ -115,6 +115,30 @@ export const inputScenarios: readonly Scenario[] = [
     ],
   },
   {
+    title: 'a query compares a column with the word today, or calls age()',
+    async run(bed) {
+      await bed.sql(`create table tasks (list text, label text, due date);
+        create view agenda as select due as label from tasks`);
+      const timeless = {
+        word: `select from tasks where list = 'today'`,
+        span: 'select age(due, due) from tasks',
+      };
+      const timed = {
+        date: `select from tasks where due = 'today'`,
+        renamed: `select from agenda where label = 'today'`,
+        age: 'select age(due) from tasks',
+      };
+      const instance = await bed.start({ routes: { ...timeless, ...timed } });
+
+      for (const route of Object.keys(timed)) await expectUncached(bed, instance, route, /reads the clock/);
+      for (const route of Object.keys(timeless)) {
+        await instance.get(route);
+        deepStrictEqual([route, (await instance.get(route)).isHit], [route, true]);
+      }
+    },
+    bugs: [['postgres/sql/catalog-queries.js', 'bool_and(typcategory', 'bool_or(typcategory']],
+  },
+  {
     title: 'the response depends on a value outside the database',
     async run(bed) {
       for (const platform of ['express', 'fastify'] as const) {

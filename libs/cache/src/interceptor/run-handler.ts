@@ -53,7 +53,7 @@ export async function runHandler(
   const result: unknown = await lastValueFrom(handlerResult(exchange, next));
   const set = exchange.hasResponded ? undefined : record.changes();
   const because = exchange.hasResponded ? undefined : whyUnshareable(factsOf(exchange, set));
-  if (because !== undefined) throw new UnshareableResponse(because, request, result);
+  if (because !== undefined) throw new UnshareableResponse(because, request, result, record.status);
   if (!exchange.hasResponded && !learnVary(runtime, { key, options, response, varyBefore: record.varyBefore, set }))
     throw new UnshareableResponse('vary', request, result);
   const loaded = loadedFrom(result);

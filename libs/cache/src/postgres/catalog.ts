@@ -45,6 +45,7 @@ export class Catalog {
   private readonly families = new Map<string, Family>();
   private readonly opaqueCalls: ReadonlySet<string>;
   private readonly opaqueAttributes: ReadonlySet<string>;
+  private readonly textColumns: ReadonlySet<string>;
   /** Tables whose writes the cache must detect, but which lack a working change-logging trigger. */
   readonly withoutTrigger: readonly RelationFacts[];
   /** The schema-qualified names of the tables whose writes should invalidate the cache. */
@@ -58,6 +59,7 @@ export class Catalog {
     this.findFamilies();
     this.opaqueCalls = new Set(facts.opaqueCalls);
     this.opaqueAttributes = new Set(facts.opaqueAttributes);
+    this.textColumns = new Set(facts.textColumns);
     const wanted = facts.relations.filter(({ isWanted, kind }) => isWanted && kind !== 'f');
     this.withoutTrigger = wanted.filter(({ hasTrigger }) => !hasTrigger);
     this.wanted = [...new Set(wanted.map(({ id }) => this.tableOf(id) ?? ''))];
@@ -109,13 +111,17 @@ export class Catalog {
       else if (!statement.localNames.has(qualifiedName(name)) && !isIgnored(name, ignored))
         found.blockers.push(unknownBlocker(qualifiedName(name)));
     }
-    if (!this.namesOnlyIgnored(statement, ignored)) found.blockers.push(...clockBlockers([...statement.calls]));
+    if (!this.namesOnlyIgnored(statement, ignored)) found.blockers.push(...clockBlockers(this.clockCallsOf(statement)));
     if (found.tables.size + found.blockers.length === 0) return undefined;
     if (statement.kind === 'write') {
       const because = `it writes to or locks rows of ${statement.relations.map(qualifiedName)[0]}. ${ignoreTable}`;
       found.blockers.unshift({ reason: 'write', because });
     }
     return found;
+  }
+
+  private clockCallsOf({ clockReads }: Readonly<Statement>): string[] {
+    return clockReads.filter(({ comparedWith = '' }) => !this.textColumns.has(comparedWith)).map(({ name }) => name);
   }
 
   private namesOnlyIgnored({ relations, localNames }: Readonly<Statement>, ignored: readonly string[]): boolean {

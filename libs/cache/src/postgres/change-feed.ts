@@ -35,6 +35,7 @@ const noFacts: CatalogFacts = {
   relations: [],
   opaqueCalls: [],
   opaqueAttributes: [],
+  textColumns: [],
 };
 
 /** Polls the table in which triggers log writes, and PostgreSQL's system catalog, and reports what has changed. */

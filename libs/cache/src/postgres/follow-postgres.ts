@@ -14,9 +14,8 @@ import type { TableSelection } from './sql/table-selection.js';
  *
  * **Polls.** The cache's connections are named `quorumkit_cache`. Once a second, a poll also checks the system
  * catalogs. Requests wait for that check, which takes longer the more tables there are. While the database is
- * unreachable, or once a poll has had no response for 5 s, every request runs its handler, up to `fillsInFlightMax` at
- * a time. To identify the server that a load reads from, the cache runs one query on each new connection of the
- * application.
+ * unreachable, or once a poll has had no response for 5 s, every request runs its handler. To identify the server that a
+ * load reads from, the cache runs one query on each new connection of the application.
  *
  * **Dependencies.** An entry depends on the declared tables, on those that the cache detects, and on all that earlier
  * requests for its route have read. A request that writes is not cached, even if the handler does not await the write.
@@ -35,13 +34,19 @@ import type { TableSelection } from './sql/table-selection.js';
  * **Trimming.** Running instances delete rows of the change log after 10 to 30 s. PostgreSQL cannot vacuum them while
  * an older transaction stays open, so the table's file grows until that transaction ends.
  *
- * **Pausing.** The cache pauses a route whose hit rate is below one third. It tries again after 10 s, and doubles that
+ * **Pausing.** The cache pauses a route whose hit rate is below one half. It tries again after 10 s, and doubles that
  * time up to 5 minutes. It judges a route only after 5 s, and after 200 of its entries have been removed or could not
  * be stored, so a cold start does not pause it.
  *
  * **Inputs other than tables.** Unless a route or a `wrap` collection sets its own `ttlMs`, the first hit on an entry
- * that is 5 s old is compared with a new load. That is repeated whenever another 5 s and 10 hits have passed. A load
- * whose SQL reads the clock is not cached. Guards may read the clock, because they run on every request.
+ * that is 5 s old is compared with a new load. That is repeated whenever another 5 s and 10 hits have passed. The
+ * comparison covers the status, the headers that the handler sets, and the body. A 4xx error and a response that cannot
+ * be shared count as differences. A load whose SQL reads the clock is not cached. Guards may read the clock, because
+ * they run on every request.
+ *
+ * **Probation.** After a difference, the route gets no hits, and each result is compared with the previous one for its
+ * key. A second difference turns caching of the route off until the process restarts. Hits resume once the results have
+ * stayed equal for 10 s. That time doubles with each further probation, up to 5 minutes.
  *
  * @example
  * ```ts

@@ -113,7 +113,7 @@ export interface KeepingOptions {
   readonly streamBytesMax?: number;
   /**
    * The maximum number of concurrent loads across all keys, from 1 to 100,000. A read that would exceed it fails with
-   * {@link CacheOverloadedError}. Default: 1,024.
+   * {@link CacheOverloadedError}, unless `followPostgres` has suspended caching for it. Default: 1,024.
    */
   readonly fillsInFlightMax?: number;
   /**

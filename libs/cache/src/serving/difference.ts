@@ -31,12 +31,17 @@ export function compareResults(cached: Result, fresh: Result, { mayKeepJson }: L
  */
 export function compareWithError(error: unknown): Comparison {
   const status = statusOf(error);
-  const isResult = error instanceof UnshareableResponse || (status >= 400 && status < 500);
+  // A 206 or a 304 responds to the range or the precondition of one request.
+  const isResult =
+    error instanceof UnshareableResponse
+      ? status < 500 && status !== 206 && status !== 304
+      : status >= 400 && status < 500;
   return isResult ? { kind: 'different', path: '' } : inconclusive;
 }
 
 /** The status with which Nest responds to an error. It also accepts the `statusCode` of the package `http-errors`. */
 function statusOf(error: unknown): number {
+  if (error instanceof UnshareableResponse) return error.status ?? 200;
   if (error instanceof HttpException) return error.getStatus();
   const { statusCode } = Object(error) as { readonly statusCode?: unknown };
   return typeof statusCode === 'number' ? statusCode : 500;

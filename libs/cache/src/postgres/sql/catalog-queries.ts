@@ -38,6 +38,8 @@ export interface CatalogFacts {
   readonly opaqueCalls: readonly string[];
   /** The functions in `opaqueCalls` (unknown effects) that can be called like a column, as in `row.name`. */
   readonly opaqueAttributes: readonly string[];
+  /** The names of text and enum columns, except those that another relation uses for a type that may hold a date. */
+  readonly textColumns: readonly string[];
 }
 
 /** Objects with lower oids belong to PostgreSQL itself. */
@@ -149,6 +151,8 @@ select json_build_object(
       'uses', coalesce(uses, '{}'), 'calls', coalesce(calls, '{}'))
     from pg_class c join pg_namespace n on n.oid = c.relnamespace left join used on relation = c.oid
     where c.relkind in ('r', 'p', 'v', 'm', 'f') and ${isUserRelation} order by c.oid),
+  'textColumns', array(select attname from pg_attribute join pg_type t on t.oid = atttypid
+    group by attname having bool_or(typcategory in ('S', 'E')) and bool_and(typcategory in ('S', 'E', 'N', 'B'))),
   'opaqueCalls', array(select proname from opaque union select oprname from pg_operator
     where oprcode in (select oid from opaque) and oprname not in (select oprname from pg_operator where oid < ${firstUserOid})),
   'opaqueAttributes', array(select proname from opaque where proargtypes[0] in (select oid from pg_type where typtype = 'c')))`;

@@ -26,6 +26,7 @@ export class UnshareableResponse extends Error {
     /** The request that the response belongs to. */
     readonly request: object,
     readonly result: unknown,
+    readonly status?: number,
   ) {
     super(`The response cannot be shared: ${unshareableReasons[because]}.`);
   }
