@@ -1,5 +1,6 @@
 import { attributionScenarios } from './attribution.js';
 import { barrierScenarios } from './barrier.js';
+import { brokenTriggerScenarios } from './broken-trigger.js';
 import { inputScenarios } from './input.js';
 import { schemaScenarios } from './schema.js';
 import { sharingScenarios } from './sharing.js';
@@ -12,6 +13,7 @@ export const scenarios: readonly Scenario[] = [
   ...sharingScenarios,
   ...inputScenarios,
   ...schemaScenarios,
+  ...brokenTriggerScenarios,
 ];
 
 /** Runs a test case (`scenario`) against a build of the cache package, in a new database. */

@@ -376,7 +376,7 @@ export const schemaScenarios: readonly Scenario[] = [
       deepStrictEqual([(await get('price')).value, bed.logged(/Cannot follow/).length], [11, 1]);
     },
     bugs: [
-      [changeLog, 'when others then', 'when division_by_zero then'],
+      [changeLog, 'when others then raise', 'when division_by_zero then raise'],
       ['postgres/change-feed.js', 'select quorumkit_cache.probe()', 'select'],
     ],
   },

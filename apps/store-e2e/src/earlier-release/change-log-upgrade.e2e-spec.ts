@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 import pg from 'pg';
 import { until } from '../store-under-test.js';
 import { psql } from '../stored-postgres.js';
-import { EarlierRelease, releaseF488cf2 } from './earlier-release.js';
+import { EarlierRelease, previousRelease, releaseF488cf2 } from './earlier-release.js';
 
 type Build = typeof cache & typeof postgres;
 /** Reads the price through an instance's cache. */
@@ -22,20 +22,22 @@ class AppModule {}
 
 const current: Build = { ...cache, ...postgres };
 const run = promisify(execFile);
+/** Hides a transaction from the caches of this process, as if another process ran it. */
+const untrackedQuery = Reflect.get(pg.Client.prototype, 'query');
 
 (hasPostgres ? describe : describe.skip)(
-  'the cache’s change log in PostgreSQL, shared with instances of the earlier release f488cf2',
+  'the cache’s change log in PostgreSQL, shared with instances of f488cf2 or of the previous release',
   () => {
     const apps: INestApplicationContext[] = [];
-    let release: EarlierRelease;
+    const releases: EarlierRelease[] = [];
     let earlier: Build;
+    let previous: Build;
     let server: TestServer;
     let pool: pg.Pool;
 
     beforeAll(async () => {
-      release = await EarlierRelease.install(releaseF488cf2, []);
-      const load = (entry: string) => import(release.fileOf('@quorumkit/cache', entry)) as Promise<object>;
-      earlier = { ...(await load('dist/index.js')), ...(await load('dist/postgres/index.js')) } as Build;
+      earlier = await buildOf(releaseF488cf2);
+      previous = await buildOf(previousRelease);
       server = await startPostgres({ settings: ['fsync=off'] });
       pool = new pg.Pool({ connectionString: server.url });
     }, 60_000);
@@ -52,8 +54,15 @@ const run = promisify(execFile);
     afterAll(async () => {
       await pool?.end();
       await server?.dispose();
-      await release?.remove();
+      for (const release of releases) await release.remove();
     });
+
+    async function buildOf(number: number): Promise<Build> {
+      const release = await EarlierRelease.install(number, []);
+      releases.push(release);
+      const load = (entry: string) => import(release.fileOf('@quorumkit/cache', entry)) as Promise<object>;
+      return { ...(await load('dist/index.js')), ...(await load('dist/postgres/index.js')) } as Build;
+    }
 
     async function valueOf(text: string): Promise<unknown> {
       return (await pool.query<unknown[]>({ text, rowMode: 'array' })).rows[0]?.[0];
@@ -90,6 +99,26 @@ const run = promisify(execFile);
       const results = (await pool.query(`delete from toys where false; ${rows}`)) as unknown as pg.QueryResult[];
       return (results[1]?.rows[0] as { readonly count: string }).count === '1';
     };
+
+    it('is upgraded from the previous release in an open migration without blocking a writer or an instance', async () => {
+      const readers = [await start(previous), await start(current, { install: false })];
+      const migration = Object.assign(new pg.Client(server.url), { query: untrackedQuery });
+      await migration.connect();
+      try {
+        await migration.query(`begin; ${current.installSql({ tables: 'all' })}`);
+
+        await pool.query(`set local statement_timeout = '10s'; update toys set price = 2`);
+
+        await expectToFollow(readers, 3);
+        await migration.query('commit');
+      } finally {
+        await migration.end();
+      }
+      const upgraded = await valueOf(definitions);
+      readers.push(await start(previous), await start(current));
+      await expectToFollow(readers, 4);
+      expect(await valueOf(definitions)).toEqual(upgraded);
+    }, 60_000);
 
     it('gets the current schema only when a current instance starts with install: true, and keeps reporting writes to both releases', async () => {
       const readers = [await start(earlier), await start(current, { install: false })];

@@ -77,8 +77,8 @@ export function followPostgres(
  * If the schema exists, run the SQL as the role that owns it. Neither the application's role nor other writers need any
  * grant on the schema. On Supabase, set `ignoreTables: ['auth.*', 'storage.*']`, here and in `followPostgres`.
  *
- * The scripts of this function and of `uninstallSql` lock all their tables in one transaction, so set a short
- * `lock_timeout` first. To print the SQL for another tool, run
+ * The scripts of this function and of `uninstallSql` lock the tables that they change until the commit, so run them in
+ * their own transaction, and set a short `lock_timeout` first. To print the SQL for another tool, run
  * `node -p "require('@quorumkit/cache/postgres').installSql({ tables: 'all' })"`.
  *
  * @example

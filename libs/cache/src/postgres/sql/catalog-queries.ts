@@ -1,4 +1,4 @@
-import { hasChangeLog, hasTrigger, isChangeLogCurrent, lacksKey } from './change-log.js';
+import { calledByTrigger, hasChangeLog, hasTrigger, isChangeLogCurrent, lacksKey } from './change-log.js';
 import { isUserRelation, wantedTables, type TableSelection } from './table-selection.js';
 
 export interface RelationFacts {
@@ -87,6 +87,7 @@ export const catalogFingerprint = `select to_json(concat_ws(' ', ${[
   versionsIn(`pg_namespace where nspname !~ '^pg_'`),
   versionsIn('pg_subscription_rel', 'srrelid'),
   ...['pg_proc', 'pg_operator'].map((catalog) => versionsIn(`${catalog} where oid >= ${firstUserOid}`)),
+  versionsIn(`pg_proc where proname = any(${calledByTrigger})`),
   ...['pg_policy', 'pg_inherits', 'pg_enum', 'pg_auth_members'].map((catalog) => versionsIn(catalog)),
   // Hash the attributes of each role, because an ordinary role cannot read their row versions (`xmin`).
   versionsIn('pg_roles', 'hashtext(row(oid, rolname, rolsuper, rolinherit, rolbypassrls)::text)'),

@@ -5,7 +5,7 @@ const installLock = 0x716b636163686531n;
 const trimLock = 0x716b636163686532n;
 
 /** The version of the change log's SQL functions. An installation with a lower version, or with none, is upgraded. */
-const version = 2;
+const version = 3;
 
 /**
  * This lock timeout is shorter than the default `deadlock_timeout`. If the cache's poll for changes deadlocks with a
@@ -14,6 +14,7 @@ const version = 2;
 const shortLockTimeout = `set lock_timeout = '500ms'`;
 
 const heapOid = 2;
+const internalLanguageOid = 12;
 /**
  * The maximum length of the list of tables whose writes a transaction has already logged. A table that has dropped off
  * the list is logged again, which is harmless.
@@ -72,13 +73,70 @@ function createFilters(table: string, isCopied: string): string {
   return filters.map(create).join('');
 }
 
+/** Returns SQL that counts the rows of a table that this transaction, and possibly earlier ones, have changed. */
+const changedRows = (relation: string): string =>
+  ['pg_stat_get_xact_tuples_inserted', 'pg_stat_get_xact_tuples_updated', 'pg_stat_get_xact_tuples_deleted']
+    .map((counter) => `pg_catalog.${counter}(${relation})`)
+    .join('\n        operator(pg_catalog.+) ');
+
+/** The body of the trigger function. Every call is inside a block that handles errors, so that it cannot fail a write. */
+const logChange = `begin
+  -- As a row trigger on the tables of the log, this function skips the row. It logs only the test write of probe().
+  if tg_level operator(pg_catalog.=) 'ROW' then
+    if (new::pg_catalog.text operator(pg_catalog.=) '(0,0)') is not true then return null; end if;
+  end if;
+  begin
+    -- The setting lists the tables that this transaction has logged. A rollback to a savepoint reverts it with the rows.
+    if pg_catalog.strpos(pg_catalog.current_setting('quorumkit_cache.logged', true),
+        pg_catalog.concat('(', tg_relid, ')')) operator(pg_catalog.>) 0 then
+      return null;
+    end if;
+    -- A transaction without an id has changed no row.
+    if pg_catalog.pg_current_xact_id_if_assigned() is null then return null; end if;
+    -- Neither has one whose counters are zero. They do not count TRUNCATE, child tables or other access methods than heap.
+    if (${changedRows('tg_relid')}) operator(pg_catalog.=) 0
+        and tg_op operator(pg_catalog.<>) 'TRUNCATE' and pg_catalog.current_setting('track_counts')::pg_catalog.bool
+        -- An older snapshot would not show a child table that was attached since.
+        and pg_catalog.current_setting('transaction_isolation') operator(pg_catalog.=) 'read committed' then
+      if exists (select from pg_catalog.pg_class where oid operator(pg_catalog.=) tg_relid and not relhassubclass
+          and relkind operator(pg_catalog.=) 'r' and relam operator(pg_catalog.=) ${heapOid}) then
+        return null;
+      end if;
+    end if;
+  exception
+    -- These checks only save work, so the write is logged if one of them fails.
+    when others then null;
+  end;
+  -- A damaged log must not fail a write: instances notice the damage through probe() and stop caching.
+  -- They would not notice a transient error, so such an error is raised, and a lock is waited for.
+  declare
+    writer_timeout pg_catalog.text;
+    unused pg_catalog.text;
+  begin
+    writer_timeout := pg_catalog.current_setting('lock_timeout');
+    unused := pg_catalog.set_config('lock_timeout', '0', true);
+    insert into quorumkit_cache.changes values (pg_catalog.pg_current_xact_id(), tg_relid) on conflict do nothing;
+    unused := pg_catalog.set_config('lock_timeout', writer_timeout, true);
+    unused := pg_catalog.set_config('quorumkit_cache.logged', pg_catalog.left(pg_catalog.concat('(', tg_relid, ')',
+      pg_catalog.current_setting('quorumkit_cache.logged', true)), ${loggedCharactersMax}), true);
+  exception
+    when transaction_rollback or insufficient_resources or system_error or internal_error then raise;
+    when others then raise warning 'quorumkit_cache could not log this write: %', sqlerrm;
+  end;
+  return null;
+end`;
+
+/** An SQL array of the names of the built-in functions that the trigger calls. */
+export const calledByTrigger = `'{${[...new Set(logChange.match(/(?<=pg_catalog\.)\w+(?=\()/g))].join()}}'::name[]`;
+
 /**
  * The idempotent SQL that creates, upgrades or repairs the change log and its functions. Other roles use the log only
  * through the functions, so they need no privileges. The text contains no question marks, which Knex would treat as
  * parameters.
  *
  * All versions have the same tables, columns and functions. A new column would stop logical replication to an older
- * version. With a new table or function, `pg_restore --clean` of an older dump could not drop the schema.
+ * version. With a new table or function, `pg_restore --clean` of an older dump could not drop the schema. An
+ * upgrade only replaces functions, because a lock on the log would block all writers until the migration commits.
  */
 export const createChangeLog = `${lockForInstall}
 
@@ -110,51 +168,40 @@ create table if not exists quorumkit_cache.last_trim (
 -- with the search path of the writer, and every function, operator and type in it must be qualified.
 create or replace function quorumkit_cache.log_change() returns trigger language plpgsql security definer as $$
 -- version ${version}
-begin
-  -- The setting lists the tables that this transaction has logged. A rollback to a savepoint reverts it with the rows.
-  if pg_catalog.strpos(pg_catalog.current_setting('quorumkit_cache.logged', true),
-      pg_catalog.concat('(', tg_relid, ')')) operator(pg_catalog.>) 0 then
-    return null;
-  end if;
-  -- As a row trigger on the tables of the log, this function skips the row.
-  if tg_level operator(pg_catalog.=) 'ROW' then return null; end if;
-  -- A transaction without an id has changed no row.
-  if pg_catalog.pg_current_xact_id_if_assigned() is null then return null; end if;
-  -- Neither has one whose counters are zero. They do not count TRUNCATE, child tables or other access methods than heap.
-  if pg_catalog.int8larger(pg_catalog.pg_stat_get_xact_tuples_inserted(tg_relid), pg_catalog.int8larger(
-        pg_catalog.pg_stat_get_xact_tuples_updated(tg_relid), pg_catalog.pg_stat_get_xact_tuples_deleted(tg_relid)))
-      operator(pg_catalog.=) 0
-      and tg_op operator(pg_catalog.<>) 'TRUNCATE' and pg_catalog.current_setting('track_counts')::pg_catalog.bool
-      -- An older snapshot would not show a child table that was attached since.
-      and pg_catalog.current_setting('transaction_isolation') operator(pg_catalog.=) 'read committed' then
-    if exists (select from pg_catalog.pg_class where oid operator(pg_catalog.=) tg_relid and not relhassubclass
-        and relkind operator(pg_catalog.=) 'r' and relam operator(pg_catalog.=) ${heapOid}) then
-      return null;
-    end if;
-  end if;
-  -- A damaged log must not fail a write: instances notice the damage through probe() and stop caching.
-  -- They would not notice a transient error, so such an error is raised, and a lock is waited for.
-  declare
-    writer_timeout pg_catalog.text := pg_catalog.current_setting('lock_timeout');
-    unused pg_catalog.text;
-  begin
-    unused := pg_catalog.set_config('lock_timeout', '0', true);
-    insert into quorumkit_cache.changes values (pg_catalog.pg_current_xact_id(), tg_relid) on conflict do nothing;
-    unused := pg_catalog.set_config('lock_timeout', writer_timeout, true);
-    unused := pg_catalog.set_config('quorumkit_cache.logged', pg_catalog.left(pg_catalog.concat('(', tg_relid, ')',
-      pg_catalog.current_setting('quorumkit_cache.logged', true)), ${loggedCharactersMax}), true);
-  exception
-    when transaction_rollback or insufficient_resources or system_error or internal_error then raise;
-    when others then raise warning 'quorumkit_cache could not log this write: %', sqlerrm;
-  end;
-  return null;
-end $$;
+${logChange} $$;
 
+-- Raises an error if log_change() would miss a write.
 create or replace function quorumkit_cache.probe() returns void ${asOwner} ${shortLockTimeout} as $$
+declare
+  changes_id oid := 'quorumkit_cache.changes'::text::regclass;
+  unusable text;
+  counted bigint;
 begin
-  if not pg_is_in_recovery() then
-    insert into quorumkit_cache.changes values (pg_current_xact_id(), 0) on conflict do nothing;
+  -- A standby cannot make the test write below, so it has only this check.
+  select string_agg(called, ', ') into unusable from unnest(${calledByTrigger}) called
+    where not exists (select from pg_proc where proname = called and pronamespace = 'pg_catalog'::regnamespace
+      and prolang = ${internalLanguageOid} and has_function_privilege(oid, 'execute'));
+  if unusable is not null then
+    raise exception 'the trigger needs built-in functions that are missing, replaced or not executable: %', unusable;
   end if;
+  if pg_is_in_recovery() then return; end if;
+  insert into quorumkit_cache.changes values (pg_current_xact_id(), 0) on conflict do nothing;
+  -- Cached plans would still call a built-in function whose name now belongs to another one.
+  discard plans;
+  begin
+    counted := ${changedRows('changes_id')};
+    insert into quorumkit_cache.changes values ('0', 0);
+    update quorumkit_cache.changes set relation = changes_id where xid = pg_current_xact_id() and relation = changes_id;
+    delete from quorumkit_cache.changes where xid = pg_current_xact_id() and relation = changes_id;
+    if not found then raise exception 'the trigger did not log a test write. Run installSql() again'; end if;
+    if (${changedRows('changes_id')} >= counted + 3) is not true
+        and current_setting('track_counts')::bool and (select relam = ${heapOid} from pg_class where oid = changes_id) then
+      raise exception 'the row counters of this server, on which the trigger relies, did not count a test write';
+    end if;
+    -- Roll the test back, so that it is not replicated.
+    raise sqlstate 'QK000';
+  exception when sqlstate 'QK000' then null;
+  end;
 end $$;
 
 -- Returns the tables written by transactions that were not visible in the previous snapshot.
@@ -246,7 +293,9 @@ export const isChangeLogCurrent = `(${hasKeys} and ${hasFilters} and exists (sel
 
 export function installChangeLog(selection: TableSelection): string {
   const mayInstall = selection.tables === 'all' ? `pg_catalog.pg_has_role(relowner, 'USAGE')` : 'true';
-  return `${createChangeLog}
+  return `-- Run this script in its own transaction, not inside a longer migration. Until the commit, it blocks writes to each
+-- table that gets a trigger, and to all watched tables if it repairs the change log or upgrades one from before 0.3.0.
+${createChangeLog}
 
 do $$
 declare
