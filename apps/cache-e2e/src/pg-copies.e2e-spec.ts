@@ -11,7 +11,7 @@ const script = `
     return require('pg').Client;
   };
   const found = new Set();
-  const stop = findCopiesOfPg(({ Client }) => found.add(Client));
+  const { stop } = findCopiesOfPg(({ Client }) => found.add(Client));
   const copies = [require('pg').Client, loadAgain(), (stop(), loadAgain())];
   console.log(copies.map((Client) => found.has(Client)).join());`;
 

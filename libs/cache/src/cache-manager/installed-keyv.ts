@@ -1,4 +1,5 @@
-import { createRequire } from 'node:module';
+// The default import, because webpack replaces calls of an imported `createRequire` with `undefined`.
+import Module from 'node:module';
 import { join, resolve } from 'node:path';
 
 import type { KeyvClass } from './coherent-keyv.js';
@@ -14,7 +15,7 @@ export function installedKeyv(
 ): KeyvClass {
   for (const place of places) {
     try {
-      return (createRequire(place)('keyv') as { readonly Keyv: KeyvClass }).Keyv;
+      return (Module.createRequire(place)('keyv') as { readonly Keyv: KeyvClass }).Keyv;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'MODULE_NOT_FOUND') throw error;
     }

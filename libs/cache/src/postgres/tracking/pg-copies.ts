@@ -1,4 +1,5 @@
-import { createRequire } from 'node:module';
+// The default import, because webpack replaces calls of an imported `createRequire` with `undefined`.
+import Module from 'node:module';
 import { join } from 'node:path';
 
 // The default import, because `pg` has named exports for ES modules only since 8.15.
@@ -11,18 +12,27 @@ export interface PgModule {
 
 const entryOfPg = /[\\/]pg[\\/]lib[\\/]index\.js$/;
 
-/**
- * Calls `found` for every copy of `pg` that is loaded now or later, because an ORM may have its own. Returns a function
- * that stops the search.
- */
-export function findCopiesOfPg(found: (copy: PgModule) => void): () => void {
-  const { cache, extensions } = createRequire(join(process.cwd(), 'index.js'));
-  found(pg);
-  for (const path of Object.keys(cache)) if (entryOfPg.test(path)) found((cache[path]?.exports ?? {}) as PgModule);
+export interface PgSearch {
+  /**
+   * False if the search has not come across this package's own copy of `pg`, as happens in a bundle. It may then miss
+   * other copies too.
+   */
+  readonly isReliable: boolean;
+  stop(): void;
+}
+
+/** Calls `found` for every copy of `pg` that is loaded now or later, because an ORM may have its own. */
+export function findCopiesOfPg(found: (copy: PgModule) => void): PgSearch {
+  const { cache = {}, extensions }: Partial<NodeJS.Require> = Module.createRequire(join(process.cwd(), 'index.js'));
+  const loaded = Object.keys(cache)
+    .filter((path) => entryOfPg.test(path))
+    .map((path) => (cache[path]?.exports ?? {}) as PgModule);
+  for (const copy of [pg, ...loaded]) found(copy);
+  const isReliable = loaded.some(({ Client }) => Client === pg.Client);
 
   // `require.extensions` has no `.js` loader under test runners that have their own module system.
-  const load = extensions['.js'] as (typeof extensions)['.js'] | undefined;
-  if (load === undefined) return () => undefined;
+  const load = extensions?.['.js'];
+  if (extensions === undefined || load === undefined) return { isReliable, stop: () => undefined };
   let isStopped = false;
   const loadAndInspect: typeof load = (module, path) => {
     const result: unknown = load(module, path);
@@ -30,8 +40,9 @@ export function findCopiesOfPg(found: (copy: PgModule) => void): () => void {
     return result;
   };
   extensions['.js'] = loadAndInspect;
-  return () => {
+  const stop = (): void => {
     isStopped = true;
     if (extensions['.js'] === loadAndInspect) extensions['.js'] = load;
   };
+  return { isReliable, stop };
 }

@@ -1,5 +1,7 @@
+import { Logger } from '@nestjs/common';
+
 import { statementOf, type Statement } from '../sql/statement.js';
-import { findCopiesOfPg } from './pg-copies.js';
+import { findCopiesOfPg, type PgSearch } from './pg-copies.js';
 import type { Read } from './read-scope.js';
 import type { ReadTracker } from './read-tracker.js';
 import { identify, identityOf, identitySql, type ServerIdentity } from './server-identity.js';
@@ -46,9 +48,11 @@ const handlers = [
 
 /** Records the statements that the application sends through `pg`, by wrapping `Client.query` and `Pool.connect`. */
 export class PgDriver {
+  /** Whether the process may have a copy of `pg` that is not instrumented, and whose statements are not recorded. */
+  mayMissStatements = false;
   private readonly transactions: Transactions;
   private readonly wrapped = new Map<object, () => void>();
-  private stopSearch: (() => void) | undefined;
+  private search: PgSearch | undefined;
 
   constructor(
     private readonly tracker: ReadTracker,
@@ -62,17 +66,26 @@ export class PgDriver {
 
   /** Instruments every loaded copy of `pg`. If module loading cannot be hooked, call it again to find new copies. */
   attach(): void {
-    this.stopSearch?.();
-    this.stopSearch = findCopiesOfPg(({ Client, Pool }) => {
+    this.search?.stop();
+    this.search = findCopiesOfPg(({ Client, Pool }) => {
       this.wrap(Client?.prototype, 'query', (client, parameters, call) => this.query(client, parameters, call));
       this.wrap(Pool?.prototype, 'connect', (_pool, parameters, call) => this.connect(parameters, call));
     });
+    if (!this.search.isReliable) this.noteUntrackedCopy();
   }
 
   detach(): void {
-    this.stopSearch?.();
+    this.search?.stop();
     for (const unwrap of this.wrapped.values()) unwrap();
     this.wrapped.clear();
+  }
+
+  private noteUntrackedCopy(): void {
+    if (this.mayMissStatements) return;
+    this.mayMissStatements = true;
+    new Logger('CoherentCache').warn(
+      'Cannot find or instrument every copy of pg, so a write to any watched table invalidates all entries that do not declare their tables. If the application is bundled, make pg an external',
+    );
   }
 
   private wrap(
@@ -82,13 +95,14 @@ export class PgDriver {
   ): void {
     const methods = prototype as Record<string, Method> | undefined;
     const original = methods?.[name];
-    if (methods === undefined || typeof original !== 'function' || this.wrapped.has(methods)) return;
+    if (methods === undefined || this.wrapped.has(methods)) return;
+    if (typeof original !== 'function') return this.noteUntrackedCopy();
     const isActive = (self: object): boolean => this.wrapped.has(methods) && !ownClients.has(self);
     const wrapper: Method = function (...parameters) {
       const call: Call = (given) => original.apply(this, given);
       return isActive(this) ? around(this, parameters, call) : call(parameters);
     };
-    methods[name] = wrapper;
+    if (!Reflect.set(methods, name, wrapper)) return this.noteUntrackedCopy();
     // Store a function that restores the original method. If other instrumentation has wrapped the method in the
     // meantime, this wrapper stays in place and only forwards calls.
     this.wrapped.set(methods, () => methods[name] === wrapper && (methods[name] = original));
