@@ -90,7 +90,8 @@ export const catalogFingerprint = `select to_json(concat_ws(' ', ${[
   versionsIn(`pg_proc where proname = any(${calledByTrigger})`),
   ...['pg_policy', 'pg_inherits', 'pg_enum', 'pg_auth_members'].map((catalog) => versionsIn(catalog)),
   // Hash the attributes of each role, because an ordinary role cannot read their row versions (`xmin`).
-  versionsIn('pg_roles', 'hashtext(row(oid, rolname, rolsuper, rolinherit, rolbypassrls)::text)'),
+  `(select sha256(convert_to(array_agg(row(oid, rolname, rolsuper, rolinherit, rolbypassrls) order by oid)::text,
+    current_setting('server_encoding'))) from pg_roles)`,
   '(select datdba from pg_database where datname = current_database())',
   hasPglogicalSubscription,
 ].join(', ')}))`;
