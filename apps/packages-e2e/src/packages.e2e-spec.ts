@@ -12,7 +12,7 @@ import { describeExamples } from './examples/describe-examples.js';
 import { describeFollowingPostgres } from './following-postgres/describe-following-postgres.js';
 import { compile, copyFixtures, installInto, packLibraries, replaceOnce } from './fresh-application.js';
 import { installOrms } from './orm-packages.js';
-import { writeQuickStart } from './quick-start.js';
+import { expectCacheQuickStartToHit, writeQuickStart } from './quick-start.js';
 import { exampleIn } from './readme-programs.js';
 import { expectJobsToOutliveAKill } from './recorded-jobs.js';
 import { run, RunningProgram } from './run.js';
@@ -67,6 +67,10 @@ describe('a NestJS 12 application with ES modules and the packed libraries', () 
     // `nest new` also sets `isolatedModules`, under which a type in a decorated signature needs `import type`.
     await compile(application, { isolatedModules: true });
   });
+
+  (hasPostgres ? it : it.skip)('serves a hit, and then the new row, in the quick start of the PostgreSQL cache', () =>
+    expectCacheQuickStartToHit(join(application, 'cache-quick-start')),
+  );
 
   it('runs the first example in the README of @quorumkit/leader, and becomes the leader', async () => {
     const { url, settings } = await singleMemberSettings();

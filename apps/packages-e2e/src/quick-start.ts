@@ -3,15 +3,36 @@ import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import { startPostgres } from '@quorumkit/leader/internal/testing';
 import { freePort } from '@quorumkit/leader/testing';
-import { copyFixtures } from './fresh-application.js';
+import { withApplicationOnPostgres } from './following-postgres/application-on-postgres.js';
+import { compile, copyFixtures } from './fresh-application.js';
 import { exampleIn } from './readme-programs.js';
 import { RunningProgram } from './run.js';
 
 /** Writes the files of the leader package's quick start, and the generated files that it relies on. */
-export async function writeQuickStart(application: string): Promise<void> {
+export function writeQuickStart(application: string): Promise<void> {
+  return writeExamples(application, 'docs/leader/README.md', ['quick-start-service', 'quick-start-postgres']);
+}
+
+/** Builds the quick start of the cache's PostgreSQL guide in an empty folder, and follows its steps. */
+export async function expectCacheQuickStartToHit(application: string): Promise<void> {
+  const page = 'docs/cache/postgres.md';
+  await writeExamples(application, page, ['quick-start-controller', 'quick-start-module']);
+  await writeFile(join(application, 'package.json'), '{ "type": "module" }');
+  await compile(application, { isolatedModules: true });
+  const table = exampleIn(page, 'quick-start-table');
+
+  await withApplicationOnPostgres(application, 'dist/main.js', table, async ({ get, warm, sql }) => {
+    await warm('/toys');
+    await sql('UPDATE toys SET price = 12');
+
+    expect(await get('/toys')).toEqual({ body: [{ name: 'tux', price: 12 }], isHit: false });
+  });
+}
+
+async function writeExamples(application: string, page: string, names: readonly string[]): Promise<void> {
   copyFixtures('generated', join(application, 'src'));
-  for (const name of ['quick-start-service', 'quick-start-postgres']) {
-    const code = exampleIn('docs/leader/README.md', name);
+  for (const name of names) {
+    const code = exampleIn(page, name);
     // The first line of each of these examples is a comment with its path.
     await writeFile(join(application, code.slice('// '.length, code.indexOf('\n'))), code);
   }

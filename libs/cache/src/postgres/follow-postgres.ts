@@ -34,6 +34,19 @@ import type { TableSelection } from './sql/table-selection.js';
  * **Trimming.** Running instances delete rows of the change log after 10 to 30 s. PostgreSQL cannot vacuum them while
  * an older transaction stays open, so the table's file grows until that transaction ends.
  *
+ * **Dumps.** You can restore a dump under a running application. A partial dump must include `quorumkit_cache`, which
+ * the triggers refer to. If you restore with `--disable-triggers` into the same database, dump with
+ * `--exclude-table-data='quorumkit_cache.*'`. Such a restore leaves the triggers no longer enabled `ALWAYS`, so run
+ * `installSql` afterwards unless you use `install: true`.
+ *
+ * **Logical replication.** A publication `FOR ALL TABLES` includes the two tables of the change log, so they must exist
+ * on its subscribers first. Run `installSql` there, from the package version that the publisher uses. A subscriber can
+ * cache only the tables that it does not subscribe to, and a pglogical subscriber caches none.
+ *
+ * **Read replicas.** The cache must follow the server that the loads read from. To follow a standby, run `installSql`
+ * and schedule `trim_log()` on the primary. Responses are then as fresh as that standby, and a long transaction on the
+ * primary lowers the hit rate.
+ *
  * **Pausing.** The cache pauses a route whose hit rate is below one half. It tries again after 10 s, and doubles that
  * time up to 5 minutes. It judges a route only after 5 s, and after 200 of its entries have been removed or could not
  * be stored, so a cold start does not pause it.
