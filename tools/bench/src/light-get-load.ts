@@ -8,6 +8,8 @@ export interface GetLoadOptions extends LoadOptions {
   readonly pipelining?: number;
   /** A connection waits for this before it sends requests. */
   readonly beforeRequest?: (() => Promise<unknown>) | undefined;
+  /** Returns the path of the next requests. Default: the path of `url`. */
+  readonly nextPath?: () => string;
 }
 
 export interface GetRound {
@@ -24,7 +26,7 @@ interface Tally {
 }
 
 interface Requests extends Pick<GetLoadOptions, 'beforeRequest'> {
-  readonly request: Buffer;
+  readonly request: () => Buffer;
   readonly pipelining: number;
   readonly tally: Tally;
 }
@@ -35,10 +37,12 @@ interface Requests extends Pick<GetLoadOptions, 'beforeRequest'> {
  * Rejects if a response has a status other than 200, or no `Content-Length`.
  */
 export async function lightGetLoad(options: GetLoadOptions): Promise<GetRound> {
-  const { url, pid, connections, seconds, pipelining = 1, headers, beforeRequest } = options;
+  const { url, pid, connections, seconds, pipelining = 1, headers, beforeRequest, nextPath } = options;
   const { host, hostname, port, pathname } = new URL(url);
   const headerLines = Object.entries({ host, ...headers }).map(([name, value]) => `${name}: ${value}\r\n`);
-  const request = Buffer.from(`GET ${pathname} HTTP/1.1\r\n${headerLines.join('')}\r\n`);
+  const requestFor = (path: string): Buffer => Buffer.from(`GET ${path} HTTP/1.1\r\n${headerLines.join('')}\r\n`);
+  const fixed = requestFor(pathname);
+  const request = (): Buffer => (nextPath === undefined ? fixed : requestFor(nextPath()));
   const sockets = Array.from({ length: connections }, () =>
     connect({ host: hostname, port: Number(port), noDelay: true }),
   );
@@ -71,7 +75,7 @@ function requestUntil(
     let inFlight = 0;
     const refill = (): void => {
       if (inFlight === pipelining) return;
-      const requests = Buffer.concat(Array<Buffer>(pipelining - inFlight).fill(request));
+      const requests = Buffer.concat(Array<Buffer>(pipelining - inFlight).fill(request()));
       inFlight = pipelining;
       if (beforeRequest === undefined) socket.write(requests);
       else beforeRequest().then(() => socket.write(requests), reject);

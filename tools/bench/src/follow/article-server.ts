@@ -16,24 +16,22 @@ import {
   Put,
   UseInterceptors,
 } from '@nestjs/common';
-import { APP_INTERCEPTOR, NestFactory } from '@nestjs/core';
-import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { APP_INTERCEPTOR } from '@nestjs/core';
 import { Cached, CoherentCacheModule } from '@quorumkit/cache';
 import { followPostgres } from '@quorumkit/cache/postgres';
 import type { Cache } from 'cache-manager';
 import pg from 'pg';
 import { setting } from '../settings.js';
-import { Articles } from './articles.js';
+import { apiKey, Articles } from './articles.js';
 import { FloorInterceptor } from './floor.interceptor.js';
+import { serve } from './serve.js';
 import { loadTypeorm } from './typeorm.js';
 
 const articles = await Articles.connect(loadTypeorm(setting('TYPEORM_FOLDER')), setting('DATABASE_URL'));
 
 class ApiKeyGuard implements CanActivate {
-  private readonly apiKey = setting('API_KEY');
-
   canActivate(context: ExecutionContext): boolean {
-    return context.switchToHttp().getRequest<IncomingMessage>().headers['x-api-key'] === this.apiKey;
+    return context.switchToHttp().getRequest<IncomingMessage>().headers['x-api-key'] === apiKey;
   }
 }
 
@@ -103,10 +101,4 @@ async function metadataFor(cache: string): Promise<ModuleMetadata> {
 @Module(await metadataFor(setting('CACHE')))
 class ArticlesModule {}
 
-const app = await (setting('PLATFORM') === 'Fastify'
-  ? NestFactory.create(ArticlesModule, new FastifyAdapter(), { logger: ['error'] })
-  : NestFactory.create(ArticlesModule, { logger: ['error'] }));
-app.useGlobalGuards(new ApiKeyGuard());
-await app.listen(0, '127.0.0.1');
-process.stdout.write(`${new URL(await app.getUrl()).port}\n`);
-process.on('disconnect', () => process.exit(0));
+await serve(ArticlesModule, [new ApiKeyGuard()]);

@@ -5,8 +5,9 @@ import { type GetRound, lightGetLoad } from '../light-get-load.js';
 import type { Measurement } from '../measurement.js';
 import { type RedisServer, startRedis } from '../redis-server.js';
 import type { ServerProcess } from '../server-process.js';
-import { articlesSql, newestArticleId } from './articles.js';
+import { apiKey, articlesSql, newestArticleId, startWriter } from './articles.js';
 import { machineConditions, withoutPostgres } from './conditions.js';
+import { measureCrud } from './crud.js';
 import { PrivateDatabase } from './private-database.js';
 import { readsReport, type RouteName, type RouteSeries, type StaleCounts } from './reads-report.js';
 import { countStaleReads } from './stale-reads.js';
@@ -15,7 +16,7 @@ import { installTypeorm, typeormVersion } from './typeorm.js';
 const platforms = ['Express', 'Fastify'] as const;
 const roundSeconds = 0.2;
 const writeCount = 100;
-const headers = { 'x-api-key': 'benchmark' };
+const headers = { 'x-api-key': apiKey };
 /**
  * The warm-up is a number of requests instead of a duration, because V8 optimizes a function after a number of calls.
  */
@@ -38,7 +39,10 @@ interface Setup {
   readonly rounds: number;
 }
 
-/** Measures the CPU time of a TypeORM list endpoint when cached with `followPostgres`, with Redis, or not at all. */
+/**
+ * Measures the CPU time of a TypeORM list endpoint when cached with `followPostgres`, with Redis, or not at all, and
+ * that of a typical CRUD endpoint.
+ */
 export async function benchFollowReads({ rounds = 15 } = {}): Promise<readonly Measurement[]> {
   if (!hasPostgres) return [withoutPostgres('A list endpoint')];
   const typeormFolder = await installTypeorm();
@@ -48,6 +52,7 @@ export async function benchFollowReads({ rounds = 15 } = {}): Promise<readonly M
     try {
       const setup = { platform, typeormFolder, redis, rounds };
       measurements.push(await PrivateDatabase.during((database) => measure(database, setup)));
+      measurements.push(await PrivateDatabase.during((database) => measureCrud(database, setup)));
     } finally {
       redis?.stop();
     }
@@ -80,7 +85,7 @@ async function measure(database: PrivateDatabase, setup: Setup): Promise<Measure
 }
 
 async function startRoutes(database: PrivateDatabase, { platform, typeormFolder, redis }: Setup): Promise<Route[]> {
-  const shared = { PLATFORM: platform, TYPEORM_FOLDER: typeormFolder, API_KEY: headers['x-api-key'] };
+  const shared = { PLATFORM: platform, TYPEORM_FOLDER: typeormFolder };
   const start = (env: Record<string, string>): Promise<ServerProcess> =>
     database.startApplication('article-server.js', { ...shared, ...env });
   const [plain, following, hitting, floor, stock] = await Promise.all([
@@ -105,15 +110,6 @@ async function startRoutes(database: PrivateDatabase, { platform, typeormFolder,
     { name: 'hit', server: hitting, ...hits },
     ...(stock ? [{ name: 'redis', server: stock, ...hits } as const] : []),
   ];
-}
-
-/** Returns a function that updates an article. Concurrent calls run one after another. */
-async function startWriter(database: PrivateDatabase): Promise<() => Promise<unknown>> {
-  const writer = await database.connect();
-  // Commit asynchronously, so that the write rate does not depend on the speed of the disk.
-  await writer.query('set synchronous_commit = off');
-  let last: Promise<unknown> = Promise.resolve();
-  return () => (last = last.then(() => writer.query('update articles set revision = revision + 1 where id = 1')));
 }
 
 async function warmUp(route: Route): Promise<void> {

@@ -17,10 +17,13 @@ export interface Typeorm {
 
 export interface Repository {
   update(id: number, values: object): Promise<unknown>;
+  findOneBy(values: object): Promise<object | null>;
   createQueryBuilder(alias: string): QueryBuilder;
 }
 
-interface QueryBuilder {
+export interface QueryBuilder {
+  where(values: object): this;
+  getOne(): Promise<object | null>;
   leftJoinAndSelect(relation: string, alias: string): this;
   orderBy(column: string, direction: 'ASC' | 'DESC'): this;
   limit(count: number): this;
