@@ -24,6 +24,8 @@ export interface FinishedLoad {
    * reads may be missing from `scope`.
    */
   readonly isScopeUncertain: boolean;
+  /** Whether a copy of `pg` may be untracked, so that `scope` may lack reads even if it has some. */
+  readonly mayMissStatements: boolean;
   /** The logical time assumed for reads that were not observed, such as those declared in the `tables` option. */
   readonly since: number;
   readonly declared: readonly string[] | undefined;
@@ -89,6 +91,7 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: S
   const ofRoute = catalog.resolveNames(unread, load.ignored);
   add({ ...ofRoute, blockers: ofRoute.blockers.filter(lacksTrigger) }, load.since);
   if (load.tablesOfRoute.has(anyTable)) tables.set(anyTable, tables.get(anyTable) ?? load.since);
+  if (load.mayMissStatements) isTracked = false;
   if ((load.declared === undefined && !isTracked) || load.isScopeUncertain) {
     const all = catalog.resolveNames(catalog.wanted, load.ignored);
     const named = load.isIgnoringMore && all.tables.size > 0 ? all.tables : new Set([anyTable]);

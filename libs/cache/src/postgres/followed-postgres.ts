@@ -132,6 +132,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       hasTtl,
       declared: terms.tables,
       tablesOfRoute: route.tables,
+      mayMissStatements: this.driver.mayMissStatements,
       isIgnoringMore: ignored.length > settings.ignoreTables.length,
     };
     const known = hasTtl && route.blocker?.reason === 'mismatch' ? undefined : route.blocker;
