@@ -113,4 +113,15 @@ describe('when a private API of a dependency is missing', () => {
 
     expect(() => requirePgInternals(client)).toThrow(`has no ${name}`);
   });
+
+  it.each(['parse', 'bind', 'describe', 'execute', 'sync'])(
+    'requirePgInternals throws if the connection of the pg client has no method "%s"',
+    (name) => {
+      const client = new Client();
+
+      Object.assign(client.connection, { [name]: undefined });
+
+      expect(() => requirePgInternals(client)).toThrow(`has no connection.${name}.`);
+    },
+  );
 });
