@@ -31,7 +31,7 @@ const price = 'select price from toys where id = 1';
   it.each(['express', 'fastify'] as const)(
     'needs no key, response record, poll or further async context while the route is paused, on %s',
     async (platform) => {
-      const key = jest.fn(() => 'toys/price');
+      const key = jest.fn(() => 'toys/price' as cache.CacheKey);
       const instance = await bed.start({
         platform,
         routes: { price: { key, handler: () => 10 } },

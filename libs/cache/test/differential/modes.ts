@@ -6,6 +6,7 @@ import { freePort, LeaderTestingModule } from '@quorumkit/leader/testing';
 import pg from 'pg';
 
 import {
+  type CacheKey,
   CacheInvalidationModule,
   CachePublisher,
   CachePublisherModule,
@@ -82,7 +83,7 @@ export const modes: Readonly<Record<string, OpenSource>> = {
       },
       read: (key) => setImmediate({ revision: revisions.get(key) ?? 0, version: { epoch: 1, sequence } }),
       write: (key) =>
-        publisher.mutate(key, () => ({
+        publisher.mutate(key as CacheKey, () => ({
           sequence: ++sequence,
           result: revisions.set(key, (revisions.get(key) ?? 0) + 1),
         })),

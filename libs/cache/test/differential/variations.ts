@@ -14,7 +14,7 @@ import {
 } from '@nestjs/common';
 import { APP_INTERCEPTOR } from '@nestjs/core';
 import type { NestExpressApplication } from '@nestjs/platform-express';
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyReply } from 'fastify';
 import { map, retry } from 'rxjs';
 
 export type Platform = 'Express' | 'Fastify';
@@ -252,7 +252,7 @@ export function installViews(app: INestApplication, platform: Platform): void {
   }
   if (platform === 'Express') (app as NestExpressApplication).set('view', View);
   else
-    fastifyOf(app).decorateReply('view', function (_: string, locals: Record<string, unknown>) {
+    fastifyOf(app).decorateReply('view', function (this: FastifyReply, _: string, locals: Record<string, unknown>) {
       return this.type('text/html').send(page({ ...(this as AnyResponse).locals, ...locals }));
     });
 }
