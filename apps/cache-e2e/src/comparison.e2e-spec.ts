@@ -1,29 +1,19 @@
 import 'reflect-metadata';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { ForbiddenException, StreamableFile } from '@nestjs/common';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { hasPostgres } from '@quorumkit/leader/internal/testing';
 
-import * as cache from '@quorumkit/cache';
-import * as postgres from '@quorumkit/cache/postgres';
 import { createGate } from '@quorumkit/cache/testing';
-import { TestBed, until, type Response } from './test-bed.js';
+import { type TestBed, until, type Response } from './test-bed.js';
+import { withTestBed } from './test-bed-hooks.js';
 
 const price = 'select price from toys where id = 1';
 
 (hasPostgres ? describe : describe.skip)(
   'the comparison of a cached response with a fresh one (followPostgres)',
   () => {
-    let server: TestServer;
     let bed: TestBed;
-
-    beforeAll(async () => {
-      server = await startPostgres({ settings: ['fsync=off'] });
-    });
-    beforeEach(async () => {
-      bed = await TestBed.open({ ...cache, ...postgres }, server);
-    });
-    afterEach(() => bed.close());
-    afterAll(() => server?.dispose());
+    withTestBed((opened) => (bed = opened));
 
     /** Caches a route, and ages its entry until the next hit is compared. The handler then also calls `later`. */
     async function startChanging(later: (response: Response) => unknown, platform?: 'express' | 'fastify') {

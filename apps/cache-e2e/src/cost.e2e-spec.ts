@@ -1,9 +1,9 @@
 import 'reflect-metadata';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { describe, expect, it, jest } from '@jest/globals';
+import { hasPostgres } from '@quorumkit/leader/internal/testing';
 
-import * as cache from '@quorumkit/cache';
-import { TestBed, type Instance } from './test-bed.js';
+import { type TestBed, type Instance } from './test-bed.js';
+import { withTestBed } from './test-bed-hooks.js';
 import * as postgres from '@quorumkit/cache/postgres';
 
 const price = 'select price from toys where id = 1';
@@ -19,17 +19,8 @@ async function requestUntilPaused({ advanceClock }: Instance, request: (count: n
 }
 
 (hasPostgres ? describe : describe.skip)('a cache that is invalidated by PostgreSQL writes (followPostgres)', () => {
-  let server: TestServer;
   let bed: TestBed;
-
-  beforeAll(async () => {
-    server = await startPostgres({ settings: ['fsync=off'] });
-  });
-  beforeEach(async () => {
-    bed = await TestBed.open({ ...cache, ...postgres }, server);
-  });
-  afterEach(() => bed.close());
-  afterAll(() => server?.dispose());
+  withTestBed((opened) => (bed = opened));
 
   describe.each(['express', 'fastify'] as const)('on %s', (platform) => {
     it('caches the very first response after a write, even if a guard reads the written table before the handler runs', async () => {

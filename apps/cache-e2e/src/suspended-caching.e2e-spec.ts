@@ -1,10 +1,10 @@
 import 'reflect-metadata';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
+import { describe, expect, it } from '@jest/globals';
+import { hasPostgres } from '@quorumkit/leader/internal/testing';
 
-import * as cache from '@quorumkit/cache';
 import * as postgres from '@quorumkit/cache/postgres';
-import { TestBed, until, type Instance } from './test-bed.js';
+import { type TestBed, until, type Instance } from './test-bed.js';
+import { withTestBed } from './test-bed-hooks.js';
 import { createGate } from '@quorumkit/cache/testing';
 
 const price = 'select price from toys where id = 1';
@@ -12,17 +12,8 @@ const price = 'select price from toys where id = 1';
 (hasPostgres ? describe : describe.skip)(
   'concurrent wrap() calls while their collection is not cached (followPostgres)',
   () => {
-    let server: TestServer;
     let bed: TestBed;
-
-    beforeAll(async () => {
-      server = await startPostgres({ settings: ['fsync=off'] });
-    });
-    beforeEach(async () => {
-      bed = await TestBed.open({ ...cache, ...postgres }, server);
-    });
-    afterEach(() => bed.close());
-    afterAll(() => server?.dispose());
+    withTestBed((opened) => (bed = opened));
 
     /** Changes a value that is not in the database `count` times, and lets the cache notice each change. */
     async function changeWithoutWrite({ cache, advanceClock }: Instance, count: number): Promise<void> {

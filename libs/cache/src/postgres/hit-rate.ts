@@ -6,8 +6,8 @@ const lostLoadsMin = 200;
 const observationMsMin = 5000;
 const lostLoadsMinAfterPause = 50;
 /**
- * On a typical CRUD route, whose guards and serializer also run on hits, a hit costs about 0.6 times as much as an
- * uncached request and a miss about 1.4 times. Below this hit rate, caching makes such a route slower.
+ * A miss costs about 1.4 times as much as an uncached request. If a hit costs 0.6 times as much, because guards and
+ * the serializer still run, caching breaks even at this hit rate. A route whose hits save less needs a higher one.
  */
 const hitRateMin = 1 / 2;
 const pauseMsMin = 10_000;
