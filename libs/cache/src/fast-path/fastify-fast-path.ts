@@ -9,7 +9,7 @@ import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { isForJson } from './declared-response.js';
 import { FastPathRefusedError } from './fast-path-errors.js';
-import { sendHit, type FastifyHook } from './fastify-hit.js';
+import { sendHit, type FastifyHook, type FastifyReplyLike, type FastifyRequestLike } from './fastify-hit.js';
 import { FastifyRoutes, type EarlyStage } from './fastify-routes.js';
 import { findHit } from './hit.js';
 import { admit, type GuardedRoute } from './route-guards.js';
@@ -79,50 +79,66 @@ export class FastifyFastPath implements OnModuleInit {
   }
 }
 
+type ServedRoute = CachedRoute & GuardedRoute;
+
+/** The arguments of one call of the hook, with the request's route and key. */
+interface HookCall {
+  readonly request: FastifyRequestLike;
+  readonly reply: FastifyReplyLike;
+  readonly done: () => void;
+  readonly route: ServedRoute;
+  readonly found: FoundKey;
+}
+
 /**
  * Creates the hook that serves hits. On a miss, the request continues to Nest, and its guards run only there. Guards
  * run twice, first in the hook and then in Nest, in two cases: when a guard denies the request or throws, so that
- * Nest's exception filters respond, and when the entry was removed or the key changed while a guard was running.
+ * Nest's exception filters respond, and when the hit has become unusable while the guards were running.
  */
-function hookFor(runtime: CacheRuntime, routes: ReadonlyMap<CachedOptions, CachedRoute & GuardedRoute>): FastifyHook {
+function hookFor(runtime: CacheRuntime, routes: Map<CachedOptions, ServedRoute>): FastifyHook {
+  function beforeGuards(call: HookCall): void {
+    const { request, reply, done, route, found } = call;
+    const hit = findHit(runtime, request, found.key);
+    if (hit === undefined) return done();
+    if (route.guards.length === 0) return sendHit(runtime, reply, hit, route);
+    const admission = admit(route, call);
+    if (typeof admission === 'boolean') return admission ? afterGuards(call) : done();
+    void admission.then(
+      (isAdmitted) => (isAdmitted ? afterGuards(call) : done()),
+      () => done(),
+    );
+  }
+
+  function afterGuards({ request, reply, done, route, found }: HookCall): void {
+    if (!isPlainReply(runtime, route, reply)) {
+      // Leave the route's later hits to the interceptor too, so that they do not run the guards twice.
+      routes.delete(route.options);
+      return done();
+    }
+    const hit = isStillKey(runtime, route.options, request, found) ? findHit(runtime, request, found.key) : undefined;
+    if (hit === undefined) done();
+    else sendHit(runtime, reply, hit, route);
+  }
+
   return (request, reply, done) => {
     const options = request.routeOptions.config?.[cachedRouteConfigKey];
     const route = options === undefined ? undefined : routes.get(options);
     if (route === undefined || request.method !== 'GET') return done();
     const found = findKey(runtime, route.options, request);
-    if (found.kind === 'bypass' || runtime.exposureOf(route.options, reply) !== 'nothing') return done();
-    // An earlier hook has chosen the content type, which decides how Fastify serializes the value.
-    if (reply.getHeader('content-type') !== undefined) return done();
+    if (found.kind === 'bypass' || !isPlainReply(runtime, route, reply)) return done();
+    const call: HookCall = { request, reply, done, route, found };
     const { database } = runtime;
-    if (database === undefined) return serve(runtime, route, found, [request, reply, done]);
+    if (database === undefined) return beforeGuards(call);
 
     const since = arrivalOf(runtime, nodeRequestOf(request)) ?? arrive(runtime);
-    const proceed = (isConfirmed: boolean): void =>
-      isConfirmed ? serve(runtime, route, found, [request, reply, done]) : done();
+    const proceed = (isConfirmed: boolean): void => (isConfirmed ? beforeGuards(call) : done());
     const barrier = database.barrier(since, route.options.maxStalenessMs);
     if (typeof barrier === 'boolean') proceed(barrier);
     else barrier.then(proceed).catch(done);
   };
 }
 
-function serve(
-  runtime: CacheRuntime,
-  route: CachedRoute & GuardedRoute,
-  found: FoundKey,
-  [request, reply, done]: Parameters<FastifyHook>,
-): void {
-  const { key } = found;
-  const hit = findHit(runtime, request, key);
-  if (hit === undefined) return done();
-  if (route.guards.length === 0) return sendHit(runtime, reply, hit, route);
-
-  const afterGuards = (isAdmitted: boolean): void => {
-    const mayHit = isAdmitted && isStillKey(runtime, route.options, request, found);
-    const current = mayHit ? findHit(runtime, request, key) : undefined;
-    if (current === undefined) done();
-    else sendHit(runtime, reply, current, route);
-  };
-  const admission = admit(route, { request, reply });
-  if (typeof admission === 'boolean') afterGuards(admission);
-  else void admission.then(afterGuards, () => afterGuards(false));
+/** Whether Fastify would send the entry's bytes. A content type from a hook or a guard may select another format. */
+function isPlainReply(runtime: CacheRuntime, { options }: ServedRoute, reply: FastifyReplyLike): boolean {
+  return runtime.exposureOf(options, reply) === 'nothing' && reply.getHeader('content-type') === undefined;
 }

@@ -21,6 +21,7 @@ import {
 } from '@nestjs/common';
 import { APP_GUARD, APP_INTERCEPTOR, Reflector } from '@nestjs/core';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
+import type { FastifyReply } from 'fastify';
 import { map, of, type Observable } from 'rxjs';
 
 import { startFastify } from '../../test/fastify-application.js';
@@ -252,6 +253,23 @@ describe('cache hits on routes with guards, served by the Fastify fast path', ()
     expect(responses.map(({ statusCode }) => statusCode)).toEqual([403, 403, 403, 200]);
     expect(responses[1]?.json().message).toBe('You are banned.');
     expect(intercepted).not.toHaveBeenCalled();
+  });
+
+  it.each([
+    { what: 'content type', prepare: (reply: FastifyReply) => reply.type('application/vnd.toys+json') },
+    { what: 'ETag', prepare: (reply: FastifyReply) => reply.header('etag', '"release-7"') },
+    { what: 'serializer', prepare: (reply: FastifyReply) => reply.serializer((data) => JSON.stringify({ data })) },
+  ])('use the $what that a guard sets, and repeat that guard for the first hit only', async ({ prepare }) => {
+    const canActivate = jest.fn((context: ExecutionContext) => Boolean(prepare(context.switchToHttp().getResponse())));
+    const { get } = await start([GuardedController], [{ provide: APP_GUARD, useValue: { canActivate } }]);
+    const miss = await get('/guarded/tux', 'ann');
+
+    const hits = [await get('/guarded/tux', 'ann'), await get('/guarded/tux', 'ann')];
+
+    const sent = ({ headers, body }: typeof miss) => [headers['content-type'], headers.etag, body];
+    expect(hits.map(sent)).toEqual([sent(miss), sent(miss)]);
+    expect(hits.map(({ headers }) => headers['cache-status'])).toEqual(Array(2).fill('frontend; hit; ttl=60'));
+    expect(canActivate).toHaveBeenCalledTimes(4);
   });
 
   it('are looked up again after an asynchronous guard, because an invalidation may have arrived', async () => {

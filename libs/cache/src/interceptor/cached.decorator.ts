@@ -136,6 +136,8 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    *
    * A guard runs a second time if it rejects the request, so that exception filters produce the response. It also runs
    * a second time if the entry was removed while the guard was running, or if the guard changed a header in the key.
+   * A guard that sets the content type, an `ETag` or a serializer runs twice for the first hit, and the interceptor
+   * serves the route from then on.
    *
    * Write `@RouteConfig` below `@Cached`. If it is above, it replaces the route configuration by which the hook
    * recognizes a cached route.
