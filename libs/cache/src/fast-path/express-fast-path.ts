@@ -25,8 +25,7 @@ export class ExpressFastPath implements OnModuleInit {
 
   onModuleInit(): void {
     const { runtime } = this.cache;
-    if (runtime.database === undefined || !runtime.config.fastPath) return;
-    if (this.adapterHost.httpAdapter?.getType() !== 'express') return;
+    if (!runtime.config.fastPath || this.adapterHost.httpAdapter?.getType() !== 'express') return;
     runtime.acceptsJson = (route, response) =>
       (route as CachedOptions).fastPath !== false && serializesPlainly(response as ExpressResponse);
   }

@@ -40,11 +40,12 @@ export function sendHit(
   hit: Hit,
   { options, declared }: { readonly options: CachedOptions; readonly declared: DeclaredResponse },
 ): void {
+  const given = reply.getHeaders();
   const written = writeHit(runtime, reply.raw, hit, {
-    moreHeaders: moreHeaders(reply, options, declared),
+    moreHeaders: moreHeaders(given, options, declared),
     status: declared.status,
     contentType: declared.contentType,
-    cacheControl: declared.cacheControl() ?? reply.getHeader('cache-control')?.toString(),
+    cacheControl: declared.cacheControl() ?? given['cache-control']?.toString(),
   });
   reply.hijack();
   // Set the header for hooks that log the response. The reply is hijacked, so Fastify does not send it.
@@ -52,12 +53,11 @@ export function sendHit(
 }
 
 function moreHeaders(
-  reply: FastifyReplyLike,
+  given: ReturnType<FastifyReplyLike['getHeaders']>,
   { vary }: CachedOptions,
   declared: DeclaredResponse,
 ): RouteResponse['moreHeaders'] {
   const headers: (string | string[])[] = [];
-  const given = reply.getHeaders();
   for (const name in given) {
     if (headersOfHits.has(name) || name === 'vary' || declared.headers.some(([other]) => other === name)) continue;
     const value = given[name];

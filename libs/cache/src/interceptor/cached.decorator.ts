@@ -126,8 +126,8 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    *   guard or another interceptor.
    * - With `false`, the interceptor serves all hits.
    *
-   * On Express, the interceptor always serves them. If the cache follows a database, it sends the stored JSON unless
-   * this option is `false`, or an outer interceptor, a replaced `res.json` or a JSON setting needs the value.
+   * On Express, the interceptor always serves them. It sends the stored JSON unless this option is `false`, or an outer
+   * interceptor, a replaced `res.json` or a JSON setting needs the value.
    *
    * The hook is `preHandler` by default, and `onRequest` with `true`. It serves only GET requests for fresh, shared
    * entries, with the same headers and bytes as the interceptor. Earlier hooks and `onResponse` hooks still see every
