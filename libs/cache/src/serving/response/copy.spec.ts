@@ -33,6 +33,16 @@ describe('copyOf, the deep copy of a cached value', () => {
     expect(small.buffer.byteLength).toBe(small.length);
   });
 
+  it('preserves the class and the further properties of an array, also in a copy of the copy', () => {
+    class Rows extends Array<string> {}
+    const original = Object.assign(Rows.from(['tux']), { page: { total: 42 } });
+
+    const copy = copyOf(copyOf(original), { isOfCopy: true });
+    original.page.total = 0;
+
+    expect([copy instanceof Rows, [...copy], copy.page]).toEqual([true, ['tux'], { total: 42 }]);
+  });
+
   it('shares no mutable state, and preserves classes', () => {
     const toy = new Toy();
     const original = {

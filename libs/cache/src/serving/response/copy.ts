@@ -17,6 +17,8 @@ interface Walk {
    * because it may be bound to the original.
    */
   within: string | undefined;
+  /** Whether the original is itself an unmodified copy. */
+  readonly isOfCopy: boolean;
   bytes: number;
 }
 
@@ -26,13 +28,16 @@ interface Walk {
  *
  * @throws UncopyableError for an instance that has private state, or its own accessors, functions or event emitters.
  */
-export function copyOf<T>(value: T): T {
-  return typeof value === 'object' && value !== null ? (measuredCopyOf(value).copy as T) : value;
+export function copyOf<T>(value: T, options?: Pick<Walk, 'isOfCopy'>): T {
+  return typeof value === 'object' && value !== null ? (measuredCopyOf(value, options).copy as T) : value;
 }
 
 /** Works like `copyOf`, and also estimates the memory of the copy and its JSON together. */
-export function measuredCopyOf(value: unknown): { readonly copy: unknown; readonly bytes: number } {
-  const walk: Walk = { known: new Map(), within: undefined, bytes: 0 };
+export function measuredCopyOf(
+  value: unknown,
+  { isOfCopy = false } = {},
+): { readonly copy: unknown; readonly bytes: number } {
+  const walk: Walk = { known: new Map(), within: undefined, isOfCopy, bytes: 0 };
   return { copy: copied(value, walk), bytes: walk.bytes };
 }
 
@@ -60,10 +65,28 @@ function copied(value: unknown, walk: Walk): unknown {
   return copiedNative(value, prototype, walk) ?? copiedInstance(value, prototype, walk);
 }
 
+/** The copied arrays that have properties besides their elements. Searching for those on each hit would be slow. */
+const extendedArrays = new WeakSet<object>();
+
 function copiedArray(value: readonly unknown[], walk: Walk): unknown {
   const copy: unknown[] = new Array(value.length);
   walk.known.set(value, copy);
-  for (const [index, item] of value.entries()) copy[index] = copied(item, walk);
+  for (let index = 0; index < value.length; index++) copy[index] = copied(value[index], walk);
+  // A result set can be an instance of a subclass, or have further properties such as a total count.
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype !== null && !isBuiltInBase(prototype)) {
+    if (hasPrivateState(prototype))
+      throw new UncopyableError(`an instance of ${value.constructor.name} has private state`);
+    Object.setPrototypeOf(copy, prototype);
+  }
+  if (walk.isOfCopy && !extendedArrays.has(value)) return copy;
+  const names = Object.getOwnPropertyNames(value);
+  for (const name of names.slice(names.lastIndexOf('length') + 1)) {
+    const enumerable = Object.prototype.propertyIsEnumerable.call(value, name);
+    const property = copied(Reflect.get(value, name), walk);
+    Object.defineProperty(copy, name, { value: property, enumerable, configurable: true, writable: true });
+    extendedArrays.add(copy);
+  }
   return copy;
 }
 
@@ -151,9 +174,14 @@ function hasPrivateState(prototype: object): boolean {
   const parent = Object.getPrototypeOf(prototype) as object | null;
   const found =
     (typeof constructor === 'function' && privateNames.test(Function.prototype.toString.call(constructor))) ||
-    (parent !== null && !isRoot(parent) && hasPrivateState(parent));
+    (parent !== null && !isBuiltInBase(parent) && hasPrivateState(parent));
   privateStateByPrototype.set(prototype, found);
   return found;
+}
+
+/** Whether this is `Object.prototype` or `Array.prototype`, which is itself an array. */
+function isBuiltInBase(prototype: object): boolean {
+  return Array.isArray(prototype) || isRoot(prototype);
 }
 
 /** Whether this is `Object.prototype`, of this realm or of another one. */

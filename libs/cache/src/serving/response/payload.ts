@@ -34,7 +34,7 @@ export class Payload {
 
   /** Returns a new copy of the value on each access. */
   get value(): unknown {
-    return this.held instanceof BufferedStream ? this.held.again() : copyOf(this.held);
+    return this.held instanceof BufferedStream ? this.held.again() : copyOf(this.held, { isOfCopy: true });
   }
 }
 
