@@ -1,9 +1,11 @@
+import type { OutgoingHttpHeaders } from 'node:http';
+
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import { cachedRouteConfigKey, type CachedOptions } from '../interceptor/cached.decorator.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { mergedVary } from '../serving/response/merged-vary.js';
 import type { DeclaredResponse } from './declared-response.js';
-import { headersOfHits, writeHit, type Hit, type RouteResponse, type RawResponse } from './hit.js';
+import { headersOfHits, writeHit, type Hit, type RawResponse } from './hit.js';
 
 /** The parts of Fastify that the fast path uses. Importing Fastify's own types would make it a dependency. */
 export interface FastifyLike {
@@ -56,21 +58,14 @@ function moreHeaders(
   given: ReturnType<FastifyReplyLike['getHeaders']>,
   { vary }: CachedOptions,
   declared: DeclaredResponse,
-): RouteResponse['moreHeaders'] {
-  const headers: (string | string[])[] = [];
+): OutgoingHttpHeaders {
+  const headers: OutgoingHttpHeaders = {};
   for (const name in given) {
-    if (headersOfHits.has(name) || name === 'vary' || declared.headers.some(([other]) => other === name)) continue;
     const value = given[name];
-    headers.push(name, Array.isArray(value) ? value.map(String) : String(value));
+    if (!headersOfHits.has(name)) headers[name] = Array.isArray(value) ? value.map(String) : String(value);
   }
-  let others = given['vary'];
-  for (const [name, value] of declared.headers) {
-    const text = typeof value === 'function' ? value() : value;
-    if (name === 'vary') others = text;
-    else headers.push(name, text);
-  }
-  const ours = vary === undefined || vary.length === 0 ? undefined : vary.join(', ');
-  if (ours !== undefined) headers.push('vary', others === undefined ? ours : mergedVary(others, ours));
-  else if (others !== undefined) headers.push('vary', String(others));
+  for (const [name, value] of declared.headers) headers[name] = typeof value === 'function' ? value() : value;
+  if (vary === undefined || vary.length === 0) return headers;
+  headers.vary = headers.vary === undefined ? vary.join(', ') : mergedVary(headers.vary, vary.join(', '));
   return headers;
 }

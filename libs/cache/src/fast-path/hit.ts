@@ -1,4 +1,4 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 
 import type { CacheKey } from '../core/cache-key.js';
 import { slotsOf, type Entry } from '../core/cache-state.js';
@@ -34,8 +34,8 @@ export interface Hit {
 
 /** The status and headers that the route and earlier hooks add to a cached entry. */
 export interface RouteResponse {
-  /** Additional headers, as alternating names and values, without those that the cache sets (`headersOfHits`). */
-  readonly moreHeaders: readonly (string | string[])[];
+  /** Additional headers, by their lower-case names, without those that the cache sets (`headersOfHits`). */
+  readonly moreHeaders?: Readonly<OutgoingHttpHeaders>;
   /** The status code. The default is 200. */
   readonly status?: number;
   /** The content type. The default is JSON. */
@@ -102,26 +102,25 @@ export function writeHit(runtime: CacheRuntime, response: RawResponse, hit: Hit,
   const ownCacheControl = cached?.headers.has('cache-control') === true ? representation.cacheControl : undefined;
   const status = cacheStatus(runtime.config.name, { kind: 'hit', negative: false, ttlMs: entry.freshUntil - now });
   const age = String(Math.max(0, Math.floor((now - entry.readAt) / 1000)));
-  const headers = [
-    'etag',
+  // Node.js also accepts a flat list, but middleware that wraps `writeHead`, such as morgan, may misread one.
+  const headers: OutgoingHttpHeaders = {
     etag,
-    'age',
     age,
-    'cache-control',
-    ownCacheControl ?? route.cacheControl ?? representation.cacheControl,
-    'cache-status',
-    status,
-    ...(cached === undefined ? route.moreHeaders : withCachedHeaders(route.moreHeaders, cached)),
-  ];
+    'cache-control': ownCacheControl ?? route.cacheControl ?? representation.cacheControl,
+    'cache-status': status,
+  };
+  for (const name in route.moreHeaders) headers[name] = route.moreHeaders[name];
+  if (cached !== undefined) addCachedHeaders(headers, cached);
   if (representation.groups !== undefined && runtime.config.groupsHeader)
-    headers.push('cache-groups', representation.groups);
+    headers['cache-groups'] = representation.groups;
   const code = cached?.status ?? route.status ?? 200;
   if (isConditional(code) && matchesEtag(ifNoneMatch, etag)) {
     response.writeHead(304, headers);
     response.end();
     return { status: 304, cacheStatus: status };
   }
-  headers.push('content-type', route.contentType ?? jsonContentType, 'content-length', representation.contentLength);
+  headers['content-type'] = route.contentType ?? jsonContentType;
+  headers['content-length'] = representation.contentLength;
   response.writeHead(code, headers);
   response.end(text);
   return { status: code, cacheStatus: status };
@@ -131,18 +130,11 @@ export function writeHit(runtime: CacheRuntime, response: RawResponse, hit: Hit,
  * Merges the headers that the handler set, which are stored with the entry, into those from hooks and decorators. The
  * handler's headers take precedence, except for `Vary`, whose values are combined.
  */
-function withCachedHeaders(others: RouteResponse['moreHeaders'], cached: CachedResponse): RouteResponse['moreHeaders'] {
-  const headers: (string | string[])[] = [];
-  let vary: string | undefined;
-  for (let index = 0; index < others.length; index += 2) {
-    const [name = '', value = ''] = others.slice(index, index + 2);
-    if (!cached.headers.has(String(name))) headers.push(name, value);
-    else if (name === 'vary') vary = String(value);
-  }
+function addCachedHeaders(headers: OutgoingHttpHeaders, cached: CachedResponse): void {
+  const { vary } = headers;
   for (const [name, value] of cached.headers) {
     if (headersOfHits.has(name) || value === undefined) continue;
     const text = Array.isArray(value) ? value.map(String) : String(value);
-    headers.push(name, name === 'vary' && vary !== undefined ? mergedVary(vary, String(text)) : text);
+    headers[name] = name === 'vary' && vary !== undefined ? mergedVary(vary, String(text)) : text;
   }
-  return headers;
 }

@@ -8,7 +8,7 @@ import { credentialIn } from '../interceptor/request-key.js';
 import { headerKeyOf } from '../interceptor/route-headers.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { FastPathRefusedError, UnknownFastRouteError } from './fast-path-errors.js';
-import { findHit, writeHit, type RouteResponse, type WrittenHit } from './hit.js';
+import { findHit, writeHit, type WrittenHit } from './hit.js';
 import { RouteSurvey, type CachedRoute, type SkippedStep } from './route-survey.js';
 
 /** A route that `createRawFastPath` serves. */
@@ -77,13 +77,11 @@ export function createRawFastPath(
     const key = keyForHost(runtime, variant === undefined ? base : variantOf(base, variant), headers);
     const hit = key === undefined ? undefined : findHit(runtime, request, key);
     if (hit === undefined) return false;
-    const written = writeHit(runtime, response, hit, plainResponse);
+    const written = writeHit(runtime, response, hit, {});
     answered?.(request, response, written);
     return true;
   };
 }
-
-const plainResponse: RouteResponse = { moreHeaders: [] };
 
 /** Returns the cached routes under the prefix. Throws if there is none, or if one has a step that a hit would skip. */
 function unguardedRoutes(application: INestApplicationContext, prefix: string): readonly CachedRoute[] {
