@@ -63,6 +63,13 @@ const price = 'select price from toys where id = 1';
       expect(await get('price')).toMatchObject({ value: 10, isHit: true });
     });
 
+    it('runs the handler for the next request after an error that an exception filter might turn into a 4xx', async () => {
+      const { get, cache } = await startChanging(() => Promise.reject(new Error('The licence has expired.')));
+      await get('price');
+
+      expect([await get('price'), cache.stats().mismatches]).toMatchObject([{ status: 500, isHit: false }, 0]);
+    });
+
     it.each([206, 304, 503])(
       'does not count the status %i, which the handler sets, as a difference',
       async (status) => {

@@ -18,7 +18,7 @@ import { RouteRequest } from './route-request.js';
  * The interceptor adds these headers:
  *
  * - `Age`: the seconds since the entry was loaded, only on responses from the cache.
- * - `Cache-Control`: `no-cache`, unless the application has set a value.
+ * - `Cache-Control`: `no-cache`, unless the application has set a value. An outer interceptor can replace it.
  * - `Cache-Status` (RFC 9211): how the request was served.
  * - `Cache-Groups` (RFC 9875): the entry's groups, only with the option `groupsHeader`.
  *
@@ -37,11 +37,14 @@ import { RouteRequest } from './route-request.js';
  *
  * An exception from the handler is never cached. Neither is a response that has any of the following:
  *
- * - A `Set-Cookie` header.
+ * - A cookie that the handler set, or a change to `request.session`.
  * - `Cache-Control: no-store`, or `Cache-Control: private` on a route that is not private.
  * - `Vary: *`, or a `Vary` header that adds a well-known or ignored header to the route's key for the first time.
  * - The status 206, 304 or 5xx, or a 4xx status other than 404 and 410.
- * - Values that the handler put in `res.locals`, if a template or other code receives the result after this interceptor.
+ * - Values that the handler put in `res.locals` or on the request, if a template or other code receives the result
+ *   after this interceptor.
+ * - Headers that were sent before the handler returned, by the handler itself or after a timeout.
+ * - An empty body, if the method is HEAD.
  *
  * Such a response goes only to the request that produced it. Requests that were waiting for the same load each run the
  * handler themselves.

@@ -13,7 +13,6 @@ import { Absent, Versioned } from '../serving/loaded.js';
 import type { LookUp, Served } from '../serving/read-through.js';
 import { ResponseRecord } from '../serving/response/cached-response.js';
 import type { Exposure } from '../serving/response/representation.js';
-import { BufferedStream } from '../serving/response/streamed-body.js';
 import { UnshareableResponse, unshareableReasons } from '../serving/response/unshareable-response.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { logBypass, logDecision } from './decision-log.js';
@@ -22,6 +21,7 @@ import { HttpResponse } from './http-response.js';
 import { parseMinimumVersion } from './minimum-version.js';
 import { nodeRequestOf } from './node-request.js';
 import { bypassReasons, requestKey, sharedKey, type BypassReason, type RequestKey } from './request-key.js';
+import { RequestState } from './request-state.js';
 import { handlerResult, runHandler, type Exchange } from './run-handler.js';
 import { isServerFault, rejectAsHttp } from './served-errors.js';
 import { HandlerCall } from './unwrapped-handler.js';
@@ -29,7 +29,10 @@ import { HandlerCall } from './unwrapped-handler.js';
 /** Marks the execution context of a request that the cache has passed on to the handler. Nest creates one per request. */
 const passedOn = Symbol('passed on');
 
-/** The errors of handlers that set a status or a header before they threw, and the request that each belongs to. */
+/**
+ * The errors that other requests must not receive, and the request that each belongs to. Either the handler set a status
+ * or a header before it threw, or the error responds to the request itself, as a 304 or a 4xx does.
+ */
 const errorOwners = new WeakMap<object, RouteRequest>();
 
 /** The arguments of one call of the interceptor, and the `@Cached` options of its route. */
@@ -48,6 +51,7 @@ export class RouteRequest implements Exchange {
   private readonly runtime: CacheRuntime;
   private readonly output: HttpResponse;
   private recorded: ResponseRecord | undefined;
+  private snapshot: RequestState | undefined;
   private exposure: Exposure = 'value';
 
   constructor(
@@ -66,6 +70,10 @@ export class RouteRequest implements Exchange {
   /** Created on first use, because a bypass and most hits do not need it. */
   get record(): ResponseRecord {
     return (this.recorded ??= new ResponseRecord(this.response, (name, value) => this.output.setHeader(name, value)));
+  }
+
+  get state(): RequestState {
+    return (this.snapshot ??= new RequestState(this.request, this.response, this.exposure));
   }
 
   get declaredCacheControl(): string | undefined {
@@ -112,15 +120,11 @@ export class RouteRequest implements Exchange {
   /** Runs the handler to load an entry. */
   async load(key: CacheKey): Promise<LoadedResponse> {
     this.call.context[passedOn] = true;
-    // A template or an outer interceptor may read what the handler puts in `res.locals`, which a hit does not repeat.
-    const locals = this.exposure === 'value' ? localsOf(this.response) : undefined;
     try {
-      const loaded = await runHandler(this.runtime, this, this.call.next, key);
-      if (locals === undefined || loaded.absent === true || isSame(locals, localsOf(this.response))) return loaded;
-      const body = loaded.value instanceof BufferedStream ? loaded.value.again() : loaded.value;
-      throw new UnshareableResponse('locals', nodeRequestOf(this.request), body);
+      return await runHandler(this.runtime, this, this.call.next, key);
     } catch (error) {
-      if (error instanceof Object && this.record.changes() !== undefined) errorOwners.set(error, this);
+      if (error instanceof Object && (this.record.changes() !== undefined || !isServerFault(error)))
+        errorOwners.set(error, this);
       throw error;
     }
   }
@@ -153,6 +157,7 @@ export class RouteRequest implements Exchange {
     logBypass(runtime, request, `${unshareableReasons[error.because]}.`);
     runtime.counters.bypasses += 1;
     const isOwn = error.request === nodeRequestOf(request);
+    if (this.record.isSent) return isOwn ? this.unwrap(error.result) : undefined;
     if (!isOwn) this.recorded?.restore();
     this.output.describeUnshared(error.because);
     return isOwn ? this.unwrap(error.result) : lastValueFrom(this.passOn());
@@ -194,15 +199,6 @@ export class RouteRequest implements Exchange {
   private notFound(): Error {
     return this.options.notFound?.(this.request.params) ?? new NotFoundException();
   }
-}
-
-/** Returns the names and values in `res.locals`, as one flat list. */
-function localsOf(response: unknown): readonly unknown[] {
-  return Object.entries((response as { readonly locals?: object | null }).locals ?? {}).flat();
-}
-
-function isSame(before: readonly unknown[], after: readonly unknown[]): boolean {
-  return before.length === after.length && before.every((each, offset) => Object.is(each, after[offset]));
 }
 
 const retentionByRoute = new WeakMap<CachedOptions, RetentionOptions>();

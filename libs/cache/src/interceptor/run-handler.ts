@@ -4,7 +4,11 @@ import { lastValueFrom, map, type Observable } from 'rxjs';
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import type { CacheKey } from '../core/cache-key.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
-import { UnshareableResponse, whyUnshareable } from '../serving/response/unshareable-response.js';
+import {
+  UnshareableResponse,
+  whyUnshareable,
+  type UnshareableReason,
+} from '../serving/response/unshareable-response.js';
 import type { ResponseRecord } from '../serving/response/cached-response.js';
 import {
   isReadOnce,
@@ -14,10 +18,11 @@ import {
   destroyBody,
 } from '../serving/response/streamed-body.js';
 import type { LoadedResponse } from '../serving/load-result.js';
-import { loadedFrom } from '../serving/loaded.js';
+import { loadedFrom, Versioned } from '../serving/loaded.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { nodeRequestOf } from './node-request.js';
 import { noteMiss } from './request-key.js';
+import type { RequestState } from './request-state.js';
 import { learnVary } from './route-headers.js';
 import { HandlerCall } from './unwrapped-handler.js';
 
@@ -26,6 +31,8 @@ export interface Exchange {
   readonly response: unknown;
   readonly options: CachedOptions;
   readonly record: ResponseRecord;
+  /** The snapshot is taken on first access, and also applies if the handler runs again. */
+  readonly state: RequestState;
   /** The `Cache-Control` value from the route's `@Header`. */
   readonly declaredCacheControl: string | undefined;
   /**
@@ -46,14 +53,20 @@ export async function runHandler(
   next: CallHandler,
   key: CacheKey,
 ): Promise<LoadedResponse> {
-  const { record, options, response } = exchange;
+  const { record, state, options, response } = exchange;
   const request = nodeRequestOf(exchange.request);
+  // An outer timeout may have responded while this load waited for its turn.
+  if (!exchange.hasResponded && record.isSent) throw new UnshareableResponse('sent', request, undefined);
   noteMiss(runtime, options, exchange.request, key);
   record.begin();
+  const statusBefore = record.status;
   const result: unknown = await lastValueFrom(handlerResult(exchange, next));
   const set = exchange.hasResponded ? undefined : record.changes();
-  const because = exchange.hasResponded ? undefined : whyUnshareable(factsOf(exchange, set));
-  if (because !== undefined) throw new UnshareableResponse(because, request, result, record.status);
+  const because = reasonNotToShare(exchange, { result, set, statusBefore }) ?? state.change();
+  if (because !== undefined) {
+    if (exchange.hasResponded) destroyBody(result);
+    throw new UnshareableResponse(because, request, result, record.status);
+  }
   if (!exchange.hasResponded && !learnVary(runtime, { key, options, response, varyBefore: record.varyBefore, set }))
     throw new UnshareableResponse('vary', request, result);
   const loaded = loadedFrom(result);
@@ -75,12 +88,27 @@ export function handlerResult({ options }: Exchange, next: CallHandler): Observa
   return call.run(() => next.handle()).pipe(map((result: unknown) => call.rewrap(result)));
 }
 
-function factsOf({ record, options, declaredCacheControl }: Exchange, set: LoadedResponse['response']) {
-  const cacheControl = set?.headers.get('cache-control');
-  return {
-    set,
-    status: record.status,
-    cacheControl: cacheControl === undefined ? declaredCacheControl : String(cacheControl),
-    isPrivateEntry: options.scope === 'private',
-  };
+interface HandlerOutcome {
+  readonly result: unknown;
+  readonly set: LoadedResponse['response'];
+  readonly statusBefore: number;
+}
+
+function reasonNotToShare(
+  { request, record, options, declaredCacheControl, hasResponded }: Exchange,
+  { result, set, statusBefore }: HandlerOutcome,
+): UnshareableReason | undefined {
+  const { status } = record;
+  if (request.method === 'HEAD' && isEmpty(result)) return 'head';
+  // A background load cannot record a status, so it must not store the body that belongs to one. A 304 is the status of
+  // the stale response.
+  if (hasResponded) return status === statusBefore || status === 304 ? undefined : 'status';
+  if (record.isSent) return 'sent';
+  const cacheControl = set?.headers.get('cache-control')?.toString() ?? declaredCacheControl;
+  return whyUnshareable({ set, status, cacheControl, isPrivateEntry: options.scope === 'private' });
+}
+
+function isEmpty(result: unknown): boolean {
+  const value: unknown = result instanceof Versioned ? result.value : result;
+  return value === undefined || value === null || (value as { readonly length?: unknown }).length === 0;
 }

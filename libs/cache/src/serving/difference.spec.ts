@@ -34,6 +34,7 @@ describe('the comparison of a cached result with a fresh one', () => {
     ['an added header', result(1), result(1, { link: 'a' }), 'header link'],
     ['a removed header', result(1, { link: undefined }), result(1), 'header link'],
     ['headers in another order', result(1, { a: 1, b: ['2'] }), result(1, { b: ['2'], a: '1' }), undefined],
+    ['a timing header', result(1, { 'server-timing': 'dur=1' }), result(1, { 'server-timing': 'dur=2' }), undefined],
     ['a changed status', result(1, {}, 301), result(1, {}, 302), ''],
     ['a changed property', result({ toys: [1, 2] }), result({ toys: [1, 3] }), 'toys[1]'],
   ])('reports the path of the difference, if any, for %s', (_, cached, fresh, path) => {
@@ -54,6 +55,8 @@ describe('the comparison of a cached result with a fresh one', () => {
     ['a 403', new ForbiddenException(), 'different'],
     ['a 410 of http-errors', Object.assign(new Error('gone'), { statusCode: 410 }), 'different'],
     ['a response with a cookie', new UnshareableResponse('set-cookie', {}, 1), 'different'],
+    ['a response that a timeout has sent', new UnshareableResponse('sent', {}, 1, 408), 'inconclusive'],
+    ['an empty response to HEAD', new UnshareableResponse('head', {}, undefined), 'inconclusive'],
     ['a 503', new ServiceUnavailableException(), 'inconclusive'],
     ['a lost connection', new Error('ECONNRESET'), 'inconclusive'],
   ])('classifies a load that fails with %s', (_, error, kind) => {

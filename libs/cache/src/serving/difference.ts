@@ -19,6 +19,9 @@ export type Comparison =
 
 export const inconclusive: Comparison = { kind: 'inconclusive' };
 
+/** These headers describe when or how fast the handler ran, so they differ between any two loads. */
+const timingHeaders: ReadonlySet<string> = new Set(['date', 'expires', 'server-timing', 'x-response-time']);
+
 /** Compares what a client would get from two results: the status, the body and the headers that the handler set. */
 export function compareResults(cached: Result, fresh: Result, { mayKeepJson }: LookUp): Comparison {
   const path = differenceOf(cached, fresh, mayKeepJson === true ? jsonDifference : valueDifference);
@@ -30,7 +33,9 @@ export function compareResults(cached: Result, fresh: Result, { mayKeepJson }: L
  * shared. Other failures reveal nothing about the data.
  */
 export function compareWithError(error: unknown): Comparison {
-  const status = statusOf(error);
+  if (error instanceof UnshareableResponse && (error.because === 'sent' || error.because === 'head'))
+    return inconclusive;
+  const status = statusOf(error) ?? 500;
   // A 206 or a 304 responds to the range or the precondition of one request.
   const isResult =
     error instanceof UnshareableResponse
@@ -39,12 +44,15 @@ export function compareWithError(error: unknown): Comparison {
   return isResult ? { kind: 'different', path: '' } : inconclusive;
 }
 
-/** The status with which Nest responds to an error. It also accepts the `statusCode` of the package `http-errors`. */
-function statusOf(error: unknown): number {
+/**
+ * The status with which Nest responds to an error, or undefined if an exception filter may choose any. It also accepts
+ * the `statusCode` of the package `http-errors`.
+ */
+export function statusOf(error: unknown): number | undefined {
   if (error instanceof UnshareableResponse) return error.status ?? 200;
   if (error instanceof HttpException) return error.getStatus();
   const { statusCode } = Object(error) as { readonly statusCode?: unknown };
-  return typeof statusCode === 'number' ? statusCode : 500;
+  return typeof statusCode === 'number' ? statusCode : undefined;
 }
 
 function differenceOf(cached: Result, fresh: Result, bodyDifference: typeof valueDifference): string | undefined {
@@ -56,9 +64,11 @@ function differenceOf(cached: Result, fresh: Result, bodyDifference: typeof valu
 
 function headerDifference(one: Payload, other: Payload): string | undefined {
   const [left, right] = [one.response?.headers, other.response?.headers];
-  const name = [...(left?.keys() ?? []), ...(right?.keys() ?? [])].find(
-    (each) => left?.has(each) !== right?.has(each) || left?.get(each)?.toString() !== right?.get(each)?.toString(),
-  );
+  const name = [...(left?.keys() ?? []), ...(right?.keys() ?? [])]
+    .filter((each) => !timingHeaders.has(each))
+    .find(
+      (each) => left?.has(each) !== right?.has(each) || left?.get(each)?.toString() !== right?.get(each)?.toString(),
+    );
   return name && `header ${name}`;
 }
 

@@ -7,7 +7,7 @@ import { remove } from '../core/held-entries.js';
 import { leaseInForce } from '../core/lease.js';
 import { groupChangedSince } from '../core/recent-changes.js';
 import type { CacheRuntime } from './cache-runtime.js';
-import { compareResults, compareWithError, inconclusive, type Comparison } from './difference.js';
+import { compareResults, compareWithError, inconclusive, statusOf, type Comparison } from './difference.js';
 import type { LookUp } from './look-up-terms.js';
 import type { Payload } from './response/payload.js';
 import { destroyBody } from './response/streamed-body.js';
@@ -42,7 +42,7 @@ export function isSampled({ config }: CacheRuntime, request: object | undefined)
 }
 
 /** Reloads the value of a cache hit, and compares the two. */
-export async function compareWithLoad(runtime: CacheRuntime, { entry, how, load }: Hit): Promise<Comparison> {
+export async function compareWithLoad(runtime: CacheRuntime, { key, entry, how, load }: Hit): Promise<Comparison> {
   const { changes } = runtime.state;
   // Skip the comparison if the reload read a table, for example in a guard, before that table's latest write. The
   // reloaded value is then older than the cached entry.
@@ -52,6 +52,13 @@ export async function compareWithLoad(runtime: CacheRuntime, { entry, how, load 
     (fresh) => (isOutdated(fresh) ? inconclusive : compareResults(entry, fresh, how)),
     (error: unknown) => {
       if (error instanceof UnshareableResponse) destroyBody(error.result);
+      // An exception filter may turn an error without a status into a 4xx, and a handler may have sent a redirect
+      // itself. Neither proves a difference, but the next request must run the handler.
+      const isInDoubt =
+        error instanceof UnshareableResponse
+          ? error.because === 'sent'
+          : statusOf(error) === undefined && (how.keep?.staleIfErrorMs ?? 0) === 0;
+      if (isInDoubt && heldUnder(runtime.state, key) === entry) remove(runtime.state, key);
       return compareWithError(error);
     },
   );

@@ -10,6 +10,8 @@ export interface CachedResponse {
   readonly status: number | undefined;
   /** The headers by their lower-case names. The value is undefined for a header that the handler removed. */
   readonly headers: ReadonlyMap<string, HeaderValue | undefined>;
+  /** The headers that the handler appended to. Only its part is stored, because the rest may differ for each request. */
+  readonly appended?: readonly string[];
 }
 
 /** The members that this file needs from a Fastify reply or a Node.js (Express) response. */
@@ -56,6 +58,12 @@ export class ResponseRecord {
     return (Object(this.given) as Partial<AnyResponse>).statusCode ?? 200;
   }
 
+  /** Whether the headers have been sent, for example by the handler itself or after a timeout in an outer interceptor. */
+  get isSent(): boolean {
+    const { raw = this.given } = Object(this.given) as { readonly raw?: unknown };
+    return (Object(raw) as { readonly headersSent?: boolean }).headersSent === true;
+  }
+
   /** The `Vary` header as it was before the handler ran. */
   get varyBefore(): string {
     return String(this.before?.headers['vary'] ?? '');
@@ -75,7 +83,7 @@ export class ResponseRecord {
   restore(): void {
     const { before } = this;
     const response = before === undefined || this.isUntouched ? undefined : this.response;
-    if (before === undefined || response === undefined) return;
+    if (before === undefined || response === undefined || this.isSent) return;
     const { status, headers } = this.changes() ?? { status: undefined, headers: new Map<string, HeaderValue>() };
     if (status !== undefined) response.statusCode = before.status;
     for (const name of headers.keys()) {
@@ -91,22 +99,29 @@ export class ResponseRecord {
     const now = before === undefined ? undefined : this.snapshot();
     if (before === undefined || now === undefined) return undefined;
     const headers = new Map<string, HeaderValue | undefined>();
-    for (const name of Object.keys({ ...before.headers, ...now.headers }))
-      if (!isSame(before.headers[name], now.headers[name])) headers.set(name.toLowerCase(), now.headers[name]);
+    const appended: string[] = [];
+    for (const name of Object.keys({ ...before.headers, ...now.headers })) {
+      const [earlier, value] = [before.headers[name], now.headers[name]];
+      if (isSame(earlier, value)) continue;
+      // The cache evaluates `Vary` and `Cache-Control`, so it needs their whole values.
+      const part = name === 'vary' || name === 'cache-control' ? undefined : appendedPart(earlier, value);
+      if (part !== undefined) appended.push(name.toLowerCase());
+      headers.set(name.toLowerCase(), part ?? value);
+    }
     const status = now.status === before.status ? undefined : now.status;
     this.isUntouched = status === undefined && headers.size === 0;
-    return this.isUntouched ? undefined : { status, headers };
+    return this.isUntouched ? undefined : { status, headers, ...(appended.length > 0 && { appended }) };
   }
 
   /** Applies a cached entry's status and headers to this response. */
-  replay({ status, headers }: CachedResponse): void {
+  replay({ status, headers, appended }: CachedResponse): void {
     const { response } = this;
     if (response === undefined) return;
     if (status !== undefined) response.statusCode = status;
     for (const [name, value] of headers) {
-      const vary = name === 'vary' && value !== undefined ? response.getHeaders()['vary'] : undefined;
+      const own = name === 'vary' || appended?.includes(name) === true ? response.getHeaders()[name] : undefined;
       response.removeHeader(name);
-      if (value !== undefined) this.setHeader(name, vary === undefined ? value : mergedVary(vary, String(value)));
+      if (value !== undefined) this.setHeader(name, own === undefined ? value : combined(name, own, value));
     }
   }
 
@@ -118,6 +133,21 @@ export class ResponseRecord {
     for (const [name, value] of Object.entries(headers)) if (Array.isArray(value)) headers[name] = [...value];
     return { status: response.statusCode, headers };
   }
+}
+
+/** Returns what follows `earlier` in `value`, as further header lines or as further members of a list. */
+function appendedPart(earlier: HeaderValue | undefined, value: HeaderValue | undefined): HeaderValue | undefined {
+  if (earlier === undefined) return undefined;
+  const lines = [earlier].flat();
+  if (Array.isArray(value))
+    return lines.every((line, offset) => line === value[offset]) ? value.slice(lines.length) : undefined;
+  const start = `${String(earlier)}, `;
+  return typeof value === 'string' && value.startsWith(start) ? value.slice(start.length) : undefined;
+}
+
+function combined(name: string, own: HeaderValue, stored: HeaderValue): HeaderValue {
+  if (name === 'vary') return mergedVary(own, String(stored));
+  return Array.isArray(stored) ? [own, stored].flat().map(String) : `${String(own)}, ${String(stored)}`;
 }
 
 function isSame(a: HeaderValue | undefined, b: HeaderValue | undefined): boolean {

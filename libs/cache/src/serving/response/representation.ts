@@ -14,8 +14,8 @@ export interface Representation {
    * write, but headers and a Buffer in two.
    *
    * It is undefined if the framework might send the body in another form: for strings, numbers, bytes, or a content
-   * type that the handler set. It is also undefined if the handler removed a header. Such responses always go through
-   * the framework.
+   * type that the handler set. It is also undefined if the handler removed or appended to a header. Such responses
+   * always go through the framework.
    */
   readonly text: string | undefined;
   readonly contentLength: string;
@@ -75,9 +75,10 @@ function represent(
 
 /**
  * Whether the body can still be sent as plain JSON: the handler has not set 204 or a content type, and has not removed
- * a header.
+ * or appended to a header.
  */
-function isPlain({ status, headers }: CachedResponse): boolean {
+function isPlain({ status, headers, appended }: CachedResponse): boolean {
+  if (appended !== undefined) return false;
   return status !== 204 && !headers.has('content-type') && [...headers.values()].every((value) => value !== undefined);
 }
 

@@ -1,17 +1,20 @@
 import type { CachedResponse } from './cached-response.js';
 
 /** The reason why a response must not be shared with other clients. */
-export type UnshareableReason = 'set-cookie' | 'cache-control' | 'vary' | 'status' | 'body' | 'uncopyable' | 'locals';
+export type UnshareableReason =
+  'set-cookie' | 'cache-control' | 'vary' | 'status' | 'body' | 'uncopyable' | 'locals' | 'sent' | 'head';
 
 /** Describes each reason why a response must not be shared between clients, for logs and error messages. */
 export const unshareableReasons = {
-  'set-cookie': 'the handler sets a cookie, which is meant for one client',
+  'set-cookie': 'the handler sets a cookie or changes the session, which is meant for one client',
   'cache-control': 'the handler marks the response as private or no-store',
   vary: 'its Vary header is *, or names a header that was not yet part of the key',
   status: 'its status code is not cacheable',
   body: 'its body is a stream that failed, is longer than streamBytesMax, or cannot be read twice',
   uncopyable: 'it contains an object that cannot be copied',
-  locals: 'the handler sets res.locals, which a template or an outer interceptor may read',
+  locals: 'the handler changes res.locals or the request, which a template or an outer interceptor may read',
+  sent: 'the response was sent before the handler returned',
+  head: 'the handler returned no body for HEAD, and GET may need one',
 } as const satisfies Record<UnshareableReason, string>;
 
 /**
