@@ -56,8 +56,8 @@ export class BufferedStream {
 
 /**
  * Buffers the body and returns a `BufferedStream`, if it is no longer than `bytesMax`. Otherwise, this function returns
- * a body to send uncached, which starts with the chunks that were already read. If the stream fails, it returns the
- * original body.
+ * a body to send uncached, which starts with the chunks that were already read. If the stream has failed, that body
+ * fails in the same place, because the framework cannot receive an error that has already been emitted.
  */
 export async function bufferStream(body: StreamedBody, bytesMax: number): Promise<BufferedStream | StreamedBody> {
   const stream = sourceOf(body);
@@ -68,10 +68,8 @@ export async function bufferStream(body: StreamedBody, bytesMax: number): Promis
   for (;;) {
     const chunk: unknown = stream.read();
     if (chunk === null) {
-      if (stream.errored !== null) return body;
-      if (stream.readableEnded || !(await hasMore(stream)))
-        return stream.errored === null ? new BufferedStream(chunks, body) : body;
-      continue;
+      if (!stream.readableEnded && !stream.destroyed && stream.errored === null && (await hasMore(stream))) continue;
+      return stream.readableEnded ? new BufferedStream(chunks, body) : resumed(body, chunks);
     }
     const isText = typeof chunk === 'string';
     if (isText || chunk instanceof Uint8Array) {
@@ -80,11 +78,13 @@ export async function bufferStream(body: StreamedBody, bytesMax: number): Promis
       if (bytes <= bytesMax) continue;
       chunks.pop();
     }
-    return withSource(
-      body,
-      Readable.from(joined([...chunks, chunk], stream), { objectMode: stream.readableObjectMode }),
-    );
+    return resumed(body, [...chunks, chunk]);
   }
+}
+
+function resumed(body: StreamedBody, chunks: readonly unknown[]): StreamedBody {
+  const stream = sourceOf(body);
+  return withSource(body, Readable.from(joined(chunks, stream), { objectMode: stream.readableObjectMode }));
 }
 
 async function* joined(chunks: readonly unknown[], rest: Readable): AsyncGenerator<unknown, void> {
