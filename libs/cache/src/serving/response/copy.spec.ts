@@ -43,6 +43,20 @@ describe('copyOf, the deep copy of a cached value', () => {
     expect([copy instanceof Rows, [...copy], copy.page]).toEqual([true, ['tux'], { total: 42 }]);
   });
 
+  it("copies the rows and the count of a driver's result set, without the driver's own state", () => {
+    class Result extends Array<string> {
+      readonly #count = 1;
+      get count() {
+        return this.#count;
+      }
+    }
+    const original = Object.defineProperty(Result.from(['tux']), 'connection', { value: new EventEmitter() });
+
+    const copy = copyOf(copyOf(original), { isOfCopy: true }) as Result;
+
+    expect([[...copy], copy.count, 'connection' in copy]).toEqual([['tux'], 1, false]);
+  });
+
   it('shares no mutable state, and preserves classes', () => {
     const toy = new Toy();
     const original = {

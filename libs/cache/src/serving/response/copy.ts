@@ -65,29 +65,42 @@ function copied(value: unknown, walk: Walk): unknown {
   return copiedNative(value, prototype, walk) ?? copiedInstance(value, prototype, walk);
 }
 
-/** The copied arrays that have properties besides their elements. Searching for those on each hit would be slow. */
+/** The copied arrays that have a class or further properties. Searching for those on each hit would be slow. */
 const extendedArrays = new WeakSet<object>();
 
 function copiedArray(value: readonly unknown[], walk: Walk): unknown {
   const copy: unknown[] = new Array(value.length);
   walk.known.set(value, copy);
   for (let index = 0; index < value.length; index++) copy[index] = copied(value[index], walk);
-  // A result set can be an instance of a subclass, or have further properties such as a total count.
-  const prototype = Object.getPrototypeOf(value) as object | null;
-  if (prototype !== null && !isBuiltInBase(prototype)) {
-    if (hasPrivateState(prototype))
-      throw new UncopyableError(`an instance of ${value.constructor.name} has private state`);
-    Object.setPrototypeOf(copy, prototype);
-  }
-  if (walk.isOfCopy && !extendedArrays.has(value)) return copy;
-  const names = Object.getOwnPropertyNames(value);
-  for (const name of names.slice(names.lastIndexOf('length') + 1)) {
-    const enumerable = Object.prototype.propertyIsEnumerable.call(value, name);
-    const property = copied(Reflect.get(value, name), walk);
-    Object.defineProperty(copy, name, { value: property, enumerable, configurable: true, writable: true });
-    extendedArrays.add(copy);
-  }
+  if (!walk.isOfCopy || extendedArrays.has(value)) copyArrayExtensions(value, copy, walk);
   return copy;
+}
+
+/** Copies what a result set can have besides its rows: a class, and properties such as a total count. */
+function copyArrayExtensions(value: readonly unknown[], copy: unknown[], walk: Walk): void {
+  const ownNames = Object.getOwnPropertyNames(value);
+  const names = ownNames.slice(ownNames.lastIndexOf('length') + 1);
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  const isSubclass = prototype !== null && !isBuiltInBase(prototype);
+  if (isSubclass || names.length > 0) extendedArrays.add(copy);
+  if (isSubclass) {
+    if (!hasPrivateState(prototype)) Object.setPrototypeOf(copy, prototype);
+    else if ('toJSON' in value) throw new UncopyableError(`an instance of ${value.constructor.name} has private state`);
+    // The copy is a plain array with the values of the class's getters. Postgres.js returns such a class.
+    else names.push(...Object.getOwnPropertyNames(prototype).filter((name) => !(name in copy)));
+  }
+  for (const name of names) {
+    const enumerable = Object.prototype.propertyIsEnumerable.call(value, name);
+    const property: unknown = Reflect.get(value, name);
+    // Drivers hide their own state in objects that are not enumerable.
+    if (!enumerable && Object(property) === property) continue;
+    Object.defineProperty(copy, name, {
+      value: copied(property, walk),
+      enumerable,
+      configurable: true,
+      writable: true,
+    });
+  }
 }
 
 /** Copies the properties of a plain object that serializers and the spread operator can see. */
