@@ -70,7 +70,8 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
   readonly user?: (request: R) => string | readonly string[] | number | null | undefined;
   /**
    * The names of up to 8 request headers that the response depends on. They are sent in the `Vary` header, and are part
-   * of the key even if they are well known or ignored.
+   * of the key even if they are well known or ignored. List such a header here if only an outer interceptor adds it to
+   * `Vary`, because the cache otherwise learns of it when the route's first response ends.
    *
    * A request bypasses the cache if one of these values is longer than 256 characters. A route that lists `cookie` also
    * caches requests with cookies.

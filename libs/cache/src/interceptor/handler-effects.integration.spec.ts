@@ -4,11 +4,12 @@ import type { OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { createRequire } from 'node:module';
 import { setImmediate } from 'node:timers/promises';
 
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import {
   Controller,
   Get,
   HttpException,
+  Logger,
   Req,
   Res,
   StreamableFile,
@@ -153,9 +154,10 @@ describe.each(['Express', 'Fastify'])('a cached route on %s', (platform) => {
   });
 
   it.each([
-    ['the request', (request: Request) => request],
-    ['an object in res.locals', (_: Request, reply: Reply) => reply.locals.meta],
-  ])('gives an outer interceptor the value that the handler left on %s', async (_, placeIn) => {
+    ['request', (request: Request) => request],
+    ['res.locals.meta', (_: Request, reply: Reply) => reply.locals.meta],
+  ])('gives an outer interceptor the value that the handler left on %s, and warns once', async (name, placeIn) => {
+    const warn = jest.spyOn(Logger.prototype, 'warn').mockClear();
     const { get } = await start(platform, {
       prepare: (app) =>
         app.useGlobalInterceptors({
@@ -169,6 +171,7 @@ describe.each(['Express', 'Fastify'])('a cached route on %s', (platform) => {
     });
 
     expect([(await get()).body, (await get()).body]).toEqual(['[42]', '[42]']);
+    expect(warn.mock.calls).toEqual([[expect.stringContaining(`${name}.total`)]]);
   });
 
   it('does not store the body of an error that a background load reports by its status', async () => {
@@ -194,13 +197,16 @@ describe.each(['Express', 'Fastify'])('a cached route on %s', (platform) => {
     expect((await get()).body).toBe('["tux"]');
   });
 
-  it('does not give a waiting request the failed precondition of the request that ran the load', async () => {
+  it.each([
+    [412, 200],
+    [404, 404],
+  ])('responds to a request that waited for a load that threw %i with %i', async (thrown, expected) => {
     const [started, gate] = [createGate(), createGate()];
     const { get, cache } = await start(platform, {
       handler: async ({ headers }) => {
         started.open();
         await gate.passed;
-        if (headers['if-match'] !== undefined) throw new HttpException('Changed', 412);
+        if (headers['if-match'] !== undefined) throw new HttpException('Rejected', thrown);
         return ['tux'];
       },
     });
@@ -209,7 +215,7 @@ describe.each(['Express', 'Fastify'])('a cached route on %s', (platform) => {
 
     gate.open();
 
-    expect(await pages).toMatchObject([{ status: 412 }, { status: 200 }]);
+    expect(await pages).toMatchObject([{ status: thrown }, { status: expected }]);
   });
 
   it.each([

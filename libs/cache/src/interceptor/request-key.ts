@@ -48,7 +48,8 @@ const varyValueLengthMax = 256;
 /** Finds the request's key, and records a bypass for the advice in the log. Call it once for each request. */
 export function requestKey(runtime: CacheRuntime, options: CachedOptions, request: IncomingRequest): RequestKey {
   const found = findKey(runtime, options, request);
-  if (found.kind === 'bypass' && found.because === 'cookie') runtime.advice.bypassedForCookie(options, nameOf(options));
+  if (found.kind === 'bypass' && found.because === 'cookie')
+    runtime.advice.bypassedForCookie(options, routeNameOf(options));
   return found;
 }
 
@@ -57,10 +58,10 @@ export function noteMiss(runtime: CacheRuntime, options: CachedOptions, request:
   const now = runtime.scheduler.now();
   const isFresh = (other: CacheKey): boolean => now < (heldUnder(runtime.state, other)?.freshUntil ?? now);
   const headers = headerKeyOf(runtime, options).headersOf(request);
-  runtime.advice.missed(options, nameOf(options), { key, resource: withoutHeaders(key), headers }, isFresh);
+  runtime.advice.missed(options, routeNameOf(options), { key, resource: withoutHeaders(key), headers }, isFresh);
 }
 
-function nameOf(options: CachedOptions): string {
+export function routeNameOf(options: CachedOptions): string {
   return handlerOf(options)?.name ?? 'a route';
 }
 

@@ -12,7 +12,7 @@ const internalProperty = /^(_|complete$|aborted$)/;
  */
 export class RequestState {
   private readonly cookies: ReadonlySet<unknown>;
-  private readonly locals: readonly unknown[] | undefined;
+  private readonly locals: ReadonlyMap<string, unknown> | undefined;
 
   constructor(
     private readonly request: object,
@@ -24,10 +24,16 @@ export class RequestState {
     this.locals = exposure === 'value' ? this.currentLocals() : undefined;
   }
 
-  /** Returns what has changed since the snapshot was taken, as the reason not to share the response. */
-  change(): 'set-cookie' | 'locals' | undefined {
-    if (this.deferredCookies().some((each) => !this.cookies.has(each))) return 'set-cookie';
-    return this.locals === undefined || isSame(this.locals, this.currentLocals()) ? undefined : 'locals';
+  hasNewCookie(): boolean {
+    return this.deferredCookies().some((each) => !this.cookies.has(each));
+  }
+
+  /** Returns the name of a value that has changed since the snapshot, such as `request.total`. */
+  changedLocal(): string | undefined {
+    const before = this.locals;
+    if (before === undefined) return undefined;
+    const now = this.currentLocals();
+    return [...now.keys(), ...before.keys()].find((name) => !Object.is(before.get(name), now.get(name)));
   }
 
   /** Session middleware and `@fastify/cookie` write `Set-Cookie` only when the response is sent. */
@@ -40,20 +46,20 @@ export class RequestState {
     return [jsonOf({ ...(session as object | undefined), cookie: undefined }), ...(cookies?.values?.() ?? [])];
   }
 
-  /** Returns the names and values of the request, of `res.locals` and of the plain objects in it, as one flat list. */
-  private currentLocals(): readonly unknown[] {
-    const locals = (Object(this.response) as Properties)['locals'] ?? {};
-    return [
-      ...Object.entries(this.request).filter(([name]) => !internalProperty.test(name)),
-      ...[locals, ...Object.values(locals).filter(isPlainData)].flatMap((each) => Object.entries(each)),
-    ].flat();
+  /** Returns the properties of the request, of `res.locals` and of the plain objects in it. */
+  private currentLocals(): ReadonlyMap<string, unknown> {
+    const found = new Map<string, unknown>();
+    for (const [name, value] of Object.entries(this.request))
+      if (!internalProperty.test(name)) found.set(`request.${name}`, value);
+    for (const [name, value] of Object.entries((Object(this.response) as Properties)['locals'] ?? {})) {
+      found.set(`res.locals.${name}`, value);
+      if (isPlainData(value))
+        for (const [inner, each] of Object.entries(value)) found.set(`res.locals.${name}.${inner}`, each);
+    }
+    return found;
   }
 }
 
 function isPlainData(value: unknown): value is object {
   return Array.isArray(value) || (value as object | null | undefined)?.constructor?.name === 'Object';
-}
-
-function isSame(before: readonly unknown[], after: readonly unknown[]): boolean {
-  return before.length === after.length && before.every((each, offset) => Object.is(each, after[offset]));
 }

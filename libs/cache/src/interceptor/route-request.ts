@@ -23,7 +23,7 @@ import { nodeRequestOf } from './node-request.js';
 import { bypassReasons, requestKey, sharedKey, type BypassReason, type RequestKey } from './request-key.js';
 import { RequestState } from './request-state.js';
 import { handlerResult, runHandler, type Exchange } from './run-handler.js';
-import { isServerFault, rejectAsHttp } from './served-errors.js';
+import { isAboutRequest, isServerFault, rejectAsHttp } from './served-errors.js';
 import { HandlerCall } from './unwrapped-handler.js';
 
 /** Marks the execution context of a request that the cache has passed on to the handler. Nest creates one per request. */
@@ -31,7 +31,7 @@ const passedOn = Symbol('passed on');
 
 /**
  * The errors that other requests must not receive, and the request that each belongs to. Either the handler set a status
- * or a header before it threw, or the error responds to the request itself, as a 304 or a 4xx does.
+ * or a header before it threw, or the error responds to the request itself.
  */
 const errorOwners = new WeakMap<object, RouteRequest>();
 
@@ -123,7 +123,7 @@ export class RouteRequest implements Exchange {
     try {
       return await runHandler(this.runtime, this, this.call.next, key);
     } catch (error) {
-      if (error instanceof Object && (this.record.changes() !== undefined || !isServerFault(error)))
+      if (error instanceof Object && (this.record.changes() !== undefined || isAboutRequest(error)))
         errorOwners.set(error, this);
       throw error;
     }

@@ -21,7 +21,7 @@ import type { LoadedResponse } from '../serving/load-result.js';
 import { loadedFrom, Versioned } from '../serving/loaded.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { nodeRequestOf } from './node-request.js';
-import { noteMiss } from './request-key.js';
+import { noteMiss, routeNameOf } from './request-key.js';
 import type { RequestState } from './request-state.js';
 import { learnVary } from './route-headers.js';
 import { HandlerCall } from './unwrapped-handler.js';
@@ -62,7 +62,7 @@ export async function runHandler(
   const statusBefore = record.status;
   const result: unknown = await lastValueFrom(handlerResult(exchange, next));
   const set = exchange.hasResponded ? undefined : record.changes();
-  const because = reasonNotToShare(exchange, { result, set, statusBefore }) ?? state.change();
+  const because = reasonNotToShare(exchange, { result, set, statusBefore }) ?? reasonInState(runtime, state, options);
   if (because !== undefined) {
     if (exchange.hasResponded) destroyBody(result);
     throw new UnshareableResponse(because, request, result, record.status);
@@ -106,6 +106,18 @@ function reasonNotToShare(
   if (record.isSent) return 'sent';
   const cacheControl = set?.headers.get('cache-control')?.toString() ?? declaredCacheControl;
   return whyUnshareable({ set, status, cacheControl, isPrivateEntry: options.scope === 'private' });
+}
+
+function reasonInState(
+  { advice }: CacheRuntime,
+  state: RequestState,
+  options: CachedOptions,
+): UnshareableReason | undefined {
+  if (state.hasNewCookie()) return 'set-cookie';
+  const local = state.changedLocal();
+  if (local === undefined) return undefined;
+  advice.changedLocal(routeNameOf(options), local);
+  return 'locals';
 }
 
 function isEmpty(result: unknown): boolean {

@@ -2,7 +2,7 @@ import { HttpException } from '@nestjs/common';
 
 import { CacheProblem } from '../problem/problem.js';
 import { CacheOverloadedError, FillTimeoutError } from '../serving/cache-errors.js';
-import { UnshareableResponse } from '../serving/response/unshareable-response.js';
+import { isCacheableStatus, UnshareableResponse } from '../serving/response/unshareable-response.js';
 
 /**
  * Whether a stale response may be served instead of this error (RFC 5861 §4). That is allowed for a 5xx status and for
@@ -11,6 +11,11 @@ import { UnshareableResponse } from '../serving/response/unshareable-response.js
 export function isServerFault(error: unknown): boolean {
   if (error instanceof UnshareableResponse) return false;
   return !(error instanceof HttpException) || error.getStatus() >= 500;
+}
+
+/** Whether the error may depend on headers that are not in the key, as a 304 or a 412 does. A 404 or a 410 does not. */
+export function isAboutRequest(error: unknown): boolean {
+  return error instanceof HttpException && error.getStatus() < 500 && !isCacheableStatus(error.getStatus());
 }
 
 export function rejectAsHttp(error: unknown): never {

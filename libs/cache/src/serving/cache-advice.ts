@@ -51,6 +51,14 @@ export class CacheAdvice {
     );
   }
 
+  changedLocal(route: string, local: string): void {
+    this.once(
+      `local ${route}`,
+      `A response of ${route} was not cached, because ${JSON.stringify(local.slice(0, 100))} changed while the handler ran. ` +
+        'A hit would not repeat that change for a template or an outer interceptor. Put the value in the result, or set it in a middleware or a guard',
+    );
+  }
+
   uncacheableMethod(route: string, method: string): void {
     this.once(
       `method ${route}`,

@@ -71,7 +71,7 @@ function directive(cacheControl: string | undefined, name: string): boolean {
  * Whether a response with this status is cacheable. A 206 depends on the range of one request, and a 304 on its
  * precondition. An error other than 404 and 410 may be gone by the next request.
  */
-function isCacheableStatus(status: number): boolean {
+export function isCacheableStatus(status: number): boolean {
   if (status === 206 || status === 304) return false;
   return (status >= 200 && status < 400) || status === 404 || status === 410;
 }
