@@ -38,6 +38,9 @@ type StartGroup = <const Setups extends readonly Setup[]>(
   setups: Setups,
 ) => Promise<{ [At in keyof Setups]: Instance }>;
 
+/** These tests need a stable leader. On a busy machine, a garbage collection or an fsync can outlast the default lease. */
+const etcdTimes = { leaseMs: 15_000 };
+
 let groups = 0;
 
 type EngineName = 'embedded Raft' | 'PostgreSQL' | 'etcd';
@@ -69,7 +72,7 @@ async function startGroup(setups: readonly Setup[], server: TestServer | undefin
       const place =
         server === undefined
           ? { members, dataDir: await temporaryFolder('job-instance-') }
-          : { members: [member], engine: engineAt(server.url) };
+          : { members: [member], engine: engineAt(server.url, server.url.startsWith('etcd') ? etcdTimes : {}) };
       return startInstance(member.url, providers, { name, nodeId: member.id, auth: 'none', ...place, ...options });
     }),
   );

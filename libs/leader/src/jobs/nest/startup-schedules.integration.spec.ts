@@ -1,7 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { Injectable, Logger } from '@nestjs/common';
 import type { Fence } from '../../group/election/election.js';
 import { OnElected } from '../../nest/decorators/leadership-hooks.decorator.js';
+import { afterTest } from '../../../test/after-test.js';
 import { onEachEngine } from '../../../test/jobs/job-instances.js';
 import { until } from '../../../test/until.js';
 import { LeaderCron } from './leader-cron.decorator.js';
@@ -86,13 +87,22 @@ class AwaitedLoop {
 onEachEngine((startGroup, engine) => {
   describe('schedules that are created at startup', () => {
     it('do not delay other jobs if the example of the manual creates 5,000 of them', async () => {
-      const [{ jobs }] = await startGroup([{ providers: [Work, Users, DigestSchedules] }]);
+      const example = DigestSchedules.prototype as unknown as { createAll(signal: AbortSignal): Promise<void> };
+      const createAll = jest.spyOn(example, 'createAll');
+      afterTest(() => createAll.mockRestore());
+      const providers = [Work, Users, DigestSchedules];
+      const [{ jobs }] = await startGroup([{ providers, limits: { deadlineMs: 30_000 } }]);
 
+      // The total time depends on the machine. Each call has a deadline, so a stall still fails the test.
+      const [leadership] = await until('the creation to start', () => createAll.mock.calls[0]);
+      await createAll.mock.results[0]?.value;
+
+      expect(leadership.aborted).toBe(false);
       await until('all schedules', async () => {
         const [digest] = await jobs.list({ name: 'digest', schedules: false });
         return digest?.schedules?.total === 5000;
       });
-    });
+    }, 180_000);
 
     if (engine !== 'PostgreSQL') return;
 
