@@ -83,7 +83,9 @@ export class MachineNetwork {
   private async build(switchAddress: string): Promise<void> {
     await run(ip as string, ['netns', 'add', this.switch]);
     await this.inSwitch('link', 'set', 'lo', 'up');
-    await this.inSwitch('link', 'add', 'bridge', 'type', 'bridge');
+    // A port that `dropPackets` has detached still passes frames for its own MAC address to the shoppers. The bridge
+    // must therefore not adopt a port's address, as it does by default, and a port must not respond to ARP requests.
+    await this.inSwitch('link', 'add', 'bridge', 'address', '02:00:00:00:00:fe', 'type', 'bridge');
     await this.inSwitch('address', 'add', `${switchAddress}/24`, 'dev', 'bridge');
     await this.inSwitch('link', 'set', 'bridge', 'up');
     for (const [index, address] of this.addresses.entries()) {
@@ -91,6 +93,7 @@ export class MachineNetwork {
       await run(ip as string, ['netns', 'add', name]);
       // Both ends of the pair are created inside namespaces, so the host's interfaces are not touched.
       await this.inSwitch('link', 'add', port(number), 'type', 'veth', 'peer', 'name', 'eth0', 'netns', name);
+      await this.inSwitch('link', 'set', port(number), 'arp', 'off');
       await this.repair(number);
       const inMachine = ['-netns', name];
       await run(ip as string, [...inMachine, 'link', 'set', 'lo', 'up']);
