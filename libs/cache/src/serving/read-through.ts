@@ -1,3 +1,5 @@
+import { AsyncResource } from 'node:async_hooks';
+
 import type { CacheKey } from '../core/cache-key.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
 import type { StoreVerdict } from '../core/coherence-rules.js';
@@ -103,6 +105,12 @@ interface ReadRequest {
   readonly isUncacheable?: boolean;
 }
 
+/** A request whose load may start later, and the async context in which it has to run, for example for nestjs-cls. */
+interface QueuedRequest {
+  readonly request: ReadRequest;
+  readonly context: AsyncResource;
+}
+
 /** `bypass` runs a load that the cache takes no part in, so it does not count towards `fillsInFlightMax`. */
 type Decision = ServeDecision<Payload> | { readonly kind: 'bypass' };
 
@@ -131,7 +139,7 @@ export class ReadThrough {
   private readonly outcomes = new Map<number, Promise<LoadOutcome>>();
   private readonly starters = new Map<number, () => void>();
   /** For each queued load, by ticket id, the request that arrived last. That request's load function will run. */
-  private readonly latest = new Map<number, ReadRequest>();
+  private readonly latest = new Map<number, QueuedRequest>();
   /** The keys of paused collections for which a load is running that has not waited for a poll. */
   private readonly unpolledLoads = new Set<CacheKey>();
 
@@ -239,7 +247,7 @@ export class ReadThrough {
         const { ticket, role, because } = decision;
         counters[detail === 'lease' ? 'passes' : detail === 'write' ? 'bypasses' : 'misses'] += 1;
         if (role === 'joins') counters.collapsed += 1;
-        if (request.since > (this.latest.get(ticket.id)?.since ?? Infinity)) this.latest.set(ticket.id, request);
+        if (request.since > (this.latest.get(ticket.id)?.request.since ?? Infinity)) this.markLatest(ticket, request);
         const outcome =
           role === 'runs'
             ? this.start(ticket, request)
@@ -431,11 +439,22 @@ export class ReadThrough {
    */
   private queue(ticket: FillTicket, request: ReadRequest): Promise<LoadOutcome> {
     const turn = new Promise<void>((resolve) => this.starters.set(ticket.id, resolve));
-    this.latest.set(ticket.id, request);
+    this.markLatest(ticket, request);
     return this.remember(
       ticket,
-      turn.then(() => this.perform(ticket, this.latest.get(ticket.id) ?? request)),
+      turn.then(() => this.performLatest(ticket)),
     );
+  }
+
+  private markLatest(ticket: FillTicket, request: ReadRequest): void {
+    this.latest.set(ticket.id, { request, context: new AsyncResource('CoherentCacheLoad') });
+  }
+
+  private performLatest(ticket: FillTicket): Promise<LoadOutcome> {
+    const latest = this.latest.get(ticket.id);
+    invariant(latest !== undefined, `load ${ticket.id} was queued for a request`);
+    this.latest.delete(ticket.id);
+    return latest.context.runInAsyncScope(() => this.perform(ticket, latest.request));
   }
 
   private remember(ticket: FillTicket, outcome: Promise<LoadOutcome>): Promise<LoadOutcome> {
@@ -444,7 +463,6 @@ export class ReadThrough {
   }
 
   private async perform(ticket: FillTicket, request: ReadRequest): Promise<LoadOutcome> {
-    this.latest.delete(ticket.id);
     try {
       const result = await loadInTime(this.runtime, ticket, request);
       // `fill` is synchronous, so no invalidation can run between its checks and the storing of the result.

@@ -119,13 +119,7 @@ const wiring = mutantsIn(
       name: 'starts a load at once that others may join until it starts',
       description: 'Requests join a load without a lease after it has already read its value.',
       rule: 'Without a lease, a request can join a load only before the load starts.',
-      edits: [
-        [
-          readThrough,
-          'turn.then(() => this.perform(ticket, this.latest.get(ticket.id) ?? request))',
-          'this.perform(ticket, request)',
-        ],
-      ],
+      edits: [[readThrough, 'turn.then(() => this.performLatest(ticket))', 'this.performLatest(ticket)']],
     },
     {
       name: 'goes on with a session that the owner has voided',
