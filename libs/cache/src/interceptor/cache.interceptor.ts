@@ -41,8 +41,9 @@ import { RouteRequest } from './route-request.js';
  * - `Cache-Control: no-store`, or `Cache-Control: private` on a route that is not private.
  * - `Vary: *`, or a `Vary` header that adds a well-known or ignored header to the route's key for the first time.
  * - The status 206, 304 or 5xx, or a 4xx status other than 404 and 410.
- * - Values that the handler put in `res.locals` or on the request, if a template or other code receives the result
- *   after this interceptor.
+ * - Values that the handler left for a template or other code that receives the result after this interceptor. The cache
+ *   inspects the request, `res.locals`, the string keys of nestjs-cls, the store of an `AsyncLocalStorage` that is a
+ *   provider, and the properties of request-scoped providers that an interceptor injects.
  * - Headers that were sent before the handler returned, by the handler itself or after a timeout.
  * - An empty body, if the method is HEAD.
  *

@@ -1,3 +1,6 @@
+import { types } from 'node:util';
+
+import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { jsonOf, type Exposure } from '../serving/response/representation.js';
 import { nodeRequestOf } from './node-request.js';
 
@@ -11,14 +14,18 @@ const internalProperty = /^(_|complete$|aborted$)/;
  * status and the headers, so a response must not be shared if its handler has changed that state.
  */
 export class RequestState {
+  private readonly request: object;
+  private readonly response: unknown;
   private readonly cookies: ReadonlySet<unknown>;
   private readonly locals: ReadonlyMap<string, unknown> | undefined;
 
   constructor(
-    private readonly request: object,
-    private readonly response: unknown,
+    private readonly runtime: Pick<CacheRuntime, 'contextsOf'>,
+    { request, response }: { readonly request: object; readonly response: unknown },
     exposure: Exposure,
   ) {
+    this.request = request;
+    this.response = response;
     this.cookies = new Set(this.deferredCookies());
     // Locals matter only if a template or other code receives the result after the cache.
     this.locals = exposure === 'value' ? this.currentLocals() : undefined;
@@ -46,20 +53,33 @@ export class RequestState {
     return [jsonOf({ ...(session as object | undefined), cookie: undefined }), ...(cookies?.values?.() ?? [])];
   }
 
-  /** Returns the properties of the request, of `res.locals` and of the plain objects in it. */
+  /** Returns the properties of the request, of `res.locals`, of the request's contexts and of the plain data in them. */
   private currentLocals(): ReadonlyMap<string, unknown> {
     const found = new Map<string, unknown>();
     for (const [name, value] of Object.entries(this.request))
       if (!internalProperty.test(name)) found.set(`request.${name}`, value);
-    for (const [name, value] of Object.entries((Object(this.response) as Properties)['locals'] ?? {})) {
-      found.set(`res.locals.${name}`, value);
-      if (isPlainData(value))
-        for (const [inner, each] of Object.entries(value)) found.set(`res.locals.${name}.${inner}`, each);
-    }
+    const locals = ['res.locals', (Object(this.response) as Properties)['locals']] as const;
+    for (const [place, context] of [locals, ...(this.runtime.contextsOf?.(this.request) ?? [])])
+      for (const [name, value] of entriesOf(context)) {
+        found.set(`${place}.${name}`, value);
+        if (isPlainData(value))
+          for (const [inner, each] of entriesOf(value)) found.set(`${place}.${name}.${inner}`, each);
+      }
     return found;
   }
 }
 
+/** Returns the entries of a map, or the own properties of an object. Getters and proxies are skipped: they may throw. */
+function entriesOf(holder: unknown): readonly (readonly [name: string, value: unknown])[] {
+  if (typeof holder !== 'object' || holder === null || types.isProxy(holder)) return [];
+  if (holder instanceof Map)
+    return [...holder].filter((entry): entry is [string, unknown] => typeof entry[0] === 'string');
+  return Object.keys(holder).map((name) => [name, Object.getOwnPropertyDescriptor(holder, name)?.value]);
+}
+
 function isPlainData(value: unknown): value is object {
-  return Array.isArray(value) || (value as object | null | undefined)?.constructor?.name === 'Object';
+  if (types.isProxy(value)) return false;
+  return (
+    Array.isArray(value) || value instanceof Map || (value as object | null | undefined)?.constructor?.name === 'Object'
+  );
 }

@@ -73,7 +73,7 @@ export class RouteRequest implements Exchange {
   }
 
   get state(): RequestState {
-    return (this.snapshot ??= new RequestState(this.request, this.response, this.exposure));
+    return (this.snapshot ??= new RequestState(this.runtime, this, this.exposure));
   }
 
   get declaredCacheControl(): string | undefined {

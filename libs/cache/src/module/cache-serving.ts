@@ -5,6 +5,7 @@ import { ResponseExposure } from '../fast-path/response-exposure.js';
 import { RouteSurvey } from '../fast-path/route-survey.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { RequestArrivals } from './request-arrivals.js';
+import { RequestContexts } from './request-contexts.js';
 import { RouteAdvice } from './route-advice.js';
 import { RouteCheck } from './route-check.js';
 
@@ -18,6 +19,7 @@ export const cacheServing = [
   RouteCheck,
   RouteAdvice,
   RequestArrivals,
+  RequestContexts,
   ResponseExposure,
   ExpressFastPath,
   FastifyRoutes,

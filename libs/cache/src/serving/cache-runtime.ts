@@ -36,6 +36,8 @@ export interface CacheRuntime {
   readonly routesCachedInnermost: Set<object>;
   /** Returns what the application can still change in this response of the route, after the cache. */
   exposureOf: (route: object, response: unknown) => Exposure;
+  /** Returns the objects in which the application's providers store values for the current request, by provider. */
+  contextsOf?: (request: object) => readonly (readonly [name: string, context: unknown])[];
   /** Whether the interceptor may return an entry's stored JSON instead of its value without changing the response. */
   acceptsJson?: (route: object, response: unknown) => boolean;
   /**
