@@ -1,4 +1,3 @@
-import { optimizeEarly } from './early-optimization.js';
 import { type HangUp, onHangUp } from './hang-up.js';
 import { retainTickObject } from './tick-object.js';
 
@@ -24,7 +23,6 @@ export const ownProcess: ProcessPort = {
   },
   onHangUp,
   starting: retainTickObject,
-  started: optimizeEarly,
   writeError: (text) => void process.stderr.write(text),
   exit: (code) => process.exit(code),
 };
