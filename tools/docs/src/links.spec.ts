@@ -1,22 +1,8 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
+import { pages, sources, workspace } from './repository-files.js';
 
-const workspace = fileURLToPath(new URL('../../../', import.meta.url));
-
-/** Lists paths recursively. Skips generated folders, in which other tests create and delete files concurrently. */
-function pathsIn(folder: string): string[] {
-  return readdirSync(join(workspace, folder), { withFileTypes: true })
-    .filter(({ name }) => !['node_modules', 'dist', 'test-results'].includes(name))
-    .flatMap((entry) => [
-      `${folder}/${entry.name}`,
-      ...(entry.isDirectory() ? pathsIn(`${folder}/${entry.name}`) : []),
-    ]);
-}
-
-const sources = [...readdirSync(workspace), ...['docs', 'apps', 'libs', 'tools'].flatMap(pathsIn)];
-const pages = sources.filter((path) => path.endsWith('.md'));
 /**
  * Matches a source path or a TypeScript file name in backticks. Paths under `test/` are skipped, because they refer to
  * the reader's own application.

@@ -38,7 +38,6 @@ if (!hasPostgres || !hasEtcd)
   function adaptCommand(line: string): string {
     const [postgres = '', etcd = ''] = servers.map(({ url }) => url);
     return line
-      .replace(/ +#.*$/, '')
       .replaceAll(/\$\(date \+%F\)|DATE/g, 'today')
       .replaceAll(/postgres:\/\/\S+/g, postgres)
       .replaceAll(/etcd:\/\/\S+/g, etcd)

@@ -1,0 +1,21 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+export const workspace: string = fileURLToPath(new URL('../../../', import.meta.url));
+
+/** Lists paths recursively. Skips generated folders, in which other tests create and delete files concurrently. */
+function pathsIn(folder: string): string[] {
+  return readdirSync(join(workspace, folder), { withFileTypes: true })
+    .filter(({ name }) => !['node_modules', 'dist', 'test-results'].includes(name))
+    .flatMap((entry) => [
+      `${folder}/${entry.name}`,
+      ...(entry.isDirectory() ? pathsIn(`${folder}/${entry.name}`) : []),
+    ]);
+}
+
+export const sources: readonly string[] = [
+  ...readdirSync(workspace),
+  ...['docs', 'apps', 'libs', 'tools'].flatMap(pathsIn),
+];
+export const pages: readonly string[] = sources.filter((path) => path.endsWith('.md'));
