@@ -9,7 +9,8 @@ import { RouteRequest } from './route-request.js';
 /**
  * Serves GET and HEAD requests for {@link Cached} routes from the {@link CoherentCache}. It runs after the guards, and
  * does not affect other routes. Bind it to a handler, to a controller or globally. It is safe to bind it more than
- * once. A cache that follows a database binds it automatically.
+ * once. If the bindings belong to different caches, the one closest to the handler serves the route. A cache that
+ * follows a database binds it automatically.
  *
  * A hit repeats the body, the status, the headers and the redirect that the handler and the interceptors after this one
  * produced. Bodies such as `null`, `''`, dates and buffers are sent exactly as they would be without the cache. A hit
@@ -79,6 +80,7 @@ export class CacheInterceptor implements NestInterceptor {
     const options = this.reflector.get<CachedOptions | undefined>(cachedMetadata, context.getHandler());
     if (options === undefined || context.getType() !== 'http') return next.handle();
     if (this.onlyRoutes?.has(options) === false) return next.handle();
+    if (this.cache.runtime.routesOfOtherCaches.get(options)?.includes(context.getClass())) return next.handle();
     const request = new RouteRequest(this.cache, this.adapterHost.httpAdapter, { context, next, options });
     if (request.isPassedOn) return request.passOn();
 

@@ -22,9 +22,13 @@ export class RouteAdvice implements OnModuleInit {
   ) {}
 
   onModuleInit(): void {
-    const { advice, routesCachedInnermost } = this.cache.runtime;
+    const { advice, routesCachedInnermost, routesOfOtherCaches } = this.cache.runtime;
     const all = this.survey.cachedRoutes();
     for (const route of all) {
+      if (route.caches.includes(this.cache) && route.caches.at(-1) !== this.cache) {
+        routesOfOtherCaches.set(route.options, [...(routesOfOtherCaches.get(route.options) ?? []), route.controller]);
+        continue;
+      }
       const method = Reflect.getMetadata(METHOD_METADATA, route.handler) as RequestMethod | undefined;
       if (method !== undefined && !cacheableMethods.includes(method)) {
         advice.uncacheableMethod(route.name, RequestMethod[method]);

@@ -34,6 +34,8 @@ export interface CacheRuntime {
    * options object.
    */
   readonly routesCachedInnermost: Set<object>;
+  /** The routes to which another cache is bound closer to the handler: their controllers, by `@Cached` options. */
+  readonly routesOfOtherCaches: Map<object, readonly object[]>;
   /** Returns what the application can still change in this response of the route, after the cache. */
   exposureOf: (route: object, response: unknown) => Exposure;
   /** Returns the objects in which the application's providers store values for the current request, by provider. */
@@ -92,6 +94,7 @@ export function createRuntime(config: CacheConfig, scheduler: Scheduler): CacheR
     misses: new WeakMap(),
     advice: new CacheAdvice(),
     routesCachedInnermost: new Set(),
+    routesOfOtherCaches: new Map(),
     exposureOf: () => 'value',
     firstHost: undefined,
     writesInFlight: 0,
