@@ -1,5 +1,5 @@
 import { CacheModule } from '@nestjs/cache-manager';
-import { Module } from '@nestjs/common';
+import { type DynamicModule, Module } from '@nestjs/common';
 import { CoherentCache, CoherentCacheModule, type CoherentCacheOptions } from '@quorumkit/cache';
 import { coherentCacheManagerOptions } from '@quorumkit/cache/cache-manager';
 import { headerNames } from '@toystore/contracts';
@@ -13,24 +13,32 @@ import { CacheLease } from './cache-lease.js';
 /** The timeout for loading a cache entry. It allows for one request to the catalog, including its retry. */
 const fillTimeoutMs = 1800;
 
-/** The coherent LRU cache. Provides `CoherentCache`, `CacheInterceptor` and, over the same entries, `CACHE_MANAGER`. */
+/** Identifies the products' `CoherentCache` outside their feature, where the class may resolve to another cache. */
+export const PRODUCT_CACHE = Symbol('PRODUCT_CACHE');
+
+const coherentCache: DynamicModule = CoherentCacheModule.forRootAsync({
+  imports: [CatalogModule],
+  inject: [frontendConfig.KEY, CatalogConnection, HmacAuthenticator, METRICS_REGISTRY],
+  useFactory: cacheOptions,
+});
+
+/**
+ * The products' LRU cache. Exports `CoherentCache`, `CacheInterceptor` and, over the same entries, `CACHE_MANAGER`. It
+ * stores only values that carry a catalog version, so other features register a cache of their own.
+ */
 @Module({
   imports: [
     CatalogModule,
-    CoherentCacheModule.forRootAsync({
-      isGlobal: true,
-      imports: [CatalogModule],
-      inject: [frontendConfig.KEY, CatalogConnection, HmacAuthenticator, METRICS_REGISTRY],
-      useFactory: cacheOptions,
-    }),
+    coherentCache,
     CacheModule.registerAsync({
-      isGlobal: true,
+      imports: [coherentCache],
       inject: [CoherentCache],
       // The private scope has its own capacity, so values stored through `CACHE_MANAGER` never evict a cached product.
       useFactory: (cache: CoherentCache) => coherentCacheManagerOptions(cache, { scope: 'private' }),
     }),
   ],
-  providers: [CacheLease],
+  providers: [CacheLease, { provide: PRODUCT_CACHE, useExisting: CoherentCache }],
+  exports: [CoherentCacheModule, CacheModule, PRODUCT_CACHE],
 })
 export class ProductCacheModule {}
 

@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { NestFactory } from '@nestjs/core';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { CoherentCache } from '@quorumkit/cache';
+import type { CoherentCache } from '@quorumkit/cache';
 import { holdLease } from '@quorumkit/cache/testing';
 import { PoolCaller } from '@quorumkit/cache/internal/testing';
 import { callOnStream, injectSigned, PipelineProbe } from '@toystore/cluster/testing';
 import { createJsonLogger, HmacAuthenticator, ServiceAdapter } from '@toystore/service';
+import { PRODUCT_CACHE } from '../cache/product-cache.module.js';
 import { publicApp } from '../testing/public-app.js';
 import { InternalModule } from './internal.module.js';
 
@@ -23,7 +24,7 @@ beforeEach(async () => {
   lines = [];
   const sink = { write: (line: string) => lines.push(line), flush: () => undefined };
   shop = await publicApp({ logger: createJsonLogger({ level: 'debug', worker: 'frontend-test', sink }) });
-  cache = shop.get(CoherentCache);
+  cache = shop.get<CoherentCache>(PRODUCT_CACHE);
   holdLease(cache);
   await cache.fetch('products/tux', async () => ({ value: 10, epoch: 1, sequence: 3 }));
   capability = { 'cache-capability': cache.runtime.capability };

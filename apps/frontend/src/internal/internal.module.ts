@@ -10,19 +10,12 @@ import {
   Readiness,
   SERVICE_SETTINGS,
 } from '@toystore/service';
+import { PRODUCT_CACHE } from '../cache/product-cache.module.js';
 import { frontendConfig } from '../config/frontend.config.js';
 import { SettingsController } from './settings.controller.js';
 
 /** The providers that the frontend's public and internal Nest applications share. */
-const shared = [
-  SERVICE_SETTINGS,
-  JsonLogger,
-  HmacAuthenticator,
-  Readiness,
-  BeforeShutdown,
-  CoherentCache,
-  frontendConfig.KEY,
-];
+const shared = [SERVICE_SETTINGS, JsonLogger, HmacAuthenticator, Readiness, BeforeShutdown, frontendConfig.KEY];
 
 /**
  * The root module of the frontend's internal port. It serves the catalog's `DELETE /cache/…`, the settings for
@@ -45,8 +38,11 @@ export class InternalModule {
     return {
       module: InternalModule,
       global: true,
-      providers: shared.map((token) => ({ provide: token, useValue: publicApp.get<unknown>(token) })),
-      exports: shared,
+      providers: [
+        ...shared.map((token) => ({ provide: token, useValue: publicApp.get<unknown>(token) })),
+        { provide: CoherentCache, useValue: publicApp.get<CoherentCache>(PRODUCT_CACHE) },
+      ],
+      exports: [...shared, CoherentCache],
     };
   }
 }

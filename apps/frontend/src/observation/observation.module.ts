@@ -2,13 +2,14 @@ import { Inject, Module, type OnModuleInit, Optional } from '@nestjs/common';
 import { CoherentCache } from '@quorumkit/cache';
 import { LeaderDirectory } from '@quorumkit/leader';
 import { OBSERVER, type Observer } from '@toystore/domain/observer';
+import { ProductCacheModule } from '../cache/product-cache.module.js';
 import { CatalogConnection } from '../catalog/catalog-connection.js';
 import { CatalogModule } from '../catalog/catalog.module.js';
 import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
 import { NominationModule } from '../nomination/nomination.module.js';
 
 /** Gives the optional `Observer`, such as the /lab dashboard, read access to the cache, order replicas and catalogs. */
-@Module({ imports: [CatalogModule, NominationModule] })
+@Module({ imports: [CatalogModule, NominationModule, ProductCacheModule] })
 export class ObservationModule implements OnModuleInit {
   constructor(
     @Inject(frontendConfig.KEY) private readonly config: FrontendConfig,

@@ -3,10 +3,11 @@ import { get, type IncomingMessage } from 'node:http';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
-import { CoherentCache } from '@quorumkit/cache';
+import type { CoherentCache } from '@quorumkit/cache';
 import { holdLease } from '@quorumkit/cache/testing';
 import { PipelineProbe } from '@toystore/cluster/testing';
 import { createJsonLogger, type LogLevel } from '@toystore/service';
+import { PRODUCT_CACHE } from '../cache/product-cache.module.js';
 import { AppModule } from '../app.module.js';
 import { watchFastPath } from '../testing/fast-path-watch.js';
 import { MemoryCatalog, publicApp } from '../testing/public-app.js';
@@ -36,7 +37,7 @@ async function start({
       configure?.(created);
     },
   });
-  const cache = application.get(CoherentCache);
+  const cache = application.get<CoherentCache>(PRODUCT_CACHE);
   holdLease(cache);
   for (const [name, price, quantity] of [
     ['tux', 25.99, 100],

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { CoherentCache } from '@quorumkit/cache';
+import type { CoherentCache } from '@quorumkit/cache';
 import { holdLease } from '@quorumkit/cache/testing';
+import { PRODUCT_CACHE } from '../cache/product-cache.module.js';
 import { MemoryCatalog, publicApp } from '../testing/public-app.js';
 
 const catalog = new MemoryCatalog()
@@ -11,7 +12,7 @@ let application: NestFastifyApplication;
 
 beforeAll(async () => {
   application = await publicApp({ catalog });
-  holdLease(application.get(CoherentCache), { epoch: catalog.epoch });
+  holdLease(application.get<CoherentCache>(PRODUCT_CACHE), { epoch: catalog.epoch });
   await application.listen(0, '127.0.0.1');
 });
 
@@ -22,7 +23,7 @@ afterAll(() => application.close());
  * because it only prevents the response from replacing a newer entry.
  */
 async function query(name: string) {
-  const slots = application.get(CoherentCache).runtime.state.values;
+  const slots = application.get<CoherentCache>(PRODUCT_CACHE).runtime.state.values;
   const peek = slots.peek.bind(slots);
   const requestsBefore = catalog.requestCount;
   const searches = { lookUps: 0, whenStoring: 0, suggestions: 0 };

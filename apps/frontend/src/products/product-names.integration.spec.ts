@@ -1,12 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { NestFactory } from '@nestjs/core';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { CoherentCache } from '@quorumkit/cache';
+import type { CoherentCache } from '@quorumkit/cache';
 import { holdLease } from '@quorumkit/cache/testing';
 import { injectSigned } from '@toystore/cluster/testing';
 import { productPath, UnexpectedAnswerError } from '@toystore/contracts';
 import { ScriptedOrderGroup } from '@toystore/domain/testing';
 import { ServiceAdapter } from '@toystore/service';
+import { PRODUCT_CACHE } from '../cache/product-cache.module.js';
 import { InternalModule } from '../internal/internal.module.js';
 import { MemoryCatalog, publicApp } from '../testing/public-app.js';
 
@@ -17,7 +18,7 @@ let internal: NestFastifyApplication;
 
 beforeAll(async () => {
   application = await publicApp({ catalog, group });
-  const cache = application.get(CoherentCache);
+  const cache = application.get<CoherentCache>(PRODUCT_CACHE);
   holdLease(cache, { epoch: catalog.epoch });
   internal = await NestFactory.create(InternalModule.alongside(application), new ServiceAdapter('internal'), {
     logger: false,
@@ -53,7 +54,7 @@ describe('a toy whose name has special characters', () => {
     const { statusCode } = await injectSigned(internal, {
       method: 'DELETE',
       url: `/cache/products/${encodeURIComponent(name)}?epoch=${catalog.epoch}&sequence=${catalog.sequence}`,
-      headers: { 'cache-capability': application.get(CoherentCache).runtime.capability },
+      headers: { 'cache-capability': application.get<CoherentCache>(PRODUCT_CACHE).runtime.capability },
     });
 
     expect(first.json()).toEqual({ data: { name, price: 1, quantity: 2 } });
@@ -93,7 +94,7 @@ describe('a request for an unknown toy whose name differs from an existing one o
 
   it('gets the plain unknown-product error from POST /orders when the lookup of a suggestion fails', async () => {
     group.play({ placements: [{ kind: 'unknown_product', detail: "There is no product 'Tux'." }] });
-    application.get(CoherentCache).clear();
+    application.get<CoherentCache>(PRODUCT_CACHE).clear();
     catalog.failure = new UnexpectedAnswerError(
       { method: 'GET', path: '/products/Tux', receiver: 'catalog' },
       { status: 500, reason: 'it failed' },

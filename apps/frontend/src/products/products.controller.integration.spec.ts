@@ -1,11 +1,12 @@
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { type Cache, CACHE_MANAGER } from '@nestjs/cache-manager';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { CoherentCache } from '@quorumkit/cache';
+import type { CoherentCache } from '@quorumkit/cache';
 import { holdLease } from '@quorumkit/cache/testing';
 import { ConnectionFailedError, UnexpectedAnswerError } from '@toystore/contracts';
+import { PRODUCT_CACHE } from '../cache/product-cache.module.js';
 import { MemoryCatalog, publicApp } from '../testing/public-app.js';
+import { SuggestionsService } from './suggestions.service.js';
 
 let catalog: MemoryCatalog;
 let application: NestFastifyApplication;
@@ -168,7 +169,7 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
   const get = (name: string, headers: Record<string, string> = {}) =>
     application.inject({ url: `/products/${name}`, headers });
 
-  beforeEach(() => holdLease(application.get(CoherentCache), { epoch: catalog.epoch }));
+  beforeEach(() => holdLease(application.get<CoherentCache>(PRODUCT_CACHE), { epoch: catalog.epoch }));
 
   it('calls the catalog once, then serves the toy from the cache', async () => {
     const first = await get('tux');
@@ -213,7 +214,7 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
     await get('tux', { 'accept-language': 'de', origin: 'https://a.example' });
     await get('tux', { 'accept-language': 'en', 'x-anything': '1' });
 
-    expect(application.get(CoherentCache).stats().keys).toEqual(['products/tux']);
+    expect(application.get<CoherentCache>(PRODUCT_CACHE).stats().keys).toEqual(['products/tux']);
   });
 
   it('evicts the least recently requested toy when the cache is full (7 entries), but evicts no toy for an unknown name', async () => {
@@ -223,8 +224,8 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
     for (let number = 0; number < 200; number++) await get(`unknown-${number}`);
 
     const held = names.slice(1).map((name) => `products/${name}`);
-    expect(application.get(CoherentCache).stats().keys).toEqual(held);
-    const manager = application.get<Cache>(CACHE_MANAGER, { strict: false });
+    expect(application.get<CoherentCache>(PRODUCT_CACHE).stats().keys).toEqual(held);
+    const manager = application.get(SuggestionsService)['cache'];
     expect(await Promise.all(held.map((key) => manager.get(key)))).toEqual(
       names.slice(1).map((name) => ({ data: { name, price: 1, quantity: 1 } })),
     );
@@ -244,11 +245,11 @@ describe('GET /products/:name while the cache’s lease is valid', () => {
   });
 
   it('caches the "did you mean" response to a misspelled name until all products are invalidated, and evicts no toy for it', async () => {
-    const cache = application.get(CoherentCache);
+    const cache = application.get<CoherentCache>(PRODUCT_CACHE);
     const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
     for (const name of names) catalog.set(name, { priceCents: 100, quantity: 1 });
     for (const name of names) await get(name);
-    const set = jest.spyOn(application.get<Cache>(CACHE_MANAGER), 'set');
+    const set = jest.spyOn(application.get(SuggestionsService)['cache'], 'set');
     const requestsBefore = catalog.requestCount;
 
     const details = [(await get('TUX')).json().detail, (await get('TUX')).json().detail];

@@ -1,3 +1,4 @@
+import { CacheKey } from '@nestjs/cache-manager';
 import { Controller, Get, Headers, Param, Query, Req, Res, UseInterceptors } from '@nestjs/common';
 import {
   ApiExcludeEndpoint,
@@ -33,12 +34,16 @@ import { ProductListQuery, ProductParams } from './product-params.js';
 import { type ProductResult, ProductsService } from './products.service.js';
 import { unknownProduct } from './unknown-product.js';
 
+/** Exempts a route from Nest's own `CacheInterceptor`, which would serve stale stock if it were bound globally. */
+const SkipNestCache = (): MethodDecorator => CacheKey(() => undefined);
+
 @ApiTags('products')
 @Controller('products')
 export class ProductsController {
   constructor(private readonly products: ProductsService) {}
 
   @Get()
+  @SkipNestCache()
   @ApiOperation({
     summary: 'List the toys in catalog order',
     description: `Every request reads from the catalog. \`ETag\` and \`If-None-Match\` make polling cheap. With \`page\`, the response has at most ${productsPerPage} toys, and the \`Link\` header names the next page, if there is one.`,
@@ -69,6 +74,7 @@ export class ProductsController {
   }
 
   @Get(':name')
+  @SkipNestCache()
   @UseInterceptors(CacheInterceptor)
   @Cached({
     key: ({ name }) => productKeyInPath(name),

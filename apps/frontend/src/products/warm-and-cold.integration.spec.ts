@@ -2,8 +2,9 @@ import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { CoherentCache } from '@quorumkit/cache';
+import type { CoherentCache } from '@quorumkit/cache';
 import { holdLease } from '@quorumkit/cache/testing';
+import { PRODUCT_CACHE } from '../cache/product-cache.module.js';
 import { watchFastPath } from '../testing/fast-path-watch.js';
 import { MemoryCatalog, publicApp } from '../testing/public-app.js';
 
@@ -18,7 +19,7 @@ let cold: NestFastifyApplication;
 
 beforeAll(async () => {
   warm = await publicApp({ catalog, configure: (application) => watchFastPath(application, () => (warmHits += 1)) });
-  holdLease(warm.get(CoherentCache), { epoch: catalog.epoch });
+  holdLease(warm.get<CoherentCache>(PRODUCT_CACHE), { epoch: catalog.epoch });
   cold = await publicApp({ catalog });
   await warm.listen(0, '127.0.0.1');
   await cold.listen(0, '127.0.0.1');
