@@ -6,6 +6,7 @@ import { staticFile, type StaticFile } from '@toystore/service/pages';
 import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
 import { describeHeaders } from './described-headers.js';
 import { describeServiceRoutes } from './service-routes.js';
+import { describeValidatedProperties } from './validated-properties.js';
 
 /**
  * The OpenAPI document of the public API. It is generated from the application's routes on the first request for it.
@@ -39,7 +40,7 @@ function documentOf(application: INestApplication, currency: string): StaticFile
   describeServiceRoutes(document);
   describeHeaders(document);
   describeOtherProblems(document);
-  rejectUnknownProperties(document);
+  describeValidatedProperties(document, application);
   return staticFile(Buffer.from(JSON.stringify(document)), 'application/json; charset=utf-8');
 }
 
@@ -48,8 +49,8 @@ function documentOf(application: INestApplication, currency: string): StaticFile
  * such as a wrong method, oversized headers or a request timeout.
  */
 function describeOtherProblems(document: OpenAPIObject): void {
-  for (const { get, post } of Object.values(document.paths)) {
-    for (const operation of [get, post]) {
+  for (const { get, post, put, patch, delete: remove } of Object.values(document.paths)) {
+    for (const operation of [get, post, put, patch, remove]) {
       if (operation === undefined) continue;
       operation.responses['default'] = {
         description: 'Any other error',
@@ -57,20 +58,4 @@ function describeOtherProblems(document: OpenAPIObject): void {
       };
     }
   }
-}
-
-/**
- * Forbids additional properties in request bodies. Responses stay open, because a later release may add fields to them
- * and existing clients must keep working.
- */
-function rejectUnknownProperties({ paths, components }: OpenAPIObject): void {
-  for (const { post } of Object.values(paths)) {
-    const { content } = (post?.requestBody ?? {}) as RequestBody;
-    const name = content?.['application/json']?.schema?.$ref?.split('/').at(-1) ?? '';
-    Object.assign(components?.schemas?.[name] ?? {}, { additionalProperties: false });
-  }
-}
-
-interface RequestBody {
-  readonly content?: Readonly<Record<string, { readonly schema?: { readonly $ref?: string } }>>;
 }
