@@ -6,7 +6,8 @@ export default [
   layers(import.meta.dirname, [
     ['clients', 'openapi'], // typed calls, and the description of their messages
     ['audit', 'cluster', 'debits', 'faults', 'lab', 'sales'], // messages between the store's processes
-    ['orders', 'products', 'problem'], // messages that shoppers see
+    ['orders', 'problem'], // messages that shoppers see
+    ['products'],
     ['validation'],
     ['interrupts', 'money', 'recording', 'routes', 'settings', 'transport', 'unreachable'],
   ]),

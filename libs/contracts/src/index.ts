@@ -2,8 +2,9 @@ export { CatalogAudit, ProductAudit } from './audit/catalog-audit.js';
 export { OrderAudit, SoldProduct } from './audit/order-audit.js';
 export { KnownFrontend, knownFrontendsMax, SettingsAudit } from './audit/settings-audit.js';
 export { addToSoldDigest, emptySoldDigest, type Sale } from './audit/sold-digest.js';
-export type { Unavailable } from './clients/read-response.js';
-export { callDeadlineMsDefault, type CallOptions } from './clients/call-sender.js';
+export type { ProblemResponse, Unavailable } from './clients/read-response.js';
+export { callDeadlineMsDefault, type CallOptions, CallSender, type Exchanged } from './clients/call-sender.js';
+export { readResult, requireSuccess, UpstreamProblemError } from './clients/read-result.js';
 export {
   type CatalogAuditResult,
   CatalogClient,
@@ -88,6 +89,13 @@ export {
   /** @deprecated Use `TrafficSettings`. */
   type TrafficSettings as TrafficWish,
 } from './lab/traffic-view.js';
+export {
+  detailsOf,
+  ProductDetails,
+  productFields,
+  productFieldVersions,
+  versionNeededByProducts,
+} from './products/product-details.js';
 export { parsePriceCents, priceCentsMax, toCents, toDecimal } from './money/price.js';
 export {
   describeKeyProblem,
@@ -250,6 +258,7 @@ export { unreachable } from './unreachable.js';
 export { fieldProblemsMax, fieldProblemsOf, parseDto, type ParsedDto, parseResponse } from './validation/parse-dto.js';
 export {
   FlagProperty,
+  FreeTextProperty,
   HexProperty,
   IntegerProperty,
   ListProperty,

@@ -14,6 +14,7 @@ export interface CallOptions {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
+/** A response, with the call that it belongs to. */
 export interface Exchanged {
   readonly response: TransportAnswer;
   readonly target: CallTarget;
@@ -35,12 +36,12 @@ export class CallSender {
     private readonly headers: Readonly<Record<string, string>> = {},
   ) {}
 
-  get(path: string, options: CallOptions): Promise<Exchanged> {
+  get(path: string, options: CallOptions = {}): Promise<Exchanged> {
     return this.send({ method: 'GET', path }, options);
   }
 
   /** @param message - A `Uint8Array` is sent unchanged. Any other value is sent as JSON. */
-  post(path: string, message: object, options: CallOptions): Promise<Exchanged> {
+  post(path: string, message: object, options: CallOptions = {}): Promise<Exchanged> {
     return message instanceof Uint8Array
       ? this.send({ method: 'POST', path, headers: bytesHeaders, body: message }, options)
       : this.send({ method: 'POST', path, headers: jsonHeaders, body: JSON.stringify(message) }, options);
@@ -48,7 +49,7 @@ export class CallSender {
 
   async send(
     { method, path, headers, body }: Omit<TransportCall, 'deadlineMs'>,
-    options: CallOptions,
+    options: CallOptions = {},
   ): Promise<Exchanged> {
     const response = await this.transport.request({
       method,

@@ -1,3 +1,4 @@
+import { productFieldVersions } from '../products/product-details.js';
 import { IntegerProperty } from '../validation/property.js';
 
 import { optionalFields } from './order-content.js';
@@ -18,7 +19,11 @@ export const logVersionWithCosts = 4;
 export const logVersionWithCorrections = 5;
 
 /** The highest log version that this release supports. */
-export const logVersionMax = Math.max(logVersionWithCorrections, ...optionalFields.map(({ since }) => since));
+export const logVersionMax = Math.max(
+  logVersionWithCorrections,
+  ...optionalFields.map(({ since }) => since),
+  ...Object.values<number>(productFieldVersions),
+);
 
 /** Whether a caller with this `Log-Version` header accepts order costs. Earlier releases reject unknown fields. */
 export function acceptsCosts(logVersionHeader: string | undefined): boolean {

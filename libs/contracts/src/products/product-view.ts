@@ -6,6 +6,8 @@ import {
   ProductNameProperty,
 } from '../validation/property.js';
 
+import { ProductDetails } from './product-details.js';
+
 export const productsMax = 10_000;
 
 /**
@@ -17,7 +19,7 @@ export const removedProductsMax = 50_000;
 export const productsPerPage = 1000;
 
 /** A product as shoppers see it. */
-export class ProductView {
+export class ProductView extends ProductDetails {
   @ProductNameProperty()
   name!: string;
 

@@ -2,10 +2,11 @@ import { IntegerProperty, ListProperty, ProductNameProperty } from '../validatio
 
 import { priceCentsMax } from '../money/price.js';
 
+import { ProductDetails } from './product-details.js';
 import { productsMax } from './product-view.js';
 
 /** One product as the catalog stores it. */
-export class StockItem {
+export class StockItem extends ProductDetails {
   @ProductNameProperty()
   name!: string;
 

@@ -110,7 +110,10 @@ export class ToyImportReport {
   @ListProperty(RepricedToy, { countMax: productsMax })
   repriced!: RepricedToy[];
 
-  @IntegerProperty({ description: 'listed toys that the catalog already has at the same price' })
+  @IntegerProperty({ min: 1, optional: true, description: 'existing toys whose optional fields change, if any' })
+  updated?: number;
+
+  @IntegerProperty({ description: 'listed toys that the catalog already has with the same values' })
   unchanged!: number;
 
   @IntegerProperty({ description: 'toys in the catalog that are not in the list; they are kept' })

@@ -8,6 +8,7 @@ import {
   type ProblemCode,
   problemTypes,
   UnexpectedAnswerError,
+  UpstreamProblemError,
 } from '@toystore/contracts';
 
 import { UnauthenticatedCallError } from '../auth/unauthenticated-call-error.js';
@@ -67,6 +68,7 @@ export function problemOf(error: unknown): ProblemError | undefined {
     });
   }
   if (error instanceof HttpException) return ofHttpException(error);
+  if (error instanceof UpstreamProblemError) return ofUpstreamProblem(error);
   if (error instanceof UnexpectedAnswerError && error.status === 401 && error.definite) {
     return new ProblemError(
       'unavailable',
@@ -98,6 +100,12 @@ export function problemOf(error: unknown): ProblemError | undefined {
         );
   }
   return ofFrameworkError(error);
+}
+
+function ofUpstreamProblem(cause: UpstreamProblemError): ProblemError {
+  const { code, status, detail, retryAfterMs, members } = cause.problem;
+  const title = typeof members['title'] === 'string' ? members['title'] : undefined;
+  return new ProblemError(code, detail, { status, title, retryAfterMs, extensions: extensionsOf(members), cause });
 }
 
 /** Keeps the exception's status and message. Only the message of a 500 is withheld, because it may be internal. */
