@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { spreadsheetCsvOptions, toDecimal, toSpreadsheetName } from '@toystore/contracts';
+import { productFields, spreadsheetCsvOptions, toDecimal, toSpreadsheetName } from '@toystore/contracts';
 import { stringify } from 'csv-stringify/sync';
 import type { ProductFigures } from '@toystore/domain/catalog';
 
@@ -8,7 +8,7 @@ const rowsPerTurnMax = 500;
 
 /** The stock as a toy list that can be edited in a spreadsheet and imported again. */
 export async function catalogCsv(products: readonly ProductFigures[]): Promise<string> {
-  let csv = stringify([['name', 'quantity', 'price']], spreadsheetCsvOptions.start);
+  let csv = stringify([['name', 'quantity', 'price', ...productFields()]], spreadsheetCsvOptions.start);
   for (let offset = 0; offset < products.length; offset += rowsPerTurnMax) {
     if (offset > 0) await setImmediate();
     csv += stringify(products.slice(offset, offset + rowsPerTurnMax).map(rowOf), spreadsheetCsvOptions.rows);
@@ -16,6 +16,11 @@ export async function catalogCsv(products: readonly ProductFigures[]): Promise<s
   return csv;
 }
 
-function rowOf({ name, current, priceCents }: ProductFigures): readonly (string | number)[] {
-  return [toSpreadsheetName(name), current, toDecimal(priceCents).toFixed(2)];
+function rowOf({ name, current, priceCents, details }: ProductFigures): readonly (string | number)[] {
+  const optional = productFields().map((field) => cellOf(details?.[field]));
+  return [toSpreadsheetName(name), current, toDecimal(priceCents).toFixed(2), ...optional];
+}
+
+function cellOf(value: string | number | boolean | undefined): string {
+  return typeof value === 'string' ? toSpreadsheetName(value) : String(value ?? '');
 }

@@ -44,22 +44,28 @@ export class ToysController {
   @HttpCode(200)
   async import(@Body() list: unknown, @Query() query: Record<string, unknown>): Promise<ToyImportReport> {
     openEpoch(this.epoch);
-    const { toys, reading } = await this.toysIn(list, query);
+    const { toys, fields, reading } = await this.toysIn(list, query);
+    const blocker = await this.importToys.upgradeBlockerFor(toys);
+    if (blocker !== undefined)
+      throw invalidList(
+        `not every catalog is known to support its optional fields (${blocker}). Start or upgrade them, or leave those columns out with --ignore.`,
+      );
     // A catalog that was deposed during the parse would compare the list with outdated products.
     if (!this.leadership.isServing) throw notLeader(this.leadership.notLeader());
     const applied = query['apply'] === 'true';
     const outcome = applied
-      ? await this.importToys.import(toys, operatorDeadline()).catch((error: unknown): ImportOutcome => {
+      ? await this.importToys.import(toys, operatorDeadline(), fields).catch((error: unknown): ImportOutcome => {
           throw toRetryableProblem('The import may not be complete; repeat it', error, this.leadership);
         })
-      : this.importToys.preview(toys);
+      : this.importToys.preview(toys, fields);
     if (outcome.kind === 'too_many')
       throw invalidList(`with it there would be ${outcome.count} toys, more than the catalog may have`);
-    const { added, repriced, unchanged, unlisted } = outcome.plan;
+    const { added, repriced, updated, unchanged, unlisted } = outcome.plan;
     return {
       applied,
       added: [...added],
       repriced: [...repriced],
+      ...(updated && { updated: updated.length }),
       unchanged,
       unlisted,
       reading: comparedWithStore(reading, this.config.currency),

@@ -1,5 +1,6 @@
-import { type ProductView, type StockItem, toDecimal } from '@toystore/contracts';
+import { detailsOf, type ProductView, type StockItem, toDecimal } from '@toystore/contracts';
 
-export function productView({ name, priceCents, quantity }: StockItem): ProductView {
-  return { name, price: toDecimal(priceCents), quantity };
+export function productView(item: StockItem): ProductView {
+  const { name, priceCents, quantity } = item;
+  return { name, price: toDecimal(priceCents), quantity, ...detailsOf(item) };
 }

@@ -6,6 +6,7 @@ import {
   CatalogClient,
   type ListCallOptions,
   productsPerPage,
+  type StockItem,
   type StockListResult,
   type StockResult,
 } from '@toystore/contracts';
@@ -24,14 +25,14 @@ import { STOREFRONT } from '../storefront/storefront.controller.js';
 
 /** An in-memory catalog. Products keep their insertion order and share one version. */
 export class MemoryCatalog {
-  private readonly products = new Map<string, { priceCents: number; quantity: number }>();
+  private readonly products = new Map<string, Omit<StockItem, 'name'>>();
   readonly epoch = 1;
   sequence = 0;
   /** If set, every request fails with this error. */
   failure: Error | undefined;
   requestCount = 0;
 
-  set(name: string, stock: { priceCents: number; quantity: number }): this {
+  set(name: string, stock: Omit<StockItem, 'name'>): this {
     this.products.set(name, stock);
     this.sequence += 1;
     return this;

@@ -1,5 +1,6 @@
 import { type RowRemark, type ToyListReading, toyListRowsReportedMax } from '@toystore/contracts';
 import { currencyCodeOf } from '../cells/price-cell.js';
+import { roleName } from '../table/list-options.js';
 import type { Role, ToyColumns } from '../table/toy-columns.js';
 
 /** Maps internal column roles to the more general names that the import report shows for them. */
@@ -20,7 +21,7 @@ interface Findings {
 export function listReading(columns: ToyColumns, { skipped, adjusted = [], currency }: Findings): ToyListReading {
   const { header, roles, only, skip } = columns;
   const usesOf = (offset: number): readonly string[] => [
-    ...[...roles].flatMap(([role, offsets]) => (offsets.includes(offset) ? [reportedAs[role] ?? role] : [])),
+    ...[...roles].flatMap(([role, offsets]) => (offsets.includes(offset) ? [reportedAs[role] ?? roleName(role)] : [])),
     ...(only.has(offset) || skip.has(offset) ? ['filter'] : []),
   ];
   const all = header.cells.map((cell, offset) => ({ cell, offset, uses: usesOf(offset) }));

@@ -1,4 +1,10 @@
-import { productsMax, type ToyListOptions, type ToyListReading } from '@toystore/contracts';
+import {
+  type ProductDetails,
+  productsMax,
+  toyListBytesMax,
+  type ToyListOptions,
+  type ToyListReading,
+} from '@toystore/contracts';
 import { parentsWithOwnStock, suspectedParents } from '../ambiguities/doubtful-parents.js';
 import { type ListOptions, readListOptions } from '../table/list-options.js';
 import { listReading } from './list-reading.js';
@@ -21,8 +27,15 @@ export interface InvalidList {
   readonly reading?: ToyListReading;
 }
 
-export type ParsedList =
-  { readonly kind: 'valid'; readonly toys: readonly Toy[]; readonly reading: ToyListReading } | InvalidList;
+interface ValidList {
+  readonly kind: 'valid';
+  readonly toys: readonly Toy[];
+  /** The optional product fields for which the list has a column. Absent if there are none. */
+  readonly fields?: readonly (keyof ProductDetails)[];
+  readonly reading: ToyListReading;
+}
+
+export type ParsedList = ValidList | InvalidList;
 
 interface ParseOptions {
   /** The encoding of the bytes. By default it is detected. */
@@ -31,6 +44,8 @@ interface ParseOptions {
 }
 
 const problemsMax = 25;
+/** An import is one log entry of at most `toyListBytesMax`, which also needs room for the rest of the command. */
+const storedBytesMax = toyListBytesMax - 4096;
 /** The row limit exceeds the product limit, because an export also has rows for images, drafts and parent products. */
 const rowsMax = 5 * productsMax;
 
@@ -82,7 +97,14 @@ function readToys(text: string, options: ListOptions): ParsedList {
     sold: selection.sold.filter(({ row }) => !unusable.has(row.line)),
   });
   if (totals.length > 0) return { kind: 'invalid', problems: shortened(totals), reading };
-  if (toys.length > 0) return { kind: 'valid', toys, reading };
+  const bytes = toys.reduce((sum, toy) => sum + Buffer.byteLength(JSON.stringify(toy)) + 1, 0);
+  if (bytes > storedBytesMax)
+    throw new ToyListError({
+      where: `the toys need ${bytes} bytes in the log`,
+      wanted: `split into lists that need at most ${storedBytesMax}`,
+    });
+  const { fields } = columns;
+  if (toys.length > 0) return { kind: 'valid', toys, ...(fields.length > 0 && { fields }), reading };
   const problem = { where: 'every row is skipped', wanted: 'a list with at least one toy for sale' };
   return { kind: 'invalid', problems: [problem], reading };
 }

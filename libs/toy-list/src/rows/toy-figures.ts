@@ -98,6 +98,12 @@ export class ToyFigures {
     return wrong(each, 'price', regular, 'a valid price after its discount and surcharge');
   }
 
+  /** Reads any other number in the list's notation. Returns undefined if the cell has none, or an ambiguous one. */
+  numberIn(cell: string): number | undefined {
+    const number = this.decimalOf(cell.replace(/^-/, ''));
+    return number && Number(`${cell.startsWith('-') ? '-' : ''}${number.whole}.${number.fraction}`);
+  }
+
   /**
    * Reads a discount or surcharge in cents, or in hundredths of a percent. A discount is subtracted whether or not it
    * has a minus sign.

@@ -1,19 +1,23 @@
-import { parseProductName, productNameLengthMax, productNameRule, type RowRemark } from '@toystore/contracts';
+import {
+  parseDto,
+  parseProductName,
+  productNameLengthMax,
+  productNameRule,
+  type RowRemark,
+  StockItem,
+} from '@toystore/contracts';
 import { identifierHeader, optionLikeHeader } from '../table/column-words.js';
 import { groupBy } from '../group-by.js';
 import type { ListOptions } from '../table/list-options.js';
 import type { ProductRow } from '../table/product-rows.js';
 import { isTotalRow } from './total-row.js';
 import { cellOf, type ToyColumns } from '../table/toy-columns.js';
+import { readDetails } from './toy-details.js';
 import type { ToyFigures } from './toy-figures.js';
 import { isTooLong, shortenedNames, toyNameOf } from './toy-name.js';
 import { type Choice, clipped, quoted, type ToyProblem } from '../toys-problem.js';
 
-export interface Toy {
-  readonly name: string;
-  readonly quantity: number;
-  readonly priceCents: number;
-}
+export type Toy = Readonly<StockItem>;
 
 export interface ToyRows {
   readonly toys: Toy[];
@@ -78,6 +82,9 @@ export function readToyRows(
       problems.push(...[quantity.problem, price.problem].filter((problem) => problem !== undefined));
     }
 
+    const toy = { name, ...sums, ...readDetails(each, columns, figures) };
+    if (problems.length === 0) problems.push(...contractProblems(toy, line));
+
     const [problem] = problems;
     if (problem !== undefined && options.skipInvalid) {
       result.skipped.push(remark(`${problem.where.replace(/^line \d+: /, '')} must be ${problem.wanted}`));
@@ -85,9 +92,8 @@ export function readToyRows(
     }
     if (name !== undefined && !lineOfName.has(name)) lineOfName.set(name, line);
     result.problems.push(...problems);
-    if (problem !== undefined || name === undefined || quantity.value === undefined || price.value === undefined)
-      continue;
-    result.toys.push({ name, quantity: quantity.value, priceCents: price.value });
+    if (problem !== undefined) continue;
+    result.toys.push(toy as Toy);
     if (text !== fullNames[offset]) result.adjusted.push(remark('its name is shortened'));
     if (each.kind === 'variant' && each.ancestors.length === 0)
       result.adjusted.push(
@@ -96,6 +102,15 @@ export function readToyRows(
     if (quantity.note !== undefined) result.adjusted.push(remark(quantity.note));
   }
   return result;
+}
+
+/** Applies the rules with which a frontend parses the catalog's responses. One invalid toy would fail the whole list. */
+function contractProblems(toy: Readonly<Record<string, unknown>>, line: number): readonly ToyProblem[] {
+  const parsed = parseDto(StockItem, toy);
+  return (parsed.ok ? [] : parsed.problems).map(({ pointer, detail }) => ({
+    where: `line ${line}: ${pointer.slice(1)} ${quoted(String(toy[pointer.slice(1)] ?? ''))}`,
+    wanted: /^(?:\w+ )?must be (.*)/.exec(detail)?.[1] ?? `valid: ${detail}`,
+  }));
 }
 
 /** Suggests columns, such as the colour, to append to toy names so that duplicate or empty names become unique. */

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { type ToyListOptionName, toyListOptions, type ToyListOptions } from '@toystore/contracts';
+import { productFields, type ToyListOptionName, toyListOptions, type ToyListOptions } from '@toystore/contracts';
 import type { DecimalMark } from '../cells/decimal-number.js';
 import { quoted, ToyListError } from '../toys-problem.js';
 
@@ -14,7 +14,13 @@ export const assignableRoles = [
   'product',
   'currency',
 ] as const;
-export type AssignableRole = (typeof assignableRoles)[number];
+export type AssignableRole = (typeof assignableRoles)[number] | `field:${string}`;
+
+/** The role of an optional product field. The prefix lets a field have the name of another role, such as `status`. */
+export const fieldRole = (field: string): AssignableRole => `field:${field}`;
+
+/** A role as options and reports spell it. */
+export const roleName = (role: string): string => role.replace(/^field:/, '');
 
 /** The options of an import after validation. Column names are resolved later, against the header. */
 export interface ListOptions {
@@ -44,8 +50,11 @@ export function readListOptions(given: ToyListOptions): ListOptions {
   const mark = last('decimal-mark', /^(?:point|comma)$/, 'point or comma');
   const longNames = last('long-names', /^(?:reject|shorten|skip)$/, 'reject, shorten or skip') ?? 'reject';
   const columns = [...new Set(given.column)].map(readAssignment);
-  const repeated = singleRoles.find((single) => columns.filter(({ role }) => role === single).length > 1);
-  if (repeated !== undefined) throw new ToyListError({ where: `--column ${repeated}=…`, wanted: 'given only once' });
+  const repeated = [...singleRoles, ...productFields().map(fieldRole)].find(
+    (single) => columns.filter(({ role }) => role === single).length > 1,
+  );
+  if (repeated !== undefined)
+    throw new ToyListError({ where: `--column ${roleName(repeated)}=…`, wanted: 'given only once' });
   return {
     columns,
     ignore: given.ignore ?? [],
@@ -60,11 +69,12 @@ export function readListOptions(given: ToyListOptions): ListOptions {
 }
 
 function readAssignment(text: string): ListOptions['columns'][number] {
-  const role = assignableRoles.find((each) => text.toLowerCase().startsWith(`${each}=`));
-  if (role !== undefined) return { role, column: text.slice(role.length + 1) };
+  const roles = [...assignableRoles, ...productFields().map(fieldRole)];
+  const role = roles.find((each) => text.toLowerCase().startsWith(`${roleName(each).toLowerCase()}=`));
+  if (role !== undefined) return { role, column: text.slice(roleName(role).length + 1) };
   throw new ToyListError({
     where: `--column ${quoted(text)}`,
-    wanted: `ROLE=COLUMN, where ROLE is one of ${assignableRoles.join(', ')}`,
+    wanted: `ROLE=COLUMN, where ROLE is one of ${roles.map(roleName).join(', ')}`,
   });
 }
 

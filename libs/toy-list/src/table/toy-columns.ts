@@ -1,3 +1,4 @@
+import { type ProductDetails, productFields } from '@toystore/contracts';
 import {
   choiceHeader,
   headersOf,
@@ -9,7 +10,7 @@ import {
 } from './column-words.js';
 import { folded } from '../cells/folded.js';
 import type { ListHeader } from './list-header.js';
-import type { AssignableRole, ListOptions } from './list-options.js';
+import { type AssignableRole, fieldRole, type ListOptions, roleName } from './list-options.js';
 import { keyIndexes, referencesIn } from './parent-references.js';
 import { withoutCurrency } from '../cells/price-cell.js';
 import { kindOf, parentColumnIn, type Row } from './product-rows.js';
@@ -30,13 +31,15 @@ export interface ToyColumns {
   readonly header: ListHeader;
   /** The column indexes for each role, such as name, price or quantity. */
   readonly roles: ReadonlyMap<Role, readonly number[]>;
+  /** The optional product fields that have a column, even an empty one. */
+  readonly fields: readonly (keyof ProductDetails)[];
   readonly only: RowFilter;
   readonly skip: RowFilter;
   /** The columns that an import option such as `--ignore` excludes or replaces. They never stop an import. */
   readonly dismissed: ReadonlySet<number>;
   /** The columns that have no value in any row. */
   readonly empty: ReadonlySet<number>;
-  /** Whether the only recognized columns are those with the exact headers `name`, `quantity` and `price`. */
+  /** Whether the only recognized columns are `fields` and those headed exactly `name`, `quantity` and `price`. */
   readonly isPlain: boolean;
 }
 
@@ -93,6 +96,13 @@ export function assignColumns(header: ListHeader, rows: readonly Row[], options:
     roles.set(role, requiredColumns(header, role, options));
     for (const offset of roles.get(role) ?? []) taken.add(offset);
   }
+  for (const field of productFields().filter((each) => !roles.has(fieldRole(each)))) {
+    const offset = header.words.findIndex((word, at) => !taken.has(at) && isSameName(word, field));
+    if (offset === -1) continue;
+    roles.set(fieldRole(field), [offset]);
+    taken.add(offset);
+  }
+  const fields = productFields().filter((field) => roles.has(fieldRole(field)));
   const kind = header.matching(kindHeader).find((offset) => values(offset).some((cell) => kindOf(cell) !== 'product'));
   if (kind !== undefined) {
     detect('kind', [kind]);
@@ -125,14 +135,19 @@ export function assignColumns(header: ListHeader, rows: readonly Row[], options:
   detect('status', header.matching(statusHeader).filter(isUnfiltered));
 
   const hasOwnHeaders = requiredRoles.every((role) => header.words[roles.get(role)?.[0] ?? -1] === role);
-  const isPlain = hasOwnHeaders && roles.size === requiredRoles.length;
-  return { header, roles, only, skip, dismissed: new Set([...ignored, ...replaced]), empty, isPlain };
+  const isPlain = hasOwnHeaders && roles.size === requiredRoles.length + fields.length;
+  return { header, roles, fields, only, skip, dismissed: new Set([...ignored, ...replaced]), empty, isPlain };
+}
+
+/** Whether a header such as `Minimum age` names a field such as `minimumAge`. */
+function isSameName(word: string, field: string): boolean {
+  return word.replace(/[ -]/g, '') === folded(field).replaceAll(' ', '');
 }
 
 function assignedByOptions(header: ListHeader, options: ListOptions): Map<Role, readonly number[]> {
   const roles = new Map<Role, readonly number[]>();
   for (const { role, column } of options.columns) {
-    const where = `--column ${quoted(`${role}=${column}`)}`;
+    const where = `--column ${quoted(`${roleName(role)}=${column}`)}`;
     const offsets = resolve(header, column, where);
     if (offsets.length > 1 && !['quantity', 'option', 'sale-price'].includes(role))
       throw new ToyListError({

@@ -40,7 +40,7 @@ export function importToys(
       // The import may have been applied: the catalog also sends 503 if it stops between commit and invalidation.
       if (result.kind === 'unavailable') return { kind: 'failed', why: result.detail, definite: false };
       const { report } = result;
-      const isEmpty = report.added.length + report.repriced.length === 0;
+      const isEmpty = report.added.length + report.repriced.length + (report.updated ?? 0) === 0;
       return { kind: 'done', result: mayBeApplied && isEmpty ? { ...report, mayBeAppliedEarlier: true } : report };
     },
   });

@@ -1,9 +1,16 @@
 import { Injectable } from '@nestjs/common';
 import { CachePublisher, wholeCollection } from '@quorumkit/cache';
 import { InjectReplicatedLog, type ReplicatedLog } from '@quorumkit/leader';
-import { productsMax } from '@toystore/contracts';
+import { productsMax, versionNeededByProducts } from '@toystore/contracts';
 import { productCollection } from '../../products/product-key.js';
-import type { ImportOutcome, InitialProduct, StockCommand, StockResult } from '../stock/stock-command.js';
+import { LogVersion } from '../../upgrade/log-version.js';
+import type {
+  ImportCommand,
+  ImportOutcome,
+  InitialProduct,
+  StockCommand,
+  StockResult,
+} from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
 
 /** Adds new toys and updates prices in a running catalog. It is safe to import the same list again at any time. */
@@ -13,11 +20,17 @@ export class ImportToys {
     private readonly machine: StockStateMachine,
     @InjectReplicatedLog('catalog') private readonly log: ReplicatedLog<StockCommand, StockResult>,
     private readonly publisher: CachePublisher,
+    private readonly logVersion?: LogVersion,
   ) {}
 
+  /** Names the catalogs that may not support the optional fields of these products. They would stop at the import. */
+  async upgradeBlockerFor(products: readonly InitialProduct[]): Promise<string | undefined> {
+    return this.logVersion?.upgradeBlockerFor(versionNeededByProducts(products) ?? 0);
+  }
+
   /** Returns what `import` would do now, without changing anything. */
-  preview(products: readonly InitialProduct[]): ImportOutcome {
-    return this.machine.ledger.planImport({ products, productsMax });
+  preview(products: readonly InitialProduct[], fields?: ImportCommand['fields']): ImportOutcome {
+    return this.machine.ledger.planImport({ products, productsMax, fields });
   }
 
   /**
@@ -25,11 +38,18 @@ export class ImportToys {
    *
    * @param deadline - The deadline of the proposal, as for `ReplicatedLog.propose`.
    */
-  async import(products: readonly InitialProduct[], deadline?: number): Promise<ImportOutcome> {
+  async import(
+    products: readonly InitialProduct[],
+    deadline?: number,
+    fields?: ImportCommand['fields'],
+  ): Promise<ImportOutcome> {
     // One request per cache invalidates all products. It is sent even if nothing changed, because an earlier attempt
     // may have ended before the caches acknowledged it.
     const { result } = await this.publisher.mutate<StockResult>(wholeCollection(productCollection), async () => {
-      const { index, result } = await this.log.propose({ kind: 'import', products, productsMax }, { deadline });
+      const { index, result } = await this.log.propose(
+        { kind: 'import', products, productsMax, fields },
+        { deadline, needs: versionNeededByProducts(products) },
+      );
       return { sequence: index, result };
     });
     if (result.kind === 'imported' || result.kind === 'too_many') return result;

@@ -1,6 +1,7 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { CachePublisher } from '@quorumkit/cache';
 import { type Fence, InjectReplicatedLog, OnElected, type ReplicatedLog } from '@quorumkit/leader';
+import { versionNeededByProducts } from '@toystore/contracts';
 import type { StockCommand, StockResult } from '../stock/stock-command.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
 import { CatalogEpoch } from './catalog-epoch.js';
@@ -52,7 +53,10 @@ export class CatalogOpening {
     }
     const isFirstStart = !this.machine.ledger.isLoaded;
     try {
-      if (isFirstStart) await this.log.propose({ kind: 'load', products: await this.initialStock.read() });
+      if (isFirstStart) {
+        const products = await this.initialStock.read();
+        await this.log.propose({ kind: 'load', products }, { needs: versionNeededByProducts(products) });
+      }
     } catch (error) {
       if (!(error instanceof InitialStockError)) throw error;
       this.settle.reject(error);

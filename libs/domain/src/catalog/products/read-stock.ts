@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { Version } from '@quorumkit/cache';
 import { productsPerPage, type StockItem } from '@toystore/contracts';
 import { CatalogEpoch } from '../opening/catalog-epoch.js';
-import type { ProductFigures } from '../stock/product-stock.js';
+import { itemOf } from '../stock/product-stock.js';
 import { StockStateMachine } from '../stock/stock-state-machine.js';
 
 /** The result of a read before the catalog has applied its log, when its local stock may be far out of date. */
@@ -44,7 +44,7 @@ export class ReadStock {
     const { ledger } = this.machine;
     const all = ledger.list();
     const listed = page === undefined ? all : all.slice((page - 1) * productsPerPage, page * productsPerPage);
-    return { kind: 'stock', products: listed.map(readOf), total: all.length, epoch, sequence: ledger.sequence };
+    return { kind: 'stock', products: listed.map(itemOf), total: all.length, epoch, sequence: ledger.sequence };
   }
 
   /** @param name - Undefined if the requested name is not a valid product name. */
@@ -57,10 +57,6 @@ export class ReadStock {
     const product = ledger.find(name);
     return product === undefined
       ? { kind: 'absent', similar: ledger.findSimilar(name), ...at }
-      : { kind: 'stock', product: readOf(product), ...at };
+      : { kind: 'stock', product: itemOf(product), ...at };
   }
-}
-
-function readOf({ name, priceCents, current }: ProductFigures): StockItem {
-  return { name, priceCents, quantity: current };
 }

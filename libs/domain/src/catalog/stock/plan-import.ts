@@ -1,12 +1,20 @@
-import type { RepricedToy } from '@toystore/contracts';
+import type { ProductDetails, RepricedToy } from '@toystore/contracts';
 import type { ProductFigures } from './product-stock.js';
 import type { InitialProduct } from './stock-command.js';
+
+interface UpdatedToy {
+  readonly name: string;
+  /** All optional fields of the product after the import. */
+  readonly details: ProductDetails;
+}
 
 /** The changes that importing a toy list would make to the existing products. */
 export interface ImportPlan {
   readonly added: readonly InitialProduct[];
   readonly repriced: readonly RepricedToy[];
-  /** The number of existing products that are in the list with their current price. */
+  /** The existing products whose optional fields change. Absent if there are none. */
+  readonly updated?: readonly UpdatedToy[];
+  /** The number of existing products that are in the list with their current values. */
   readonly unchanged: number;
   /** The number of existing products that are not in the list. They remain in the catalog. */
   readonly unlisted: number;
@@ -14,7 +22,7 @@ export interface ImportPlan {
 
 /**
  * Compares a toy list with the existing products. New products are added with their listed quantity, and existing
- * products may get a new price.
+ * products may get a new price and new values of the optional `fields`.
  *
  * An import never changes the stock of an existing product, because there may have been sales and restocks since the
  * list was written. It never removes a product, because orders for it may be in flight.
@@ -22,15 +30,26 @@ export interface ImportPlan {
 export function planImport(
   products: { readonly find: (name: string) => ProductFigures | undefined; readonly count: number },
   list: readonly InitialProduct[],
+  fields: readonly (keyof ProductDetails)[] = [],
 ): ImportPlan {
   const added: InitialProduct[] = [];
   const repriced: RepricedToy[] = [];
+  const updated: UpdatedToy[] = [];
   for (const toy of list) {
-    const there = products.find(toy.name);
-    if (there === undefined) added.push(toy);
-    else if (there.priceCents !== toy.priceCents)
-      repriced.push({ name: toy.name, fromCents: there.priceCents, toCents: toy.priceCents });
+    const { name, priceCents } = toy;
+    const existing = products.find(name);
+    if (existing === undefined) {
+      added.push(toy);
+      continue;
+    }
+    if (existing.priceCents !== priceCents)
+      repriced.push({ name, fromCents: existing.priceCents, toCents: priceCents });
+    if (fields.some((field) => existing.details?.[field] !== toy[field])) {
+      const listed = Object.fromEntries(fields.map((field) => [field, toy[field]]));
+      updated.push({ name, details: { ...existing.details, ...listed } });
+    }
   }
   const known = list.length - added.length;
-  return { added, repriced, unchanged: known - repriced.length, unlisted: products.count - known };
+  const unchanged = known - new Set([...repriced, ...updated].map(({ name }) => name)).size;
+  return { added, repriced, ...(updated.length > 0 && { updated }), unchanged, unlisted: products.count - known };
 }

@@ -1,3 +1,4 @@
+import { detailsOf, type ProductDetails, type StockItem } from '@toystore/contracts';
 import { invariant } from './invariant.js';
 import type { InitialProduct } from './stock-command.js';
 
@@ -13,10 +14,28 @@ export interface ProductFigures {
   readonly changedAt: number;
   /** Net units added by stock corrections. Absent until the first, so the state digest matches earlier releases'. */
   readonly adjusted?: number;
+  /** The optional fields. Absent if the product has none, so the state digest matches earlier releases'. */
+  readonly details?: ProductDetails;
 }
 
-export function stockOf({ name, quantity, priceCents }: InitialProduct, index: number): ProductFigures {
-  return checked({ name, priceCents, initial: quantity, restocked: 0, sold: 0, current: quantity, changedAt: index });
+export function stockOf(item: InitialProduct, index: number): ProductFigures {
+  const { name, quantity, priceCents } = item;
+  const counters = { initial: quantity, restocked: 0, sold: 0, current: quantity, changedAt: index };
+  return checked(withDetails({ name, priceCents, ...counters }, item));
+}
+
+/** The product as the catalog serves it, without its counters. */
+export function itemOf({ name, current, priceCents, details }: ProductFigures): StockItem {
+  return { name, quantity: current, priceCents, ...details };
+}
+
+/** Replaces the product's optional fields with those of `source`. */
+export function withDetails(
+  { details: _replaced, ...figures }: ProductFigures,
+  source: ProductDetails,
+): ProductFigures {
+  const details = detailsOf(source);
+  return details === undefined ? figures : { ...figures, details };
 }
 
 /**
@@ -51,12 +70,10 @@ export function adjust(product: ProductFigures, quantity: number, index: number)
  * Restores a removed product that is imported again. It keeps its earlier figures, because its earlier orders still
  * exist.
  */
-export function reinstate(
-  removed: ProductFigures,
-  { quantity, priceCents }: InitialProduct,
-  index: number,
-): ProductFigures {
-  return checked({ ...removed, priceCents, initial: removed.initial + quantity, current: quantity, changedAt: index });
+export function reinstate(removed: ProductFigures, item: InitialProduct, index: number): ProductFigures {
+  const { quantity, priceCents } = item;
+  const counters = { initial: removed.initial + quantity, current: quantity, changedAt: index };
+  return checked(withDetails({ ...removed, priceCents, ...counters }, item));
 }
 
 /**

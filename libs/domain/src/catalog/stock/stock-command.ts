@@ -1,4 +1,4 @@
-import type { KeyedOrder, SaleResult } from '@toystore/contracts';
+import type { KeyedOrder, ProductDetails, SaleResult, StockItem } from '@toystore/contracts';
 import type { VersionCommand } from '../../upgrade/log-version.js';
 import type { ImportPlan } from './plan-import.js';
 
@@ -27,11 +27,7 @@ export interface LoadCommand {
   readonly products: readonly InitialProduct[];
 }
 
-export interface InitialProduct {
-  readonly name: string;
-  readonly quantity: number;
-  readonly priceCents: number;
-}
+export type InitialProduct = Readonly<StockItem>;
 
 /**
  * A batch of stock decrements (debits) from the order service's leader in `term`. That leader will never again send a
@@ -93,6 +89,8 @@ export interface ImportCommand {
    * carries the limit, because a later release may change it.
    */
   readonly productsMax: number;
+  /** The optional fields for which the list has a column. Existing products keep their other fields. */
+  readonly fields?: readonly (keyof ProductDetails)[] | undefined;
 }
 
 /** An operator's manual change to one product. If a `set` omits the quantity or the price, that value is unchanged. */

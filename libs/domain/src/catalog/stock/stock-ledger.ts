@@ -3,7 +3,18 @@ import { planImport } from './plan-import.js';
 import { SimilarNames } from './similar-names.js';
 import { DebitMemory, type DebitRecord } from './debit-memory.js';
 import { invariant } from './invariant.js';
-import { adjust, checked, type ProductFigures, reinstate, reprice, restock, sell, stockOf } from './product-stock.js';
+import {
+  adjust,
+  checked,
+  itemOf,
+  type ProductFigures,
+  reinstate,
+  reprice,
+  restock,
+  sell,
+  stockOf,
+  withDetails,
+} from './product-stock.js';
 import type {
   CorrectCommand,
   CorrectionVerdict,
@@ -95,8 +106,8 @@ export class StockLedger {
   }
 
   /** Returns what an import would do to the current state, without changing it. */
-  planImport({ products, productsMax }: Omit<ImportCommand, 'kind'>): ImportOutcome {
-    const plan = planImport({ find: (name) => this.products.get(name), count: this.products.size }, products);
+  planImport({ products, productsMax, fields }: Omit<ImportCommand, 'kind'>): ImportOutcome {
+    const plan = planImport({ find: (name) => this.products.get(name), count: this.products.size }, products, fields);
     const count = this.products.size + plan.added.length;
     return count > productsMax ? { kind: 'too_many', count } : { kind: 'imported', plan };
   }
@@ -229,6 +240,10 @@ export class StockLedger {
       const product = this.products.get(name);
       if (product !== undefined) this.products.set(name, reprice(product, toCents));
     }
+    for (const { name, details } of result.plan.updated ?? []) {
+      const product = this.products.get(name);
+      if (product !== undefined) this.products.set(name, withDetails(product, details));
+    }
     return result;
   }
 
@@ -237,7 +252,7 @@ export class StockLedger {
     const product = this.products.get(name);
     if (product === undefined) return { kind: this.removed.has(name) ? 'removed' : 'unknown' };
     if (correction.action === 'remove' && this.removed.size >= removedMax) return { kind: 'too_many_removed' };
-    const before = { name, quantity: product.current, priceCents: product.priceCents };
+    const before = itemOf(product);
     const first = !this.hasCorrections;
     this.hasCorrections = true;
     if (correction.action === 'remove') {
@@ -248,7 +263,7 @@ export class StockLedger {
     }
     const { quantity = before.quantity, priceCents = before.priceCents } = correction;
     this.products.set(name, reprice(adjust(product, quantity, this.lastIndex), priceCents));
-    return { kind: 'corrected', before, after: { name, quantity, priceCents }, first };
+    return { kind: 'corrected', before, after: { ...before, quantity, priceCents }, first };
   }
 
   private add(product: ProductFigures): void {
