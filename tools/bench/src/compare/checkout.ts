@@ -35,7 +35,7 @@ export async function withStorePair<T>(
   });
 }
 
-async function startStoreOf(checkout: string): Promise<typeof startStore> {
+export async function startStoreOf(checkout: string): Promise<typeof startStore> {
   const lab = (await import(pathToFileURL(labLibraryOf(checkout)).href)) as { startStore: typeof startStore };
   return lab.startStore;
 }

@@ -29,6 +29,7 @@ export const budgets = {
   orders: { kind: 'at least', ratio: 0.8 },
   reads: { kind: 'at least', ratio: 0.95 },
   hits: { kind: 'at most', ratio: 1.05 },
+  experiment: { kind: 'at most', ratio: 1.2 },
   startup: { kind: 'at most', ratio: 1.5 },
   restart: { kind: 'at most', ratio: 1.5 },
   // Failover must not get slower. Its duration varies widely between leader kills, so 20 % is tolerated.

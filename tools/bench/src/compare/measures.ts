@@ -13,10 +13,11 @@ import { newFolder } from '../scratch-folder.js';
 import { whileOpen } from '../while-open.js';
 import { labMainOf, type Pair, withStorePair } from './checkout.js';
 import { budgets, type Compared, type Comparison } from './comparison.js';
+import { experiment } from './experiment.js';
 import { hits } from './hits.js';
 import { orderComparisons, sideNames } from './order-comparisons.js';
 
-export const measureNames = ['orders', 'reads', 'hits', 'startup', 'restart', 'failover'] as const;
+export const measureNames = ['orders', 'reads', 'hits', 'experiment', 'startup', 'restart', 'failover'] as const;
 export type MeasureName = (typeof measureNames)[number];
 
 export interface CompareSchedule extends Schedule {
@@ -27,7 +28,15 @@ export interface CompareSchedule extends Schedule {
 type Measure = (checkouts: Pair<string>, schedule: CompareSchedule) => Promise<Compared>;
 
 /** Each benchmark starts new processes, so its result does not depend on which other benchmarks ran. */
-export const measures: Readonly<Record<MeasureName, Measure>> = { orders, reads, hits, startup, restart, failover };
+export const measures: Readonly<Record<MeasureName, Measure>> = {
+  orders,
+  reads,
+  hits,
+  experiment,
+  startup,
+  restart,
+  failover,
+};
 
 const readConnections = 16;
 const failoverShoppers = 4;
