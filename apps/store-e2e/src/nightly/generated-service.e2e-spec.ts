@@ -1,13 +1,23 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { freePort } from '@quorumkit/leader/testing';
 import { findFreeBasePort } from '@toystore/lab';
 import { copyCheckout } from '../checkout-copy.js';
+import { namedBlock } from '../named-block.js';
 import { until } from '../store-under-test.js';
 import { workspace } from '../task-graph.js';
 
@@ -107,6 +117,61 @@ describe('a generated service [needs a POSIX shell]', () => {
       expect(await (await getToy(port)).json()).toMatchObject({ data: { name: 'tux' } });
       expect((await getToy(port, 'no-such-toy')).status).toBe(404);
     }
+  });
+});
+
+describe('the recipes of CONTRIBUTING.md [needs a POSIX shell]', () => {
+  const recipe = (name: string): string => namedBlock('../CONTRIBUTING.md', name);
+  const write = (path: string, text: string): void => {
+    mkdirSync(dirname(join(copy, path)), { recursive: true });
+    writeFileSync(join(copy, path), text);
+  };
+  const edit = (path: string, change: (text: string) => string): void =>
+    write(path, change(readFileSync(join(copy, path), 'utf8')));
+
+  it('put a service behind the frontend, and add a field to products', async () => {
+    write('libs/contracts/src/reviews/review.ts', recipe('contract'));
+    edit('libs/contracts/src/index.ts', (text) => `${text}export { Review } from './reviews/review.js';`);
+    edit(
+      'apps/sample/src/toys/toys.module.ts',
+      (text) => `import { Body, Controller, Post } from '@nestjs/common';
+      import { Review } from '@toystore/contracts';
+      @Controller('reviews') class Reviews {
+        constructor(private readonly toys: ToysService) {}
+        @Post() add(@Body() review: Review) { return this.toys.find(review.toy).then(() => review); }
+      }
+      ${text.replace('controllers: [', '$&Reviews, ')}`,
+    );
+    const setting = `reviewsUrl: baseUrl('REVIEWS_URL', { default: 'http://127.0.0.1:${ports.SAMPLE_PORT}' }),`;
+    edit('apps/frontend/src/config/frontend.config.ts', (text) =>
+      text.replace('balancedDelayMs,', '$& baseUrl,').replace('...common,', `$& ${setting}`),
+    );
+    write('apps/frontend/src/reviews/reviews.module.ts', recipe('typed-client'));
+    edit(
+      'apps/frontend/src/app.module.ts',
+      (text) =>
+        `import { ReviewsModule } from './reviews/reviews.module.js';${text.replace('StoreModule,', '$& ReviewsModule,')}`,
+    );
+    edit(
+      'libs/contracts/src/products/product-details.ts',
+      (text) => recipe('product-field') + text.slice(text.indexOf('export function')),
+    );
+    write('brands.csv', 'name,quantity,price,brand\ntux,1,25.99,Acme\n');
+    const serve = start('nx run-many -t serve');
+    await untilPrinted(serve, 'The toy store is open');
+    await untilPrinted(serve, `listening url=http://127.0.0.1:${ports.SAMPLE_PORT}`);
+    const store = `http://127.0.0.1:${ports.PORT}`;
+    const review = (toy: string) =>
+      fetch(`${store}/reviews`, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify({ toy, stars: 5 }),
+      });
+
+    expect(await (await review('tux')).json()).toEqual({ toy: 'tux', stars: 5 });
+    expect(await (await review('yeti')).json()).toMatchObject({ status: 404, detail: expect.stringContaining('yeti') });
+    await expectSuccess('node tools/lab/dist/main.js toys import brands.csv');
+    expect(await (await fetch(`${store}/products/tux`)).json()).toMatchObject({ data: { brand: 'Acme' } });
   });
 });
 
