@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { correctVariants, emptyHeartbeats } from '@toystore/teach/testing/correct-rafts';
+import { correctVariants, emptyHeartbeats, setNextIndex } from '@toystore/teach/testing/correct-rafts';
 import { manual, solutions, starterWith, type Change } from '@toystore/teach/testing/exercise';
 import { runJob } from '@toystore/teach/own-raft/sandbox/run-job';
 import { StudentFiles } from '@toystore/teach/own-raft/sandbox/student-files';
@@ -67,6 +67,9 @@ const mistakes: [mistake: string, scenario: string, promise: string, ...changes:
   ['resends entries only after a rejection', 'lost-entries-are-resent', 'Followers Catch Up', ...emptyHeartbeats, [afterReply, `${afterReply} if (!reply.success) this.replicate(peer);`]],
   ['sends each entry once, with its next heartbeat', 'lost-entries-are-resent', 'Followers Catch Up', ['this.save();\n    this.replicate();', 'this.save();'], ['entries: this.log.slice(', 'entries: this.followers.get(peer).sent === (this.followers.get(peer).sent = `${nextIndex} ${this.log.length}`) ? [] : this.log.slice(']],
   ['resends entries only until they are committed', 'lost-entries-are-resent', 'Followers Catch Up', ...emptyHeartbeats, ['!to ? []', '!to && this.commitIndex === this.log.length ? []']],
+  ['copies matchIndex from every reply', 'rejection-leaves-match-index', 'Durable Majority', ['if (reply.success) follower.matchIndex = Math.max(follower.matchIndex, reply.matchIndex)', 'follower.matchIndex = reply.matchIndex']],
+  ['raises matchIndex to the log length in a rejection', 'rejection-leaves-match-index', 'Durable Majority', ['matchIndex: this.commitIndex', 'matchIndex: this.log.length'], ['if (reply.success) follower.matchIndex', 'follower.matchIndex'], [setNextIndex, 'follower.nextIndex = reply.success ? reply.matchIndex + 1 : Math.max(1, follower.nextIndex - 1)']],
+  ['saves an erased vote just before its next election', 'vote-outlasts-stepping-down', 'One Vote a Term', ['this.currentTerm += 1;', 'if (this.followers.size > 0) { this.votedFor = null; this.save(); } this.currentTerm += 1;'], ...(correctVariants['ignores candidates while it hears a leader, and steps down without a quorum'] ?? []), ["{ this.role = 'follower'; this.resetElectionTimer(); }", "this.role = 'follower';"]],
   ['never sends entries', 'commands-are-replicated', 'Followers Catch Up', ['prevLogIndex + entriesPerMessageMax', 'prevLogIndex']],
 ];
 
@@ -100,5 +103,81 @@ describe("the scripted scenarios that grade a student's Raft implementation", ()
 
   it('match the scenario count that the documentation states', () => {
     expect(manual).toContain(`${scenarios.length} directed scenarios`);
+  });
+});
+
+// prettier-ignore
+const designs: Record<string, readonly Change[]> = {
+  'has no extensions': [],
+  'appends a no-op': [['matchIndex: 0 }]));', 'matchIndex: 0 }])); this.propose(null);']],
+  'sends one entry per message': [['entriesPerMessageMax = 32', 'entriesPerMessageMax = 1']],
+  'pipelines': [['const prevLogIndex = nextIndex - 1;', 'const prevLogIndex = nextIndex - 1; this.followers.get(peer).nextIndex = Math.min(this.log.length + 1, nextIndex + entriesPerMessageMax);']],
+  'counts copies only after a success': [['this.advanceCommitIndex();\n  }\n\n  private advance', 'if (reply.success) this.advanceCommitIndex(); } private advance']],
+  'ignores candidates after it had a leader': [
+    ['tick(): void {', "tick(): void { if (this.role === 'leader') this.heardAt = this.host.now();"],
+    [logCheck, `this.heardAt = this.host.now(); ${logCheck}`],
+    ['if (message.term > this.currentTerm)', "if (message.type === 'RequestVote' && this.role === 'follower' && this.host.now() - this.heardAt < this.host.electionTimeoutMs) return; if (message.term > this.currentTerm)"],
+  ],
+};
+
+// prettier-ignore
+const hints: Record<string, string> = {
+  'the length of the log': 'this.log.length',
+  'the index before prevLogIndex': 'Math.max(0, request.prevLogIndex - 1)',
+  'the last index that may match': 'Math.max(0, Math.min(this.log.length, request.prevLogIndex - 1))',
+  'the index before the conflicting term': 'Math.max(0, this.log.findIndex(({ term }) => term === this.termAt(request.prevLogIndex)))',
+  'the length of a log that is too short': 'request.prevLogIndex > this.log.length ? this.log.length : 0',
+};
+const hintMistakes: readonly string[] = [
+  'follower.matchIndex = reply.hint;',
+  'follower.matchIndex = reply.hint - 1;',
+  'follower.matchIndex = Math.max(follower.matchIndex, reply.hint);',
+  'follower.matchIndex = Math.max(follower.matchIndex, Math.min(this.log.length, reply.hint - 1));',
+];
+
+// prettier-ignore
+const stepDowns: [cause: string, scenario: string, event: string, ...changes: Change[]][] = [
+  ['check-quorum', 'vote-outlasts-stepping-down', 'loses contact with a quorum',
+    ["this.role = 'leader';", "this.role = 'leader'; this.electedAt = this.host.now();"],
+    [setNextIndex, `follower.repliedAt = this.host.now(); ${setNextIndex}`],
+    ['const now = this.host.now();', "const now = this.host.now(); if (this.role === 'leader' && !this.isMajority(1 + [...this.followers.values()].filter(({ repliedAt = this.electedAt }) => now - repliedAt < this.host.electionTimeoutMs).length)) { this.stepDown(); this.resetElectionTimer(); }"]],
+  ['a lost election', 'vote-outlasts-stepping-down', 'is denied by a majority',
+    ['this.currentTerm += 1;', 'this.currentTerm += 1; this.denials = new Set();'],
+    ['this.votes.add(voter);', 'this.votes.add(voter); else if (this.isMajority(this.denials.add(voter).size)) return this.stepDown();']],
+  ['an election timeout', 'vote-outlasts-stepping-down', 'times out', ['this.startElection();', "if (this.role === 'candidate') this.stepDown(); else this.startElection();"]],
+  ['AppendEntries', 'vote-outlasts-the-election', 'AppendEntries as a candidate', [followLeader, "if (this.role === 'candidate') this.stepDown(); this.resetElectionTimer();"]],
+];
+const voteMistakes: readonly string[] = [
+  'this.votedFor = null;',
+  'this.votedFor = null; this.save();',
+  'this.host.save({ currentTerm: this.currentTerm, votedFor: null, log: this.log });',
+];
+
+describe.each(Object.entries(designs))('the scripted scenarios, given a Raft that %s,', (_design, design) => {
+  it.each(Object.entries(hints))('accept %s as a hint for nextIndex, but not for matchIndex', (_meaning, hint) => {
+    const scenario = scenarios.filter(({ name }) => name === 'rejection-leaves-match-index');
+    // prettier-ignore
+    const raft = (onRejection: string): Change[] => [
+      ...design,
+      ['matchIndex: this.commitIndex };', `matchIndex: 0, rejected: request.prevLogIndex, hint: ${hint} };`],
+      [setNextIndex, `if (reply.success) follower.nextIndex = Math.max(follower.nextIndex, follower.matchIndex + 1); else { ${onRejection} follower.nextIndex = Math.max(1, Math.min(follower.nextIndex, reply.rejected, reply.hint + 1)); }`],
+    ];
+
+    expect(firstFailure(raft(''), scenario)).toBeUndefined();
+    for (const mistake of hintMistakes)
+      expect(firstFailure(raft(mistake), scenario)?.detail).toMatch(/raised its matchIndex\n.*hint: \d/);
+  });
+
+  it.each(stepDowns)('accept a step-down after %s, unless it erases the vote', (_cause, name, event, ...changes) => {
+    const scenario = scenarios.filter((each) => each.name === name);
+    const raft = (onStepDown: string): Change[] => [
+      ...design,
+      ...changes,
+      ['private adoptTerm', `stepDown() { this.role = 'follower'; ${onStepDown} } private adoptTerm`],
+    ];
+
+    expect(firstFailure(raft(''), scenario)).toBeUndefined();
+    for (const mistake of voteMistakes)
+      expect(firstFailure(raft(mistake), scenario)?.detail).toMatch(new RegExp(`erases its vote .*${event}`));
   });
 });

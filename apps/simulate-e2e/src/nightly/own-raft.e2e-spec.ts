@@ -49,7 +49,7 @@ describe('the write-your-own-Raft exercise (simulate own-raft)', () => {
       '50',
     );
 
-    expect(output).toContain('Score: 54 of 54\nNot run: 150 of the 200 schedules of stage elections, 150 of');
+    expect(output).toContain('Score: 56 of 56\nNot run: 150 of the 200 schedules of stage elections, 150 of');
     expect(output).toContain('Your Raft passed the tests that ran');
     expect(exitCode).toBe(0);
   });
@@ -92,8 +92,8 @@ describe('the grading results of the write-your-own-Raft exercise', () => {
   it('have a score of 0 out of the usual total for a file that does not compile', async () => {
     const { output } = await judge([['class Server', 'const = 1; class Server']], '--json');
 
-    expect(JSON.parse(output)).toMatchObject({ score: { passed: 0, total: 54 }, mostSpecific: { promise: 'Loads' } });
-    expect(manual).toContain('of 54');
+    expect(JSON.parse(output)).toMatchObject({ score: { passed: 0, total: 56 }, mostSpecific: { promise: 'Loads' } });
+    expect(manual).toContain('of 56');
   });
 });
 

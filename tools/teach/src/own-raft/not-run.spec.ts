@@ -14,8 +14,8 @@ function after(chosen: typeof scenarios, schedules: Partial<Record<Stage, number
 // prettier-ignore
 it.each([
   ['only the scenarios', after(scenarios, {}), 'stage calm, stage elections, stage replication'],
-  ['one scenario', after(scenarios.slice(0, 1), {}), '50 of the 51 scenarios, stage calm, stage elections, stage replication'],
-  ['one stage', after([], { elections: 200 }), '51 of the 51 scenarios, stage calm, stage replication'],
+  ['one scenario', after(scenarios.slice(0, 1), {}), '52 of the 53 scenarios, stage calm, stage elections, stage replication'],
+  ['one stage', after([], { elections: 200 }), '53 of the 53 scenarios, stage calm, stage replication'],
   ['fewer schedules', after(scenarios, { calm: 20, elections: 200, replication: 30 }), '170 of the 200 schedules of stage replication'],
 ])('the summary of the Raft exercise lists the skipped tests and does not claim that the guarantees held after a partial run: %s', (_case, notRun, missing) => {
   expect(notRunText(notRun)).toBe(`Not run: ${missing}.`);

@@ -1,6 +1,6 @@
 import type { Change } from './exercise.js';
 
-const setNextIndex = 'follower.nextIndex = Math.max(follower.matchIndex, reply.matchIndex) + 1';
+export const setNextIndex = 'follower.nextIndex = Math.max(follower.matchIndex, reply.matchIndex) + 1';
 const decrement = 'follower.nextIndex = reply.success ? follower.matchIndex + 1 : Math.max(1, follower.nextIndex - 1)';
 const unlimited: Change = ['entriesPerMessageMax = 32', 'entriesPerMessageMax = Infinity'];
 
@@ -75,6 +75,9 @@ export const correctVariants: Readonly<Record<string, readonly Change[]>> = {
   'queues all its messages until the end of a tick': [
     ['return new Server(host);', 'const queue = []; const node = new Server({ ...host, send: (to, message) => queue.push([to, message]) }); const tick = node.tick.bind(node); node.tick = () => { tick(); for (const [to, message] of queue.splice(0)) if (message.term === node.currentTerm) host.send(to, message); }; return node;'],
   ],
+  'sends one entry per message': [['entriesPerMessageMax = 32', 'entriesPerMessageMax = 1']],
+  // Committed entries are in every later leader's log, so this hint is a true match and never changes a commit.
+  "raises matchIndex to the follower's commitIndex, which a rejection reports": [['if (reply.success) follower.matchIndex', 'follower.matchIndex']],
   'counts ticks instead of reading the clock': [
     ['private electionAt = 0;', 'private electionAt = 0; ticks = 0;'],
     ['const now = this.host.now();', 'const now = 10 * ++this.ticks;'],

@@ -14,6 +14,7 @@ import {
   voteRequest,
 } from './moves.js';
 import type { Scenario } from './scenario.js';
+import { stepDowns } from './step-downs.js';
 
 /** Elects node r1, and expects it to send heartbeats to its peers as soon as it becomes the leader. */
 function expectFirstHeartbeats(group: Group): void {
@@ -237,23 +238,7 @@ export const elections: readonly Scenario[] = [
       );
     },
   },
-  {
-    name: 'vote-outlasts-the-election',
-    promise: 'One Vote a Term',
-    rule: 'A node resets votedFor only when its term rises, not when it hears from the leader or steps down (figure 2).',
-    run(group) {
-      group.startEmpty(5);
-      for (const id of ['r2', 'r3']) campaign(group, id);
-      elect(group, 'r1', 'r4', 'r5');
-      for (const voter of ['r4', 'r2']) {
-        group.request(appendRequest(group, 'r1', voter));
-        group.expect(
-          !isGrant(requestVote(group, 'r3', voter)),
-          `${voter} votes a second time in term 1 after it has heard from the leader`,
-        );
-      }
-    },
-  },
+  ...stepDowns,
   {
     name: 'higher-term-in-request',
     promise: 'Terms Are Adopted',

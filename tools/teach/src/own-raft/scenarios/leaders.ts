@@ -11,6 +11,7 @@ import {
   requestFor,
   tryToCatchUp,
 } from './moves.js';
+import { rejectionLeavesMatchIndex } from './rejection-hints.js';
 import type { Scenario } from './scenario.js';
 
 function expectUncommitted(group: Group, index: number, holders: string): void {
@@ -150,6 +151,7 @@ export const leaders: readonly Scenario[] = [
       );
     },
   },
+  rejectionLeavesMatchIndex,
   {
     name: 'divergent-logs-are-repaired',
     promise: 'Followers Catch Up',

@@ -26,6 +26,8 @@ export class Machine {
   /** Not 0, so that a timestamp field that starts at 0 means "long ago", as it does with a real clock. */
   now = 100_000;
   heardLeaderAt = -Infinity;
+  /** The last votedFor saved in each term, which a crash would have restored until a later term was saved. */
+  readonly savedVotes = new Map<number, string | null>();
   private readonly rules: NodeRules;
   private ledTerm = 0;
   private sentInCall = 0;
@@ -127,5 +129,6 @@ export class Machine {
       return { term: entry.term, command: entry.command };
     });
     this.disk = { currentTerm: state.currentTerm, votedFor: state.votedFor, log };
+    this.savedVotes.set(state.currentTerm, state.votedFor);
   }
 }

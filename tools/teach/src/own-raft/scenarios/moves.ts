@@ -5,7 +5,8 @@ import { electionTimeoutMs } from './machine.js';
 
 /** A node must start an election within two election timeouts. This limit is twice that, for tolerance. */
 export const electionStartMsMax = 4 * electionTimeoutMs;
-const exchangesMax = 60;
+/** The round trips allowed for a catch-up, in addition to those that depend on the length of the log. */
+const spareExchanges = 60;
 
 /** Lets only this node's time pass, and returns whether it has started an election. */
 export function timesOut(group: Group, id: string): boolean {
@@ -80,6 +81,8 @@ export function isSuccess(reply: Sent<AppendEntriesReply> | undefined): reply is
 
 /** Exchanges messages until the follower confirms the leader's whole log. Returns that reply without delivering it. */
 export function tryToCatchUp(group: Group, leader: string, follower: string): Sent<AppendEntriesReply> | undefined {
+  // A leader may backtrack by one entry per rejection, and then send one entry per message.
+  const exchangesMax = spareExchanges + 2 * group.node(leader).log.length;
   for (let exchange = 0; exchange < exchangesMax; exchange++) {
     const reply = group.request(appendRequest(group, leader, follower));
     if (isSuccess(reply) && reply.message.matchIndex >= group.node(leader).log.length) return reply;

@@ -86,7 +86,7 @@ export interface AppendEntriesReply {
   readonly success: boolean;
   /**
    * On success, `prevLogIndex + entries.length` of the request, because a reply does not identify its request. On
-   * failure, you may use it for your own purposes or leave it at 0.
+   * failure, you may use it for your own purposes, such as a hint for `nextIndex`, or leave it at 0.
    */
   readonly matchIndex: number;
 }
