@@ -30,7 +30,11 @@ function result(id: RequirementId, title: string, { status, detail, examples = [
 }
 
 function checkResponses(history: History): Finding {
-  const { reads, readsOmitted, orders, wrongAnswers } = history;
+  const { reads, readsOmitted, orders, wrongAnswers, lookupRouteFailure } = history;
+  if (lookupRouteFailure !== undefined) {
+    const detail = 'No lookup returned an order. The route GET /orders/:number is missing or does not work.';
+    return { status: 'failed', detail, examples: [lookupRouteFailure, ...new Set(wrongAnswers)] };
+  }
   if (wrongAnswers.length > 0) {
     const detail = `The client could not use ${counted(wrongAnswers.length, 'response')}.`;
     return { status: 'failed', detail, examples: [...new Set(wrongAnswers)] };

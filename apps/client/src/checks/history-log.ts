@@ -8,6 +8,7 @@ export class HistoryLog implements HistoryRecorder {
   private readonly reads: ReadEvent[] = [];
   private readonly orders: OrderEvent[] = [];
   private readsOmitted = 0;
+  private lastServedNumber: number | undefined;
 
   constructor(
     private readonly startMs: number,
@@ -23,6 +24,10 @@ export class HistoryLog implements HistoryRecorder {
     this.orders.push(this.sinceStart(event));
   }
 
+  served(orderNumber: number): void {
+    this.lastServedNumber = orderNumber;
+  }
+
   /** Returns the history, including the results of each shopper's final lookup of its orders in `runs`. */
   complete(runs: readonly RunReport[]): History {
     return {
@@ -31,6 +36,7 @@ export class HistoryLog implements HistoryRecorder {
       orders: this.orders,
       mismatches: runs.flatMap(({ mismatches }) => mismatches),
       unverified: runs.reduce((sum, { orders }) => sum + orders.unverified, 0),
+      lastServedNumber: this.lastServedNumber,
       wrongAnswers: runs.flatMap(({ wrongAnswers }) => wrongAnswers),
       otherOrders: [],
     };

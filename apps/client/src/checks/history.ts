@@ -59,6 +59,10 @@ export interface History {
   readonly mismatches: readonly Mismatch[];
   /** The number of acknowledged orders that the clients did not try to read back. */
   readonly unverified: number;
+  /** The number of the last order that a shopper's lookup returned. */
+  readonly lastServedNumber?: number | undefined;
+  /** An example of a failed lookup, if the store has no working route for lookups. */
+  readonly lookupRouteFailure?: string;
   readonly wrongAnswers: readonly string[];
   /** Orders that other shoppers placed or may have placed, found by looking up numbers that no test client got. */
   readonly otherOrders: readonly OtherOrder[];

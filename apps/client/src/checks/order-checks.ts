@@ -3,15 +3,18 @@ import { isPlaced } from './toy-timeline.js';
 import { counted, seconds } from './wording.js';
 
 /** Checks that every acknowledged order was read back with the toy, quantity and cost that the client recorded. */
-export function checkDurableOrders({ orders, mismatches, unverified }: History): Finding {
+export function checkDurableOrders({ orders, mismatches, unverified, lookupRouteFailure }: History): Finding {
+  if (lookupRouteFailure !== undefined)
+    return { status: 'not-checked', detail: 'Orders cannot be read back until GET /orders/:number works.' };
   const placed = orders.filter(isPlaced).length;
   const different = mismatches.filter(({ unavailable }) => unavailable !== true);
+  const unread = unverified + mismatches.length - different.length;
   if (different.length > 0) {
-    const detail = `The store lost or changed ${different.length} of ${counted(placed, 'order')}.`;
+    const others = unread > 0 ? ` Another ${unread} could not be checked.` : '';
+    const detail = `The store lost or changed ${different.length} of ${counted(placed, 'order')}.${others}`;
     return { status: 'failed', detail, examples: different.map((mismatch) => mismatch.detail) };
   }
   if (placed === 0) return { status: 'not-checked', detail: 'No order was acknowledged.' };
-  const unread = unverified + mismatches.length;
   if (unread > 0) {
     const detail = `${unread} of ${counted(placed, 'order')} could not be read back. Keep the store running until the client ends.`;
     return { status: 'not-checked', detail };

@@ -1,12 +1,14 @@
-import type { RequirementResult } from '@toystore/report';
+import type { RequirementResult, RunReport } from '@toystore/report';
 import { randomUUID } from 'node:crypto';
 import { checkHistory } from '../checks/check-history.js';
+import type { HistoryLog } from '../checks/history-log.js';
 import type { History, OtherOrder, RestockRule } from '../checks/history.js';
 import { firstOutsideOrder, numbersToLookUp } from '../checks/other-shoppers.js';
 import { readFailure } from '../session/attempt-outcome.js';
 import type { Interruption } from '../session/run-session.js';
 import type { ShopperApi } from '../store/assignment-store.js';
 import type { StoreConnection } from '../store/store-connector.js';
+import { applyDiagnosis, diagnoseLookups } from './diagnose-lookups.js';
 
 export interface CheckOptions {
   /** The connection for the requests that the checks send after the load test. `checkStore` closes it. */
@@ -20,22 +22,36 @@ const oversizeMargin = 1_000_000_000;
 const int32Max = 2 ** 31 - 1;
 const deadlineMs = 10_000;
 
-/** Checks the store's requirements against the recorded load test, and sends the extra requests that this needs. */
-export async function checkStore(recorded: History, options: CheckOptions): Promise<readonly RequirementResult[]> {
+/**
+ * Checks the store's requirements against the recorded load test, and sends the extra requests that this needs. The
+ * returned runs include what those requests revealed about failed lookups.
+ */
+export async function checkStore(
+  log: HistoryLog,
+  shopped: readonly RunReport[],
+  options: CheckOptions,
+): Promise<{ readonly runs: readonly RunReport[]; readonly requirements: readonly RequirementResult[] }> {
   const { connection, restock, interruption } = options;
   try {
+    const recorded = log.complete(shopped);
     let history = recorded;
     let results = checkHistory(history, restock);
     // Look up other shoppers' orders only if the stock looks wrong, because they serve only to explain that.
     if (results.some(({ id, examples }) => (id === 'fresh-stock' || id === 'no-overselling') && examples.length > 0))
       history = { ...history, otherOrders: await findOtherOrders(history, options) };
+    // This may place orders, so it follows the search for other shoppers' orders.
+    const probe = { store: connection.store(), isOwnStore: connection.isOwnStore(), signal: interruption.giveUp };
+    const diagnosis = await diagnoseLookups(history, probe);
+    const runs = shopped.map((run) => applyDiagnosis(run, diagnosis));
+    if (diagnosis.kind !== 'unchanged') history = { ...log.complete(runs), otherOrders: history.otherOrders };
+    if (diagnosis.kind === 'no-route') history = { ...history, lookupRouteFailure: diagnosis.example };
     // Skip the oversized test order on this project's own store, because that store may be in production.
     if (!connection.isOwnStore() && !interruption.stop.aborted) {
       const oversized = await sendOversizedOrder(history, connection.store(), interruption.stop);
       if (oversized !== undefined) history = { ...history, oversized };
     }
     if (history !== recorded) results = checkHistory(history, restock);
-    return results;
+    return { runs, requirements: results };
   } finally {
     await connection.close();
   }

@@ -14,6 +14,11 @@ const error = (code: number): PeerAnswer => ({
   status: code,
   json: { error: { code, message: 'no' } },
 });
+const raw = (status: number, body: string | Buffer): PeerAnswer => ({
+  kind: 'answer',
+  status,
+  body: Buffer.from(body),
+});
 
 /**
  * A store with only the three basic routes (get a product, place an order, get an order). It rejects query strings and
@@ -151,8 +156,10 @@ describe('runFleet (the load-testing client) against a third-party implementatio
     expect((await shop({ requests: 2 })).ok).toBe(false);
   });
 
-  it('stops verifying orders when order lookups keep failing, and does not report those orders as lost', async () => {
-    store.readsOrders = false;
+  it('stops verifying orders when the store is down, and does not report those orders as lost', async () => {
+    store.afterOrder = () => {
+      if (store.orders.length === 5) respond = () => error(500);
+    };
 
     const report = await shop({ requests: 5 });
 
@@ -179,11 +186,6 @@ describe('runFleet (the load-testing client) against a third-party implementatio
 });
 
 describe('runFleet (the load-testing client) against a store whose requests fail', () => {
-  const raw = (status: number, body: string | Buffer): PeerAnswer => ({
-    kind: 'answer',
-    status,
-    body: Buffer.from(body),
-  });
   const failOrders = (fault: () => PeerAnswer): void => {
     respond = (call) => (call.method === 'POST' ? fault() : store.respond(call));
   };
@@ -274,6 +276,68 @@ describe('runFleet (the load-testing client) against a store whose requests fail
     store.stock = stock;
 
     expect(await shop(options)).toMatchObject({ ok: true, failedRequests: [] });
+  });
+});
+
+describe('runFleet (the load-testing client) against a store whose order lookups fail', () => {
+  const reset: PeerAnswer = { kind: 'break_connection' };
+  const failLookups = (fault: PeerAnswer, isAffected: (number: number) => boolean = () => true): void => {
+    respond = (call) =>
+      call.path.startsWith('/orders/') && isAffected(Number(call.path.slice(8))) ? fault : store.respond(call);
+  };
+
+  it.each<[string, PeerAnswer, (number: number) => boolean]>([
+    ['500 for one order', error(500), (number) => number === 3],
+    ['500 for the first orders', error(500), (number) => number < 4],
+    ['503 for the last orders', error(503), (number) => number > 1],
+    ['a reset for some orders', reset, (number) => number % 2 === 0],
+    ['500 for all orders but new ones', error(500), (number) => number < 6],
+    ['404 for all orders but new ones', error(404), (number) => number < 6],
+    ['"order not found" for every order', raw(404, '{"error":"Order not found"}'), () => true],
+  ])('fails durability after %s', async (_, fault, isLost) => {
+    failLookups(fault, isLost);
+
+    const report = await shop({ requests: 6 });
+
+    expect(withStatus(report, 'failed')).toEqual(['durable-orders']);
+    expect(reportText(report)).toContain('NOT all orders match');
+  });
+
+  describe.each([1_000, 8])('with a stock of %i', (stock) => {
+    it.each<[string, PeerAnswer]>([
+      ['400', error(400)],
+      ['404', error(404)],
+      ['404 with HTML', raw(404, '<pre>Cannot GET /orders/3</pre>')],
+      ['405', raw(405, '')],
+      ['500', error(500)],
+      ['501', raw(501, 'Unsupported method')],
+      ['200 with HTML', raw(200, '<h1>Toys</h1>')],
+      ['a reset', reset],
+    ])('fails the API and does not check durability if every lookup receives %s', async (_, fault) => {
+      store.stock = stock;
+      failLookups(fault);
+
+      const report = await shop({ requests: 10 });
+
+      expect(withStatus(report, 'failed')).toEqual(['valid-responses']);
+      expect(withStatus(report, 'not-checked')).toContain('durable-orders');
+      expect(reportText(report)).toContain('GET /orders/:number is missing');
+      expect(reportText(report)).not.toMatch(/lost|NOT all|does not have/);
+    });
+  });
+
+  it.each([0, 2])('fails nothing after an outage of any length that begins at lookup %i', async (first) => {
+    for (const length of [4, 8, 9, 10, 11, 12, Infinity]) {
+      store = new LabStore();
+      let failed = 0;
+      respond = (call) => {
+        if (failed === length || (failed === 0 && call.path !== `/orders/${first}`)) return store.respond(call);
+        failed += 1;
+        return error(500);
+      };
+
+      expect([length, withStatus(await shop({ requests: 5 }), 'failed')]).toEqual([length, []]);
+    }
   });
 });
 

@@ -1,8 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { LoopbackPeer } from '@toystore/contracts/testing';
+import { fleetPage } from '@toystore/report';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { reportText } from '../report/report-text.js';
 import { FakeStore, problem } from '../testing/fake-store.js';
 import { runFleet } from './run-fleet.js';
 
@@ -49,6 +51,23 @@ describe('runFleet (the load-testing client)', () => {
       [1, 30, 30],
     ]);
     expect(report.runs[1]?.latency).toMatchObject({ query: { count: 30 }, order: { count: 15 } });
+  });
+
+  it('reports the latency of order lookups', async () => {
+    const report = await runFleet({ url, clients: 1, requests: 20, probs: [0, 1], seed: 1 });
+
+    expect(report.runs.map(({ latency }) => latency.lookup?.count)).toEqual([0, 20]);
+    expect(reportText(report)).toMatch(/lookups +p50.*\n +1 +20 +\d/);
+    expect(fleetPage(report)).toContain('Order lookups');
+  });
+
+  it.each([
+    [[0], false],
+    [[0, 1], true],
+  ])('warns about the warm-up only in a sweep: %j', async (probs, warns) => {
+    const report = await runFleet({ url, clients: 1, requests: 1, probs, seed: 1 });
+
+    expect([reportText(report), fleetPage(report)].map((text) => text.includes('warm-up'))).toEqual([warns, warns]);
   });
 
   it('stops at its time limit, with all orders verified', async () => {

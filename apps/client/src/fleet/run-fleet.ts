@@ -10,11 +10,19 @@ import { MemoryOrderRecords, type OrderRecords } from '../records/order-records.
 import { LatencyRecorder } from '../report/latency.js';
 import { summarizeRun } from '../report/summarize-run.js';
 import { retryPolicyDefault, type RetryPolicy } from '../session/retry-policy.js';
-import { type Interruption, runSession, type SessionClock, type SessionReport } from '../session/run-session.js';
+import {
+  type Interruption,
+  runSession,
+  type SessionClock,
+  type SessionObserver,
+  type SessionReport,
+} from '../session/run-session.js';
 import { FailureWatch } from '../store/failure-watch.js';
 import { StoreConnector } from '../store/store-connector.js';
 import { checkStore } from './check-store.js';
 import { TimedInterruption } from './interruption.js';
+
+type RequestKind = keyof RunReport['latency'];
 
 export interface FleetOptions {
   /**
@@ -45,6 +53,8 @@ export interface FleetOptions {
   readonly retry?: RetryPolicy;
   /** Called whenever a client has completed a product query and its optional order. */
   readonly onVisit?: () => void;
+  /** Called with every latency that the report summarizes, so that a caller can combine several runs. */
+  readonly onLatency?: (kind: 'query' | 'order' | 'lookup', latencyMs: number) => void;
   /** Called as soon as the first request has failed. The report lists all failures. */
   readonly onFirstFailure?: (failure: FailedRequest) => void;
   /**
@@ -93,13 +103,13 @@ export async function runFleet(options: FleetOptions): Promise<FleetReport> {
   });
   const history = new HistoryLog(systemClock.now());
   const failures = new FailureWatch(options.onFirstFailure);
-  const runs: RunReport[] = [];
+  const shopped: RunReport[] = [];
   try {
     for (const [part, prob] of probs.entries()) {
       if (part > 0 && interruption.stop.aborted) break;
-      runs.push(await runOne(options, { part, prob, interruption, connector, history, failures }));
+      shopped.push(await runOne(options, { part, prob, interruption, connector, history, failures }));
     }
-    const requirements = await checkStore(history.complete(runs), {
+    const { runs, requirements } = await checkStore(history, shopped, {
       connection: connector.connect(urlsOf(options)[0], 'checker'),
       restock: options.restock ?? { kind: 'sold-out' },
       interruption,
@@ -127,14 +137,13 @@ async function runOne(
 ): Promise<RunReport> {
   const { prob } = run;
   const { clients, requests } = options;
-  const query = new LatencyRecorder();
-  const order = new LatencyRecorder();
+  const latency = { query: new LatencyRecorder(), order: new LatencyRecorder(), lookup: new LatencyRecorder() };
   const startMs = systemClock.now();
   const course = new CourseRecorder(sinceEpoch(startMs));
   const closesAtMs = startMs + (options.seconds ?? Infinity) * 1_000;
   const ends = await Promise.allSettled(
     Array.from({ length: clients }, (_, client) =>
-      runClient(options, { ...run, number: client + 1, query, order, course, closesAtMs }),
+      runClient(options, { ...run, number: client + 1, latency, course, closesAtMs }),
     ),
   );
   // Errors are thrown only after all simulated shoppers have finished, so that one that failed to start does not
@@ -149,7 +158,7 @@ async function runOne(
       prob,
       clients,
       requests,
-      latency: { query: query.summary(), order: order.summary() },
+      latency: { query: latency.query.summary(), order: latency.order.summary(), lookup: latency.lookup.summary() },
       course: course.course(),
       elapsedMs,
     },
@@ -165,15 +174,14 @@ interface ClientRun {
   readonly history: HistoryLog;
   readonly failures: FailureWatch;
   readonly number: number;
-  readonly query: LatencyRecorder;
-  readonly order: LatencyRecorder;
+  readonly latency: Readonly<Record<RequestKind, LatencyRecorder>>;
   readonly course: CourseRecorder;
   readonly closesAtMs: number;
 }
 
 async function runClient(
   options: FleetOptions,
-  { part, prob, interruption, connector, history, failures, number, query, order, course, closesAtMs }: ClientRun,
+  { part, prob, interruption, connector, history, failures, number, latency, course, closesAtMs }: ClientRun,
 ): Promise<SessionReport> {
   const client = `client-${number}`;
   const urls = urlsOf(options);
@@ -189,14 +197,22 @@ async function runClient(
       prob,
       products: products ?? [],
     });
-    const observer = {
+    const record = (kind: RequestKind, ms: number): void => {
+      latency[kind].record(ms);
+      options.onLatency?.(kind, ms);
+    };
+    const observer: SessionObserver = {
       queried: (ms: number) => {
-        query.record(ms);
+        record('query', ms);
         course.queried(sinceEpoch(systemClock.now()), ms);
       },
       ordered: (ms: number, outcome: string) => {
-        order.record(ms);
+        record('order', ms);
         if (outcome === 'placed') course.placed(sinceEpoch(systemClock.now()), ms);
+      },
+      lookedUp: (ms, order) => {
+        record('lookup', ms);
+        history.served(order.number);
       },
       visited: () => options.onVisit?.(),
     };

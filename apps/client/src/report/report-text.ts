@@ -6,6 +6,7 @@ import {
   type RunReport,
   sampleRule,
   shownPercentile,
+  sweepWarning,
   tooFewSamples,
   verdict,
 } from '@toystore/report';
@@ -52,6 +53,10 @@ export function reportText(report: FleetReport): string {
     String(run.mismatches.length + run.wrongAnswers.length),
   ]);
   const { runs, failedRequests = [] } = report;
+  const lookups = runs.flatMap(({ prob, latency: { lookup } }) =>
+    lookup === undefined || lookup.count === 0 ? [] : [[String(prob), ...latencyCells(lookup)]],
+  );
+  const warning = sweepWarning(report);
   const problems = [
     ...runs.flatMap(({ mismatches }) => mismatches.map(({ client, detail }) => `  ${client}: ${detail}`)),
     // `failedRequests` already includes the invalid responses, so they are listed here only if it is empty.
@@ -62,7 +67,11 @@ export function reportText(report: FleetReport): string {
   );
   return [
     ...alignColumns([head, ...rows]),
-    ...(rows.flat().includes(tooFewMark) ? [`${tooFewMark} Too few samples. ${sampleRule}`] : []),
+    ...(lookups.length > 0
+      ? ['', ...alignColumns([['prob', 'lookups', 'p50', 'p95', 'p99', 'max ms'], ...lookups])]
+      : []),
+    ...([...rows, ...lookups].flat().includes(tooFewMark) ? [`${tooFewMark} Too few samples. ${sampleRule}`] : []),
+    ...(warning === undefined ? [] : [warning]),
     ...firstOf(problems, problemsShownMax),
     ...runs.flatMap(unresolvedLines),
     ...(failures.length > 0 ? ['', 'Failed requests, the earliest first:'] : []),

@@ -60,6 +60,32 @@ const stopsAt = (stop: AbortController, product: string): Visit => ({
 });
 
 describe('runSession (one simulated shopper)', () => {
+  it('stops verifying after a minute of failed lookups, even if they are not consecutive', async () => {
+    const store = new FakeStore();
+    const transport = new MemoryTransport((call) =>
+      /^\/orders\/[024]/.test(call.path) ? problem(503, 'unavailable') : store.respond(call),
+    );
+    const ignore = (): void => undefined;
+
+    const report = await runSession(
+      {
+        store: new StoreClient(transport),
+        records: new MemoryOrderRecords(),
+        clock: new FakeClock(),
+        observer: { queried: ignore, ordered: ignore, visited: ignore },
+        newKey: () => `key-${store.orders.length}`,
+      },
+      {
+        client: 'client-1',
+        visits: Array.from({ length: 5 }, () => buy('tux')),
+        retry: { retriesMax: 1, retryDelayMs: 30_000 },
+        readBackFailuresMax: 2,
+      },
+    );
+
+    expect(report).toMatchObject({ mismatches: [{ number: 0 }, { number: 2 }], unverified: 2 });
+  });
+
   it('queries each product, places the planned orders and reads them back', async () => {
     const store = new FakeStore();
 

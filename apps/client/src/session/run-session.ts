@@ -20,6 +20,8 @@ export interface SessionObserver {
   queried(latencyMs: number): void;
   /** Called when an order's last attempt has ended. The latency includes retries. */
   ordered(latencyMs: number, outcome: OrderConclusion['kind']): void;
+  /** Called when a lookup has returned an order. The latency includes retries. */
+  lookedUp?(latencyMs: number, order: AcknowledgedOrder): void;
   /** Called after each product query and its optional order. */
   visited(): void;
 }
@@ -54,7 +56,10 @@ export interface SessionOptions {
   readonly idempotencyKeys?: boolean;
   /** The pause after each visit (a product query and its optional order), in ms. Default 0. */
   readonly pauseMs?: number;
-  /** The shopper stops verifying its orders after this many in a row were unavailable. Default: no limit. */
+  /**
+   * The shopper stops verifying its orders after this many in a row were unavailable, or after it has spent a minute on
+   * unavailable orders. By default, neither limit applies.
+   */
   readonly readBackFailuresMax?: number;
 }
 
@@ -82,6 +87,7 @@ export interface SessionReport extends OrderCounts {
 }
 
 const tryDeadlineMsDefault = 15_000;
+const failedReadBackMsMax = 60_000;
 
 /**
  * Runs one simulated shopper. The shopper resends the orders that an earlier run left pending, and then queries and
@@ -98,6 +104,7 @@ class Session {
   private readonly idempotencyKeys: boolean;
   private readonly interruption: Interruption | undefined;
   private readBackFailures = 0;
+  private failedReadBackMs = 0;
   private readonly placed: AcknowledgedOrder[] = [];
   private readonly mismatches: Mismatch[] = [];
   private readonly wrongAnswers: string[] = [];
@@ -149,6 +156,12 @@ class Session {
 
   private get isGivenUp(): boolean {
     return this.interruption?.giveUp.aborted === true;
+  }
+
+  private get isReadBackAbandoned(): boolean {
+    const { readBackFailuresMax } = this.options;
+    if (readBackFailuresMax === undefined) return false;
+    return this.readBackFailures >= readBackFailuresMax || this.failedReadBackMs >= failedReadBackMsMax;
   }
 
   private callOptions(signal: AbortSignal | undefined): CallOptions {
@@ -271,8 +284,9 @@ class Session {
   }
 
   private async check(order: AcknowledgedOrder): Promise<void> {
+    const startMs = this.ports.clock.now();
     const response =
-      this.isGivenUp || this.readBackFailures >= (this.options.readBackFailuresMax ?? Infinity)
+      this.isGivenUp || this.isReadBackAbandoned
         ? undefined
         : await this.query(
             (options) => this.ports.store.order(order.number, { ...options, include: 'cost' }),
@@ -282,9 +296,12 @@ class Session {
       this.counts.unverified += 1;
       return;
     }
+    const latencyMs = this.ports.clock.now() - startMs;
+    if (response.kind === 'order') this.ports.observer.lookedUp?.(latencyMs, order);
     const detail = compareWithRecord(order, response);
     const unavailable = response.kind === 'unavailable';
     this.readBackFailures = unavailable ? this.readBackFailures + 1 : 0;
+    if (unavailable) this.failedReadBackMs += latencyMs;
     if (detail === undefined) return;
     this.mismatches.push({
       client: this.options.client,

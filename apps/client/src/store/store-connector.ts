@@ -3,7 +3,6 @@ import {
   headerNames,
   productPath,
   StoreClient,
-  UndiciTransport,
   UnexpectedAnswerError,
 } from '@toystore/contracts';
 import { randomUUID } from 'node:crypto';
@@ -14,6 +13,7 @@ import { AssignmentStore, type KeepAlive, type ShopperApi } from './assignment-s
 import type { Failure } from './failure-log.js';
 import type { FailureWatch } from './failure-watch.js';
 import { RecordingTransport } from './recording-transport.js';
+import { ShopperTransport } from './shopper-transport.js';
 import { StoreUnreachableError } from './store-unreachable-error.js';
 
 export interface ConnectorOptions {
@@ -80,9 +80,7 @@ export class StoreConnector {
 
   /** Creates one shopper's connection. If `failures` is given, it records the failed requests of its `store()`. */
   connect(url: string, client: string, failures?: FailureWatch): StoreConnection {
-    const transport = new RecordingTransport(
-      new UndiciTransport({ baseUrl: url, connections: 1, receiver: 'the store' }),
-    );
+    const transport = new RecordingTransport(new ShopperTransport(url));
     const sessionId = `${client}-${randomUUID().slice(0, 8)}`;
     const own = new StoreClient(transport, { sessionId });
     const other = new AssignmentStore(transport, this.keepAlive);

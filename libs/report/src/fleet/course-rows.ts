@@ -26,6 +26,12 @@ export function courseRows(runs: readonly RunReport[]): readonly TimelineRow[] {
     },
     { kind: 'bars', label: 'slowest order, ms', tone: 'peak', bars: bars(({ slowestOrderMs }) => slowestOrderMs) },
     { kind: 'bars', label: 'slowest query, ms', tone: 'peak', bars: bars(({ slowestQueryMs }) => slowestQueryMs) },
+    {
+      kind: 'bars',
+      label: 'queries/s',
+      tone: 'bar',
+      bars: bars(({ queries }, sliceMs) => (queries * secondMs) / sliceMs),
+    },
   ];
 }
 

@@ -1,12 +1,14 @@
 import { timeline } from '../chart/timeline.js';
 import { markup, type Markup } from '../page/markup.js';
 import { page, section } from '../page/page.js';
+import { backToBack } from './back-to-back.js';
 import { courseParts, courseRows, secondsOf } from './course-rows.js';
 import { describeFailedRequest, type FailedRequest } from './failed-request.js';
 import type { FleetReport, RunReport } from './fleet-report.js';
 import { latencyCharts, latencyTable } from './latency-charts.js';
 import type { RequirementResult } from './requirement-result.js';
 import { sampleRule } from './sample-size.js';
+import { sweepWarning } from './sweep-warning.js';
 import { verdict } from './verdict.js';
 
 const problemsShownMax = 200;
@@ -17,6 +19,8 @@ export function fleetPage(report: FleetReport): string {
   // `failedRequests` already includes the invalid responses (`wrongAnswers`), so avoid listing them twice.
   const ungrouped = failedRequests.length > 0 ? runs.map((run) => ({ ...run, wrongAnswers: [] })) : runs;
   const series = [{ circumstance: '', runs }];
+  const warning = sweepWarning(report);
+  const joined = backToBack(runs).runs;
   return page({
     title: 'What the shoppers noticed',
     lead: markup`<p class="verdict ${ok ? 'good' : 'bad'}">${verdict(report)}</p>${problems(ungrouped)}
@@ -27,6 +31,7 @@ export function fleetPage(report: FleetReport): string {
       section(
         'Latency',
         markup`<p>p50 is the median latency. 1% of the requests took longer than p99. ${sampleRule}</p>
+${warning === undefined ? undefined : markup`<p class="verdict warning">${warning}</p>`}
 ${runs.length > 1 ? markup`<div class="charts">${latencyCharts(series)}</div>` : undefined}${latencyTable(series)}`,
       ),
       ...(runs.length === 0
@@ -35,11 +40,11 @@ ${runs.length > 1 ? markup`<div class="charts">${latencyCharts(series)}</div>` :
             section(
               'Timeline',
               timeline({
-                title: 'Order throughput and maximum latency',
-                note: 'The numbers along the top are the share of queries that were followed by an order.',
-                seconds: secondsOf(runs),
-                rows: courseRows(runs),
-                parts: courseParts(runs),
+                title: 'Throughput and maximum latency',
+                note: 'The numbers along the top are the share of queries that were followed by an order. The time in which shoppers only verify their orders is left out.',
+                seconds: secondsOf(joined),
+                rows: courseRows(joined),
+                parts: courseParts(joined),
               }),
             ),
           ]),

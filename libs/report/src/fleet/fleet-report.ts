@@ -46,13 +46,18 @@ export interface RunReport {
     readonly unknown?: number;
     /** Orders whose outcome was unknown after an earlier load test, and which this load test resolved. */
     readonly resumed: number;
-    /** Placed orders that were not verified, because the run was interrupted or the store stayed down. */
+    /** Placed orders that were not verified, because the run was interrupted or lookups kept failing. */
     readonly unverified: number;
   };
   readonly retries: number;
   readonly mismatches: readonly Mismatch[];
   readonly wrongAnswers: readonly string[];
-  readonly latency: { readonly query: LatencySummary; readonly order: LatencySummary };
+  readonly latency: {
+    readonly query: LatencySummary;
+    readonly order: LatencySummary;
+    /** The order lookups that returned an order. Absent in the reports of earlier releases. */
+    readonly lookup?: LatencySummary;
+  };
   readonly course: RunCourse;
   readonly elapsedMs: number;
 }

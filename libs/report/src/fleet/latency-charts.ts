@@ -15,7 +15,9 @@ export interface RunSeries {
 const kinds = [
   { kind: 'query', title: 'Queries' },
   { kind: 'order', title: 'Orders' },
+  { kind: 'lookup', title: 'Order lookups' },
 ] as const;
+const noSamples: LatencySummary = { count: 0, p50Ms: null, p95Ms: null, p99Ms: null, maxMs: null };
 const percentiles = [
   { percentile: 50, tone: 'low' },
   { percentile: 95, tone: 'middle' },
@@ -23,16 +25,19 @@ const percentiles = [
 ] as const;
 
 /**
- * Renders query latency and order latency against the order probability, as one chart of each kind per series. Charts
+ * Renders latency against the order probability, as one chart per kind of request and series. Charts
  * of the same kind share their scale.
  */
 export function latencyCharts(series: readonly RunSeries[]): readonly Markup[] {
   return kinds.flatMap(({ kind, title }) => {
     const figures = series
       .flatMap(({ runs }) => runs)
-      .flatMap(({ latency }) => percentiles.map(({ percentile }) => shownPercentile(latency[kind], percentile)));
+      .flatMap(({ latency }) =>
+        percentiles.map(({ percentile }) => shownPercentile(latency[kind] ?? noSamples, percentile)),
+      );
     const yMax = Math.max(...figures.filter((ms) => typeof ms === 'number'));
-    return series.map(({ circumstance, runs }) =>
+    const measured = series.filter(({ runs }) => kind !== 'lookup' || runs.some(({ latency }) => kind in latency));
+    return measured.map(({ circumstance, runs }) =>
       lineChart({
         title: [title, circumstance].filter((part) => part !== '').join(', '),
         xLabel: 'share of queries that are followed by an order',
@@ -42,7 +47,10 @@ export function latencyCharts(series: readonly RunSeries[]): readonly Markup[] {
         lines: percentiles.map(({ percentile, tone }): ChartLine => ({
           name: `p${percentile}`,
           tone,
-          points: byProbability(runs).map(({ prob, latency }) => [prob, shownPercentile(latency[kind], percentile)]),
+          points: byProbability(runs).map(({ prob, latency }) => [
+            prob,
+            shownPercentile(latency[kind] ?? noSamples, percentile),
+          ]),
         })),
       }),
     );
@@ -57,11 +65,16 @@ export function latencyTable(series: readonly RunSeries[]): Markup {
       isNamed ? `${prob}, ${circumstance}` : prob,
       ...cells(queries, latency.query),
       ...cells(orders.placed, latency.order),
+      ...cells(latency.lookup?.count ?? 0, latency.lookup ?? noSamples),
       retries,
     ]),
   );
   return table(
-    ['share of orders', 'queries', 'p50', 'p95', 'p99, ms', 'orders', 'p50', 'p95', 'p99, ms', 'retries'],
+    [
+      'share of orders',
+      ...['queries', 'orders', 'lookups'].flatMap((name) => [name, 'p50', 'p95', 'p99, ms']),
+      'retries',
+    ],
     rows,
   );
 }

@@ -26,20 +26,24 @@ export function verdict({ runs, interrupted, visitsPlanned, requirements = [] }:
   ];
   return [
     ...(interrupted ? [`Interrupted after ${total(({ queries }) => queries)} of ${visitsPlanned} visits.`] : []),
-    placed === 0 ? whyNone(total) : howTheyMatch(placed, total),
+    placed === 0 ? whyNone(total) : howTheyMatch(placed, total, { interrupted }),
     ...(problems.length > 0 ? [`But ${problems.join(', and ')}.`] : []),
     ...(unknown > 0 ? [`The outcome of ${unknown} ${unknown === 1 ? 'order' : 'orders'} is unknown.`] : []),
     ...(notChecked > 0 ? [`${notChecked} of ${requirements.length} requirements could not be checked.`] : []),
   ].join(' ');
 }
 
-function howTheyMatch(placed: number, total: (count: (run: RunReport) => number) => number): string {
+function howTheyMatch(
+  placed: number,
+  total: (count: (run: RunReport) => number) => number,
+  { interrupted }: Pick<FleetReport, 'interrupted'>,
+): string {
   const unavailable = total(({ mismatches }) => mismatches.filter((each) => each.unavailable === true).length);
   const wrong = total(({ mismatches }) => mismatches.length) - unavailable;
   const unverified = total(({ orders }) => orders.unverified) + unavailable;
   if (wrong > 0) return `NOT all orders match their records: ${wrong} of ${placed} do not.`;
   if (unverified > 0)
-    return `${placed - unverified} of ${placed} orders match their records; the others could not be verified in time.`;
+    return `${placed - unverified} of ${placed} orders match their records; the others could not be verified${interrupted ? ' in time' : ''}.`;
   return placed === 1 ? 'The one order matches its record.' : `All ${placed} orders match their records.`;
 }
 

@@ -54,8 +54,8 @@ svg text.low { fill: var(--low); stroke: none; font-weight: 600; } svg text.midd
 .narrow { display: none; }
 .table { overflow-x: auto; }
 table { width: 100%; border-collapse: collapse; font-size: 0.9rem; font-variant-numeric: tabular-nums; }
-th, td { padding: 0.4rem 0.6rem; border-bottom: 1px solid var(--line); text-align: right; vertical-align: baseline; white-space: nowrap; }
-thead th { min-width: 4.6em; color: var(--soft-ink); font-weight: 600; white-space: normal; vertical-align: bottom; }
+th, td { padding: 0.4rem; border-bottom: 1px solid var(--line); text-align: right; vertical-align: baseline; white-space: nowrap; }
+thead th { min-width: 3.4em; color: var(--soft-ink); font-weight: 600; white-space: normal; vertical-align: bottom; }
 th:first-child { padding-left: 0; text-align: left; } td:last-child, th:last-child { padding-right: 0; }
 td small { display: block; line-height: 1.1; white-space: normal; }
 tbody th { font-weight: 500; }
