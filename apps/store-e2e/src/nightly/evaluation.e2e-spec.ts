@@ -98,6 +98,14 @@ interface Figures {
     expect(rows.map((row) => row.split('\t')[0])).toEqual(kills.map(({ name }) => name));
   });
 
+  it('answers both questions, and charts the order lookups', async () => {
+    const text = await page.locator('body').innerText();
+
+    expect(text).toMatch(/How much does the cache help\? With the cache, the median query latency is /);
+    expect(text).toMatch(/Did shoppers notice the kills\? Shoppers .* the 6 kills/);
+    expect(text).toContain('Order lookups, with the cache');
+  });
+
   it('escapes HTML markup in toy names', async () => {
     expect(figures.disturbed.sightings.flatMap(({ held }) => held)).toEqual(expect.arrayContaining(toys));
     const names = await page.locator('svg.narrow text title').allTextContents();

@@ -4,7 +4,7 @@ import type { RunReport } from '@toystore/report';
 /** The results of a performance evaluation, from which its HTML report is rendered. Times are ms since 1970. */
 export interface Evaluation {
   readonly format: 1;
-  /** True if every order was read back as recorded, and every invariant held both with and without the cache. */
+  /** True if every order was read back as recorded, and every invariant held in every store. */
   readonly ok: boolean;
   readonly verdict: string;
   readonly exitCode: number;
@@ -16,15 +16,18 @@ export interface Evaluation {
   readonly again: string;
   readonly clients: number;
   readonly machine: Machine;
-  /** The same workload with and without a cache, with no faults. */
+  /** The same workload with and without a cache, with no faults. Each run combines all rounds. */
   readonly calm: readonly CalmPair[];
-  /** The results of the phase in which replicas are killed under load. */
+  /** The results of the store whose replicas are killed under load. */
   readonly disturbed: {
+    /** One run for each kill, in chronological order. */
     readonly runs: readonly RunReport[];
+    /** The same runs, combined by order probability. */
+    readonly pooled: readonly RunReport[];
     readonly kills: readonly Kill[];
     readonly sightings: readonly Sighting[];
   };
-  /** Where the toy store's data from both runs (with and without the cache) is kept if a check failed. */
+  /** Where the stores' data is kept if a check failed. */
   readonly evidence?: string;
   readonly stores: readonly { readonly name: string; readonly verify: VerifyReport }[];
 }

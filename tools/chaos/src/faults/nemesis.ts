@@ -12,9 +12,9 @@ const retryMs = 100;
 const signsOfDeath: ReadonlySet<string> = new Set(['no-answer', 'already-dead', 'start-failed']);
 
 /**
- * Injects faults into a running store, one at a time, until it is stopped. The store recovers fully before the next
- * fault and before this returns: killed processes are restarted and partitions are healed. Partitions require a store
- * that was started with `faults`.
+ * Injects faults into a running store, one at a time, until they run out or it is stopped. The store recovers fully
+ * before the next fault and before this returns: killed processes are restarted and partitions are healed. Partitions
+ * require a store that was started with `faults`.
  */
 export async function injectFaults(
   store: LocalStore,
@@ -23,7 +23,9 @@ export async function injectFaults(
 ): Promise<Outage[]> {
   const done: Outage[] = [];
   for (;;) {
-    const { value: fault } = faults.next() as IteratorYieldResult<Fault>;
+    const next = faults.next();
+    if (next.done === true) return done;
+    const fault = next.value;
     await pause(fault.gapMs, stop);
     if (stop.aborted) return done;
     if (fault.victim === 'server') {

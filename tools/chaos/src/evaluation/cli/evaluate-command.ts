@@ -18,8 +18,8 @@ import { ShoppingFailedError } from '../measure/shoppers.js';
 import { evaluationPage } from '../page/evaluation-page.js';
 
 const shares = [0, 0.2, 0.4, 0.6, 0.8, 1];
-const thorough = { calmSeconds: 6, disturbedSeconds: 12, meanGapMs: 3_000 } as const;
-const quick = { calmSeconds: 1, disturbedSeconds: 3, meanGapMs: 1_500 } as const;
+const thorough = { warmUpSeconds: 21, rounds: 12, stepSeconds: 0.4, victims: ['leader', 'follower'] } as const;
+const quick = { warmUpSeconds: 4, rounds: 4, stepSeconds: 0.3, victims: ['leader'] } as const;
 
 interface EvaluateArguments extends RecordingOptions {
   readonly quick?: boolean;
@@ -49,7 +49,7 @@ export function defineEvaluate(command: Command): Command {
   return withRecordingOptions(command)
     .option(
       '--quick',
-      'run each measurement for one second: finishes within 90 s on an idle machine, with less precise figures',
+      'shorten the warm-up, run fewer rounds and kill only leaders: finishes within 90 s on an idle machine, with less precise figures',
     )
     .option('--clients <count>', 'number of concurrent shoppers', wholeNumberFrom(1, clientsMax), 5)
     .option('--seed <number>', 'repeat the requests and kills of this seed (default: a random seed)', seedUpTo(seedMax))

@@ -6,43 +6,32 @@ import { type LocalStore, startStore, type VerifyReport } from '@toystore/lab';
 import { isRunOk, isWrong, type RunReport, verdict } from '@toystore/report';
 import { recordLiveStore } from '../../record-live-store.js';
 import type { Recorder } from '@toystore/simulate/recording/recorder';
-import { injectFaults } from '../../faults/nemesis.js';
-import type { Outage } from '../../faults/outage.js';
-import type { CalmPair, Evaluation, Sighting } from '../evaluation.js';
-import { describeKill, generateKills } from './kills.js';
+import type { Evaluation } from '../evaluation.js';
+import { Experiment, type ExperimentOptions, type Stores } from './experiment.js';
 import { thisMachine } from './machine.js';
-import { runShoppers } from './shoppers.js';
-import { firstLookUp, pollStatus, fetchStatus } from './sightings.js';
+import { planRounds, type ScheduleOptions } from './schedule.js';
+import { Shoppers } from './shoppers.js';
 
-export interface EvaluationOptions {
-  readonly seed: number;
+export interface EvaluationOptions extends ScheduleOptions, ExperimentOptions {
   /** The command that repeats the evaluation. */
   readonly again: string;
-  readonly clients: number;
-  /** The probabilities that a query is followed by an order, in ascending order. */
-  readonly probs: readonly number[];
-  /** Seconds of load per order probability without faults. `disturbedSeconds` applies while replicas are killed. */
-  readonly calmSeconds: number;
-  readonly disturbedSeconds: number;
-  /** The mean time between a replica's recovery and the next kill. */
-  readonly meanGapMs: number;
+  /** Seconds of unmeasured load on each store. */
+  readonly warmUpSeconds: number;
   /** The toy list to sell. Default: the store's own. */
   readonly toys?: string | undefined;
-  /** Records the phase of the evaluation in which replicas are killed. */
+  /** Records the store whose replicas are killed. */
   readonly recorder?: Recorder | undefined;
-  /** Ends the evaluation early. The measurements so far are still checked and reported. */
-  readonly stop: AbortSignal;
   /** Called before each step with its description and the overall progress, 0 to 1. */
   readonly onStep: (step: { readonly what: string; readonly done: number }) => void;
 }
 
 /** Sold-out toys are restocked immediately, so that a lack of stock does not distort the latencies. */
 const endlessStock = { RESTOCK: 'on', RESTOCK_INTERVAL_MS: '200', RESTOCK_LEVEL: '1000000' };
-const warmUpSeconds = 1;
+const warmUpProbs = [1, 0.2, 0.6];
 
 /**
- * Runs the workload against two deployments of the toy store, one with a cache and one without. Then runs it against
- * the one with the cache while replicas are killed. All processes have ended when this returns.
+ * Runs the workload in turns against three deployments of the toy store: one with a cache, one without, and one whose
+ * replicas are killed. All processes have ended when this returns.
  */
 export async function evaluate(options: EvaluationOptions): Promise<Evaluation> {
   const { seed, clients, stop } = options;
@@ -84,110 +73,56 @@ async function measure(
   folder: string,
   options: EvaluationOptions,
 ): Promise<Pick<Evaluation, 'calm' | 'disturbed' | 'stores'>> {
-  const stepCount = 4 + 2 * options.probs.length;
+  const { toys, rounds } = options;
+  const stepCount = 2 + warmUpProbs.length + rounds;
   let begun = 0;
   const begin: BeginStep = (what) => options.onStep({ what, done: begun++ / stepCount });
-  begin('starting two stores, one without a cache');
-  const stores = await startBoth(folder, options);
+  const started = new Map<string, LocalStore>();
+  const start = async (name: string, subfolder: string, settings: Record<string, string> = {}): Promise<LocalStore> => {
+    const env = { ...endlessStock, ...(toys !== undefined && { TOYS_CSV: toys }), ...settings };
+    const store = await startStore({ port: 'free', dataDir: join(folder, subfolder), env });
+    started.set(name, store);
+    return store;
+  };
+  const shoppers = new Shoppers();
   try {
-    const calm = await compare(stores, options, begin);
-    begin('verifying the store without a cache');
-    const withoutCache = { name: 'without a cache', verify: await stores.withoutCache.verify() };
-    await stores.withoutCache.stop();
-    const endRecording = options.recorder && recordLiveStore(stores.withCache, options.recorder);
-    const disturbed = await measureUnderKills(stores.withCache, options, begin).finally(endRecording);
-    begin('verifying the store');
-    const withCache = { name: 'with a cache', verify: await stores.withCache.verify() };
-    return { calm, disturbed, stores: [withCache, withoutCache] };
+    begin('starting three stores: with a cache, without one, and for the kills');
+    // Start the stores sequentially, so that they do not pick the same free ports.
+    const stores: Stores = {
+      withCache: await start('with a cache', 'with-cache'),
+      withoutCache: await start('without a cache', 'without-cache', { CACHE_CAPACITY: '0' }),
+      withKills: await start('with kills', 'with-kills'),
+    };
+    await warmUp(stores, shoppers, options, begin);
+    const endRecording = options.recorder && recordLiveStore(stores.withKills, options.recorder);
+    const experiment = new Experiment(stores, shoppers, options);
+    await runRounds(experiment, options, begin).finally(endRecording);
+    begin('verifying the stores');
+    const verified = [...started].map(async ([name, store]) => ({ name, verify: await store.verify() }));
+    return { ...experiment.results(), stores: await Promise.all(verified) };
   } finally {
-    await Promise.all([stores.withCache.stop(), stores.withoutCache.stop()]);
+    await Promise.all([shoppers.close(), ...[...started.values()].map((store) => store.stop())]);
   }
 }
 
 type BeginStep = (what: string) => void;
 
-interface BothStores {
-  readonly withCache: LocalStore;
-  readonly withoutCache: LocalStore;
-}
-
-async function startBoth(folder: string, { toys }: EvaluationOptions): Promise<BothStores> {
-  const env = { ...endlessStock, ...(toys !== undefined && { TOYS_CSV: toys }) };
-  // Start the stores sequentially, so that they do not pick the same free ports.
-  const withCache = await startStore({ port: 'free', dataDir: join(folder, 'with-cache'), env });
-  try {
-    const dataDir = join(folder, 'without-cache');
-    return {
-      withCache,
-      withoutCache: await startStore({ port: 'free', dataDir, env: { ...env, CACHE_CAPACITY: '0' } }),
-    };
-  } catch (error) {
-    await withCache.stop();
-    throw error;
+async function warmUp(stores: Stores, shoppers: Shoppers, options: EvaluationOptions, begin: BeginStep): Promise<void> {
+  const { clients, seed, stop } = options;
+  const seconds = options.warmUpSeconds / warmUpProbs.length;
+  for (const [at, prob] of warmUpProbs.entries()) {
+    if (stop.aborted) return;
+    begin(`warm-up ${at + 1} of ${warmUpProbs.length}`);
+    for (const { url } of Object.values(stores)) await shoppers.run({ url, clients, prob, seconds, seed }, stop);
   }
 }
 
-/** Runs each workload on the toy store with and without a cache back to back, so both see the same machine load. */
-async function compare(
-  { withCache, withoutCache }: BothStores,
-  options: EvaluationOptions,
-  begin: BeginStep,
-): Promise<readonly CalmPair[]> {
-  const { clients, seed, calmSeconds, stop } = options;
-  const shopAt = async (store: LocalStore, prob: number, seconds = calmSeconds): Promise<RunReport | undefined> =>
-    (await runShoppers({ url: store.url, clients, prob, seconds, seed, stop }))[0];
-  begin('warming up both stores');
-  for (const store of [withCache, withoutCache]) await shopAt(store, 0.5, warmUpSeconds);
-  const pairs: CalmPair[] = [];
-  for (const prob of options.probs) {
-    if (stop.aborted) break;
-    begin(`${clients} shoppers, ${percent(prob)} of their queries followed by an order`);
-    const before = await fetchStatus(withCache.url);
-    const cached = await shopAt(withCache, prob);
-    const after = await fetchStatus(withCache.url);
-    const uncached = await shopAt(withoutCache, prob);
-    if (cached !== undefined && uncached !== undefined)
-      pairs.push({ prob, withCache: cached, withoutCache: uncached, ...cacheUse(before, after) });
+async function runRounds(experiment: Experiment, options: EvaluationOptions, begin: BeginStep): Promise<void> {
+  for (const [round, steps] of planRounds(options).entries()) {
+    if (options.stop.aborted) return;
+    begin(`round ${round + 1} of ${options.rounds}`);
+    for (const step of steps) await experiment.run(step, (options.seed + round) % 2 ** 32);
   }
-  return pairs;
-}
-
-/** Runs the shoppers at each order probability, from highest to lowest, while replicas are killed and restarted. */
-async function measureUnderKills(
-  store: LocalStore,
-  { clients, seed, disturbedSeconds, meanGapMs, probs, stop }: EvaluationOptions,
-  begin: BeginStep,
-): Promise<Evaluation['disturbed']> {
-  const over = new AbortController();
-  const polling = pollStatus(store.url, over.signal);
-  const end = new AbortController();
-  // Do not kill a replica before the first shopper has sent a query.
-  const killing = firstLookUp(store.url, end.signal).then(() =>
-    injectFaults(store, generateKills(seed, meanGapMs), { stop: end.signal }),
-  );
-  // The promise is awaited after the workload. This prevents an unhandled rejection until then.
-  killing.catch(() => undefined);
-  const runs: RunReport[] = [];
-  let outages: readonly Outage[];
-  try {
-    for (const prob of probs.toReversed()) {
-      if (stop.aborted) break;
-      begin(`the same while replicas are killed: ${percent(prob)}`);
-      runs.push(...(await runShoppers({ url: store.url, clients, prob, seconds: disturbedSeconds, seed, stop })));
-    }
-  } finally {
-    end.abort();
-    outages = await killing;
-    over.abort();
-  }
-  const sightings = await polling;
-  return { runs, kills: outages.map((outage) => describeKill(outage, { runs, sightings })), sightings };
-}
-
-function cacheUse(before: Sighting, after: Sighting): Pick<CalmPair, 'hitShare' | 'lookUps'> {
-  const lookUps = after.lookUps - before.lookUps;
-  const hitShare = lookUps === 0 ? null : Math.round(((after.hits - before.hits) / lookUps) * 1_000) / 1_000;
-  return { hitShare, lookUps };
 }
 
 function verdictOn(
@@ -199,8 +134,4 @@ function verdictOn(
   const stores =
     broken.length === 0 ? 'Every invariant holds on every replica.' : `${broken.length} invariants are BROKEN.`;
   return [...(stop.aborted ? ['Interrupted.'] : []), shoppers, stores].join(' ');
-}
-
-function percent(share: number): string {
-  return `${Math.round(share * 100)} %`;
 }

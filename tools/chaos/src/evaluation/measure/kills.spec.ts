@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { Fault } from '../../faults/fault-plan.js';
 import { CourseRecorder, type RunReport } from '@toystore/report';
 import type { Sighting } from '../evaluation.js';
-import { describeKill, generateKills } from './kills.js';
+import { describeKill } from './kills.js';
 
 const now = performance.now();
 const epochMs = (sinceNow: number): number => performance.timeOrigin + now + sinceNow;
@@ -42,16 +42,5 @@ describe('the replica kills in a performance evaluation', () => {
     ];
 
     expect(describeKill(outage, { runs: [], sightings }).missedEntries).toBe(50);
-  });
-
-  it('always begin with the leader, and are the same for the same seed', () => {
-    const firstOf = (seed: number) => {
-      const kills = generateKills(seed, 1_000);
-      return Array.from({ length: 5 }, () => kills.next().value);
-    };
-
-    for (let seed = 0; seed < 20; seed += 1) expect(firstOf(seed)[0]?.victim).toBe('leader');
-    expect(firstOf(3)).toEqual(firstOf(3));
-    expect(firstOf(3)).not.toEqual(firstOf(4));
   });
 });

@@ -1,23 +1,6 @@
 import { lengthOf, type RunReport } from '@toystore/report';
-import { generateFaults, type Fault } from '../../faults/fault-plan.js';
 import type { Outage } from '../../faults/outage.js';
-import { Prng } from '@toystore/simulate/world/prng';
 import type { Kill, Sighting } from '../evaluation.js';
-
-/**
- * Generates random kills of single replicas. The first victim is the leader, because shoppers do not notice the loss of
- * a follower.
- */
-export function* generateKills(seed: number, meanGapMs: number): Generator<Fault, never> {
-  const faults = generateFaults(Prng.fromState(seed), {
-    meanGapMs,
-    victims: ['leader', 'follower'],
-    pauseShare: 0,
-    cutShare: 0,
-  });
-  yield { ...faults.next().value, victim: 'leader' };
-  return yield* faults;
-}
 
 /** Describes the effect of killing a replica, as the shoppers and the frontend observed it. */
 export function describeKill(

@@ -1,51 +1,67 @@
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import type { FleetReport, RunReport } from '@toystore/report';
+import type { RunReport } from '@toystore/report';
 
-const client = fileURLToPath(new URL('../../../../../apps/client/dist/main.js', import.meta.url));
-/** The request limit of each shopper. It is too high to be reached during a run. */
-const requestsOfEach = 50_000;
+const program = fileURLToPath(new URL('./shopper-process.js', import.meta.url));
 
-export interface Shopping {
+export interface Workload {
   readonly url: string;
   readonly clients: number;
   readonly prob: number;
-  readonly seconds: number;
+  /** Without a time limit, the shoppers run until they are stopped. */
+  readonly seconds?: number;
   readonly seed: number;
-  readonly stop: AbortSignal;
 }
 
-/** The shoppers could not use the store. The message contains their error output. */
+/** The latency of every request, in ms. */
+export type Samples = Readonly<Record<keyof RunReport['latency'], number[]>>;
+
+export interface Measurement {
+  readonly run: RunReport;
+  readonly samples: Samples;
+}
+
+export type ShopperRequest = { readonly kind: 'shop'; readonly workload: Workload } | { readonly kind: 'stop' };
+export type ShopperResponse = Measurement | { readonly error: string };
+
+/** The shoppers could not use the store. The message contains their error. */
 export class ShoppingFailedError extends Error {
   override readonly name = 'ShoppingFailedError';
 }
 
-/**
- * Runs shoppers in a separate process, which verifies every order before it exits. The signal stops them early, like
- * Ctrl-C, and the result may then be empty. Rejects with a {@link ShoppingFailedError} if they could not shop.
- */
-export async function runShoppers({ url, stop, ...workload }: Shopping): Promise<readonly RunReport[]> {
-  const options = Object.entries({ ...workload, requests: requestsOfEach, url });
-  const args = [...options.flatMap(([name, value]) => [`--${name}`, String(value)]), '--no-out', '--json'];
-  // The child has its own process group, so that Ctrl-C reaches it only once, through `stop`.
-  const child = spawn(process.execPath, [client, ...args], {
-    stdio: ['ignore', 'pipe', 'pipe'],
+/** Runs all workloads in one child process, because a new process would add its own warm-up to each of them. */
+export class Shoppers {
+  // The child has its own process group, so that Ctrl-C reaches it only through `stop`.
+  private readonly child: ChildProcess = spawn(process.execPath, [program], {
+    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
     detached: true,
     windowsHide: true,
   });
-  const interrupt = (): void => void child.kill('SIGINT');
-  stop.addEventListener('abort', interrupt, { once: true });
-  if (stop.aborted) interrupt();
-  try {
-    const [output, errorOutput] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
-    const report = output === '' ? undefined : (JSON.parse(output) as FleetReport | { readonly error: object });
-    if (report !== undefined && 'runs' in report) return report.runs;
-    // The load generator prints no results if it is stopped while it is still starting.
-    if (stop.aborted) return [];
-    throw new ShoppingFailedError(`The shoppers failed, so there is no report. ${errorOutput.trim()}`);
-  } finally {
+  private readonly ended: Promise<ShopperResponse> = new Promise((resolve) => {
+    this.child.on('error', ({ message }) => resolve({ error: message }));
+    this.child.on('exit', (code, signal) => resolve({ error: `Their process ended with ${signal ?? code}.` }));
+  });
+
+  /**
+   * Runs one workload at a time, and verifies its orders, even if `stop` ends it early. Rejects with a
+   * {@link ShoppingFailedError} if the shoppers could not shop.
+   */
+  async run(workload: Workload, stop: AbortSignal): Promise<Measurement> {
+    const send = (request: ShopperRequest): void => void this.child.send(request);
+    const interrupt = (): void => send({ kind: 'stop' });
+    send({ kind: 'shop', workload });
+    stop.addEventListener('abort', interrupt);
+    if (stop.aborted) interrupt();
+    const received = once(this.child, 'message').then(([message]) => message as ShopperResponse);
+    const response = await Promise.race([this.ended, received]);
     stop.removeEventListener('abort', interrupt);
+    if ('run' in response) return response;
+    throw new ShoppingFailedError(`The shoppers failed, so there is no report. ${response.error}`);
+  }
+
+  async close(): Promise<void> {
+    this.child.kill();
+    await this.ended;
   }
 }

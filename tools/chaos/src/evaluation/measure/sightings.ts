@@ -14,10 +14,8 @@ export async function fetchStatus(url: string): Promise<Sighting> {
   const { hits, misses, joined, passed, entries } = data.cache;
   return {
     atMs: Date.now(),
-    leader:
-      data.replicas.find(
-        ({ id, answer: response, role }) => id === data.leader?.id && response === 'status' && role === 'leader',
-      )?.id ?? null,
+    // The frontend's own choice of leader is not used, because it stays outdated while there are no orders.
+    leader: data.replicas.find(({ answer: response, role }) => response === 'status' && role === 'leader')?.id ?? null,
     held: entries.map(({ name }) => name),
     hits,
     lookUps: hits + misses + joined + passed,

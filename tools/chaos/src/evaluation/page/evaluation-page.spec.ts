@@ -11,6 +11,7 @@ const toy = '<b onclick="x">=SUM(1)</b>';
 function run(prob: number, p50Ms: number, from = startMs): RunReport {
   const course = new CourseRecorder(from);
   for (const atMs of [100, 200, 650, 700]) course.placed(from + atMs, 20);
+  course.queried(from + 1_999, 1);
   const latency = { count: 100, p50Ms, p95Ms: 2 * p50Ms, p99Ms: 3 * p50Ms, maxMs: 100 };
   const none = { soldOut: 0, unseen: 0, refused: 0, failed: 0, unresolved: 0, resumed: 0, unverified: 0 };
   return {
@@ -24,9 +25,9 @@ function run(prob: number, p50Ms: number, from = startMs): RunReport {
     retries: 0,
     mismatches: [],
     wrongAnswers: [],
-    latency: { query: latency, order: latency },
+    latency: { query: latency, order: latency, lookup: latency },
     course: course.course(),
-    elapsedMs: 1_000,
+    elapsedMs: 2_000,
   };
 }
 
@@ -65,6 +66,7 @@ const evaluation: Evaluation = {
   ],
   disturbed: {
     runs: [run(1, 3), run(0, 3, startMs + 2_000)],
+    pooled: [run(0, 3), run(1, 3)],
     kills: [
       {
         name: 'order-2',
@@ -91,7 +93,7 @@ const evaluation: Evaluation = {
 
 describe('the report of a performance evaluation that ran on a busy machine', () => {
   const latency = { count: 5, p50Ms: 777, p95Ms: 777, p99Ms: 777, maxMs: 777 };
-  const sparse = { ...run(0, 1), latency: { query: latency, order: latency } };
+  const sparse = { ...run(0, 1), latency: { query: latency, order: latency, lookup: latency } };
   const sightings = (...lookUps: number[]): Evaluation['disturbed']['sightings'] =>
     lookUps.map((count, at) => ({
       atMs: startMs + 1_000 * at,
@@ -106,7 +108,7 @@ describe('the report of a performance evaluation that ran on a busy machine', ()
     const few = {
       ...evaluation,
       calm: [{ prob: 0, withCache: sparse, withoutCache: sparse, hitShare: 0.333, lookUps: 3 }],
-      disturbed: { runs: [sparse], kills: [], sightings: sightings(0, 2, 4) },
+      disturbed: { runs: [sparse], pooled: [sparse], kills: [], sightings: sightings(0, 2, 4) },
     };
 
     const [html, text] = [evaluationPage(few), summary(few)];
@@ -148,6 +150,47 @@ describe('the HTML report of a performance evaluation', () => {
     }
   });
 
+  it('shows the latency of order lookups', () => {
+    expect(html).toContain('Order lookups, with the cache');
+    expect(summary(evaluation)).toContain('lookup, cached');
+  });
+
+  it.each([
+    [1, '75 % lower'],
+    [4.1, 'about the same'],
+    [6, '50 % higher'],
+  ])('compares a cached median of %d ms with 4 ms', (ms, change) => {
+    const changed = {
+      ...evaluation,
+      calm: evaluation.calm.map((pair) => ({ ...pair, withCache: run(pair.prob, ms) })),
+    };
+
+    for (const text of [evaluationPage(changed), summary(changed)])
+      expect(text).toContain(`the median query latency is ${change} without orders`);
+  });
+
+  const { query } = run(1, 3).latency;
+  it.each<[string, Partial<RunReport>]>([
+    ['did not notice the kill', {}],
+    ['noticed the kill only as a delay', { latency: { query, order: { ...query, maxMs: 450 } } }],
+    ['noticed the kill: they needed 2 retries', { retries: 2 }],
+    ['noticed the kill: 3 of their requests failed', { failedQueries: 3 }],
+  ])('concludes that shoppers %s', (conclusion, observed) => {
+    const changed = { ...evaluation, disturbed: { ...evaluation.disturbed, runs: [{ ...run(1, 3), ...observed }] } };
+
+    for (const text of [evaluationPage(changed), summary(changed)]) expect(text).toContain(`Shoppers ${conclusion}`);
+  });
+
+  it('draws the same timeline however long the shoppers paused between runs', () => {
+    const withSecondRunAt = (afterMs: number): string =>
+      evaluationPage({
+        ...evaluation,
+        disturbed: { ...evaluation.disturbed, runs: [run(1, 3), run(0.5, 3, startMs + afterMs)] },
+      });
+
+    expect(withSecondRunAt(60_000)).toBe(withSecondRunAt(3_000));
+  });
+
   it('shows a killed leader and the effect of the kill', () => {
     expect(html).toMatch(
       /order-2<\/th><td>0.2<\/td><td>the leader<\/td><td>450<\/td><td>20<\/td><td>0.7<\/td><td>1.0<\/td><td>12</,
@@ -176,7 +219,7 @@ describe('the HTML report of a performance evaluation', () => {
   });
 
   it('is rendered even if the run was interrupted before any shopper started', () => {
-    const early = { ...evaluation, calm: [], disturbed: { runs: [], kills: [], sightings: [] } };
+    const early = { ...evaluation, calm: [], disturbed: { runs: [], pooled: [], kills: [], sightings: [] } };
 
     expect(evaluationPage(early)).toContain('All 16 orders match their records.');
   });

@@ -1,4 +1,5 @@
 import {
+  backToBack,
   type ChartLine,
   courseParts,
   courseRows,
@@ -25,6 +26,7 @@ import {
   timeline,
   tooFewSamples,
 } from '@toystore/report';
+import { cacheConclusion, killConclusion } from '../conclusions.js';
 import type { CalmPair, Evaluation, Kill } from '../evaluation.js';
 import { loadWarning } from '../load-warning.js';
 import { cacheRows } from './cache-lanes.js';
@@ -36,16 +38,20 @@ export function evaluationPage(evaluation: Evaluation): string {
   const runs = [...calm.flatMap(({ withCache, withoutCache }) => [withCache, withoutCache]), ...disturbed.runs];
   const violations = stores.flatMap(({ verify }) => verify.violations);
   const warning = loadWarning(evaluation.machine);
+  const joined = withoutPauses(disturbed);
   return page({
     title: 'How the toy store behaves',
     lead: markup`${warning === undefined ? undefined : markup`<p class="verdict warning">${warning}</p>`}
 <p class="verdict ${ok ? 'good' : 'bad'}">${verdict}</p>
 ${problems(runs)}${violations.length > 0 ? markup`<ul class="problems">${violations.map(({ subject, detail }) => markup`<li>${subject}: ${detail}</li>`)}</ul>` : undefined}
 ${tiles(headFigures(evaluation, runs))}
-<p>${clients} shoppers query toys and order some of them. The share of their queries that are followed by an order goes from 0 to 1. Each shopper records every order and compares its records with the store at the end.</p>`,
+<p><strong>How much does the cache help?</strong> ${cacheConclusion(evaluation)}</p>
+<p><strong>Did shoppers notice the kills?</strong> ${killConclusion(evaluation)}</p>
+<p>${clients} shoppers query toys and order some of them. The share of their queries that are followed by an order goes from 0 to 1. Each shopper records every order and looks it up at the end of the run.</p>
+<p>Three stores take turns: one with the cache, one without, and one whose replicas are killed. All are warmed up first. Short runs of all shares then alternate, so that a change in the machine’s speed affects them alike.</p>`,
     body: [
       ...(calm.length > 0 ? [comparison(calm)] : []),
-      ...(disturbed.runs.length > 0 ? [disturbance(disturbed), cacheContents(disturbed)] : []),
+      ...(disturbed.runs.length > 0 ? [disturbance(joined), cacheContents(joined)] : []),
       records(evaluation, runs),
       provenance(evaluation),
     ],
@@ -124,14 +130,32 @@ function savings(calm: readonly CalmPair[]): readonly Markup[] {
   ];
 }
 
-function disturbance({ runs, kills, sightings }: Evaluation['disturbed']): Markup {
+/** Leaves out the time between the runs, in which the other stores were measured. */
+function withoutPauses(disturbed: Evaluation['disturbed']): Evaluation['disturbed'] {
+  const { runs, moved } = backToBack(disturbed.runs);
+  const kills = disturbed.kills.map((kill) => {
+    const shiftMs = moved(kill.killedAtMs) - kill.killedAtMs;
+    return {
+      ...kill,
+      killedAtMs: kill.killedAtMs + shiftMs,
+      startedAtMs: kill.startedAtMs + shiftMs,
+      backAtMs: kill.backAtMs + shiftMs,
+    };
+  });
+  const sightings = disturbed.sightings.map((sighting) => ({ ...sighting, atMs: moved(sighting.atMs) }));
+  return { ...disturbed, runs, kills, sightings };
+}
+
+function disturbance({ runs, pooled, kills, sightings }: Evaluation['disturbed']): Markup {
+  // The shoppers look their orders up after the recovery, so those latencies do not show the effect of a kill.
+  const charted = pooled.map((run) => ({ ...run, latency: { query: run.latency.query, order: run.latency.order } }));
   const startMs = startOf(runs);
   return section(
     'While replicas are killed',
-    markup`<p>The workload is the same, and goes from many orders to none. Meanwhile, randomly chosen replicas are killed with <code>kill -9</code> and restarted, one at a time. Orders wait while the other replicas elect a leader, and then continue.</p>
+    markup`<p>In each run, one replica is killed with <code>kill -9</code> and restarted, and the shoppers continue until it has caught up. Orders wait while the other replicas elect a leader. A restarted replica is cold and shares the processors with the others, which adds to the latencies.</p>
 ${timeline({
   title: 'What the shoppers noticed',
-  note: 'Above: the share of queries that are followed by an order. Between two phases, the shoppers verify their orders. Red lines: a leader is killed.',
+  note: 'Above: the share of queries that are followed by an order. At 0, shoppers only query. The time between runs is left out. Red lines: a leader is killed.',
   seconds: secondsOf(runs),
   parts: courseParts(runs),
   marks: kills
@@ -140,7 +164,7 @@ ${timeline({
   rows: [...courseRows(runs), replicaLanes({ kills, sightings }, startMs)],
 })}${legend(replicaLegend)}
 ${killTable(kills, startMs)}
-<div class="charts">${latencyCharts([{ circumstance: 'while replicas are killed', runs }])}</div>`,
+<div class="charts">${latencyCharts([{ circumstance: 'while replicas are killed', runs: charted }])}</div>`,
   );
 }
 
