@@ -52,7 +52,7 @@ export interface TransportOptions {
 /**
  * Sends requests to one peer over keep-alive connections.
  *
- * The services use `AxiosTransport`, which is based on Nest's `HttpService`. The client and the tools use
+ * The services use `AxiosTransport`, which is based on Nest's `HttpService`. The tools use
  * `UndiciTransport`, and tests use `MemoryTransport` from `./testing`. All of them pass the same conformance suite, and
  * give these guarantees:
  *
