@@ -20,10 +20,10 @@ export interface Evaluation {
   readonly calm: readonly CalmPair[];
   /** The results of the store whose replicas are killed under load. */
   readonly disturbed: {
-    /** One run for each kill, in chronological order. */
+    /** One run for each order probability, from the highest to the lowest. */
     readonly runs: readonly RunReport[];
-    /** The same runs, combined by order probability. */
-    readonly pooled: readonly RunReport[];
+    /** The parts of those runs, one for each kill, in chronological order. */
+    readonly runsByKill: readonly RunReport[];
     readonly kills: readonly Kill[];
     readonly sightings: readonly Sighting[];
   };

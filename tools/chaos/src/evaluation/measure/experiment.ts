@@ -56,8 +56,8 @@ export class Experiment {
     return {
       calm: probs.flatMap((prob) => this.calmPair(prob) ?? []),
       disturbed: {
-        runs: this.steps.filter(({ store }) => store === 'withKills').map(({ run }) => run),
-        pooled: probs.flatMap((prob) => pool(this.stepsAt('withKills', prob)) ?? []),
+        runsByKill: this.steps.filter(({ store }) => store === 'withKills').map(({ run }) => run),
+        runs: probs.toReversed().flatMap((prob) => pool(this.stepsAt('withKills', prob)) ?? []),
         kills: this.kills,
         sightings: this.sightings,
       },

@@ -65,8 +65,8 @@ const evaluation: Evaluation = {
     { prob: 1, withCache: run(1, 2), withoutCache: run(1, 5), hitShare: 0.1, lookUps: 100 },
   ],
   disturbed: {
-    runs: [run(1, 3), run(0, 3, startMs + 2_000)],
-    pooled: [run(0, 3), run(1, 3)],
+    runsByKill: [run(1, 3), run(0, 3, startMs + 2_000)],
+    runs: [run(1, 3), run(0, 3)],
     kills: [
       {
         name: 'order-2',
@@ -108,7 +108,7 @@ describe('the report of a performance evaluation that ran on a busy machine', ()
     const few = {
       ...evaluation,
       calm: [{ prob: 0, withCache: sparse, withoutCache: sparse, hitShare: 0.333, lookUps: 3 }],
-      disturbed: { runs: [sparse], pooled: [sparse], kills: [], sightings: sightings(0, 2, 4) },
+      disturbed: { runs: [sparse], runsByKill: [sparse], kills: [], sightings: sightings(0, 2, 4) },
     };
 
     const [html, text] = [evaluationPage(few), summary(few)];
@@ -185,7 +185,7 @@ describe('the HTML report of a performance evaluation', () => {
     const withSecondRunAt = (afterMs: number): string =>
       evaluationPage({
         ...evaluation,
-        disturbed: { ...evaluation.disturbed, runs: [run(1, 3), run(0.5, 3, startMs + afterMs)] },
+        disturbed: { ...evaluation.disturbed, runsByKill: [run(1, 3), run(0.5, 3, startMs + afterMs)] },
       });
 
     expect(withSecondRunAt(60_000)).toBe(withSecondRunAt(3_000));
@@ -219,7 +219,7 @@ describe('the HTML report of a performance evaluation', () => {
   });
 
   it('is rendered even if the run was interrupted before any shopper started', () => {
-    const early = { ...evaluation, calm: [], disturbed: { runs: [], pooled: [], kills: [], sightings: [] } };
+    const early = { ...evaluation, calm: [], disturbed: { runs: [], runsByKill: [], kills: [], sightings: [] } };
 
     expect(evaluationPage(early)).toContain('All 16 orders match their records.');
   });

@@ -132,7 +132,7 @@ function savings(calm: readonly CalmPair[]): readonly Markup[] {
 
 /** Leaves out the time between the runs, in which the other stores were measured. */
 function withoutPauses(disturbed: Evaluation['disturbed']): Evaluation['disturbed'] {
-  const { runs, moved } = backToBack(disturbed.runs);
+  const { runs, moved } = backToBack(disturbed.runsByKill);
   const kills = disturbed.kills.map((kill) => {
     const shiftMs = moved(kill.killedAtMs) - kill.killedAtMs;
     return {
@@ -143,10 +143,10 @@ function withoutPauses(disturbed: Evaluation['disturbed']): Evaluation['disturbe
     };
   });
   const sightings = disturbed.sightings.map((sighting) => ({ ...sighting, atMs: moved(sighting.atMs) }));
-  return { ...disturbed, runs, kills, sightings };
+  return { ...disturbed, runsByKill: runs, kills, sightings };
 }
 
-function disturbance({ runs, pooled, kills, sightings }: Evaluation['disturbed']): Markup {
+function disturbance({ runsByKill: runs, runs: pooled, kills, sightings }: Evaluation['disturbed']): Markup {
   // The shoppers look their orders up after the recovery, so those latencies do not show the effect of a kill.
   const charted = pooled.map((run) => ({ ...run, latency: { query: run.latency.query, order: run.latency.order } }));
   const startMs = startOf(runs);
@@ -194,7 +194,7 @@ function killTable(kills: readonly Kill[], startMs: number): Markup {
   );
 }
 
-function cacheContents({ runs, sightings }: Evaluation['disturbed']): Markup {
+function cacheContents({ runsByKill: runs, sightings }: Evaluation['disturbed']): Markup {
   return section(
     'Cache contents during the kills',
     markup`<p>By default, the cache holds seven toys and evicts the least recently used one. A sale removes its toy from the cache before the sale is acknowledged, so no shopper sees stale stock. With fewer orders, the hit ratio is higher.</p>
