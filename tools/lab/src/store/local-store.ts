@@ -1,32 +1,18 @@
-import type { MessageTrace, ToyCorrection, ToyCorrectionReport, ToyImportReport } from '@toystore/contracts';
+import type { MessageTrace } from '@toystore/contracts';
 import { Traffic } from '@toystore/demo/traffic';
-import { correctToy } from '../corrections/correct-toy.js';
 import { sendFaultCommand, type FaultedProcess, type FaultCommand } from '../faults/process-faults.js';
 import { LabError } from '../lab-error.js';
-import { type ExportReport, exportRunningStore } from '../moving/export-store.js';
+import type { ExportReport } from '../moving/export-store.js';
 import type { CutReport, FaultNetwork } from '../network/fault-network.js';
 import type { Cut, ProcessPair } from '../network/link-table.js';
-import { explainAt, requireProductName, type ExplainReport } from '../observation/explain-product.js';
 import { type CacheWaits, cacheWaitsOf } from '../observation/cache-waits.js';
-import { observeService } from '../observation/observe-service.js';
 import { fetchMessageTraces } from '../observation/fetch-message-traces.js';
 import type { ServicePeers } from '../observation/service-peers.js';
-import { findDifferences, querySettings } from '../observation/shop-settings.js';
-import { withFindings } from '../observation/status-findings.js';
-import { reportStatus, unobserved, type StatusReport } from '../observation/status-report.js';
-import { currencyOf } from '../observation/store-currency.js';
 import { canPause } from '../supervision/send-signal.js';
 import type { NamedProcess, SupervisedService, Supervisor } from '../supervision/supervisor.js';
-import { replicaPorts } from './store-traffic.js';
-import { exportToys, importToys, type ToyExport, type ToyImport } from '../toys/toy-list-transfer.js';
 import type { StoreMembers } from '../verification/take-snapshot.js';
-import { takeSnapshot } from '../verification/take-snapshot.js';
-import type { VerifyReport } from '../verification/verify-report.js';
-import { verifyStore, type VerifyOptions } from '../verification/verify-store.js';
-
-/** How long a lab command whose target is `leader` waits for a leader to be elected. */
-const leaderWaitMs = 3_000;
-const leaderPollMs = 100;
+import { RunningStore } from './running-store.js';
+import { replicaPorts } from './store-traffic.js';
 
 /** The processes that `LocalStore.mend` resumed or restarted to undo faults. Healed partitions are not listed. */
 export interface HealReport {
@@ -40,7 +26,7 @@ export interface HealReport {
  *
  * The processes are named `catalog`, `catalog-2` …, `order-1` … `order-3`, `frontend`, `frontend-2` ….
  */
-export class LocalStore {
+export class LocalStore extends RunningStore {
   /** The absolute path of the folder with the state and the logs of all processes. */
   readonly dataDir: string;
   /** The public address of every frontend, `http://127.0.0.1:<port>`, in the order of their names. */
@@ -52,7 +38,6 @@ export class LocalStore {
   /** Whether {@link pause} is available. It is not on Windows. */
   readonly canPause: boolean = canPause();
   private readonly supervisor: Supervisor;
-  private readonly peers: ServicePeers;
   private readonly network: FaultNetwork | undefined;
   private readonly release: () => Promise<void>;
   /** Resolves when the toy store has been stopped, regardless of who stopped it. */
@@ -69,11 +54,11 @@ export class LocalStore {
     network?: FaultNetwork;
     release: () => Promise<void>;
   }) {
+    super(options.peers);
     this.dataDir = options.dataDir;
     this.urls = options.urls;
     this.pageUrls = options.pageUrls;
     this.supervisor = options.supervisor;
-    this.peers = options.peers;
     this.network = options.network;
     this.release = options.release;
     this.traffic = new Traffic({
@@ -225,97 +210,21 @@ export class LocalStore {
     return this.supervisor.waitUntilReady(options);
   }
 
-  /** Queries the state of every process. This takes up to two seconds if one does not respond. */
-  async status(): Promise<StatusReport> {
-    const processes = this.supervisor.services();
-    return reportStatus(
-      await Promise.all(
-        processes.map(async (supervised) => ({
-          supervised,
-          // A dead or paused process cannot respond, so a query would only wait for its deadline.
-          observation:
-            supervised.state === 'running' ? await observeService(this.peers.peer(supervised.name)) : unobserved,
-        })),
-      ),
-      this.network?.cuts,
-    );
-  }
-
-  /**
-   * Like {@link status}, but also reports why orders are being rejected, if they are, and which settings differ. This
-   * makes the order leader probe the catalog.
-   */
-  async condition(): Promise<StatusReport> {
-    const configured = this.services.filter(({ spec, state }) => spec.kind !== 'order' && state === 'running');
-    const [report, settings] = await Promise.all([
-      this.status().then((status) => withFindings(status, (name) => this.peers.peer(name))),
-      querySettings(configured.map(({ name }) => this.peers.peer(name))),
-    ]);
-    return { ...report, ...findDifferences(settings) };
-  }
-
-  /**
-   * Reports the state of a product in every frontend's cache, and how a request for it would be served now. It has no
-   * side effects.
-   */
-  async explain(product: string): Promise<ExplainReport> {
-    const name = requireProductName(product);
-    const frontends = this.supervisor.services().filter(({ spec }) => spec.kind === 'frontend');
-    return {
-      product: name,
-      frontends: await Promise.all(
-        frontends.map((supervised) => explainAt(supervised, this.peers.peer(supervised.name), name)),
-      ),
-    };
-  }
-
-  /**
-   * Adds the new toys of a list and updates the prices from it. Existing stock is unchanged, and no toy is removed.
-   * Rejects with `invalid-command` if the list is invalid.
-   */
-  async importToys(toys: ToyImport): Promise<ToyImportReport> {
-    return importToys(async () => this.peers.peer(await this.leadingCatalog()), toys);
-  }
-
-  /** Exports the toys as a list that `importToys` accepts. */
-  async exportToys(): Promise<ToyExport> {
-    return exportToys(async () => this.peers.peer(await this.leadingCatalog()));
-  }
-
-  /** Sets the stock or price of a toy, or removes it. Idempotent by `key`. Retries through a catalog failover. */
-  correctToy(correction: ToyCorrection): Promise<ToyCorrectionReport> {
-    return correctToy(async () => this.peers.peer(await this.leadingCatalog()), correction);
-  }
-
   /**
    * Writes the orders, idempotency keys and stock to a file, from which `startStore` can create another store on any
    * engine. Orders are paused briefly. `withoutOrders` stops the frontends first, and restarts them if the export
    * fails.
    */
-  async export(file: string, { withoutOrders = false } = {}): Promise<ExportReport> {
+  override async export(file: string, { withoutOrders = false } = {}): Promise<ExportReport> {
     const currency = await this.currency();
     const frontends = withoutOrders ? this.services.filter(isRunningFrontend).map(({ name }) => name) : [];
     await Promise.all(frontends.map((name) => this.kill(name, 'SIGTERM')));
     try {
-      return await exportRunningStore(
-        {
-          services: async () => (await this.status()).services,
-          peer: (name) => this.peers.peer(name),
-          leader: async (kind) =>
-            this.peers.peer(await (kind === 'order' ? this.resolve('leader') : this.leadingCatalog())),
-          currency,
-        },
-        file,
-      );
+      return await this.writeExport(file, currency);
     } catch (error) {
       for (const name of frontends) this.start(name);
       throw error;
     }
-  }
-
-  /** The ISO 4217 code of the prices; undefined while no frontend responds. */
-  currency(): Promise<string | undefined> {
-    return currencyOf(this.services, this.peers);
   }
 
   /**
@@ -347,14 +256,6 @@ export class LocalStore {
     return this.messageTraces(sinceMs);
   }
 
-  /** Waits until the store is idle, then checks every invariant on the replicas and the catalog. */
-  verify(options: VerifyOptions = {}): Promise<VerifyReport> {
-    return verifyStore(() => {
-      if (this.stopping !== undefined) throw new LabError('no-store', 'The store is being stopped.');
-      return takeSnapshot(this.members());
-    }, options);
-  }
-
   /**
    * Stops every process gracefully, and kills those that have not exited after `graceMs` (default 10000). Resolves when
    * all have exited.
@@ -369,6 +270,11 @@ export class LocalStore {
     const stopping = this.stop({ graceMs: 0 });
     await this.supervisor.killAll();
     return stopping;
+  }
+
+  protected override members(): StoreMembers {
+    if (this.stopping !== undefined) throw new LabError('no-store', 'The store is being stopped.');
+    return super.members();
   }
 
   private async stopAll(graceMs: number | undefined): Promise<void> {
@@ -393,49 +299,6 @@ export class LocalStore {
 
   private replicasBut(one: string): readonly string[] {
     return this.services.filter(({ name, spec }) => spec.kind === 'order' && name !== one).map(({ name }) => name);
-  }
-
-  private async resolve(name: string): Promise<string> {
-    if (name !== 'leader' && name !== 'catalog-leader') return name;
-    const deadline = performance.now() + leaderWaitMs;
-    for (;;) {
-      const status = await this.status();
-      const leader = name === 'leader' ? status.leader : status.catalogLeader;
-      if (leader !== null) return leader;
-      if (performance.now() >= deadline)
-        throw new LabError(
-          'no-leader',
-          `No ${name === 'leader' ? 'order replica' : 'catalog'} became the leader within ${leaderWaitMs / 1000} s. Name a process instead, or check the store: npm run lab -- status`,
-        );
-      await new Promise((resolve) => setTimeout(resolve, leaderPollMs));
-    }
-  }
-
-  /**
-   * Returns the name of the leading catalog. A single catalog is returned whatever its state, because the error from
-   * calling it is more informative than "no leader".
-   */
-  private async leadingCatalog(): Promise<string> {
-    const [sole, ...others] = this.catalogs;
-    return sole !== undefined && others.length === 0 ? sole.name : this.resolve('catalog-leader');
-  }
-
-  private get catalogs(): readonly SupervisedService[] {
-    return this.services.filter(({ spec }) => spec.kind === 'catalog');
-  }
-
-  private members(): StoreMembers {
-    const services = this.supervisor.services();
-    const running = services.filter(({ state }) => state === 'running');
-    const catalogCount = this.catalogs.length;
-    const isCopy = (kind: string): boolean => kind === 'order' || (kind === 'catalog' && catalogCount > 1);
-    const unchecked = services.flatMap(({ name, state, spec }) =>
-      isCopy(spec.kind) && state !== 'running' ? [{ name, state }] : [],
-    );
-    const ofKind = (kind: string) =>
-      running.filter(({ spec }) => spec.kind === kind).map(({ name }) => this.peers.peer(name));
-    const catalogs = ofKind('catalog');
-    return { catalog: catalogs[0], ...(catalogCount > 1 && { catalogs }), replicas: ofKind('order'), unchecked };
   }
 }
 

@@ -4,6 +4,7 @@ import type { LabCommand } from '../control/lab-command.js';
 import { parseFaultCommand } from '../faults/process-faults.js';
 import { faultShortcuts } from '../hints/fault-shortcuts.js';
 import { suggestionsFor } from '../hints/suggestions.js';
+import { runDataCommand } from './data-command.js';
 import { labViewOf } from './lab-view.js';
 import type { LocalStore } from './local-store.js';
 
@@ -12,8 +13,6 @@ const lessons = new Lessons(simulatorRules(new URL('../../../simulate/dist/main.
 /** Executes a command from the control endpoint, and resolves to the body of its JSON response. */
 export async function runCommand(store: LocalStore, command: LabCommand): Promise<unknown> {
   switch (command.kind) {
-    case 'status':
-      return store.condition();
     case 'kill':
       return store.kill(command.name, command.signal);
     case 'start':
@@ -34,21 +33,10 @@ export async function runCommand(store: LocalStore, command: LabCommand): Promis
       return labViewOf(store);
     case 'fault':
       return store.fault(command.name, parseFaultCommand(command.order));
-    case 'correct-toy':
-      return store.correctToy(command.correction);
-    case 'explain':
-      return store.explain(command.product);
-    case 'import-toys':
-    case 'import-toys-with-options': {
-      const { list, apply, encoding, listOptions } = command;
-      const report = await store.importToys({ list: Buffer.from(list, 'base64'), apply, encoding, listOptions });
-      return { ...report, currency: await store.currency() };
-    }
-    case 'export-toys':
-      return store.exportToys();
     case 'export': {
-      const report = await store.export(command.file, { withoutOrders: command.down });
-      if (command.down) void store.stop();
+      if (!command.down) return runDataCommand(store, command);
+      const report = await store.export(command.file, { withoutOrders: true });
+      void store.stop();
       return report;
     }
     case 'heal':
@@ -66,11 +54,11 @@ export async function runCommand(store: LocalStore, command: LabCommand): Promis
       if (command.wish === 'stop') void store.traffic.stop();
       else store.traffic.start(command.wish);
       return labViewOf(store);
-    case 'verify':
-      return store.verify(command);
     case 'down':
       // The stop is not awaited, because it closes the control endpoint, which first waits for this response.
       void store.stop();
       return { pid: process.pid };
+    default:
+      return runDataCommand(store, command);
   }
 }
