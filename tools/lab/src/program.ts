@@ -5,7 +5,7 @@ import { endProcess } from './cli/end-process.js';
 import { printFailure } from './cli/output.js';
 import { labProgram } from './cli/program.js';
 import { loadLabSettings, readMembersFile } from './cli/settings-files.js';
-import { sendCommand } from './control/control-client.js';
+import { dispatchCommand } from './control/dispatch-command.js';
 
 const stdout = (text: string): void => void process.stdout.write(`${text}\n`);
 const stderr = (text: string): void => void process.stderr.write(`${text}\n`);
@@ -20,7 +20,7 @@ export async function main(): Promise<void> {
 
   let store: StoreLocation = {};
   const program = labProgram({
-    send: sendCommand,
+    send: dispatchCommand,
     sendToMembers: async (file, command) => {
       const { runOnMembers } = await import('./store/member-store.js');
       return runOnMembers(readMembersFile(file), command, stderr);
@@ -40,7 +40,7 @@ export async function main(): Promise<void> {
     exitCode: (code) => (process.exitCode = code),
   });
 
-  // Only `up` and `import` start the user's store. Other commands call its supervisor, which has loaded the settings.
+  // Only `up` and `import` start the user's store. Other commands find the running store through its data folder.
   program.hook('preSubcommand', (_, command) => {
     if (['up', 'import'].includes(command.name())) for (const notice of loadLabSettings()) stderr(notice);
   });

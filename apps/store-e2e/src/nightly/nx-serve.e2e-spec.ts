@@ -1,10 +1,11 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, realpathSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { findFreeBasePort } from '@toystore/lab';
+import { findFreeBasePort, type StatusReport } from '@toystore/lab';
 import { copyCheckout } from '../checkout-copy.js';
 import { until } from '../store-under-test.js';
 import { taskGraph } from '../task-graph.js';
@@ -46,6 +47,12 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
   const stop = (): Promise<unknown> =>
     Promise.all(tasks.map((task) => (task.kill('SIGINT') ? once(task, 'exit') : Promise.resolve())));
   const get = async (path: string): Promise<string> => (await fetch(`http://127.0.0.1:${port}${path}`)).text();
+  const lab = async (command: string): Promise<string> => {
+    const options = { cwd: copy, env: { PATH: process.env['PATH'] } };
+    return (await promisify(execFile)(process.execPath, ['tools/lab/dist/main.js', ...command.split(' ')], options))
+      .stdout;
+  };
+  const status = async (): Promise<StatusReport> => JSON.parse(await lab('status --json')) as StatusReport;
 
   beforeAll(() => {
     copy = realpathSync(mkdtempSync(join(tmpdir(), 'toystore-serve-')));
@@ -61,9 +68,11 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
     port = await findFreeBasePort();
     copyCheckout(copy, parts);
     writeFileSync(join(copy, '.env.local'), `PORT=${port}\n`);
+    // The lab's commands run without this secret in their environment.
+    const env = { PATH: process.env['PATH'], CLUSTER_SECRET: 'a secret that only the tasks of nx serve have' };
     for (const { target } of Object.values(plan.tasks).filter(({ target }) => target.target !== 'build')) {
       const command = graph.nodes[target.project]?.data.targets[target.target]?.options?.command;
-      const task = spawn(`exec ${command}`, { cwd: copy, shell: true, env: { PATH: process.env['PATH'] } });
+      const task = spawn(`exec ${command}`, { cwd: copy, shell: true, env });
       for (const stream of [task.stdout, task.stderr]) stream.on('data', (text: Buffer) => (output += String(text)));
       tasks.push(task);
     }
@@ -95,6 +104,31 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
     expect(output.match(/^\S+(?= +Restarting)/gm)).toEqual(['frontend']);
   });
 
+  it('lets the lab inspect, verify, correct and export the store after that restart', async () => {
+    expect((await status()).services.map(({ state }) => state)).toEqual(Array(5).fill('running'));
+    expect(await lab('verify')).toContain('Every invariant holds: 1 order on 3 replicas');
+    expect(await lab('explain tux --json')).toContain('"explained"');
+    expect(await lab('export backup')).toContain('has 1 order');
+    await lab('toys export list.csv');
+    await lab('toys set tux --price 3.21');
+    expect(await get('/products/tux')).toContain('3.21');
+    await lab('toys import list.csv');
+    expect(await get('/products/tux')).toContain('25.99');
+    await expect(lab('kill leader')).rejects.toThrow("kill needs the lab's supervisor");
+  });
+
+  it('lets the lab report a killed replica as unchecked', async () => {
+    const { services } = await status();
+
+    process.kill(services.find(({ name }) => name === 'order-1')?.pid as number, 'SIGKILL');
+    await untilPrinted('The process has ended');
+
+    expect(await lab('verify --allow-unchecked')).toContain('Not checked: order-1 (dead)');
+    saveByRename(`${readFileSync(source, 'utf8')}\n`);
+    await untilPrinted(`listening url=http://127.0.0.1:${port + 11}`);
+    expect(await lab('verify')).toContain('on 3 replicas');
+  });
+
   it('shuts every service down when its task is interrupted', async () => {
     output = '';
 
@@ -104,5 +138,6 @@ describe('nx serve frontend [needs a POSIX shell]', () => {
       Promise.resolve(output.match(/ stopped .*clean=true/g)?.length === 5),
     );
     await expect(get('/products')).rejects.toThrow();
+    await expect(status()).rejects.toThrow('No store is running');
   });
 });

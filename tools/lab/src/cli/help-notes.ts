@@ -9,11 +9,14 @@ value for each correction.`;
 const labNotes = `Exit codes:
   0  The command succeeded.
   1  The command failed, or an invariant is violated.
-  2  The command line or the toy list is invalid, or the command injects a fault into a store
-     without --faults. Nothing was changed.
+  2  The command line or the toy list is invalid, or the command needs --faults or a supervisor that
+     the store lacks. Nothing was changed.
 
 With --json, a failure has the form {"error":{"code","message"}}. Pass --silent to npm to get only
 the JSON.
+
+On a store that nx serve runs, status, verify, explain, toys and export (without --down) work. The
+commands that control processes or inject faults need the lab's supervisor.
 
 Only status, verify, export, import and toys accept --env. Its file has NAME=value lines with
 CLUSTER_SECRET or CLUSTER_SECRET_FILE, MEMBERS, and CATALOG_MEMBERS or CATALOG_URL. It is UTF-8, or

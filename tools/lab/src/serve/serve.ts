@@ -4,13 +4,15 @@ import { loadLabSettings } from '../cli/settings-files.js';
 import { LabError } from '../lab-error.js';
 import { probeReadiness } from '../observation/observe-service.js';
 import { ServicePeers } from '../observation/service-peers.js';
+import { Housekeeping } from '../supervision/housekeeping.js';
 import { isPortFree } from '../topology/free-ports.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
 import { unloadNxSettings } from './nx-environment.js';
 import { servedApps } from './project-files.js';
 import { pollUntil, type ServeContext } from './serve-context.js';
 import { serveProcess } from './served-process.js';
-import { servedStore } from './served-store.js';
+import { servedDataDir, servedStore } from './served-store.js';
+import { TaskFile } from './task-file.js';
 
 const storeKinds: readonly string[] = ['catalog', 'order', 'frontend'] satisfies ServiceKind[];
 
@@ -46,8 +48,12 @@ async function serveTogether(
 ): Promise<void> {
   const stop = new AbortController();
   const signal = AbortSignal.any([context.signal, stop.signal]);
+  const file = new TaskFile(servedDataDir(context.checkout), store, process.env);
+  const housekeeping = new Housekeeping(context.log);
   const runs = served.map((spec) =>
-    serveProcess(spec, { ...context, signal }, async (ended) => {
+    serveProcess(spec, { ...context, signal }, async ({ pid, ended }) => {
+      if (pid !== undefined)
+        housekeeping.run(`Lab commands cannot find ${spec.name}`, () => file.recordRun(spec.name, pid));
       if (spec.kind === 'frontend' && (await untilOpen(store, ended)))
         context.log(`The toy store is open: ${spec.url}`);
     }),
@@ -57,6 +63,7 @@ async function serveTogether(
   } finally {
     stop.abort();
     await Promise.allSettled(runs);
+    file.remove();
   }
 }
 

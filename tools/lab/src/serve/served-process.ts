@@ -24,6 +24,8 @@ export interface ProcessSpec {
 type Failure = number | NodeJS.Signals | undefined;
 
 interface Run {
+  /** Undefined if the process could not be spawned. */
+  readonly pid: number | undefined;
   /** Aborted when the process has exited. */
   readonly ended: AbortSignal;
   readonly failure: Promise<Failure>;
@@ -32,21 +34,21 @@ interface Run {
 
 /**
  * Runs one process until the task is stopped. It is restarted after a build that changed its code, and after any build
- * if it has exited. `onStart` is called for each run, with a signal that is aborted when that run ends.
+ * if it has exited. `onStart` is called for each run.
  *
  * @throws LabError if the first run exits with an error. A later run fails because of an edit, which the next can fix.
  */
 export async function serveProcess(
   spec: ProcessSpec,
   context: ServeContext,
-  onStart: (ended: AbortSignal) => Promise<void> = () => Promise.resolve(),
+  onStart: (run: Pick<Run, 'pid' | 'ended'>) => Promise<void> = () => Promise.resolve(),
 ): Promise<void> {
   const { checkout, log, signal } = context;
   for (let isFirst = true; !signal.aborted; isFirst = false) {
     let build = lastBuild(checkout);
     const digest = outputDigest(checkout, spec.kind);
     const run = start(spec, context);
-    const started = onStart(run.ended);
+    const started = onStart(run);
     const reported = run.failure.then((failure) => reportFailure(spec.name, failure, { isFirst, log }));
     const isOutdated = async (): Promise<boolean> => {
       const hasEnded = run.ended.aborted;
@@ -96,6 +98,7 @@ function start(spec: ProcessSpec, { log }: ServeContext): Run {
     return isStopping || code === 0 ? undefined : ((signal ?? code) as Failure);
   });
   return {
+    pid: child.pid,
     ended: ended.signal,
     failure: closed,
     async stop() {

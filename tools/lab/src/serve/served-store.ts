@@ -10,9 +10,13 @@ import { requireUnchangedEngine } from '../store/unchanged-engine.js';
 import { engineEnvironment } from '../store/store-name.js';
 import { type ServiceSpec, storeTopology } from '../topology/store-topology.js';
 
+export function servedDataDir(checkout: string): string {
+  return join(checkout, 'data', 'var');
+}
+
 /** The processes that `npm start` would run with the settings in `env`, but from their compiled modules. */
 export function servedStore(checkout: string, env: NodeJS.ProcessEnv): readonly ServiceSpec[] {
-  const dataDir = join(checkout, 'data', 'var');
+  const dataDir = servedDataDir(checkout);
   try {
     const basePort = portIn(env);
     const settings = storeSettings(env, typedPath);

@@ -18,6 +18,7 @@ import { FaultNetwork } from '../network/fault-network.js';
 import { watchLostFiles } from '../observation/lost-files.js';
 import { probeReadiness } from '../observation/observe-service.js';
 import { type ServicePeer, ServicePeers, signedTransports } from '../observation/service-peers.js';
+import { isRunning, runningTasks } from '../serve/task-file.js';
 import type { ProcessExit } from '../supervision/managed-process.js';
 import { leftoversEnded } from '../supervision/pid-file.js';
 import { processStart } from '../supervision/process-start.js';
@@ -127,6 +128,7 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
   requireCatalogs(catalogs, { dataDir, engine: settings['ENGINE'] });
   const extent = { frontends, catalogs, faults, hosts };
   const leftover = await requireNoOtherLab(dataDir, options.onNotice);
+  requireNotServed(dataDir);
   const basePort =
     options.port === undefined || options.port === 'free' ? await findFreeBasePort(extent) : options.port;
   const env = {
@@ -245,6 +247,15 @@ async function requireNoOtherLab(dataDir: string, onNotice: StartStoreOptions['o
   if (other !== undefined && (await isLabAlive(other))) throw alreadyRunning(dataDir, other);
   discardLabFile(dataDir, other);
   return other !== undefined;
+}
+
+function requireNotServed(dataDir: string): void {
+  const task = runningTasks(dataDir).find(({ runs }) => Object.values(runs).some(isRunning));
+  if (task === undefined) return;
+  throw new LabError(
+    'store-running',
+    `nx serve (pid ${task.pid}) already runs a store on ${dataDir}. Nothing was started. Stop it with Ctrl-C there, or start another store with --data-dir and --port.`,
+  );
 }
 
 function alreadyRunning(dataDir: string, other: LabFile | undefined): LabError {
