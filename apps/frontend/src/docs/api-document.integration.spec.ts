@@ -145,6 +145,18 @@ describe('the frontend’s OpenAPI document', () => {
     expect(new Set(exchanges.map(({ response }) => response))).toEqual(new Set(api.responses()));
   });
 
+  it('gives every parameter a type', () => {
+    const parameters = Object.values(document.paths).flatMap(({ get, post }) =>
+      [get, post].flatMap((operation) => operation?.parameters ?? []),
+    );
+
+    for (const parameter of parameters) expect(parameter).toHaveProperty('schema.type');
+  });
+
+  it('lists products and orders first', () => {
+    expect(document.tags?.map(({ name }) => name).slice(0, 2)).toEqual(['products', 'orders']);
+  });
+
   it('still has every route, parameter and field of the released API', () => {
     const released = readFileSync(new URL('testing/released-api.txt', import.meta.url), 'utf8')
       .trim()

@@ -35,6 +35,10 @@ function documentOf(application: INestApplication, currency: string): StaticFile
       `Query toys, place orders and look up orders. Prices and costs are in ${currency}. Every error is a problem document (RFC 9457).`,
     )
     .setVersion('1')
+    // Swagger UI shows the declared tags first, in this order.
+    .addTag('products', 'Toys, with their prices and stock')
+    .addTag('orders', 'Place and look up orders')
+    .addTag('store', 'The settings of the store')
     .build();
   const document = SwaggerModule.createDocument(application, outline, { extraModels: [ProblemDetails] });
   describeServiceRoutes(document);

@@ -87,7 +87,7 @@ export class ProductsController {
     description:
       'Served from the coherent cache. The response reflects every order that was acknowledged before the request.',
   })
-  @ApiParam({ name: 'name', example: 'tux' })
+  @ApiParam({ name: 'name', type: String, example: 'tux' })
   @ApiHeader({
     name: 'Min-Catalog-Seq',
     required: false,

@@ -53,7 +53,7 @@ export class LabPageController {
     description:
       "Describes the toy's current state in this frontend's cache and the outcomes of earlier requests. Changes nothing.",
   })
-  @ApiParam({ name: 'name', example: 'tux' })
+  @ApiParam({ name: 'name', type: String, example: 'tux' })
   @ApiOkResponse({ type: ExplanationAnswer })
   @ApiResponse({
     status: 404,
