@@ -125,6 +125,7 @@ const timeoutMs = 60_000;
     for (const label of ['Log length', 'Last entries'])
       await page.locator('#replicas [data-member="order-1"]').getByText(label).waitFor();
     await page.getByText('A version is the catalog’s term and a position in its log.').waitFor();
+    await page.locator('#cache-figures').getByText('loads not cached').waitFor();
     const headingsFromTop = await page.evaluate<string[]>(`[...document.querySelectorAll('h1, h2, summary')]
       .sort((a, b) => a.getBoundingClientRect().top - b.getBoundingClientRect().top)
       .map((heading) => heading.textContent)`);

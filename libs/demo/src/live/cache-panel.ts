@@ -55,21 +55,21 @@ export class CachePanel {
     const version = `${epoch}.${sequence}`;
     const tile = this.tiles.get(name) ?? this.newTile(name);
     if (tile.version !== version) {
-      flash(tile.button);
+      flash(tile.element);
       tile.version = version;
-      // The label omits the age, because a screen reader would announce it again every second.
       tile.button.setAttribute('aria-label', `${name}, version ${version}`);
     }
-    showText(part(tile.button, '.slot-age'), `${ago(ageMs)} old`);
+    showText(part(tile.element, '.slot-age'), `${ago(ageMs)} old`);
     return tile;
   }
 
   private newTile(name: string): Tile {
-    const button = element('button', 'slot', element('span', 'slot-name', name), element('span', 'slot-age'));
+    const button = element('button', 'slot-name', name);
     button.type = 'button';
     button.setAttribute('aria-pressed', String(name === this.picked));
     button.addEventListener('click', () => this.onPick(name));
-    const tile: Tile = { element: element('li', '', button), button, version: '' };
+    // The age is outside the button, because a screen reader would announce it again every second.
+    const tile: Tile = { element: element('li', 'slot', button, element('span', 'slot-age')), button, version: '' };
     this.tiles.set(name, tile);
     return tile;
   }
@@ -88,7 +88,11 @@ function showFigures(list: HTMLElement, cache: CacheView): void {
     ['bypasses', cache.passed, 'Requests that went to the catalog because the cache had no lease'],
     ['invalidations', cache.invalidations, 'Invalidations by the catalog, for example after a sale'],
     ['evictions', cache.evictions, 'Least recently used entries that were removed to make room'],
-    ['stale loads', cache.staleFillsPrevented, 'Results that were invalidated while loading and were not cached'],
+    [
+      'loads not cached',
+      cache.staleFillsPrevented,
+      'Loads whose result was not cached, because the toy was invalidated meanwhile',
+    ],
   ];
   if (list.childElementCount === 0) list.append(...figures.map(([name, , term]) => figureRow(name, term)));
   figures.forEach(([, count], position) => showText(part(list.children[position] as Element, 'dd'), String(count)));

@@ -44,6 +44,7 @@ const onCommand =
 document.body.dataset['commands'] = access ? 'here' : 'elsewhere';
 
 const replicas = new MemberCards(byId('replicas'), onCommand);
+const overview = new MemberCards(byId('overview-replicas'), undefined);
 const catalog = new MemberCards(byId('catalog'), onCommand);
 const explanation = new ExplanationPanel(
   {
@@ -79,13 +80,14 @@ function show(view: ClusterView): void {
   happenings.add(story.next(view), at);
   showText(byId('leader'), leaderLine(view));
   replicas.show(view.replicas);
+  overview.show(view.replicas);
   catalog.show(view.catalog);
   cache.show(view.cache);
   showFreshness('live', `Live, as ${view.frontend} sees it`);
   isReached = true;
 }
 
-/** Reports that the frontend is unreachable. The last known state stays on the page, dimmed. */
+/** Reports that the frontend is unreachable. The last known state stays on the page, in grey. */
 function showFrontendUnreachable(): void {
   if (isReached) happenings.add([{ tone: 'bad', text: 'This frontend does not respond.' }], new Date());
   showFreshness('lost', 'This frontend does not respond; retrying');

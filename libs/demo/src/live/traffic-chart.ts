@@ -24,7 +24,11 @@ export class TrafficChart {
   private readonly marks: HTMLElement;
   private readonly gaps: SVGElement;
 
-  constructor(private readonly chart: HTMLElement) {
+  /** @param copy an element that repeats the order rate, for layouts in which the chart is out of view */
+  constructor(
+    private readonly chart: HTMLElement,
+    private readonly copy: HTMLElement,
+  ) {
     this.marks = part(chart, '.marks');
     this.gaps = part<SVGElement>(chart, '.gaps');
   }
@@ -45,6 +49,7 @@ export class TrafficChart {
     const seen = marks.filter(({ agoMs }) => agoMs < spanMs);
     this.showGaps(seen, tickMs);
     this.showMarks(seen, spanMs);
+    this.copy.replaceChildren(part(this.chart, 'svg').cloneNode(true), element('span', 'scale most', 'orders/s'));
   }
 
   private draw(line: string, path: string): void {

@@ -9,7 +9,7 @@ const shoppingSeconds = 180;
 /** Starts and stops the simulated shoppers, and shows their results. */
 export class TrafficPanel {
   private readonly button = byId<HTMLButtonElement>('shop');
-  private readonly chart = new TrafficChart(byId('traffic-chart'));
+  private readonly chart = new TrafficChart(byId('traffic-chart'), byId('overview-plot'));
   private state: TrafficView['state'] = 'idle';
 
   constructor(private readonly onChange: (settings: TrafficSettings | 'stop') => void) {

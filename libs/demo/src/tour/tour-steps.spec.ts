@@ -1,6 +1,15 @@
 import { describe, expect, it } from '@jest/globals';
-import { tourStep } from './tour-steps.js';
+import { tourOf, tourStep } from './tour-steps.js';
 import type { TouredStore } from './toured-store.js';
+
+describe('the guided tour', () => {
+  it.each([false, true])(
+    'does not call the replicas machines, because they share one (on a server: %s)',
+    (isOnServer) => {
+      expect(JSON.stringify(tourOf({ isOnServer }))).not.toMatch(/machine/i);
+    },
+  );
+});
 
 describe("the guided tour's step that makes the leader unresponsive, on a platform that cannot pause processes", () => {
   it.each([

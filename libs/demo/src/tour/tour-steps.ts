@@ -31,7 +31,7 @@ const tourSteps: readonly Step[] = [
     id: 'buy',
     title: 'Buy a toy',
     look: 'The logs of all three replicas grow by the same entries.',
-    why: 'An order is acknowledged when a majority has it on disk. No single machine holds the only copy.',
+    why: 'An order is acknowledged when a majority of the replicas has it on disk. No single replica holds the only copy.',
     onServer: {
       look: 'All three replicas apply the same entries.',
       why: 'An order is acknowledged when the log server has it on disk. The replicas hold only copies, so any of them can be lost.',
