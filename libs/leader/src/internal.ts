@@ -13,6 +13,7 @@ export { nodeFileOps } from './log-store/node-file-ops.js';
 export { writeFileAtomically } from './log-store/write-file-atomically.js';
 export type { ReplicaStatus } from './nest/hosting/replica-status.js';
 export { OfflineGroup } from './offline/offline-group.js';
+export { AdaptiveTimeout } from './primitives/adaptive-timeout.js';
 export { type Clock, SystemClock, type Timer } from './primitives/clock.js';
 export type { GroupMember } from './primitives/member.js';
 export { classifyFailure, type FailureKind } from './wire/calls/classify-failure.js';
