@@ -1,15 +1,18 @@
 import { describe, expect, it } from '@jest/globals';
+import { productFields } from '@toystore/contracts';
 import type { ProductFigures } from '@toystore/domain/catalog';
 import { parseToys } from '@toystore/toy-list';
 import { catalogCsv } from './catalog-csv.js';
 
+const header = ['\ufeffname,quantity,price', ...productFields()].join();
+const figures = `,3,2.50${','.repeat(productFields().length)}`;
 const names = ['Teddybär', 'bat; ball', '007', '=1+1', "'67 Mustang"];
 const csv = await catalogCsv(names.map((name) => ({ name, current: 3, priceCents: 250 }) as ProductFigures));
 
 describe('a toy list exported by catalogCsv', () => {
   it('has a byte-order mark, and protects names that a spreadsheet would split, convert or calculate', () => {
     expect(csv).toBe(
-      `\ufeffname,quantity,price\nTeddybär,3,2.50\n"bat; ball",3,2.50\n"\t007",3,2.50\n'=1+1,3,2.50\n'67 Mustang,3,2.50\n`,
+      `${header}\nTeddybär${figures}\n"bat; ball"${figures}\n"\t007"${figures}\n'=1+1${figures}\n'67 Mustang${figures}\n`,
     );
   });
 
@@ -38,6 +41,6 @@ describe('a toy list exported by catalogCsv', () => {
     const long = await catalogCsv(toys as ProductFigures[]);
 
     expect(hasLoopRun).toBe(true);
-    expect(long).toBe(`\ufeffname,quantity,price\n${toys.map(({ name }) => `"${name}",3,2.50\n`).join('')}`);
+    expect(long).toBe(`${header}\n${toys.map(({ name }) => `"${name}"${figures}\n`).join('')}`);
   });
 });
