@@ -1,5 +1,5 @@
 import { considerLeadershipTransfer } from './leadership/transfer-policy.js';
-import { advanceReads } from './leadership/read-index.js';
+import { advanceReads, attachReadsToHeartbeat } from './leadership/read-index.js';
 import { isInContact } from './leadership/successors.js';
 import { advanceTransfer } from './leadership/transfer.js';
 import { settleMembership } from './membership/settle-membership.js';
@@ -22,6 +22,7 @@ export function tickLeader(raft: RaftState, leadership: Leadership): void {
     return;
   }
   if (raft.now >= leadership.heartbeatAt) {
+    attachReadsToHeartbeat(raft, leadership);
     broadcastHeartbeats(raft, leadership);
     for (const follower of leadership.followers) if (!isInContact(raft, follower)) follower.lostContact();
     considerLeadershipTransfer(raft, leadership);

@@ -48,6 +48,18 @@ describe('a ReadIndex request', () => {
     expect(a.last?.reads.map((read) => read.id)).toEqual([2, 3]);
   });
 
+  it('uses the next periodic heartbeat while an earlier round is still in flight', () => {
+    const a = leader();
+    for (const id of [1, 2]) a.give({ kind: 'readIndex', id });
+    a.wait(100);
+    a.give({ kind: 'tick' });
+    a.give({ kind: 'readIndex', id: 3 });
+
+    a.confirmHeartbeat('b');
+
+    expect(a.last?.reads.map((read) => read.id)).toEqual([1, 2]);
+  });
+
   it('is not confirmed by the response to a heartbeat that was sent before the read (etcd#20418)', () => {
     const a = leader();
     a.wait(100);

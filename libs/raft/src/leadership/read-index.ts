@@ -28,8 +28,19 @@ export function advanceReads(raft: RaftState, leadership: Leadership): void {
   else broadcastHeartbeats(raft, leadership);
 }
 
+/**
+ * Lets the periodic heartbeat that is about to be sent confirm the queued reads. On a slow link, they would otherwise
+ * wait a whole round trip for the round in progress before their own began.
+ */
+export function attachReadsToHeartbeat(raft: RaftState, { committedInTerm, reads }: Leadership): void {
+  if (committedInTerm && reads.hasWaiting)
+    reads.beginRound({ index: raft.commitIndex, firstRequestId: raft.nextRequestId() });
+}
+
 function resolveConfirmedReads(raft: RaftState, leadership: Leadership): void {
-  const confirmed = leadership.reads.takeConfirmed(leadership.quorumConfirmedRequest());
-  if (confirmed === undefined) return;
-  for (const id of confirmed.ids) raft.out.resolveRead({ id, index: confirmed.index, term: raft.term });
+  for (;;) {
+    const confirmed = leadership.reads.takeConfirmed(leadership.quorumConfirmedRequest());
+    if (confirmed === undefined) return;
+    for (const id of confirmed.ids) raft.out.resolveRead({ id, index: confirmed.index, term: raft.term });
+  }
 }

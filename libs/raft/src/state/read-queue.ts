@@ -11,21 +11,24 @@ interface ReadRound {
   readonly firstRequestId: number;
 }
 
-/**
- * The reads that are waiting for a quorum to confirm leadership. At most one round of heartbeats is in progress, and
- * the other reads are queued for the next round.
- */
+/** The reads that are waiting for a quorum to confirm leadership, in rounds of heartbeats. */
 export class ReadQueue {
   private waiting: number[] = [];
-  private round: ReadRound | undefined;
+  /** The rounds in progress, oldest first. */
+  private rounds: ReadRound[] = [];
 
   get size(): number {
-    return this.waiting.length + (this.round?.ids.length ?? 0);
+    return this.rounds.reduce((sum, { ids }) => sum + ids.length, this.waiting.length);
+  }
+
+  /** True if some reads belong to no round yet. */
+  get hasWaiting(): boolean {
+    return this.waiting.length > 0;
   }
 
   /** True if reads are queued and no heartbeat round to confirm leadership is in progress. */
   get wantsRound(): boolean {
-    return this.round === undefined && this.waiting.length > 0;
+    return this.rounds.length === 0 && this.hasWaiting;
   }
 
   add(id: number): void {
@@ -33,24 +36,23 @@ export class ReadQueue {
   }
 
   beginRound(from: { readonly index: LogIndex; readonly firstRequestId: number }): void {
-    this.round = { ids: this.waiting, ...from };
+    this.rounds.push({ ids: this.waiting, ...from });
     this.waiting = [];
   }
 
   /**
-   * Ends and returns the current round of reads if a quorum has confirmed leadership for it. `requestId` is the highest
+   * Ends and returns the oldest round of reads if a quorum has confirmed leadership for it. `requestId` is the highest
    * request that a quorum has responded to, and it must have been sent after the round began.
    */
   takeConfirmed(requestId: number): ReadRound | undefined {
-    const { round } = this;
+    const [round] = this.rounds;
     if (round === undefined || requestId < round.firstRequestId) return undefined;
-    this.round = undefined;
-    return round;
+    return this.rounds.shift();
   }
 
   takeAll(): readonly number[] {
-    const ids = [...(this.round?.ids ?? []), ...this.waiting];
-    this.round = undefined;
+    const ids = [...this.rounds.flatMap((round) => round.ids), ...this.waiting];
+    this.rounds = [];
     this.waiting = [];
     return ids;
   }
