@@ -15,6 +15,7 @@ export type { ReplicaStatus } from './nest/hosting/replica-status.js';
 export { OfflineGroup } from './offline/offline-group.js';
 export { AdaptiveTimeout } from './primitives/adaptive-timeout.js';
 export { type Clock, SystemClock, type Timer } from './primitives/clock.js';
+export { lookUpHost } from './primitives/host-lookup.js';
 export type { GroupMember } from './primitives/member.js';
 export { classifyFailure, type FailureKind } from './wire/calls/classify-failure.js';
 export type { MemberReport } from './wire/calls/member-status.js';

@@ -1,5 +1,6 @@
 import { HttpService } from '@nestjs/axios';
 import { Inject, Injectable } from '@nestjs/common';
+import { lookUpHost } from '@quorumkit/leader/internal';
 import { AxiosTransport, type HttpTransport } from '@toystore/contracts';
 import { HmacAuthenticator, SERVICE_SETTINGS, type ServiceSettings } from '@toystore/service';
 import { StreamTransport, type StreamTransportOptions } from '../streams/stream-transport.js';
@@ -29,7 +30,7 @@ export class PeerConnections {
   open({ id, url }: Peer, { connections, stream }: ConnectionOptions): HttpTransport {
     const { sign, deriveKey } = this.authenticator.calling;
     const peer = { baseUrl: url, receiver: id };
-    const http = new AxiosTransport(this.http, { ...peer, sign, connections });
+    const http = new AxiosTransport(this.http, { ...peer, sign, connections, lookup: lookUpHost });
     if (stream === undefined) return http;
     return new StreamTransport({ ...peer, ...stream, self: this.settings.nodeId, deriveKey, http });
   }

@@ -1,5 +1,6 @@
 import * as http from 'node:http';
 import * as https from 'node:https';
+import type { LookupFunction } from 'node:net';
 
 import type { HttpService } from '@nestjs/axios';
 import type { AxiosRequestConfig } from 'axios';
@@ -26,6 +27,8 @@ import {
 export interface AxiosTransportOptions extends TransportOptions {
   /** The maximum number of connections to the peer. Default 16. */
   readonly connections?: number;
+  /** Resolves the peer's host name. Default: `dns.lookup`. */
+  readonly lookup?: LookupFunction;
 }
 
 type AbortReason = 'deadline' | 'caller';
@@ -60,7 +63,12 @@ export class AxiosTransport implements HttpTransport {
     this.answerBytesMax = options.answerBytesMax ?? responseBytesMaxDefault;
     this.protocol = this.origin.startsWith('https:') ? https : http;
     const maxSockets = options.connections ?? 16;
-    this.agent = new this.protocol.Agent({ keepAlive: true, maxSockets, timeout: keepAliveMs });
+    this.agent = new this.protocol.Agent({
+      keepAlive: true,
+      maxSockets,
+      timeout: keepAliveMs,
+      ...(options.lookup && { lookup: options.lookup }),
+    });
   }
 
   async request(call: TransportCall): Promise<TransportAnswer> {

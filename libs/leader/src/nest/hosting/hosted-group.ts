@@ -282,6 +282,7 @@ export class HostedGroup {
       appliedIndex: state.appliedIndex,
       bootId: this.bootId,
       leaderContactAgeMs: Number.isFinite(age) ? Math.round(age) : null,
+      ...(state.role === 'leader' && this.http && { roundTripsMs: this.http.roundTripsMs() }),
       storage: this.replica?.storeCondition ?? 'writable',
       obstacle: this.obstacle() ?? null,
       history: this.replica?.history ?? 'unknown',

@@ -26,6 +26,8 @@ export interface ReplicaStatus {
    * since the last contact with a quorum, and 0 while the lease is valid.
    */
   readonly leaderContactAgeMs: number | null;
+  /** On a leader of embedded Raft, the round-trip time of its heartbeats in ms, for each follower that responds. */
+  readonly roundTripsMs?: Readonly<Record<string, number>>;
   /**
    * `full` means that the log's disk has no free space, and `missing` that files of the log were deleted, moved or
    * replaced. In both cases, this replica accepts no entries and cannot lead.

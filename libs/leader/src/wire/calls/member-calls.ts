@@ -1,6 +1,7 @@
 import { type Dispatcher, Pool } from 'undici/index.js';
 import type { MemberOptions, GroupMember } from '../../primitives/member.js';
 import type { CallAuthenticator } from '../signing/call-authenticator.js';
+import { lookUpHost } from '../../primitives/host-lookup.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
 import { sendInBackground, sendInTrace } from '../../primitives/tracing.js';
 import { signatureAfterRejection, signatureOf } from '../signing/signature.js';
@@ -44,7 +45,8 @@ export interface MemberCalls {
  * work.
  */
 const tracedRoutes = new Set(['/leader/proposals', '/leader/read-index', '/leader/job-requests']);
-const connectionsPerMember = 4;
+/** Late status requests occupy up to half of these connections. */
+const connectionsPerMember = 8;
 /**
  * The maximum number of connection pools. It exceeds the number of members that a `LeaderDirectory` can know at a time,
  * so a pool that is in use is never evicted.
@@ -184,6 +186,7 @@ export class HttpMemberCalls implements MemberCalls {
         connections: connectionsPerMember,
         pipelining: 1,
         connectTimeout: 1000,
+        connect: { lookup: lookUpHost },
         keepAliveTimeout: 60_000,
         maxResponseSize: this.responseBytesMax,
       });

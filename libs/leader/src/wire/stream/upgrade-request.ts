@@ -1,6 +1,7 @@
 import { ClientRequest } from 'node:http';
 import { type Socket, connect, isIP } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { lookUpHost } from '../../primitives/host-lookup.js';
 import { sendInBackground } from '../../primitives/tracing.js';
 
 /**
@@ -24,6 +25,7 @@ export function upgradeRequest(
 function connectTo({ protocol, hostname, port }: URL, path: string | undefined): Socket {
   const host = hostname.replace(/^\[|\]$/g, '');
   const isTls = protocol === 'https:';
-  const place = path === undefined ? { host, port: Number(port) || (isTls ? 443 : 80) } : { host, path };
+  const place =
+    path === undefined ? { host, port: Number(port) || (isTls ? 443 : 80), lookup: lookUpHost } : { host, path };
   return isTls ? connectTls({ ...place, ...(isIP(host) === 0 && { servername: host }) }) : connect(place);
 }

@@ -35,7 +35,7 @@ export interface HttpPeerTransportOptions {
   readonly peerIdentities?: PeerIdentities;
   /** Tracks and reports unexpected HTTP responses from peers, such as those caused by a wrong member URL. */
   readonly refusals?: MemberRejections;
-  /** The timeout in ms of a control message, such as a heartbeat or a vote request. The default is 1000. */
+  /** The shortest timeout in ms of a control message, such as a heartbeat or a vote request. The default is 1000. */
   readonly controlTimeoutMs?: number;
 }
 
@@ -57,15 +57,23 @@ interface Peer {
   readonly awaited: AwaitedReplies;
   /** The latest heartbeat that is waiting to be sent because too many control messages are in flight. */
   parked: Envelope | undefined;
+  heartbeatSentAt: number;
   probing: Promise<void> | undefined;
   readonly watched: WeakSet<Socket>;
 }
 
+/**
+ * Beyond this many control messages in flight, heartbeats are sent at least `heartbeatSpacingMs` apart. If they waited
+ * for responses instead, a follower behind a slow link would see gaps of a whole round trip, and start an election.
+ */
 const heartbeatsInFlightMax = 2;
+const heartbeatSpacingMs = 50;
 const unknownPeersMax = 32;
 const responseBytesMax = 64 * 1024;
-/** The maximum number of messages in flight to one peer, separately for its control channel and its data channel. */
+/** The maximum number of appends and snapshot chunks in flight to one peer. */
 const inFlightMax = 4;
+/** The same limit for control messages. Heartbeats leave two of them to votes and leadership transfers. */
+const controlInFlightMax = 18;
 /** The timeout of an append or a snapshot chunk. It is long because a follower responds only after its fsync. */
 const dataTimeoutMs = 5000;
 
@@ -123,6 +131,20 @@ export class HttpPeerTransport implements PeerTransport {
     else if (!isRequest(message)) this.sendResponse(envelope, message.requestId);
     else if (peer === undefined) this.drop(envelope, 'it is not a member of the group');
     else this.sendRequest(peer, envelope, message);
+  }
+
+  /** The round-trip time of control messages to each peer that responds, in whole ms. */
+  roundTripsMs(): Record<string, number> {
+    return Object.fromEntries(
+      [...this.peers].flatMap(
+        ([
+          id,
+          {
+            control: { roundTripMs },
+          },
+        ]) => (roundTripMs === undefined ? [] : [[id, Math.round(roundTripMs)]]),
+      ),
+    );
   }
 
   ignore(from: ReplicaId, requestId: number): void {
@@ -227,10 +249,14 @@ export class HttpPeerTransport implements PeerTransport {
       id: member.id as ReplicaId,
       url: member.url,
       path,
-      control: new PeerChannel({ ...lane, requestTimeoutMs: controlTimeoutMs }, stream),
+      control: new PeerChannel(
+        { ...lane, inFlightMax: controlInFlightMax, requestTimeoutMs: controlTimeoutMs },
+        stream,
+      ),
       data: new PeerChannel({ ...lane, requestTimeoutMs: dataTimeoutMs }, stream),
       awaited: this.newReplies(),
       parked: undefined,
+      heartbeatSentAt: -Infinity,
       probing: undefined,
       watched: new WeakSet(),
     };
@@ -242,7 +268,7 @@ export class HttpPeerTransport implements PeerTransport {
     if (message.kind === 'appendRequest' || message.kind === 'snapshotRequest') {
       if (peer.data.isFull) this.drop(envelope, 'the limit of in-flight appends is reached');
       else this.post(peer, peer.data, envelope);
-    } else if (message.kind === 'heartbeatRequest' && peer.control.inFlight >= heartbeatsInFlightMax) {
+    } else if (message.kind === 'heartbeatRequest' && !this.maySendHeartbeat(peer)) {
       // Too many control messages are in flight, so queue this heartbeat. It supersedes any older queued heartbeat.
       this.replaceParked(peer, envelope);
     } else if (peer.control.isFull) {
@@ -253,12 +279,18 @@ export class HttpPeerTransport implements PeerTransport {
     }
   }
 
+  private maySendHeartbeat({ control: { inFlight }, heartbeatSentAt }: Peer): boolean {
+    if (inFlight < heartbeatsInFlightMax) return true;
+    return inFlight < controlInFlightMax - 2 && this.options.clock.now() - heartbeatSentAt >= heartbeatSpacingMs;
+  }
+
   private replaceParked(peer: Peer, newer: Envelope | undefined): void {
     if (peer.parked !== undefined) this.drop(peer.parked, 'a newer heartbeat replaced it');
     peer.parked = newer;
   }
 
   private post(peer: Peer, channel: PeerChannel, envelope: Envelope): void {
+    if (envelope.message.kind === 'heartbeatRequest') peer.heartbeatSentAt = this.options.clock.now();
     const body = encodeEnvelope(envelope);
     const { auth, bootId, peerIdentities } = this.options;
     const call = { method: 'POST', path: peer.path, receiver: peer.id, body };
@@ -305,7 +337,7 @@ export class HttpPeerTransport implements PeerTransport {
 
   private unpark(peer: Peer): void {
     const { parked } = peer;
-    if (parked === undefined || this.closed || peer.control.inFlight >= heartbeatsInFlightMax) return;
+    if (parked === undefined || this.closed || !this.maySendHeartbeat(peer)) return;
     peer.parked = undefined;
     this.post(peer, peer.control, parked);
   }

@@ -1,3 +1,4 @@
+import { AdaptiveTimeout } from '../../primitives/adaptive-timeout.js';
 import { StreamCaller, type StreamCallerOptions } from '../stream/stream-caller.js';
 import { type LaneOptions, type LaneReply, PeerLane } from './peer-lane.js';
 import { readResponseHead } from './peer-stream.js';
@@ -13,6 +14,9 @@ export interface PeerCall {
   readonly headers: () => Record<string, string>;
 }
 
+const timeoutGrowthMax = 4;
+const roundTripsRemembered = 8;
+
 /**
  * An ordered channel to one peer for one kind of message. It uses a stream if the peer supports that, and plain HTTP
  * requests otherwise. It switches to the stream only while no HTTP request is in flight, so that no append overtakes
@@ -23,6 +27,8 @@ export class PeerChannel {
   private readonly stream: StreamCaller | undefined;
   /** When each call in flight on the stream was sent, oldest first. */
   private readonly sentAt = new Set<{ readonly at: number }>();
+  private readonly timeout: AdaptiveTimeout;
+  private readonly roundTripsMs: number[] = [];
 
   /** @param stream - Options for the upgraded HTTP connection, or undefined if no secret can authenticate one. */
   constructor(
@@ -30,6 +36,10 @@ export class PeerChannel {
     stream: Omit<StreamCallerOptions, 'now' | 'baseUrl' | 'answerBytesMax'> | undefined,
   ) {
     const { baseUrl, now, answerBytesMax: responseBytesMax } = options;
+    this.timeout = new AdaptiveTimeout({
+      minMs: options.requestTimeoutMs,
+      maxMs: timeoutGrowthMax * options.requestTimeoutMs,
+    });
     this.lane = new PeerLane(options);
     this.stream =
       stream && new StreamCaller({ ...stream, baseUrl, now, answerBytesMax: responseBytesMax, sendsAtOnce: true });
@@ -39,18 +49,24 @@ export class PeerChannel {
     return this.lane.inFlight + this.sentAt.size;
   }
 
+  /** The shortest of the recent round trips, so that a short stall does not count. Undefined after a failure. */
+  get roundTripMs(): number | undefined {
+    return this.roundTripsMs.length < roundTripsRemembered ? undefined : Math.min(...this.roundTripsMs);
+  }
+
   get isFull(): boolean {
     return this.inFlight >= this.options.inFlightMax;
   }
 
   /** Sends a message. Call this only while `isFull` is false. `reply` receives exactly one result. */
-  post({ body, head, headers }: PeerCall, reply: LaneReply): void {
+  post({ body, head, headers }: PeerCall, given: LaneReply): void {
     const { stream } = this;
+    const sent = { at: this.options.now() };
+    const reply = this.measured(given, sent.at);
     if (stream?.isReady !== true || this.lane.inFlight > 0) {
       this.lane.post(body, headers(), reply);
       return;
     }
-    const sent = { at: this.options.now() };
     this.sentAt.add(sent);
     stream.call(head, body, {
       answered: (responseHead, response) => {
@@ -67,15 +83,31 @@ export class PeerChannel {
 
   /** Abandons the HTTP connection or the stream if its oldest request has timed out. */
   giveUpWhenStuck(): void {
-    this.lane.giveUpWhenStuck();
+    const timeoutMs = this.timeout.ms;
     const [oldest] = this.sentAt;
-    const { now, requestTimeoutMs } = this.options;
-    if (oldest !== undefined && now() - oldest.at >= requestTimeoutMs)
-      this.stream?.giveUp(new Error(`no response within ${requestTimeoutMs} ms`));
+    const isStreamStuck = oldest !== undefined && this.options.now() - oldest.at >= timeoutMs;
+    if (this.lane.giveUpWhenStuck(timeoutMs) || isStreamStuck) this.timeout.expired(timeoutMs);
+    if (isStreamStuck) this.stream?.giveUp(new Error(`no response within ${timeoutMs} ms`));
   }
 
   async close(): Promise<void> {
     this.stream?.close();
     await this.lane.close();
+  }
+
+  private measured(reply: LaneReply, sentAt: number): LaneReply {
+    return {
+      refused: (response) => reply.refused?.(response),
+      answered: (status, body, headers) => {
+        const elapsedMs = this.options.now() - sentAt;
+        this.timeout.responded(elapsedMs);
+        if (this.roundTripsMs.push(elapsedMs) > roundTripsRemembered) this.roundTripsMs.shift();
+        reply.answered(status, body, headers);
+      },
+      failed: (error) => {
+        this.roundTripsMs.length = 0;
+        reply.failed(error);
+      },
+    };
   }
 }

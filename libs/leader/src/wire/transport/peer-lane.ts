@@ -1,5 +1,6 @@
 import { Client, type Dispatcher } from 'undici/index.js';
 import type { CallHeaders } from '../signing/call-authenticator.js';
+import { lookUpHost } from '../../primitives/host-lookup.js';
 import { sendInBackground } from '../../primitives/tracing.js';
 
 export interface LaneOptions {
@@ -7,7 +8,7 @@ export interface LaneOptions {
   readonly path: string;
   /** The maximum number of pipelined requests in flight on the connection. */
   readonly inFlightMax: number;
-  /** The connection is abandoned if its oldest request has had no response for this long. */
+  /** The connection is abandoned if its oldest request has had no response for this long, by default. */
   readonly requestTimeoutMs: number;
   readonly connectTimeoutMs: number;
   /** The maximum size of a response. A larger one fails the request. */
@@ -71,14 +72,17 @@ export class PeerLane {
   /**
    * Abandons the connection if its oldest request has timed out. The next `post` opens a new one. Call this method
    * whenever there is something to send. Heartbeats are frequent enough that requests need no timers of their own.
+   *
+   * @returns Whether the connection was abandoned.
    */
-  giveUpWhenStuck(): void {
+  giveUpWhenStuck(timeoutMs: number = this.options.requestTimeoutMs): boolean {
     const oldest = this.sentAt[0];
-    if (oldest === undefined || this.options.now() - oldest < this.options.requestTimeoutMs) return;
+    if (oldest === undefined || this.options.now() - oldest < timeoutMs) return false;
     const stuck = this.client;
     this.client = this.connect();
     this.sentAt = [];
-    stuck.destroy(new Error(`no response within ${this.options.requestTimeoutMs} ms`)).catch(ignoreClosing);
+    stuck.destroy(new Error(`no response within ${timeoutMs} ms`)).catch(ignoreClosing);
+    return true;
   }
 
   private send(request: LaneRequest): void {
@@ -122,6 +126,7 @@ export class PeerLane {
     return new Client(baseUrl, {
       pipelining: inFlightMax,
       connectTimeout: connectTimeoutMs,
+      connect: { lookup: lookUpHost },
       headersTimeout: 0,
       bodyTimeout: 0,
       keepAliveTimeout: 60_000,

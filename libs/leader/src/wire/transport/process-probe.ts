@@ -1,4 +1,5 @@
 import { connect } from 'node:net';
+import { lookUpHost } from '../../primitives/host-lookup.js';
 import { inBackground } from '../../primitives/tracing.js';
 
 export type ProbeResult =
@@ -39,6 +40,7 @@ function tryConnect(url: string, { timeoutMs, steadyMs }: ProbeOptions): Promise
     const socket = connect({
       host: hostname.replace(/^\[|\]$/g, ''),
       port: Number(port) || (protocol === 'https:' ? 443 : 80),
+      lookup: lookUpHost,
     });
     let connected = false;
     const end = (result: ProbeResult | 'dropped'): void => {

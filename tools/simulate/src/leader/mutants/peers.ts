@@ -65,8 +65,8 @@ export const peers = mutantsIn('libs/leader/src', { source, breaks: 'Identity' }
     edits: [
       [
         'wire/transport/peer-lane.ts',
-        'this.options.now() - oldest < this.options.requestTimeoutMs) return;',
-        'this.options.now() - oldest < Infinity) return;',
+        'this.options.now() - oldest < timeoutMs) return false;',
+        'this.options.now() - oldest < Infinity) return false;',
       ],
     ],
   },
