@@ -28,6 +28,7 @@ export function traceTo(logger: JsonLogger, group = 'election'): (event: Directo
     // A member of another toy store responds at this address. That is logged as an error, because an operator has to
     // correct it.
     const isOtherGroup = kind === 'memberFailed' && event.what === 'group';
+    if (kind === 'memberFailed' && event.what === 'latency') return logger.write('info', `${group}: ${event.why}`);
     const level = isOtherGroup ? 'error' : isRepeated ? 'debug' : levels[kind];
     logger.write(level, `${group}: ${kind}`, facts);
   };

@@ -7,7 +7,7 @@ import { traceTo } from './directory-trace.js';
 import { LeaderWatch } from './leader-watch.js';
 
 /**
- * After an order has had no response for this long, `LeaderDirectory` gives the leader 250 ms to confirm that it still
+ * After an order has had no response for this long, `LeaderDirectory` asks the leader to confirm that it still
  * leads. The other replicas notice a paused leader within 1 s. A leader that confirms is only busy, and the order keeps
  * waiting for it.
  */

@@ -107,6 +107,30 @@ describe('StreamTransport', () => {
     await Promise.all([peer.stop(), byHttp.stop()]);
   });
 
+  it('sends new calls over HTTP while the stream is silent, without failing the call that waits on it', async () => {
+    const byHttp = new LoopbackPeer(() => ({ kind: 'answer', status: 201 }));
+    const peer = new StreamingPeer(() => ({ kind: 'stay_silent' }));
+    const http = new UndiciTransport({ baseUrl: await byHttp.start(), receiver: 'peer' });
+    const transport = new StreamTransport({
+      baseUrl: await peer.start(),
+      receiver: 'peer',
+      self: 'caller',
+      deriveKey,
+      takes: () => true,
+      http,
+    });
+    await ready(transport);
+    const call = { method: 'POST', path: '/orders', deadlineMs: 60_000 } as const;
+    const late = transport.request(call).catch((error: unknown) => error);
+    await new Promise((resolve) => setTimeout(resolve, 1_050));
+
+    const first = await Promise.race([late, transport.request(call)]);
+
+    await transport.close();
+    await Promise.all([peer.stop(), byHttp.stop()]);
+    expect(first).toMatchObject({ status: 201 });
+  });
+
   it('stops using a stream on which a call timed out: the next call goes over HTTP, and later calls use a new stream', async () => {
     const byHttp = new LoopbackPeer(() => ({ kind: 'answer', status: 201 }));
     const peer = new StreamingPeer(({ path }) =>

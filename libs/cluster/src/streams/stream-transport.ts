@@ -1,4 +1,4 @@
-import { StreamCaller } from '@quorumkit/leader/internal';
+import { AdaptiveTimeout, StreamCaller } from '@quorumkit/leader/internal';
 import {
   CallAbortedError,
   ConnectionFailedError,
@@ -31,8 +31,8 @@ export interface StreamTransportOptions {
   readonly http: HttpTransport;
 }
 
-/** The time within which a live process is expected to respond to at least one call, in ms. */
-const silentMs = 1_000;
+/** The time within which a live process is expected to respond to at least one call. */
+const silenceRange = { minMs: 1_000, maxMs: 4_000 };
 
 const deadlines = new Deadlines();
 const nothing = Buffer.alloc(0);
@@ -45,7 +45,9 @@ const notServed = 0;
 /** Multiplexes calls to one process on a persistent connection, with the same responses and errors as over HTTP. */
 export class StreamTransport implements HttpTransport {
   private readonly stream: StreamCaller;
-  private respondedAt = -Infinity;
+  private readonly silence = new AdaptiveTimeout(silenceRange);
+  /** Since when calls have been waiting on the stream without any response. */
+  private silentSince = 0;
 
   constructor(private readonly options: StreamTransportOptions) {
     const { baseUrl, receiver, self, deriveKey, sendsAtOnce } = options;
@@ -65,7 +67,8 @@ export class StreamTransport implements HttpTransport {
 
   private route(call: TransportCall): Promise<TransportAnswer> {
     const { takes, http } = this.options;
-    const isStreamed = takes(call) && call.deadlineMs > 0 && call.signal?.aborted !== true && this.isReady;
+    const isStreamed =
+      takes(call) && call.deadlineMs > 0 && call.signal?.aborted !== true && this.isReady && !this.isSilent;
     return isStreamed ? this.send(call) : http.request(call);
   }
 
@@ -84,6 +87,7 @@ export class StreamTransport implements HttpTransport {
     const { http, receiver } = this.options;
     const target = { method, path, receiver };
     const startedAt = performance.now();
+    if (this.stream.inFlight === 0) this.silentSince = startedAt;
     return new Promise((resolve, reject) => {
       const settled = (): void => {
         forget();
@@ -91,9 +95,10 @@ export class StreamTransport implements HttpTransport {
       };
       const giveUp = (error: Error): void => {
         settled();
+        const { isSilent } = this;
         this.stream.cancel(id);
         reject(error);
-        this.closeIfUnresponsive(startedAt, error);
+        if (isSilent) this.stream.giveUp(error);
       };
       const abort = (): void => giveUp(new CallAbortedError(target, { definite: false, cause: signal?.reason }));
       const forget = deadlines.after(deadlineMs, () =>
@@ -104,7 +109,8 @@ export class StreamTransport implements HttpTransport {
       const id = this.stream.call(JSON.stringify([method, path, headers]), bytes, {
         answered: (head, response) => {
           settled();
-          this.respondedAt = performance.now();
+          this.silentSince = performance.now();
+          this.silence.responded(this.silentSince - startedAt);
           const [status, responseHeaders] = JSON.parse(head) as [number, TransportAnswer['headers']];
           if (status !== notServed) resolve({ status, headers: responseHeaders, body: response });
           else resolve(http.request({ ...call, deadlineMs: deadlineMs - (performance.now() - startedAt) }));
@@ -118,12 +124,11 @@ export class StreamTransport implements HttpTransport {
   }
 
   /**
-   * Closes the stream if a call was abandoned after at least `silentMs` without any response on the stream. A peer can
-   * disappear without closing the connection, for example when its machine loses power or a firewall drops the
-   * connection's state. The operating system takes minutes to notice, and every call would time out until then. Later
-   * calls use HTTP until a new stream is open.
+   * A peer can disappear without closing the connection, for example when its machine loses power or a firewall drops
+   * the connection's state, and the operating system takes minutes to notice. While the stream is silent, new calls use
+   * HTTP. The stream is closed only when one of its calls is abandoned, because the peer may only be slow.
    */
-  private closeIfUnresponsive(since: number, why: Error): void {
-    if (this.respondedAt < since && performance.now() - since >= silentMs) this.stream.giveUp(why);
+  private get isSilent(): boolean {
+    return this.stream.inFlight > 0 && performance.now() - this.silentSince >= this.silence.ms;
   }
 }

@@ -8,7 +8,6 @@ import type { Search } from './search.js';
 export interface AddressSearchSettings {
   readonly addresses: readonly string[];
   readonly pollIntervalMs: number;
-  readonly probeTimeoutMs: number;
 }
 
 /**
@@ -84,7 +83,9 @@ export class AddressSearch implements Search {
   }
 
   private async statusAt(url: string): Promise<MemberStatus | undefined> {
-    const reply = await this.calls.status({ id: anyMember, url, priority: 1 }, this.settings.probeTimeoutMs);
+    const reply = await this.probes
+      .of({ id: url, url })
+      .query((timeoutMs) => this.calls.status({ id: anyMember, url, priority: 1 }, timeoutMs));
     if (reply.kind === 'status') return reply.status;
     this.trace({ kind: 'memberFailed', member: url, what: 'status', why: reply.why });
     return undefined;

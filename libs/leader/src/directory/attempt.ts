@@ -22,6 +22,10 @@ export interface AttemptSettings {
   readonly clock: Clock;
   /** The time on `clock` at which the call to the leader is abandoned, even if the leader has not changed. */
   readonly deadline: number;
+  /** The time at which a second attempt starts alongside the first. None starts at or after the deadline. */
+  readonly repeatAt: number;
+  /** Called when that second attempt starts, with an error that describes the first. */
+  readonly onRepeat: (late: AttemptTimeoutError) => void;
   /** The time in ms after which a response counts as late. With 0, a response is never late. */
   readonly lateAfterMs: number;
   /**
@@ -36,27 +40,38 @@ export interface AttemptSettings {
 }
 
 /**
- * Calls `fn` once. If the response is late, this function keeps waiting as long as no other leader is known, because
- * repeating the call would only add load to a busy leader. When another leader becomes known or the deadline passes,
- * the attempt is abandoned, even if `fn` ignores its abort signal.
+ * Calls `fn`. If the response is late, this function keeps waiting as long as no other leader is known. At `repeatAt`
+ * it calls `fn` once more, and the first of the two outcomes counts. When another leader becomes known or the deadline
+ * passes, the attempt is abandoned, even if `fn` ignores its abort signal.
  */
 export async function runAttempt<T>(
   fn: (leader: Leader, attempt: Attempt) => Promise<T>,
   leader: Leader,
   settings: AttemptSettings,
 ): Promise<T> {
-  const { clock, deadline, lateAfterMs, onLate, leader$, signal, number, indeterminateBefore } = settings;
+  const { clock, deadline, repeatAt, lateAfterMs, onLate, leader$, signal, number, indeterminateBefore } = settings;
   const startedAt = clock.now();
-  const controller = new AbortController();
+  const running = new Set<AbortController>();
+  let isRepeated = false;
+  let assumesNoOtherEffect = false;
   return new Promise<T>((resolve, reject) => {
     const giveUp = (reason: unknown): void => {
       end();
-      controller.abort(reason);
+      for (const controller of running) controller.abort(reason);
       reject(reason as Error);
     };
     const aborted = (): void => giveUp(signal?.reason);
-    const timeOut = (): void => giveUp(new AttemptTimeoutError(leader.id, clock.now() - startedAt));
-    const ending = clock.setTimer(deadline, timeOut);
+    const lateError = (): AttemptTimeoutError => new AttemptTimeoutError(leader.id, clock.now() - startedAt);
+    const timeOut = (): void => giveUp(lateError());
+    const repeat = (): void => {
+      // An attempt that has read `indeterminateBefore: false` could report "no effect" while the second one has one.
+      if (assumesNoOtherEffect) return timeOut();
+      isRepeated = true;
+      ending = clock.setTimer(deadline, timeOut);
+      settings.onRepeat(lateError());
+      run(number + 1).then(resolve, reject);
+    };
+    let ending = repeatAt < deadline ? clock.setTimer(repeatAt, repeat) : clock.setTimer(deadline, timeOut);
     let lateness: Timer | undefined;
     let succession: Subscription | undefined;
     const awaitLateness = (): void => {
@@ -86,9 +101,26 @@ export async function runAttempt<T>(
     signal?.addEventListener('abort', aborted, { once: true });
     if (lateAfterMs > 0) awaitLateness();
     // The wrapper is async so that a synchronous exception from `fn` ends the attempt in the same way as a rejection.
-    const run = async (): Promise<T> =>
-      fn(leader, { signal: controller.signal, deadline, number, indeterminateBefore });
-    run().finally(end).then(resolve, reject);
+    const run = async (ordinal: number): Promise<T> => {
+      const controller = new AbortController();
+      running.add(controller);
+      try {
+        return await fn(leader, {
+          signal: controller.signal,
+          deadline,
+          number: ordinal,
+          get indeterminateBefore(): boolean {
+            assumesNoOtherEffect = !indeterminateBefore && !isRepeated;
+            return !assumesNoOtherEffect;
+          },
+        });
+      } finally {
+        end();
+        running.delete(controller);
+        for (const other of running) other.abort(lateError());
+      }
+    };
+    run(number).then(resolve, reject);
   });
 }
 

@@ -11,6 +11,8 @@ export interface ElectionView {
    * considers the leader alive, so it would reject a request to start an election.
    */
   readonly leaderAliveMs: number;
+  /** The longest round trip among the replies, in ms. On such links, a healthy leader's quorum contact is that old. */
+  readonly roundTripMs?: number;
 }
 
 export type LeaderDecision =
@@ -53,7 +55,7 @@ export function decideLeader(view: ElectionView): LeaderDecision {
     .sort((left, right) => right.term - left.term)[0];
   if (claimant !== undefined) {
     const following = statuses.filter(({ term, leader }) => term === claimant.term && leader === claimant.id);
-    const hasQuorumContact = claimant.leaderContactAgeMs < view.leaderAliveMs;
+    const hasQuorumContact = claimant.leaderContactAgeMs < Math.max(view.leaderAliveMs, view.roundTripMs ?? 0);
     if (following.length >= majority && hasQuorumContact && claimant.inOffice) {
       const unaware = statuses.filter((status) => !following.includes(status)).map(({ id }) => id);
       return { kind: 'adopt', leader: claimant.id, term: claimant.term, unaware };

@@ -45,7 +45,10 @@ export interface LeaderDirectoryOptions {
    * default is 25. During a long search, the pause grows to ten times this value.
    */
   readonly pollIntervalMs?: number;
-  /** The timeout in ms of one request to one member. The range is 10 to 10000, and the default is 250. */
+  /**
+   * How long the directory waits for a member's status, in ms. For a slow member, the wait grows to four times this
+   * value, and a late response still counts. The range is 10 to 10000, and the default is 250.
+   */
   readonly probeTimeoutMs?: number;
   /**
    * The minimum time in ms between two nominations by this directory. A nomination asks a member to start an election.
@@ -56,8 +59,8 @@ export interface LeaderDirectoryOptions {
    * The time in ms that `call` waits for a response before it checks whether the called member is still the leader.
    * While that member remains the leader, the attempt continues.
    *
-   * An attempt is abandoned after half of the time that the call had left when the attempt started, but never before
-   * `attemptTimeoutMs`.
+   * With `retryIndeterminate`, a second attempt starts after half of the remaining time, but never before
+   * `attemptTimeoutMs`. The first attempt continues, and the earlier outcome counts.
    *
    * With 0, an attempt waits until the deadline of the call. The maximum is 600000, and the default is 1500.
    */
@@ -118,8 +121,9 @@ export interface Attempt {
   /** The number of this attempt, starting at 1. */
   readonly number: number;
   /**
-   * Whether an earlier attempt may have had an effect. If so, a rejection of this attempt does not prove that the call
-   * had no effect.
+   * Whether another attempt may have had an effect. If so, a rejection of this attempt does not prove that the call had
+   * no effect. Read it after the response has arrived: an attempt that has read `false` is abandoned when a second
+   * attempt starts.
    */
   readonly indeterminateBefore: boolean;
 }

@@ -198,6 +198,76 @@ describe('LeaderDirectory (a client that finds the leader of a Raft group)', () 
   });
 });
 
+describe('LeaderDirectory with slow members', () => {
+  it('keeps its leader when responses become slow, and reports their time', async () => {
+    const { clock, calls, directory, events } = await withLeader({ heartbeatIntervalMs: 500 });
+    const seen: (string | undefined)[] = [];
+    directory.leader$().subscribe((leader) => seen.push(leader?.id));
+
+    calls.statusDelayMs = 400;
+    await clock.advance(10_000);
+
+    expect(seen).toEqual(['r3']);
+    expect(events.filter(({ kind }) => kind === 'doubted')).toHaveLength(1);
+    expect(events).toContainEqual(expect.objectContaining({ why: expect.stringMatching(/r3 is slow.* 400 ms/) }));
+  });
+
+  it('suspects a silent leader as early after slowness as before', async () => {
+    const { clock, calls, directory, events, leader } = await withLeader({ heartbeatIntervalMs: 0 });
+    for (const delayMs of [900, 0]) {
+      calls.statusDelayMs = delayMs;
+      await outcome(clock, directory.checkLeader());
+      await clock.advance(5000);
+    }
+    calls.hanging.add(leader.id);
+    events.length = 0;
+
+    void directory.checkLeader();
+    await clock.advance(251);
+
+    expect(events).toContainEqual(expect.objectContaining({ kind: 'doubted' }));
+  });
+
+  it.each([
+    { retryIndeterminate: false, result: [1, false], aborted: [false] },
+    { retryIndeterminate: true, result: [1, true], aborted: [false, true] },
+  ])(
+    'accepts a response just before the deadline (retryIndeterminate: $retryIndeterminate)',
+    async ({ retryIndeterminate, result, aborted }) => {
+      const { clock, directory } = await withLeader();
+      const signals: AbortSignal[] = [];
+
+      const call = directory.call(
+        async (_leader, attempt) => {
+          signals.push(attempt.signal);
+          await new Promise<void>((resolve) => clock.setTimer(clock.now() + 4900, resolve));
+          return [attempt.number, attempt.indeterminateBefore];
+        },
+        { retryIndeterminate },
+      );
+
+      expect(await outcome(clock, call)).toEqual(result);
+      expect(signals.map((signal) => signal.aborted)).toEqual(aborted);
+    },
+  );
+
+  it('discards an attempt that assumed that no other has an effect, once a second one starts', async () => {
+    const { clock, directory } = await withLeader();
+
+    const call = directory.call(
+      async (_leader, { indeterminateBefore }) => {
+        await new Promise<void>((resolve) =>
+          clock.setTimer(clock.now() + (indeterminateBefore ? 1000 : 3000), resolve),
+        );
+        return indeterminateBefore ? 'placed' : 'nothing was placed';
+      },
+      { retryIndeterminate: true },
+    );
+
+    expect(await outcome(clock, call)).toBe('placed');
+  });
+});
+
 describe('LeaderDirectory.survey (queries the status of all members)', () => {
   it('returns the status of each member, and which members are down or unresponsive', async () => {
     const { clock, cluster, calls, directory, leader } = await withLeader();

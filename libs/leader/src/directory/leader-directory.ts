@@ -10,7 +10,7 @@ import { LeaderSearch, type Random } from './leader-search.js';
 import { LeaderWaiters } from './leader-waiters.js';
 import { HttpMemberCalls, type MemberCalls } from '../wire/calls/member-calls.js';
 import { StatusProbes } from './status-probes.js';
-import type { MemberReport } from '../wire/calls/member-status.js';
+import type { MemberReply, MemberReport } from '../wire/calls/member-status.js';
 import { type DirectorySettings, parseDirectoryOptions } from './parse-directory-options.js';
 import type { Search } from './search.js';
 
@@ -86,7 +86,7 @@ export class LeaderDirectory {
     this.settings = parseDirectoryOptions(options);
     this.clock = ports.clock ?? new SystemClock();
     this.calls = ports.calls ?? new HttpMemberCalls(this.settings.group, this.settings.auth, () => this.probes.groupId);
-    this.probes = new StatusProbes(this.settings, this.calls, this.settings.trace);
+    this.probes = new StatusProbes(this.settings, this.calls, this.clock, this.settings.trace);
     const { settings, probes, calls, clock } = this;
     this.search =
       settings.addresses.length > 0
@@ -136,8 +136,8 @@ export class LeaderDirectory {
    * Requests the status of all members concurrently, and returns the replies in the order of `members()`. Use it for
    * status pages and reports.
    *
-   * This method takes at most `probeTimeoutMs` and never rejects. If a member does not respond, its reply reports that.
-   * Concurrent calls share the same requests.
+   * This method takes at most `probeTimeoutMs`, or up to four times as long for a member that is known to be slow. It
+   * never rejects. If a member does not respond, its reply reports that. Concurrent calls share the same requests.
    *
    * The replies are not a consistent snapshot of the group, and they are not checked against a majority. Use
    * `current()` to decide which member to call.
@@ -176,7 +176,7 @@ export class LeaderDirectory {
    */
   reportFailure(leader: Leader, error: unknown): void {
     if (this.closed || !isSame(this.known.value, leader)) return;
-    if (this.suspicion === undefined) this.showLossLater();
+    if (this.suspicion === undefined) this.showLossLater(leader);
     this.suspicion = { leader };
     this.settings.trace({ kind: 'doubted', leader, why: error instanceof Error ? error.message : String(error) });
     this.beginSearch();
@@ -206,7 +206,15 @@ export class LeaderDirectory {
       this.reportFailure(leader, new Error('it is no longer a member'));
       return;
     }
-    const reply = await this.probes.query(member);
+    const { lateMs } = this.probes.of(member);
+    let timer: Timer | undefined;
+    const reply = await new Promise<MemberReply>((resolve) => {
+      timer = this.clock.setTimer(this.clock.now() + lateMs, () =>
+        resolve({ kind: 'silent', why: `no response within ${lateMs} ms` }),
+      );
+      void this.probes.query(member).then(resolve);
+    });
+    timer?.cancel();
     if (reply.kind !== 'status') this.reportFailure(leader, new Error(`the heartbeat failed: ${reply.why}`));
     else if (reply.status.role !== 'leader' || reply.status.term !== leader.term)
       this.reportFailure(leader, new Error(`it is ${reply.status.role} in term ${reply.status.term}`));
@@ -253,13 +261,19 @@ export class LeaderDirectory {
         // had no effect.
         if (indeterminate !== undefined) throw indeterminate.error;
         if (!(error instanceof NoLeaderError)) throw error;
-        throw new NoLeaderError(this.settings.group, this.clock.now() - startedAt, { cause: last?.error });
+        throw new NoLeaderError(this.settings.group, this.clock.now() - startedAt, {
+          cause: this.probes.slowness() ?? last?.error,
+        });
       });
-      const attemptDeadline = this.attemptDeadline(deadline, attemptTimeoutMs);
       try {
         return await runAttempt(fn, leader, {
           clock: this.clock,
-          deadline: attemptDeadline,
+          deadline,
+          repeatAt: options.retryIndeterminate === true ? this.repeatAt(deadline, attemptTimeoutMs) : deadline,
+          onRepeat: (error) => {
+            indeterminate = { error };
+            number++;
+          },
           lateAfterMs: attemptTimeoutMs,
           onLate: () => void this.checkLeader(),
           leader$: this.known,
@@ -273,7 +287,8 @@ export class LeaderDirectory {
         if (kind === 'final') throw error;
         // Do not report a failure if the attempt only timed out. The directory checked the leader during the wait, and
         // the request may never have been sent.
-        if (attemptDeadline - this.clock.now() > timerSlackMs) this.reportFailure(leader, error);
+        if (!(error instanceof AttemptTimeoutError) && deadline - this.clock.now() > timerSlackMs)
+          this.reportFailure(leader, error);
         if (kind === 'indeterminate' && options.retryIndeterminate !== true) throw error;
         if (kind === 'indeterminate') indeterminate = { error };
         last = { leader, error, kind, inARow: last !== undefined && isSame(last.leader, leader) ? last.inARow + 1 : 1 };
@@ -282,10 +297,10 @@ export class LeaderDirectory {
   }
 
   /**
-   * Gives an attempt half of the remaining time, but at least `attemptTimeoutMs`. This leaves time to resend a request
-   * that was lost in transit although the leader is healthy.
+   * Returns when to resend a request that may have been lost in transit although the leader is healthy: after half of
+   * the remaining time, but not before `attemptTimeoutMs`.
    */
-  private attemptDeadline(deadline: number, attemptTimeoutMs: number): number {
+  private repeatAt(deadline: number, attemptTimeoutMs: number): number {
     if (attemptTimeoutMs === 0) return deadline;
     const now = this.clock.now();
     return Math.min(deadline, now + Math.max(attemptTimeoutMs, (deadline - now) / 2));
@@ -341,13 +356,16 @@ export class LeaderDirectory {
   }
 
   /**
-   * Makes `leader$()` emit undefined only if no leader is found within `probeTimeoutMs`. Subscribers are therefore not
+   * Makes `leader$()` emit undefined only if no leader is found before a status is late. Subscribers are therefore not
    * notified if a leader that seemed to have failed turns out to be healthy.
    */
-  private showLossLater(): void {
+  private showLossLater(leader: Leader, waitedMs = 0): void {
     const before = this.adoptions;
-    this.clock.setTimer(this.clock.now() + this.settings.probeTimeoutMs, () => {
-      if (this.adoptions === before && !this.closed) this.known.next(undefined);
+    const { lateMs } = this.probes.of(leader);
+    // A late response may have lengthened the wait in the meantime.
+    if (lateMs <= waitedMs) return this.known.next(undefined);
+    this.clock.setTimer(this.clock.now() + lateMs - waitedMs, () => {
+      if (this.adoptions === before && !this.closed) this.showLossLater(leader, lateMs);
     });
   }
 

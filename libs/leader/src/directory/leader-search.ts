@@ -10,7 +10,6 @@ import type { Search } from './search.js';
 
 export interface SearchSettings {
   readonly pollIntervalMs: number;
-  readonly probeTimeoutMs: number;
   readonly nominationIntervalMs: number;
 }
 
@@ -121,9 +120,10 @@ export class LeaderSearch implements Search {
   private probe(newestTerm: number, onLateLeader: (decision: LeaderDecision) => void): Promise<LeaderDecision> {
     const queried = new Set<string>();
     const replies = new Map<string, MemberReply>();
+    let roundTripMs = 0;
     return new Promise((resolve) => {
       const decide = (): LeaderDecision =>
-        decideLeader({ voters: votersIn(this.probes.known), replies, newestTerm, leaderAliveMs });
+        decideLeader({ voters: votersIn(this.probes.known), replies, newestTerm, leaderAliveMs, roundTripMs });
       const conclude = (decision: LeaderDecision): void => {
         isConcluded = true;
         timer.cancel();
@@ -132,6 +132,7 @@ export class LeaderSearch implements Search {
       const replied = (member: MemberOptions, reply: MemberReply): void => {
         if (reply.kind !== 'status')
           this.trace({ kind: 'memberFailed', member: member.id, what: 'status', why: reply.why });
+        else roundTripMs = Math.max(roundTripMs, this.probes.of(member).roundTripMs);
         if (reply.kind === 'gone') this.gone.add(member.id);
         else if (this.gone.delete(member.id)) this.unchangedRounds = 0;
         replies.set(member.id, reply);
@@ -180,14 +181,13 @@ export class LeaderSearch implements Search {
     { observedTerm, reachable }: Nomination,
     suspect: string | undefined,
   ): Promise<boolean> {
-    const { probeTimeoutMs } = this.settings;
     const nomination = { observedTerm, nominee, ...(suspect !== undefined && { suspect }) };
     const others = votersIn(this.probes.known).filter(({ id }) => id !== nominee && reachable.includes(id));
-    await Promise.all(others.map((member) => this.calls.nominate(member, nomination, probeTimeoutMs)));
+    await Promise.all(others.map((member) => this.calls.nominate(member, nomination, this.probes.of(member).lateMs)));
     const member = this.voter(nominee);
     if (member === undefined || this.cancelled) return false;
     this.nominatedAt = this.clock.now();
-    const reply = await this.calls.nominate(member, nomination, probeTimeoutMs);
+    const reply = await this.calls.nominate(member, nomination, this.probes.of(member).lateMs);
     this.trace(
       reply.kind === 'accepted'
         ? { kind: 'nominated', nominee, observedTerm }
@@ -200,7 +200,7 @@ export class LeaderSearch implements Search {
     for (const id of unaware) {
       const member = this.voter(id);
       if (member === undefined) continue;
-      void this.calls.hint(member, { term, leader }, this.settings.probeTimeoutMs).then((why) => {
+      void this.calls.hint(member, { term, leader }, this.probes.of(member).lateMs).then((why) => {
         if (why !== undefined) this.trace({ kind: 'memberFailed', member: id, what: 'hint', why });
       });
     }

@@ -1,8 +1,10 @@
+import type { Clock } from '../primitives/clock.js';
 import type { MemberOptions } from '../primitives/member.js';
 import type { DirectoryEvent, Leader } from './directory-options.js';
 import { type KnownMembers, allMembersOf, learnMembers, initialMembers } from './known-members.js';
 import type { MemberCalls } from '../wire/calls/member-calls.js';
 import type { MemberReply, MemberStatus } from '../wire/calls/member-status.js';
+import { MemberProbe } from './member-probe.js';
 import { groupNamedByMost } from './own-group.js';
 
 export interface ProbeSettings {
@@ -10,9 +12,12 @@ export interface ProbeSettings {
   readonly probeTimeoutMs: number;
 }
 
+/** More than a directory can know at a time, so that only the probes of former members are evicted. */
+const probesMax = 128;
+
 /** Requests the status of members, and updates the known membership from each response. */
 export class StatusProbes {
-  private readonly queried = new Map<string, Promise<MemberReply>>();
+  private readonly byUrl = new Map<string, MemberProbe>();
   /** The group id that each member has reported, by member id. */
   private readonly groupIds = new Map<string, string>();
   private readonly foreignMembers = new Map<string, string>();
@@ -22,6 +27,7 @@ export class StatusProbes {
   constructor(
     private readonly settings: ProbeSettings,
     private readonly calls: MemberCalls,
+    private readonly clock: Clock,
     private readonly trace: (event: DirectoryEvent) => void,
   ) {
     this.latest = initialMembers(settings.members);
@@ -41,16 +47,29 @@ export class StatusProbes {
    * resolves, `known` already reflects the response.
    */
   query(member: MemberOptions): Promise<MemberReply> {
-    const existing = this.queried.get(member.id);
-    if (existing !== undefined) return existing;
-    const queried = this.probeSeparately(member).finally(() => this.queried.delete(member.id));
-    this.queried.set(member.id, queried);
-    return queried;
+    return this.of(member).query((timeoutMs) => this.probeSeparately(member, timeoutMs));
+  }
+
+  /** Returns the probe of a member's address, which knows how quickly the member responds. */
+  of({ id, url }: Pick<MemberOptions, 'id' | 'url'>): MemberProbe {
+    const onSlow = (ms: number): void =>
+      this.trace({ kind: 'memberFailed', member: id, what: 'latency', why: describeSlow(id, ms) });
+    const probe = this.byUrl.get(url) ?? new MemberProbe(this.clock, this.settings.probeTimeoutMs, onSlow);
+    this.byUrl.delete(url);
+    this.byUrl.set(url, probe);
+    if (this.byUrl.size > probesMax) this.byUrl.delete(this.byUrl.keys().next().value as string);
+    return probe;
+  }
+
+  /** Describes the members whose last response was late, or returns undefined if there are none. */
+  slowness(): string | undefined {
+    const slow = this.latest.members.filter((member) => this.of(member).roundTripMs > this.settings.probeTimeoutMs);
+    return slow.map((member) => describeSlow(member.id, this.of(member).roundTripMs)).join('; ') || undefined;
   }
 
   /** Requests the status of one member without sharing the request with other callers. */
-  async probeSeparately(member: MemberOptions): Promise<MemberReply> {
-    const reply = await this.calls.status(member, this.settings.probeTimeoutMs);
+  async probeSeparately(member: MemberOptions, timeoutMs: number = this.of(member).lateMs): Promise<MemberReply> {
+    const reply = await this.calls.status(member, timeoutMs);
     if (reply.kind !== 'status') return reply;
     const foreignMember = this.foreignMemberIn(member, reply.status);
     if (foreignMember !== undefined) return { kind: 'silent', why: foreignMember };
@@ -94,4 +113,8 @@ export class StatusProbes {
     const { members, asOfIndex } = this.latest;
     if (members !== before.members) this.trace({ kind: 'membersLearned', from: id, asOfIndex, members });
   }
+}
+
+function describeSlow(id: string, roundTripMs: number): string {
+  return `${id} is slow: its last status response took ${Math.round(roundTripMs)} ms`;
 }

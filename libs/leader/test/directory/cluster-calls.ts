@@ -24,7 +24,7 @@ export class ClusterCalls implements MemberCalls {
 
   async status({ id }: { readonly id: string }, timeoutMs: number): ReturnType<MemberCalls['status']> {
     this.statuses++;
-    if (this.hanging.has(id)) return this.afterTimeout(timeoutMs);
+    if (this.hanging.has(id) || this.statusDelayMs > timeoutMs) return this.afterTimeout(timeoutMs);
     if (this.statusDelayMs > 0) await this.afterTimeout(this.statusDelayMs);
     const member = this.cluster.member(id);
     if (!member.isRunning) return { kind: 'gone', why: 'connect ECONNREFUSED' };

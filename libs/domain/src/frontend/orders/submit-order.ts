@@ -76,14 +76,13 @@ export class SubmitOrder {
     }
   }
 
-  private async attempt(
-    request: OrderRequest,
-    leader: Leader,
-    { deadline, signal, indeterminateBefore }: Attempt,
-  ): Promise<OrderOutcome> {
+  private async attempt(request: OrderRequest, leader: Leader, attempt: Attempt): Promise<OrderOutcome> {
+    const { deadline, signal } = attempt;
     const response = await this.group
       .replica(leader)
       .placeOrder({ deadlineMs: deadline - performance.now(), signal, ...request });
+    // Read this only now, because a second attempt may have started during the wait.
+    const { indeterminateBefore } = attempt;
     const verdict = judgeResponse(response, indeterminateBefore);
     if (verdict.kind === 'final') return verdict.outcome;
     throw response.kind === 'not_leader'
@@ -98,12 +97,14 @@ export class SubmitOrder {
   private outcomeOf(error: unknown): OrderOutcome {
     const waitedSeconds = this.options.deadlineMs / 1000;
     if (error instanceof BackpressureError) return tooMany;
+    // The directory describes slow members in a string.
+    const slowness = error instanceof Error && typeof error.cause === 'string' ? ` (${error.cause})` : '';
     switch (failureKindOf(error)) {
       case 'notLeader':
       case 'unreachable':
         return {
           kind: 'no_leader',
-          detail: `No leader could be reached within ${waitedSeconds} s. Nothing was placed; send the order again.`,
+          detail: `No leader could be reached within ${waitedSeconds} s${slowness}. Nothing was placed; send the order again.`,
         };
       case 'indeterminate':
         return {
