@@ -60,7 +60,8 @@ export interface CachePublisherOptions {
   readonly connectionsPerSubscriber?: number;
   /**
    * The timeout of one invalidation (a DELETE request to a subscriber). The publisher retries the request until the
-   * subscriber's lease expires. The range is 10 to 60,000, and the default is 400.
+   * subscriber's lease expires. For a slow subscriber, the timeout grows to four times this value.
+   * The range is 10 to 60,000, and the default is 400.
    */
   readonly deliveryTimeoutMs?: number;
   /**

@@ -1,4 +1,6 @@
+import { AdaptiveTimeout } from '../calls/adaptive-timeout.js';
 import type { HttpCaller } from '../calls/http-caller.js';
+import { timedCall } from '../calls/timed-call.js';
 import type { SubscriberFacts } from '../core/ledger-state.js';
 import { formatSession } from '../core/session.js';
 import type { Delivery } from '../core/subscriber-ledger.js';
@@ -12,16 +14,21 @@ export type DeliveryOutcome =
 
 /** The maximum length of the part of a response body that is quoted in a failure message. */
 const responseCharactersMax = 300;
+const timeoutGrowthMax = 4;
+const timeoutsMax = 10_000;
 
 export type OpenCaller = (subscriber: SubscriberFacts) => HttpCaller;
 
 /** Sends invalidations (HTTP DELETE) to subscribed caches. Each subscriber session has its own connections. */
 export class SubscriberCalls {
   private readonly callers = new Map<string, HttpCaller>();
+  /** By subscriber id, because a slow subscriber often loses its session. */
+  private readonly timeouts = new Map<string, AdaptiveTimeout>();
 
   constructor(
     private readonly openCaller: OpenCaller,
     private readonly timeoutMs: number,
+    private readonly now: () => number = () => performance.now(),
   ) {}
 
   async deliver(delivery: Delivery, epoch: number): Promise<DeliveryOutcome> {
@@ -32,12 +39,9 @@ export class SubscriberCalls {
     };
     const path = invalidationPath(delivery.key, { epoch, sequence: delivery.sequence });
     try {
-      const response = await this.callerOf(delivery.subscriber).call({
-        method: 'DELETE',
-        path,
-        headers,
-        timeoutMs: this.timeoutMs,
-      });
+      const response = await timedCall(this.timeoutOf(delivery.subscriber), this.now, (timeoutMs) =>
+        this.callerOf(delivery.subscriber).call({ method: 'DELETE', path, headers, timeoutMs }),
+      );
       if (response.status !== 204) {
         const excerpt = response.body.toString('utf8', 0, responseCharactersMax);
         return {
@@ -60,6 +64,16 @@ export class SubscriberCalls {
       this.callers.delete(session);
       void caller.close();
     }
+  }
+
+  private timeoutOf({ id }: SubscriberFacts): AdaptiveTimeout {
+    let timeout = this.timeouts.get(id);
+    if (timeout === undefined) {
+      if (this.timeouts.size >= timeoutsMax) this.timeouts.clear();
+      timeout = new AdaptiveTimeout({ minMs: this.timeoutMs, maxMs: timeoutGrowthMax * this.timeoutMs });
+      this.timeouts.set(id, timeout);
+    }
+    return timeout;
   }
 
   private callerOf(subscriber: SubscriberFacts): HttpCaller {

@@ -44,7 +44,11 @@ export function createPublisherInMemory(
   },
 ): { readonly publisher: CachePublisher } & Reachable {
   const config = parsePublisherOptions({ ...options, auth: 'none', callbackHosts: 'any', metrics: false });
-  const calls = new SubscriberCalls(({ id }) => ports.callerOf(id), config.deliveryTimeoutMs);
+  const calls = new SubscriberCalls(
+    ({ id }) => ports.callerOf(id),
+    config.deliveryTimeoutMs,
+    () => ports.scheduler.now(),
+  );
   const publisher = new CachePublisher({
     config,
     scheduler: ports.scheduler,
