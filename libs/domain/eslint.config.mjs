@@ -12,7 +12,7 @@ export default [
     ['catalog/corrections', 'catalog/debits', 'catalog/import', 'catalog/products', 'catalog/restock', 'catalog/sales'],
     ['catalog/opening'],
     ['order/ledger', 'catalog/stock'], // the states that the two logs lead to
-    ['observer', 'products', 'upgrade'],
+    ['leader-role', 'observer', 'products', 'upgrade'],
     ['tracing'],
   ]),
 ];

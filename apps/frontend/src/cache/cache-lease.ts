@@ -1,25 +1,20 @@
 import { Injectable, type OnModuleInit } from '@nestjs/common';
-import { CoherentCache, LeaseRenewer } from '@quorumkit/cache';
-import { BeforeShutdown, Readiness } from '@toystore/service';
+import { LeaseRenewer } from '@quorumkit/cache';
+import { BeforeShutdown } from '@toystore/service';
 import { CatalogConnection } from '../catalog/catalog-connection.js';
+import { StockReadiness } from './stock-readiness.js';
 
 /** The cache's lease from the catalog. Without a lease nothing is cached, and every read goes to the catalog. */
 @Injectable()
 export class CacheLease implements OnModuleInit {
   constructor(
-    private readonly cache: CoherentCache,
     private readonly renewer: LeaseRenewer,
     private readonly catalog: CatalogConnection,
-    private readonly readiness: Readiness,
+    private readonly readiness: StockReadiness,
     private readonly beforeShutdown: BeforeShutdown,
   ) {}
 
   onModuleInit(): void {
-    this.readiness.register('catalog', () =>
-      this.cache.stats().leaseInForce
-        ? { ready: true }
-        : { ready: false, reason: 'no lease from the catalog is in force' },
-    );
     // The lease is released before shutdown, so that requests in flight bypass the cache and no sale has to wait for
     // this frontend.
     this.beforeShutdown.add('give the lease back', () => this.renewer.stop());
@@ -33,5 +28,6 @@ export class CacheLease implements OnModuleInit {
   start(internalUrl: string): void {
     this.catalog.callbackUrl = internalUrl;
     this.renewer.start();
+    this.readiness.start();
   }
 }

@@ -6,12 +6,14 @@ import { headerNames } from '@toystore/contracts';
 import { HmacAuthenticator, METRICS_REGISTRY } from '@toystore/service';
 import type { Registry } from 'prom-client';
 import { CatalogConnection } from '../catalog/catalog-connection.js';
+import { readDeadlineMs } from '../catalog/catalog-reader.js';
 import { CatalogModule } from '../catalog/catalog.module.js';
 import { type FrontendConfig, frontendConfig } from '../config/frontend.config.js';
 import { CacheLease } from './cache-lease.js';
+import { StockReadiness } from './stock-readiness.js';
 
-/** The timeout for loading a cache entry. It allows for one request to the catalog, including its retry. */
-const fillTimeoutMs = 1800;
+/** The timeout for loading a cache entry. The read from the catalog reaches its own deadline first. */
+const fillTimeoutMs = 2 * readDeadlineMs;
 
 /** Identifies the products' `CoherentCache` outside their feature, where the class may resolve to another cache. */
 export const PRODUCT_CACHE = Symbol('PRODUCT_CACHE');
@@ -37,7 +39,7 @@ const coherentCache: DynamicModule = CoherentCacheModule.forRootAsync({
       useFactory: (cache: CoherentCache) => coherentCacheManagerOptions(cache, { scope: 'private' }),
     }),
   ],
-  providers: [CacheLease, { provide: PRODUCT_CACHE, useExisting: CoherentCache }],
+  providers: [CacheLease, StockReadiness, { provide: PRODUCT_CACHE, useExisting: CoherentCache }],
   exports: [CoherentCacheModule, CacheModule, PRODUCT_CACHE],
 })
 export class ProductCacheModule {}

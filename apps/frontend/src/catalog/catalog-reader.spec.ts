@@ -60,6 +60,18 @@ describe('CatalogReader', () => {
     expect(reader.requestCount()).toBe(requestCount);
   });
 
+  it('fails the reads that were queued behind one that timed out, but not later ones', async () => {
+    let requestCount = 0;
+    const hang = () => (requestCount++, Promise.reject(timedOut));
+    const reader = new CatalogReader({ getProduct: hang, listProducts: hang });
+
+    const [, queued] = await Promise.all([reader.list(), reader.list()]);
+    expect([queued, requestCount]).toMatchObject([{ detail: expect.stringContaining('within 3000 ms') }, 1]);
+    await new Promise(setImmediate);
+    await reader.list();
+    expect(requestCount).toBe(2);
+  });
+
   it('throws when the catalog responds with 500, instead of returning the result "unavailable"', async () => {
     await expect(readerOver(serverError).answer).rejects.toBe(serverError);
   });

@@ -15,8 +15,18 @@ import { NextFlight } from './next-flight.js';
 
 export const pagesMax = productsMax / productsPerPage;
 
-/** The deadline of one catalog request. Listing products may wait for two requests in a row, and has 2 s in total. */
-const deadlineMs = 900;
+/** The deadline of one read from the catalog. */
+export const readDeadlineMs = 3000;
+
+const unreachable: Unavailable = {
+  kind: 'unavailable',
+  detail: 'The catalog cannot be reached at the moment. Try again shortly.',
+  retryAfterMs: undefined,
+};
+const timedOut: Unavailable = {
+  ...unreachable,
+  detail: `The catalog is slow or cannot be reached: it did not respond within ${readDeadlineMs} ms. Try again shortly.`,
+};
 
 /**
  * Reads the stock from the catalog on every call. This class does no caching.
@@ -26,13 +36,21 @@ const deadlineMs = 900;
  */
 @Injectable()
 export class CatalogReader {
+  /** When a read last succeeded and last failed, on the time scale of `performance.now()`. */
+  succeededAt = -Infinity;
+  failedAt = -Infinity;
+  /**
+   * The reads that have timed out in this turn of the event loop. A read that was queued behind one starts in the same
+   * turn, and fails with it, so that its shoppers do not wait for a second deadline.
+   */
+  private readonly justTimedOut = new Set<string>();
   /** The list requests, by page number. Concurrent callers that want the same page share a request. */
   private readonly lists = new Map<number | undefined, NextFlight<StockListResult>>();
 
   constructor(@Inject(CatalogClient) private readonly catalog: Pick<CatalogClient, 'getProduct' | 'listProducts'>) {}
 
   product(name: string): Promise<StockResult> {
-    return this.query((remainingMs) => this.catalog.getProduct(name, { deadlineMs: remainingMs }));
+    return this.query(`product ${name}`, (remainingMs) => this.catalog.getProduct(name, { deadlineMs: remainingMs }));
   }
 
   /** The catalog's response for a product that does not exist; undefined if it exists or the catalog is unavailable. */
@@ -53,33 +71,41 @@ export class CatalogReader {
     const known = this.lists.get(page);
     if (known !== undefined) return known.run();
     const flights = new NextFlight(() =>
-      this.query((remainingMs) => this.catalog.listProducts({ page, deadlineMs: remainingMs })),
+      this.query(`page ${page}`, (remainingMs) => this.catalog.listProducts({ page, deadlineMs: remainingMs })),
     );
     this.lists.set(page, flights);
     return flights.run();
   }
 
-  private async query<T>(request: (remainingMs: number) => Promise<T>): Promise<T | Unavailable> {
-    const deadline = performance.now() + deadlineMs;
+  private async query<T extends { readonly kind: string }>(
+    key: string,
+    request: (remainingMs: number) => Promise<T>,
+  ): Promise<T | Unavailable> {
+    if (this.justTimedOut.has(key)) return timedOut;
+    let result: T | Unavailable = unreachable;
     try {
-      return await request(deadlineMs).catch((error: unknown) => {
+      return (result = await this.send(request));
+    } finally {
+      this[result.kind === 'unavailable' ? 'failedAt' : 'succeededAt'] = performance.now();
+      if (result === timedOut) {
+        this.justTimedOut.add(key);
+        setImmediate(() => this.justTimedOut.delete(key));
+      }
+    }
+  }
+
+  private async send<T>(request: (remainingMs: number) => Promise<T>): Promise<T | Unavailable> {
+    const deadline = performance.now() + readDeadlineMs;
+    try {
+      return await request(readDeadlineMs).catch((error: unknown) => {
         // A keep-alive connection that was closed by a restart of the catalog only fails when it is next used, so the
         // request is retried once. A refused connection is a definite failure and is not retried.
         if (error instanceof ConnectionFailedError && !error.definite) return request(deadline - performance.now());
         throw error;
       });
     } catch (error) {
-      if (
-        error instanceof ConnectionFailedError ||
-        error instanceof DeadlineExceededError ||
-        error instanceof CallAbortedError
-      ) {
-        return {
-          kind: 'unavailable',
-          detail: 'The catalog cannot be reached at the moment. Try again shortly.',
-          retryAfterMs: undefined,
-        };
-      }
+      if (error instanceof DeadlineExceededError) return timedOut;
+      if (error instanceof ConnectionFailedError || error instanceof CallAbortedError) return unreachable;
       throw error;
     }
   }

@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { CatalogClient, emptySoldDigest } from '@toystore/contracts';
 import { MemoryTransport } from '@toystore/contracts/testing';
 import type { LogVersion } from '@toystore/domain/upgrade';
@@ -6,6 +6,25 @@ import type { OrderLimits } from './domain.providers.js';
 import { LeaderFitness } from './leader-fitness.js';
 
 describe('LeaderFitness', () => {
+  afterEach(() => void jest.useRealTimers());
+
+  it('passes without waiting after a slow response, but only for a few seconds', async () => {
+    jest.useFakeTimers();
+    const audit = jest.fn<() => Promise<object>>(() => new Promise(() => undefined));
+    audit.mockImplementationOnce(async () => (jest.advanceTimersByTime(1200), { kind: 'audit' }));
+    const fitness = new LeaderFitness(
+      { audit } as never,
+      { catalogCalls: { probeTimeoutMs: 1000 } } as OrderLimits,
+      {} as LogVersion,
+    );
+    await fitness.catalogResponds();
+
+    expect(await fitness.catalogResponds()).toBe(true);
+    jest.advanceTimersByTime(3000);
+    audit.mockResolvedValueOnce({ kind: 'unavailable' });
+    expect(await fitness.catalogResponds()).toBe(false);
+  });
+
   it('probes the catalog without requesting its products, of which there may be thousands', async () => {
     const paths: string[] = [];
     const transport = new MemoryTransport(async ({ path }) => {

@@ -1,5 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { type Election, InjectElection, NotLeaderError, OnDeposed } from '@quorumkit/leader';
+import { hasLeaderRole } from '../../leader-role/has-leader-role.js';
 import { CatalogEpoch } from './catalog-epoch.js';
 
 /** Injection token of a boolean that is `true` if other processes replicate the stock and can take over as leader. */
@@ -32,7 +33,7 @@ export class CatalogLeadership {
    * because the log itself rejects a deposed leader.
    */
   get isServing(): boolean {
-    return this.epoch.isOpen && (!this.hasStandBys || this.election.isLeader());
+    return this.epoch.isOpen && (!this.hasStandBys || hasLeaderRole(this.election));
   }
 
   /**

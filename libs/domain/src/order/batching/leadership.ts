@@ -1,6 +1,7 @@
 import { Logger } from '@nestjs/common';
 import { type Election, type Fence, OnDeposed, OnElected } from '@quorumkit/leader';
 import type { NotLeader } from '@toystore/contracts';
+import { hasLeaderRole } from '../../leader-role/has-leader-role.js';
 import type { OrderStateMachine } from '../ledger/order-state-machine.js';
 import type { SettlementWaiters } from '../replies/settlement-waiters.js';
 import { LeaderTerm, type LeaderTermPorts } from './leader-term.js';
@@ -39,7 +40,7 @@ export class Leadership {
    * Whether this replica may accept orders: it is the leader, and its state contains everything that was acknowledged.
    */
   get isServing(): boolean {
-    return this.isElected && this.ports.election.isLeader();
+    return this.isElected && hasLeaderRole(this.ports.election);
   }
 
   /** Processes the current term's orders in batches. Undefined while this replica is not the leader. */
