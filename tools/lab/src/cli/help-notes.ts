@@ -38,6 +38,7 @@ JSON output: {"leader","catalogLeader","services":[{"name","kind","pid","state",
 It also has "ordersRefused" while the store rejects orders, "ordersUnknown" if the lab cannot
 determine that, and "hasEarlierRelease", which is true for an upgraded store. A process that cannot
 write its log has "storage": full, or missing if its files were deleted, moved or replaced.
+"slow":[{"name","roundTripMs","to"}] lists the members whose round trips take 100 ms or more.
 
 "differences" lists the shop's settings that differ, as [{"setting","values":[{"value","names"}]}].
 With --env, the frontends are in "frontends" instead of "services", and

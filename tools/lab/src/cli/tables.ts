@@ -65,6 +65,10 @@ export function statusTable(report: StatusReport): string {
     ...(report.frontends?.length === 0 ? ['No frontend is known to the catalog.'] : []),
     ...(hosts === undefined ? [] : [`No frontend is known on ${hosts.join(', ')}.`]),
     ...differenceLines(differences),
+    ...(report.slow ?? []).map(
+      ({ name, roundTripMs, to }) =>
+        `${name} is slow: a round trip to ${to} takes ${roundTripMs} ms (docs/store/runbook.md#a-member-is-slow).`,
+    ),
     ...(ordersUnknown === undefined ? [] : [`It is not known whether orders are accepted: ${ordersUnknown}.`]),
     ...(ordersRefused === undefined ? [] : [`Orders are refused: ${ordersRefused}.`]),
     ...writeBlockerLines(services.filter(({ storage }) => storage !== 'missing')),

@@ -58,7 +58,7 @@ async function observeReplica(peer: ServicePeer): Promise<Observation> {
   ]);
   if (response?.kind !== 'audit') return { ...unobserved, ...status };
   const { role, term, lastLogIndex, commitIndex, appliedIndex, orders, hash } = response.audit;
-  const { obstacle = null, logVersion = null, storage, groupId } = status;
+  const { obstacle = null, logVersion = null, storage, groupId, roundTripsMs } = status;
   return {
     role,
     term,
@@ -71,6 +71,7 @@ async function observeReplica(peer: ServicePeer): Promise<Observation> {
     obstacle,
     ...(storage && { storage }),
     ...(groupId && { groupId }),
+    ...(roundTripsMs && { roundTripsMs }),
   };
 }
 
@@ -95,6 +96,7 @@ export async function leaderStatus(
   const number = (name: string): number | null => (typeof fields[name] === 'number' ? fields[name] : null);
   const text = (name: string): string | null => (typeof fields[name] === 'string' ? fields[name] : null);
   const [storage, groupId] = [text('storage'), text('groupId')];
+  const roundTripsMs = fields['roundTripsMs'] as Observation['roundTripsMs'];
   return {
     role: text('role'),
     term: number('term'),
@@ -106,6 +108,7 @@ export async function leaderStatus(
     obstacle: (fields['obstacle'] as { readonly why: string } | null | undefined)?.why ?? null,
     ...((storage === 'full' || storage === 'missing') && { storage }),
     ...(groupId !== null && { groupId }),
+    ...(roundTripsMs && { roundTripsMs }),
   };
 }
 

@@ -1,16 +1,18 @@
 import { findEarlierRelease } from './earlier-release.js';
 import { withOrderAvailability } from './order-availability.js';
 import type { ServicePeer } from './service-peers.js';
+import { findSlowMembers } from './slow-members.js';
 import type { StatusReport } from './status-report.js';
 
 /**
- * Adds to a status report whether orders can be placed, and whether a release before 0.2.0 has stored orders. Both need
- * further requests. Never rejects.
+ * Adds to a status report whether orders can be placed, which members are slow, and whether a release before 0.2.0 has
+ * stored orders. These need further requests. Never rejects.
  */
 export async function withFindings(report: StatusReport, peer: (name: string) => ServicePeer): Promise<StatusReport> {
-  const [availability, release] = await Promise.all([
+  const [availability, release, slow] = await Promise.all([
     withOrderAvailability(report, peer),
     findEarlierRelease(report, peer),
+    findSlowMembers(report, peer),
   ]);
-  return { ...availability, ...release };
+  return { ...availability, ...release, ...slow };
 }

@@ -21,6 +21,8 @@ export interface Observation {
   readonly storage?: 'full' | 'missing';
   /** The id of the process's group, once the process has learned it. */
   readonly groupId?: string;
+  /** On a leader, the round-trip time of its heartbeats to each follower, in ms. */
+  readonly roundTripsMs?: Readonly<Record<string, number>>;
   /** Present when the process is reachable but rejects the lab's requests. */
   readonly rejection?: Rejection;
 }
@@ -33,6 +35,13 @@ export interface ServiceStatus extends Observation {
   /** A process that the lab has not started is `silent` when it is unreachable, and `rejected` when it responds with 401. */
   readonly state: ProcessState | 'silent' | 'rejected';
   readonly url: string;
+}
+
+/** A member whose round trips are slow. `to` describes their other end. */
+export interface SlowMember {
+  readonly name: string;
+  readonly roundTripMs: number;
+  readonly to: string;
 }
 
 /** The result of the `lab status` command. */
@@ -48,6 +57,8 @@ export interface StatusReport {
   readonly ordersRefused?: string;
   /** Why the lab cannot determine whether orders are accepted. Never present together with `ordersRefused`. */
   readonly ordersUnknown?: string;
+  /** The members behind slow links. Absent if there are none. */
+  readonly slow?: readonly SlowMember[];
   /** Whether a release before 0.2.0 has stored orders in the store. Absent if that is not known. */
   readonly hasEarlierRelease?: boolean;
   /**
