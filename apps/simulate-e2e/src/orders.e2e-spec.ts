@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { firstSeedWithRefusals } from '@toystore/simulate/orders/schedule/generate-refusals';
+import { firstSeedWithSlowness } from '@toystore/simulate/orders/schedule/generate-slowness';
 import { firstSeedWithStandBys } from '@toystore/simulate/orders/schedule/generate-stand-bys';
 import { runTool } from '@toystore/simulate/testing/run-tool';
 
@@ -47,6 +48,15 @@ describe('the random fault schedules of the order service simulation', () => {
     expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
     const { faults } = JSON.parse(output) as { readonly faults: Readonly<Record<string, number>> };
     expect(faults['hand the catalog over']).toBeGreaterThan(variantSchedules);
+  });
+
+  it('violate no guarantee and fail no request during lasting slowness', async () => {
+    const { exitCode, output, errorOutput } = await runTool([
+      ...['orders', '--seed', String(firstSeedWithSlowness), '--schedules', String(variantSchedules)],
+    ]);
+
+    expect({ exitCode, errorOutput }).toEqual({ exitCode: 0, errorOutput: '' });
+    expect(Object.keys(JSON.parse(output).faults)).toEqual(expect.arrayContaining(['slow links', 'slow reads']));
   });
 
   it('violate no guarantee while prices change', async () => {

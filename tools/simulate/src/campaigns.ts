@@ -54,7 +54,7 @@ export const campaigns: readonly Campaign[] = [
     name: 'orders',
     description: 'The whole store, with its real classes, under random faults.',
     world: 'virtual',
-    faults: 'crashes, pauses, partitions, slow and lost disks, clock jumps, upgrades',
+    faults: 'crashes, pauses, partitions, slow links, slow and lost disks, clock jumps, upgrades',
     shoppers: 'read, order, and retry with the same idempotency key',
     guarantees: orderRules,
     mutants: orderMutants,

@@ -4,6 +4,7 @@ import { allDirectedRuns, runAtPoint } from './directed/run-at-point.js';
 import { hostOption } from './host-option.js';
 import { orderFaultKinds } from './schedule/generate-order-faults.js';
 import { generateOrderPlan } from './schedule/generate-order-plan.js';
+import { firstSeedWithSlowness } from './schedule/generate-slowness.js';
 import { electedAgain } from './schedule/elected-again.js';
 import { describeOrderFault } from './schedule/order-fault.js';
 import type { OrderPlan } from './schedule/order-plan.js';
@@ -17,11 +18,17 @@ export const simulation: Simulation<OrderPlan> = {
   variants: { module: hostOption().description, prices: 'change all prices several times a second' },
   generate(seed, variant) {
     if (variant === 'elected again') return electedAgain(seed);
+    if (variant === 'slow') return generateOrderPlan(firstSeedWithSlowness + 2 * seed);
     const plan = generateOrderPlan(seed, variant === 'module' ? 'module' : 'bare');
     // This variant starts all replicas on an earlier release, which logs an order (its intent) and its outcome
     // separately. A new leader can then inherit unfinished orders.
     if (variant === 'intents')
       return { ...plan, releases: { earlier: replicaNames, upgradedByRestart: seed % 2 === 0 } };
+    // The log accepts one proposal at a time, so that it often rejects the proposal of an outcome.
+    if (variant === 'intents on a busy log') {
+      const tuning = { ...plan.group.tuning, limits: { ...plan.group.tuning.limits, proposalsMax: 1 } };
+      return { ...simulation.generate(seed, 'intents'), group: { ...plan.group, tuning } };
+    }
     if (variant === 'prices') return { ...plan, repriceEveryMs: 250 };
     if (variant === 'upgrade') return { ...plan, releases: { earlier: ['order-1'], upgradedByRestart: false } };
     return plan;

@@ -17,6 +17,7 @@ export const orderRules = {
   'Adds Up': 'when the store is idle, its stock, sales, orders, order numbers and digests agree',
   'No Crash': 'no process exits or throws unless an injected fault explains it',
   Liveness: 'after the faults end, every request receives a response and no order stays open',
+  'Slow Not Dead': 'while the store is only slow, no request fails, no leader changes, and latency follows the delay',
   Determinism: 'the same plan produces the same trace',
 } as const;
 

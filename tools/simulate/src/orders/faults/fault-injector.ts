@@ -38,6 +38,7 @@ export class FaultInjector {
   heal(): void {
     this.isOver = true;
     this.store.network.heal();
+    this.store.readMs = 0;
     for (const { disk } of [...this.store.catalogs, ...this.store.replicas]) disk.heal();
     for (const { process } of this.store.services) {
       this.store.world.resume(process);
@@ -77,6 +78,15 @@ export class FaultInjector {
       case 'bad links':
       case 'echoes':
         store.network.conditions = fault.conditions;
+        return;
+      case 'slow links': {
+        const all = store.services.map(({ process }) => process.name);
+        const victims = fault.victims?.map((victim) => this.nameOf(victim));
+        const others = all.filter((name) => victims?.includes(name) !== true);
+        return store.network.slowDown(victims ?? all, others, fault.roundTripMs);
+      }
+      case 'slow reads':
+        store.readMs = fault.readMs;
         return;
       case 'old debits': {
         const sent = store.sentToCatalog[Math.floor(fault.which * store.sentToCatalog.length)];

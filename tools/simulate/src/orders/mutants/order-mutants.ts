@@ -1,5 +1,6 @@
 import { mutantsIn } from '../../mutants/mutant.js';
 import { salesMutants } from './sales-mutants.js';
+import { slownessMutants } from './slowness-mutants.js';
 
 const order = 'domain/dist/order';
 const catalog = 'domain/dist/catalog';
@@ -126,8 +127,8 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     name: 'outcome proposed once',
     description: 'An outcome whose proposal failed is dropped.',
     rule: 'A leader proposes an outcome until it is committed or the term ends.',
-    likelySeed: 275,
-    where: 'intents',
+    likelySeed: 1,
+    where: 'intents on a busy log',
     edits: [
       [
         `${order}/batching/leader-term.js`,
@@ -160,7 +161,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     rule: 'A sale is acknowledged only when no cache can serve the stock from before it.',
     source: 'docs/cache/instances.md#invalidation-by-another-service',
     breaks: 'Fresh Reads',
-    likelySeed: 57,
+    likelySeed: 62,
     edits: [[publisher, 'if (!awaited)\n            return 0;', 'return 0;']],
   },
   {
@@ -238,12 +239,12 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     description: 'The frontend generates a new idempotency key for each attempt.',
     rule: 'Every attempt to place an order carries the same idempotency key.',
     breaks: 'Placed If Sold',
-    likelySeed: 3,
+    likelySeed: 8,
     edits: [
       [
         `${frontend}/orders/submit-order.js`,
-        'async attempt(request, leader, { deadline, signal, indeterminateBefore }) {',
-        'async attempt({ key, ...wanted }, leader, { deadline, signal, indeterminateBefore, number }) { const request = { ...wanted, key: number === 1 ? key : `${key}/${number}` };',
+        'async attempt(request, leader, attempt) {',
+        'async attempt({ key, ...wanted }, leader, attempt) { const { number } = attempt; const request = { ...wanted, key: number === 1 ? key : `${key}/${number}` };',
       ],
     ],
   },
@@ -306,4 +307,4 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
       ],
     ],
   },
-]).concat(salesMutants);
+]).concat(salesMutants, slownessMutants);

@@ -37,7 +37,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     alias: 'till forgets keys',
     description: 'A new leader learns about sales, but not about their idempotency keys.',
     rule: 'The catalog keeps the idempotency key of each sale that the order log may lack.',
-    likelySeed: 41,
+    likelySeed: 31,
     edits: [
       [
         `${catalog}/stock/sales-sessions.js`,
@@ -84,7 +84,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     alias: 'till opened before the log is applied',
     description: 'A new leader assumes that all open sales are recorded.',
     rule: 'A new leader applies its log before it looks for sales that are missing from the log.',
-    likelySeed: 41,
+    likelySeed: 31,
     edits: [
       [
         `${order}/batching/pending-orders.js`,
@@ -145,7 +145,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     description: 'A leader rejects an order that the catalog may have sold.',
     rule: 'When the catalog is down, a leader rejects an order only if no request for it can have reached the catalog.',
     breaks: 'Nothing Placed',
-    likelySeed: 57,
+    likelySeed: 84,
     edits: [[`${order}/batching/pending-orders.js`, 'if (this.timesSent === 1)', 'if (true)']],
   },
   {
@@ -224,7 +224,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     rule: 'The catalog keeps the cost of each sale that the order log may lack.',
     source: costSource,
     breaks: 'Cost At Sale',
-    likelySeed: 25,
+    likelySeed: 50,
     where: 'prices',
     edits: [
       [
@@ -248,7 +248,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     name: 'asked order called not placed',
     description: 'A leader abandons an order while the catalog is selling it.',
     rule: 'A shopper is told that nothing was placed only if it is certain that nothing was sold.',
-    likelySeed: 17,
+    likelySeed: 218,
     edits: [
       [
         `${order}/batching/sales-batcher.js`,

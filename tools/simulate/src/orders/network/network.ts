@@ -28,6 +28,7 @@ export class Network {
   conditions: NetworkConditions = calmLinks;
   private readonly cuts = new Map<string, number>();
   private readonly refusals = new Map<string, number>();
+  private readonly delays = new Map<string, number>();
   private readonly resets = new Set<(link: Link) => void>();
 
   constructor(readonly world: World) {
@@ -51,6 +52,13 @@ export class Network {
     for (const reset of [...this.resets]) reset({ from, to });
   }
 
+  /** Delays all messages between the two sides, in both directions. */
+  slowDown(side: readonly string[], others: readonly string[], roundTripMs: number): void {
+    for (const one of side)
+      for (const other of others)
+        this.delays.set(`${one}>${other}`, roundTripMs / 2).set(`${other}>${one}`, roundTripMs / 2);
+  }
+
   isRefused(from: string, to: string): boolean {
     return (this.refusals.get(`${from}>${to}`) ?? -Infinity) > this.world.now;
   }
@@ -64,6 +72,7 @@ export class Network {
   heal(): void {
     this.cuts.clear();
     this.refusals.clear();
+    this.delays.clear();
     this.conditions = calmLinks;
   }
 
@@ -79,7 +88,7 @@ export class Network {
     const { delayMinMs, delayMaxMs, loss, late, lateMs } = this.conditions;
     const delay = prng.between(delayMinMs, delayMaxMs) + (prng.chance(late) ? prng.between(0, lateMs) : 0);
     if (this.isCut(from.name, to) || prng.chance(loss)) return undefined;
-    return delay + Math.max(0, from.pausedUntil - this.world.now);
+    return delay + (this.delays.get(`${from.name}>${to}`) ?? 0) + Math.max(0, from.pausedUntil - this.world.now);
   }
 
   repeats(): boolean {

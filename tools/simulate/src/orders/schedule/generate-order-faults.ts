@@ -13,7 +13,7 @@ interface FaultTargets {
 }
 
 /** Refused connections and faults for standby catalogs are generated in separate files. */
-type GeneratedKind = Exclude<OrderFaultKind, 'refuse' | 'hand the catalog over'>;
+type GeneratedKind = Exclude<OrderFaultKind, 'refuse' | 'hand the catalog over' | 'slow links' | 'slow reads'>;
 
 type Recipes = {
   readonly [K in GeneratedKind]: (random: Prng, cast: FaultTargets) => Omit<Extract<OrderFault, { kind: K }>, 'kind'>;

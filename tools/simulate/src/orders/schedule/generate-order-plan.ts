@@ -5,6 +5,7 @@ import { replicaNames, spareName } from '../store/process-names.js';
 import { Prng } from '../../world/prng.js';
 import { generateKinds, generateOrderFaults } from './generate-order-faults.js';
 import { generateRefusals, firstSeedWithRefusals } from './generate-refusals.js';
+import { firstSeedWithSlowness, withSlowness } from './generate-slowness.js';
 import { generateStandBys, generateTransfers, firstSeedWithStandBys } from './generate-stand-bys.js';
 import { type KeyPlan, keysOfADay, type OrderPlan, type ReleasePlan } from './order-plan.js';
 
@@ -27,7 +28,7 @@ export function generateOrderPlan(seed: number, host: HostKind = 'bare'): OrderP
   const hasStandBys = seed >= firstSeedWithStandBys;
   const spares = group.sparePriority === undefined ? [] : [spareName];
   const faultsMs = ofMix.integer(600, 2_500);
-  return {
+  const plan: OrderPlan = {
     seed,
     host,
     stock: { tux: ofStock.integer(3, 30), fox: ofStock.integer(0, 6) },
@@ -48,6 +49,7 @@ export function generateOrderPlan(seed: number, host: HostKind = 'bare'): OrderP
       ...(hasStandBys ? generateTransfers(ofStandBys, faultsMs) : []),
     ].sort((left, right) => left.atMs - right.atMs),
   };
+  return seed >= firstSeedWithSlowness ? withSlowness(plan, source.fork()) : plan;
 }
 
 export function generatePlannedOrders(random: Prng, count: number): readonly Omit<PlannedOrder, 'key'>[] {

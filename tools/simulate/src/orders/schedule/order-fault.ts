@@ -30,6 +30,10 @@ export type OrderFault =
   | { readonly kind: 'isolate'; readonly victim: Victim; readonly forMs: number }
   /** Loss, delay, repetition and reordering on every link, until the next change or the end. */
   | { readonly kind: 'bad links'; readonly conditions: NetworkConditions }
+  /** Adds a lasting delay to the links of `victims`, or to all links between the store's processes. */
+  | { readonly kind: 'slow links'; readonly victims?: readonly Victim[]; readonly roundTripMs: number }
+  /** Each catalog needs this long for a read, until the end. */
+  | { readonly kind: 'slow reads'; readonly readMs: number }
   /** No message is lost, but many are duplicated and delayed. */
   | { readonly kind: 'echoes'; readonly conditions: NetworkConditions }
   /** Delivers an earlier request to the catalog again. `which`, from 0 to 1, selects among those sent so far. */

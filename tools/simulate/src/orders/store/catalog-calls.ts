@@ -14,7 +14,6 @@ import type { Catalog } from './catalog.js';
 import { CatalogRoute, type Misdirected } from './catalog-route.js';
 import type { ProtocolPoint } from './protocol-points.js';
 import type { SentToCatalog, Store } from './store.js';
-import { timing } from './timing.js';
 
 interface CallOptions {
   readonly deadlineMs?: number;
@@ -33,7 +32,7 @@ export class CatalogCalls extends CatalogClient {
       request: () => Promise.reject(new Error('there is no HTTP here')),
       close: () => Promise.resolve(),
     } as unknown as ConstructorParameters<typeof CatalogClient>[0]);
-    this.route = new CatalogRoute(store, from, timing.toCatalogOfReplicas);
+    this.route = new CatalogRoute(store, from, this.store.timing.toCatalogOfReplicas);
   }
 
   override debit(batch: DebitBatch, options: CallOptions = {}): Promise<DebitBatchResult> {
@@ -77,7 +76,7 @@ export class CatalogCalls extends CatalogClient {
 
   override raiseLogVersion(version: number): Promise<LogVersionResult> {
     const serve = (catalog: Catalog) => catalog.raiseLogVersion(version);
-    return this.route.send({ what: 'POST /log-version', deadlineMs: timing.debitTimeoutMs, serve });
+    return this.route.send({ what: 'POST /log-version', deadlineMs: this.store.timing.debitTimeoutMs, serve });
   }
 
   override audit({ deadlineMs = 5_000, signal }: CallOptions = {}): Promise<CatalogAuditResult> {

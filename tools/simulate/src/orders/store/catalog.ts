@@ -41,7 +41,6 @@ import { type Misdirected, misdirected } from './catalog-route.js';
 import type { Hosted } from './group-host.js';
 import { calmTuning } from './group-tuning.js';
 import { logVersionOf } from './member-versions.js';
-import { timing } from './timing.js';
 
 const restockLevel = 6;
 
@@ -109,7 +108,7 @@ export class Catalog extends GroupMember<Run> {
       for (const { key, intent } of store.truth.stockApplied(entry, result, machine.ledger.list()))
         store.keyWatch.taken(key, intent);
     };
-    const { leaseMsChoices, heartbeatsPerLease, deliveryTimeoutMs } = timing;
+    const { leaseMsChoices, heartbeatsPerLease, deliveryTimeoutMs } = this.store.timing;
     const leaseMs = store.options.standBys?.leaseMs[name] ?? process.random.pick(leaseMsChoices);
     const { publisher, endpoint } = createPublisherInMemory(
       { leaseMs, heartbeatMs: leaseMs / heartbeatsPerLease, deliveryTimeoutMs },
@@ -120,7 +119,10 @@ export class Catalog extends GroupMember<Run> {
         group: 'catalog',
         members: store.catalogMembers,
         transport: store.catalogPeers.transport(process),
-        tuning: { ...calmTuning, limits: { ...calmTuning.limits, snapshotEveryEntries: 10 } },
+        tuning:
+          store.options.isOnlySlow === true
+            ? store.options.group.tuning
+            : { ...calmTuning, limits: { ...calmTuning.limits, snapshotEveryEntries: 10 } },
         stateMachine: machine,
         elected: (fence, signal) => this.run?.opening.open(fence, signal),
         deposed: () => this.run?.leadership.leave(),
@@ -153,9 +155,9 @@ export class Catalog extends GroupMember<Run> {
     );
     const restockAgain = (): void => {
       void this.restock();
-      process.after(timing.restockIntervalMs, restockAgain);
+      process.after(this.store.timing.restockIntervalMs, restockAgain);
     };
-    process.after(timing.restockIntervalMs, restockAgain);
+    process.after(this.store.timing.restockIntervalMs, restockAgain);
     if (store.options.repriceEveryMs !== undefined) this.repriceEvery(store.options.repriceEveryMs);
   }
 

@@ -16,7 +16,6 @@ import { CatalogRoute } from './catalog-route.js';
 import { groupDirectory } from './group-directory.js';
 import type { Service } from './service.js';
 import type { Store } from './store.js';
-import { timing } from './timing.js';
 
 /** A product as a shopper sees it, with the position in the catalog's log that it was read at. */
 export interface ProductSeen {
@@ -56,24 +55,29 @@ export class Frontend implements Service {
 
   begin(): void {
     const { store, process, name } = this;
-    const catalog = new CatalogRoute(store, process, timing.toCatalogOfFrontends);
+    const catalog = new CatalogRoute(store, process, this.store.timing.toCatalogOfFrontends);
     const owner = {
       call: (call: HttpCall): Promise<HttpAnswer> => catalog.callLeading(call),
       close: () => Promise.resolve(),
     };
     const { cache, lease, endpoint } = createSubscriberInMemory(
-      { subscriberId: name, fillTimeoutMs: 500, leaseMarginMs: 20, heartbeatMs: timing.leaseHeartbeatMs, capacity: 2 },
+      {
+        subscriberId: name,
+        fillTimeoutMs: store.timing.fillTimeoutMs,
+        leaseMarginMs: 20,
+        heartbeatMs: this.store.timing.leaseHeartbeatMs,
+        capacity: 2,
+      },
       { scheduler: process.scheduler(), owner },
     );
     const directory = groupDirectory(store, process, {
       group: 'orders',
       members: store.firstMembers,
       find: (id) => store.replica(id),
-      heartbeatIntervalMs: 1_000,
-      attemptTimeoutMs: 700,
+      ...store.timing.toOrders,
     });
     const group = this.orderGroup(directory);
-    const options = { deadlineMs: timing.orderDeadlineMs };
+    const options = { deadlineMs: this.store.timing.orderDeadlineMs };
     this.run = {
       catalog,
       cache,
@@ -137,7 +141,10 @@ export class Frontend implements Service {
     };
     // Use two chained timers. After a process pause, all overdue timers fire together, so a single timer could run
     // `check` before the order's own timeout has produced a response.
-    process.after(timing.orderDeadlineMs + responseSlackMs / 2, () => void process.after(responseSlackMs / 2, check));
+    process.after(
+      this.store.timing.orderDeadlineMs + responseSlackMs / 2,
+      () => void process.after(responseSlackMs / 2, check),
+    );
     return () => {
       hasResponded = true;
     };
@@ -152,8 +159,14 @@ export class Frontend implements Service {
   private async load(route: CatalogRoute, product: string): ReturnType<Load<ProductSeen>> {
     const response = await route.send({
       what: `GET /products/${product}`,
-      deadlineMs: 400,
-      serve: (catalog) => catalog.product(product),
+      deadlineMs: this.store.timing.readDeadlineMs,
+      serve: (catalog) => {
+        const { readMs } = this.store;
+        if (readMs === 0) return catalog.product(product);
+        return new Promise<void>((resolve) => catalog.process.after(readMs, resolve)).then(() =>
+          catalog.product(product),
+        );
+      },
     });
     switch (response.kind) {
       case 'stock': {

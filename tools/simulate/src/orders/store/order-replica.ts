@@ -24,7 +24,6 @@ import { GroupMember } from './group-member.js';
 import { LeadershipWatch } from './leadership-watch.js';
 import { logVersionOf } from './member-versions.js';
 import { spareName } from './process-names.js';
-import { timing } from './timing.js';
 import { TwoRounds } from './two-rounds.js';
 
 class WatchedLedger extends OrderStateMachine {
@@ -148,7 +147,7 @@ export class OrderReplica extends GroupMember<Run> {
           catalog: new CatalogCalls(store, process),
           catalogCalls: {
             batchMax: 64,
-            timeoutMs: timing.debitTimeoutMs,
+            timeoutMs: this.store.timing.debitTimeoutMs,
             probeTimeoutMs: 300,
             retry: { firstMs: 20, maxMs: 200 },
           },

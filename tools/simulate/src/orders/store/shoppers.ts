@@ -24,7 +24,12 @@ export interface OrderRecord {
 
 type Habits = Omit<OrderPlan['shoppers'], 'wishes'>;
 
-const callDeadlineMs = 4_000;
+/** One request of a shopper. `outcome` is the kind of its response, or `failed` if there was none. */
+export interface ShopperCall {
+  readonly what: string;
+  readonly outcome: string;
+  readonly tookMs: number;
+}
 
 /** A request can still take effect this long after the shopper sent it. */
 const lateMsMax = 8_000;
@@ -36,6 +41,7 @@ const gaveUpShare = 0.3;
 export class Shoppers {
   readonly records: OrderRecord[] = [];
   readonly process: VirtualProcess;
+  onCall: ((call: ShopperCall) => void) | undefined;
   reads = 0;
   /** The number of order requests that got no definite response. */
   unanswered = 0;
@@ -222,15 +228,27 @@ export class Shoppers {
     return (intent === undefined ? undefined : truth.settlements.get(intent)?.kind) ?? 'open';
   }
 
-  private call<T>(to: Frontend, what: string, serve: () => T | Promise<T>): Promise<T> {
-    return sendCall(this.store.network, {
+  private call<T extends { readonly kind: string }>(
+    to: Frontend,
+    what: string,
+    serve: () => T | Promise<T>,
+  ): Promise<T> {
+    const { world, timing } = this.store;
+    const sentAt = world.now;
+    const response = sendCall(this.store.network, {
       from: this.process,
       to: to.process,
       what,
-      deadlineMs: callDeadlineMs,
+      deadlineMs: timing.shopperDeadlineMs,
       mayRepeat: false,
       serve,
     });
+    const report = (outcome: string): void => this.onCall?.({ what, outcome, tookMs: world.now - sentAt });
+    response.then(
+      ({ kind }) => report(kind),
+      () => report('failed'),
+    );
+    return response;
   }
 
   private pause(ms: number): Promise<void> {

@@ -18,6 +18,7 @@ import { PointLog } from './protocol-points.js';
 import { recordStore } from './record-store.js';
 import type { Service } from './service.js';
 import type { StoreEvent } from './store-events.js';
+import { realTiming, timing } from './timing.js';
 
 export interface StoreOptions extends Omit<OrderPlan, 'shoppers' | 'faultsMs' | 'faults'> {
   readonly keepTrace: boolean;
@@ -51,6 +52,8 @@ export class Store {
   readonly mayHaveLeft = new Set<string>([spareName]);
   /** Whether the period of faults is over. */
   hasHealed = false;
+  /** How long a catalog needs for a read, in ms. */
+  readMs = 0;
   /** The target and the term of a running leadership transfer to a replica with a higher priority. */
   priorityTransfer: { readonly successor: string; readonly term: number } | undefined;
   /** Every request that a leader has sent to the catalog. The network may deliver any of them again. */
@@ -77,6 +80,10 @@ export class Store {
 
   get services(): readonly Service[] {
     return [...this.catalogs, ...this.replicas, ...this.frontends];
+  }
+
+  get timing(): typeof timing | typeof realTiming {
+    return this.options.isOnlySlow === true ? realTiming : timing;
   }
 
   get hasStandBys(): boolean {

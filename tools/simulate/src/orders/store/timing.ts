@@ -20,5 +20,27 @@ export const timing = {
   toCatalogOfReplicas: { heartbeatIntervalMs: 0, attemptTimeoutMs: 200 },
   restockIntervalMs: 700,
   orderDeadlineMs: 1_300,
+  readDeadlineMs: 400,
+  fillTimeoutMs: 500,
+  toOrders: { heartbeatIntervalMs: 1_000, attemptTimeoutMs: 700 },
+  shopperDeadlineMs: 4_000,
   fsyncMs: 0.8,
+} as const;
+
+/** The timing of the real store, for runs whose delays are stated in real milliseconds. */
+export const realTiming = {
+  ...timing,
+  leaseMsChoices: [2_000, 2_000],
+  leaseMsWithStandBys: 1_000,
+  leaseHeartbeatMs: 500,
+  deliveryTimeoutMs: 400,
+  debitTimeoutMs: 5_000,
+  toCatalogOfFrontends: { heartbeatIntervalMs: 500, attemptTimeoutMs: 250 },
+  toCatalogOfReplicas: { heartbeatIntervalMs: 0, attemptTimeoutMs: 500 },
+  restockIntervalMs: 10_000,
+  orderDeadlineMs: 10_000,
+  readDeadlineMs: 3_000,
+  fillTimeoutMs: 6_000,
+  toOrders: { heartbeatIntervalMs: 3_000, attemptTimeoutMs: 750 },
+  shopperDeadlineMs: 12_000,
 } as const;
