@@ -3,6 +3,7 @@ export const defaultLeaseMs = 1000;
 export const jobsLeaseMs = 20_000;
 /** The lease and the followers' poll interval of such a group behind a pooler, which hides a leader's death. */
 export const pooledJobsTimes = { leaseMs: 10_000, pollMs: 2000 } as const;
+const adaptiveLeaseMsMax = 30_000;
 const defaultCallMs = 2000;
 
 /** The timing options that the PostgreSQL and etcd engines have in common. */
@@ -11,6 +12,9 @@ export interface EngineTimes {
    * The duration of the leader's lease in ms, from 200 to 60000. A leader that cannot reach the server stops leading
    * when its lease expires. The default is 1000. On PostgreSQL, a group that only runs jobs has a default of 20000, or
    * 10000 through a connection pooler.
+   *
+   * While the server is slow, a default lease grows to five times the duration of a commit, up to 30000. A lease that
+   * you set stays fixed, and must be longer than two commits.
    *
    * A group only runs jobs if this instance has jobs or `lead: false`, and at startup has no state machine,
    * `@OnElected`, `@OnDeposed`, `@LeaderOnly`, `@ForwardToLeader` or `acrossInstances()`. If this option is set,
@@ -56,6 +60,11 @@ export function parseSnapshotLimit({ maxSnapshotBytes }: SnapshotLimit, defaultM
 /** @throws RangeError if `leaseMs` or `callMs` is out of range. */
 export function parseTimes({ leaseMs = defaultLeaseMs, callMs = defaultCallMs }: EngineTimes): Required<EngineTimes> {
   return { leaseMs: inRange('leaseMs', leaseMs, 200), callMs: inRange('callMs', callMs, 100) };
+}
+
+/** Returns the limit up to which the lease grows. An explicit lease stays fixed. */
+export function leaseLimitOf({ leaseMs }: EngineTimes): number {
+  return leaseMs ?? adaptiveLeaseMsMax;
 }
 
 function inRange(name: string, value: number, min: number, max = 60_000): number {

@@ -170,6 +170,8 @@ export interface SharedLogEngine {
    * the server is slow.
    */
   readonly leaseMs: number;
+  /** @internal The limit up to which the lease grows while the server is slow. Without it, the lease is fixed. */
+  readonly leaseMsMax?: number;
   /**
    * Whether members keep a session open on the server (`SharedLog.holdPresence`), so that followers need not wait for
    * the lease of a leader that was killed.

@@ -1,4 +1,5 @@
 import type { Entry, ReplicaId, Term } from '@quorumkit/raft';
+import { leaseLimitOf } from '../../src/engines/engine-options.js';
 import type { LogCall, LogInput, MemberEffects } from '../../src/engines/shared-log/member-effects.js';
 import { SharedLogMember } from '../../src/engines/shared-log/shared-log-member.js';
 import { type ServerFlaws, SimulatedLog } from './simulated-log.js';
@@ -15,8 +16,19 @@ export interface GroupFlaws extends ServerFlaws {
   readonly outlivesPresence?: boolean;
 }
 
+/** A server that is slow for `slowForMs`, before the other faults begin. Leases adapt only in such a run. */
+export interface Slowness {
+  /** Each slow call takes between half of this time and all of it. */
+  readonly waitMs: number;
+  /** A busy pooler delays all calls, and a slow disk only commits. A pool that is busy in bursts delays every other call. */
+  readonly of: 'calls' | 'commits' | 'bursts';
+  /** What follows: no fault at all, or the other faults while the slowness comes and goes. */
+  readonly next: 'calm' | 'faults';
+}
+
 export interface SimulatedRun {
   readonly seed: number;
+  readonly slowness?: Slowness;
   readonly flaws?: GroupFlaws;
 }
 
@@ -59,8 +71,10 @@ interface Event {
 
 const leaseMs = 1000;
 const callLimitMs = 400;
-/** The time from which no more faults are injected, so that all members can catch up. */
-const faultsEndAt = 15_000;
+const slowFrom = 2000;
+const slowForMs = 60_000;
+/** How long the group may take to adapt to a slow server. */
+const adaptsInMs = 30_000;
 const names = ['a', 'b', 'c'] as const;
 
 /**
@@ -87,6 +101,10 @@ export class SimulatedGroup {
   private readonly leaders = new Map<number, string>();
   private readonly violations = new Set<string>();
   private restores = 0;
+  private isSlow = false;
+  private shopsUntil = Infinity;
+  /** The time from which no more faults are injected, so that all members can catch up. */
+  private faultsEndAt = 0;
 
   constructor(private readonly run: SimulatedRun) {
     this.random = seededRandom(run.seed);
@@ -94,19 +112,12 @@ export class SimulatedGroup {
   }
 
   play(): RunReport {
+    const { slowness } = this.run;
+    if (slowness === undefined) this.faultsEndAt = 15_000;
     for (const name of names) this.start(name);
     this.after(200, () => this.shop());
-    this.after(1500, () => this.injectFault());
-    this.after(2000, () => this.loseStandby());
-    this.after(2500, () => this.closeSessions());
-    while (this.now < faultsEndAt + 6000 && this.violations.size === 0) {
-      const next = this.next();
-      if (next === undefined) break;
-      this.now = next.at;
-      if (this.now >= faultsEndAt) this.outage = { from: Infinity, until: 0 };
-      next.run();
-      this.checkLeases();
-    }
+    if (slowness === undefined) this.playFaults(6000);
+    else this.playSlowness(slowness);
     if (this.violations.size === 0) this.checkEnd();
     return {
       violations: [...this.violations],
@@ -115,6 +126,54 @@ export class SimulatedGroup {
       terms: this.leaders.size,
       restores: this.restores,
     };
+  }
+
+  private playSlowness({ waitMs, next }: Slowness): void {
+    this.runFor(slowFrom);
+    this.isSlow = true;
+    this.runFor(adaptsInMs);
+    const terms = this.leaders.size;
+    while (this.now < slowFrom + slowForMs && this.violations.size === 0) {
+      const before = this.acknowledged.size;
+      this.runFor(2 * waitMs + 1000);
+      if (this.acknowledged.size === before) this.violate('no command is acknowledged while the server is slow');
+      if (this.leaders.size > terms) this.violate('leadership changes although the lease has had time to adapt');
+    }
+    if (next === 'faults') {
+      this.faultsEndAt = this.now + 60_000;
+      this.toggleSlowness();
+      return this.playFaults(30_000);
+    }
+    this.isSlow = false;
+    this.shopsUntil = this.now;
+    this.runFor(60_000);
+    for (const { name, member } of this.processes.values())
+      if (member.leaderLeaseMs > 2 * leaseMs) this.violate(`${name} still waits ${member.leaderLeaseMs} ms for a lease`);
+  }
+
+  private toggleSlowness(): void {
+    this.isSlow = !this.isSlow && this.now < this.faultsEndAt;
+    if (this.now < this.faultsEndAt) this.after(5000 * this.random(), () => this.toggleSlowness());
+  }
+
+  private playFaults(recoveryMs: number): void {
+    this.shopsUntil = this.faultsEndAt + 2000;
+    this.after(1500, () => this.injectFault());
+    this.after(2000, () => this.loseStandby());
+    this.after(2500, () => this.closeSessions());
+    this.runFor(this.faultsEndAt + recoveryMs - this.now);
+  }
+
+  private runFor(ms: number): void {
+    const end = this.now + ms;
+    while (this.now < end && this.violations.size === 0) {
+      const next = this.next();
+      if (next === undefined) break;
+      this.now = next.at;
+      if (this.now >= this.faultsEndAt) this.outage = { from: Infinity, until: 0 };
+      next.run();
+      this.checkLeases();
+    }
   }
 
   private start(name: string): void {
@@ -132,6 +191,7 @@ export class SimulatedGroup {
         self,
         // Members may have different lease durations, as they do while a rolling deployment changes the setting.
         leaseMs: holdsPresence || this.random() < 0.2 ? 2 * leaseMs : leaseMs,
+        leaseMsMax: this.run.slowness && leaseLimitOf({}),
         batchBytesMax: 200,
         queueBytesMax: 10_000,
         random: this.random,
@@ -160,7 +220,7 @@ export class SimulatedGroup {
   // --- Fault injection and client requests ---
 
   private injectFault(): void {
-    if (this.now > faultsEndAt - 1000) return;
+    if (this.now > this.faultsEndAt - 1000) return;
     const name = names[Math.floor(this.random() * names.length)] as string;
     const process = this.processes.get(name) as Process;
     const kind = process.dead ? 1 : this.random();
@@ -182,7 +242,7 @@ export class SimulatedGroup {
    * not paused, which they notice within 250 ms.
    */
   private closeSessions(): void {
-    if (this.now > faultsEndAt - 3000) return;
+    if (this.now > this.faultsEndAt - 3000) return;
     const isRestart = this.random() < 0.5;
     if (isRestart) this.log.restart();
     for (const process of this.processes.values()) {
@@ -204,7 +264,7 @@ export class SimulatedGroup {
     this.log.loseStandby();
     this.after(800 * this.random(), () => {
       this.log.regainStandby(this.random() < 0.5);
-      if (this.now < faultsEndAt - 4000) this.after(3000 * this.random(), () => this.loseStandby());
+      if (this.now < this.faultsEndAt - 4000) this.after(3000 * this.random(), () => this.loseStandby());
     });
   }
 
@@ -219,7 +279,7 @@ export class SimulatedGroup {
   }
 
   private shop(): void {
-    if (this.now > faultsEndAt + 2000) return;
+    if (this.now > this.shopsUntil) return;
     for (const process of this.processes.values()) {
       if (process.dead || process.pausedUntil > this.now || process.member.status().role !== 'leader') continue;
       const proposals = Array.from({ length: 1 + Math.floor(this.random() * 4) }, () => {
@@ -234,7 +294,7 @@ export class SimulatedGroup {
       this.readsRequested.set(read, this.acknowledgedIndex);
       this.input(process, { kind: 'readIndex', id: read });
     }
-    this.after(5 + 60 * this.random(), () => this.shop());
+    this.after(5 + (this.run.slowness === undefined ? 60 : 900) * this.random(), () => this.shop());
   }
 
   // --- Members and the server ---
@@ -281,7 +341,7 @@ export class SimulatedGroup {
     }
     if (effects.status?.role === 'leader') this.led(process, effects.status.term);
     if (effects.broken !== undefined) this.violate(effects.broken);
-    for (const call of effects.calls) this.call(process, call, 0);
+    for (const call of effects.calls) this.call(process, call);
     if (process.applied.length % 40 === 39 && effects.committed.length > 0) this.takeSnapshot(process);
   }
 
@@ -291,9 +351,19 @@ export class SimulatedGroup {
     this.after(0, () => this.input(process, { kind: 'snapshotTaken', index, data }));
   }
 
-  private call(process: Process, call: LogCall, extraMs: number): void {
+  /** Returns how long a slow server delays a call before it takes effect, and how long it delays the response. */
+  private delaysOf({ kind }: LogCall): readonly [number, number] {
+    const { slowness } = this.run;
+    if (slowness === undefined || !this.isSlow) return [0, 0];
+    if (slowness.of === 'commits' ? kind !== 'append' : slowness.of === 'bursts' && this.random() < 0.5) return [0, 0];
+    const waitMs = (slowness.waitMs * (1 + this.random())) / 2;
+    return this.random() < 0.5 ? [waitMs, 0] : [0, waitMs];
+  }
+
+  private call(process: Process, call: LogCall): void {
+    const [extraMs, lateMs] = this.delaysOf(call);
     const isDown = this.now >= this.outage.from && this.now < this.outage.until;
-    const roll = this.now < faultsEndAt ? this.random() : 0.5;
+    const roll = this.now < this.faultsEndAt ? this.random() : 0.5;
     const arrivesMs = extraMs + 1 + 10 * this.random() + (roll < 0.03 ? 800 * this.random() : 0);
     const isLost = isDown || roll > 0.97;
     const isResponseLost = roll > 0.9;
@@ -306,13 +376,13 @@ export class SimulatedGroup {
       isSettled = true;
       this.input(process, response);
     };
-    this.after(callLimitMs, () => settle(failure));
+    this.after(callLimitMs + extraMs + lateMs, () => settle(failure));
     if (isLost) return;
     this.after(arrivesMs, () => {
       const response = this.log.respond(sent);
       const own =
         response.kind === 'appendCompleted' && call.kind === 'append' ? { ...response, id: call.id } : response;
-      if (!isResponseLost) this.after(1 + 10 * this.random(), () => settle(own));
+      if (!isResponseLost) this.after(lateMs + 1 + 10 * this.random(), () => settle(own));
     });
   }
 

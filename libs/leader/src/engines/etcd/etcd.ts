@@ -1,4 +1,4 @@
-import { type EngineTimes, parseSnapshotLimit, parseTimes, type SnapshotLimit } from '../engine-options.js';
+import { type EngineTimes, leaseLimitOf, parseSnapshotLimit, parseTimes, type SnapshotLimit } from '../engine-options.js';
 import type { SharedLogEngine } from '../../log-store/shared-log.js';
 import { parseEtcdAddress } from './etcd-address.js';
 import { checkCredentials, type EtcdCredentials, type EtcdPasswordFile } from './etcd-credentials.js';
@@ -64,6 +64,7 @@ export function etcd(urls: string | readonly string[] | undefined, options: Etcd
     kind: 'sharedLog',
     server: `etcd at ${address.name}`,
     leaseMs,
+    leaseMsMax: leaseLimitOf(options),
     open: (group) =>
       new EtcdLog({ address, prefix, group, callMs, hedgeAfterMs: timeoutMs, credentials, tls, maxSnapshotBytes }),
   };

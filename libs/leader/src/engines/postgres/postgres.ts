@@ -1,6 +1,7 @@
 import {
   type EngineTimes,
   jobsLeaseMs,
+  leaseLimitOf,
   parseSnapshotLimit,
   parseTimes,
   type SnapshotLimit,
@@ -117,6 +118,7 @@ export function postgres(
     kind: 'sharedLog',
     server: `PostgreSQL at ${address.name}`,
     leaseMs,
+    leaseMsMax: leaseLimitOf(options),
     tablesOf: (group) => ({ database: address.database, schema: schemasInUse.of(group) ?? schema ?? ownSchema }),
     open: (group) => open(group, { onlyJobs: false }),
   };

@@ -59,8 +59,8 @@ export class ClaimWatch {
   }
 
   /** The description of this member that is written into its records. */
-  get claimant(): Claimant {
-    const { self, leaseMs } = this.options;
+  claimant(leaseMs: number): Claimant {
+    const { self } = this.options;
     const { isReluctant, ownPresence: presence } = this;
     return { ...self, leaseMs, ...(presence !== undefined && { presence }), ...(isReluctant && { isReluctant }) };
   }

@@ -4,6 +4,8 @@ import type { Claimant } from './log-record.js';
 interface SharedLogTuning {
   /** The duration of the lease in ms. It starts when the leader first sent its last acknowledged write. */
   readonly leaseMs: number;
+  /** The limit up to which the lease grows while writes are slow. By default, the lease is fixed. */
+  readonly leaseMsMax?: number | undefined;
   /** The maximum total size of the commands in one log append, in bytes. A single command may exceed it. */
   readonly batchBytesMax: number;
   /** The maximum total size of the commands that wait to be appended, in bytes. Further commands are rejected. */

@@ -1,5 +1,6 @@
 import type { Entry, LogIndex, RaftStatus, ReplicaId, Term } from '@quorumkit/raft';
 import { type Proposal, type RejectedProposal, type Role, unreachable } from '@quorumkit/raft/internal';
+import { AdaptiveLease } from './adaptive-lease.js';
 import { anyMember, ClaimWatch } from './claim-watch.js';
 import { Claimants } from './claimants.js';
 import { LogMemory } from './log-memory.js';
@@ -12,6 +13,8 @@ import type { Presence, PresencePoll, Slot, SlotId, StoredSnapshot } from '../..
 import type { GroupInput } from '../../group/runtime/group-driver.js';
 
 const noop = { kind: 'noop', data: new Uint8Array() } as const;
+/** A step that comes this long after its deadline shows that the process was paused. */
+const pausedMsMin = 100;
 
 /**
  * The protocol of one member of a group whose log is on a server. It is a pure state machine that uses no clock,
@@ -24,6 +27,9 @@ const noop = { kind: 'noop', data: new Uint8Array() } as const;
  * The log cannot have two leaders, because each write names its predecessor and the server checks it. The lease
  * additionally ensures that a deposed leader _knows_ that it no longer leads: the leader counts the lease from when it
  * first sent a write, whereas followers count from when they saw that write.
+ *
+ * Each record states its lease, and followers obey the latest one that they have read. The leader therefore relies on a
+ * longer lease only when its record is acknowledged, but on a shorter one as soon as it sends the record.
  */
 export class SharedLogMember {
   private effects = noEffects();
@@ -44,10 +50,12 @@ export class SharedLogMember {
   private readonly claimants: Claimants;
   readonly log = new LogMemory();
   private readonly watch: ClaimWatch;
+  readonly lease: AdaptiveLease;
 
   private open = false;
   private readFrom: number | undefined;
   private readRequestedAt = 0;
+  private lastReadMs = 0;
   private readAt = 0;
   private wokenAt = -Infinity;
   private checksTail = false;
@@ -56,6 +64,10 @@ export class SharedLogMember {
   private readonly queue: ProposalQueue;
   private reads: number[] = [];
   private leaseUntil = 0;
+  /** The lease that this member stated in the last record that it sent. */
+  private sentLeaseMs = 0;
+  /** The lease by which the next heartbeat is timed. */
+  private beatLeaseMs = 0;
   private lastSentAt = 0;
   private release: { readonly to: string | undefined } | undefined;
 
@@ -63,6 +75,7 @@ export class SharedLogMember {
     this.claimants = new Claimants(options.self);
     this.queue = new ProposalQueue(options);
     this.watch = new ClaimWatch(options);
+    this.lease = new AdaptiveLease(options);
   }
 
   /** Returns the status in Raft's terms, so that higher layers do not need to know which engine is in use. */
@@ -112,6 +125,13 @@ export class SharedLogMember {
     return this.watch.leaseMs;
   }
 
+  /** How long a call to the server currently takes, or undefined if the configured lease allows for that time. */
+  slowCallMs(now: number): number | undefined {
+    const readMs = Math.max(this.lastReadMs, this.readFrom === undefined ? 0 : now - this.readRequestedAt);
+    const callMs = Math.max(this.lease.commitMs(now), this.role === 'leader' ? 0 : readMs);
+    return this.lease.isSlow(callMs) ? Math.round(callMs) : undefined;
+  }
+
   get queuedBytes(): number {
     return this.queue.bytes;
   }
@@ -128,8 +148,10 @@ export class SharedLogMember {
 
   step(input: GroupInput | LogInput, now: number): MemberEffects {
     this.effects = noEffects();
+    if (now > this.nextDeadline() + pausedMsMin) this.lease.paused();
     this.take(input, now);
     if (this.open && this.effects.broken === undefined) this.goOn(now);
+    for (const call of this.effects.calls) if (call.kind === 'append') this.lease.sent(call.id, now);
     return this.effects;
   }
 
@@ -206,8 +228,11 @@ export class SharedLogMember {
   }
 
   private goOn(now: number): void {
-    if (this.role === 'leader' && now > this.leaseUntil)
-      this.depose('the log server acknowledged no write within the lease', now);
+    if (this.role === 'leader' && now > this.leaseUntil) {
+      const slowMs = this.slowCallMs(now);
+      const measured = slowMs === undefined ? '' : ` (it is slow: a write has waited ${slowMs} ms)`;
+      this.depose(`the log server acknowledged no write within the lease${measured}`, now);
+    }
     if (this.role === 'leader') this.lead(now);
     else if (this.write !== undefined) this.retryWrite(this.write, now);
     else if (this.readFrom === undefined && now >= this.readAt) this.read(now);
@@ -224,6 +249,7 @@ export class SharedLogMember {
 
   private slotsRead(read: readonly Slot[], presence: PresencePoll | undefined, now: number): void {
     const from = this.readFrom;
+    this.lastReadMs = now - this.readRequestedAt;
     this.readFrom = undefined;
     if (this.role === 'leader' || this.write !== undefined) return;
     const [first] = read;
@@ -334,15 +360,16 @@ export class SharedLogMember {
   private claim(now: number): void {
     const term = (this.term + 1) as Term;
     this.role = 'candidate';
+    this.lease.waited(this.lastReadMs, now);
     if (this.watch.claimed(term))
       this.effects.trace.push({ kind: 'electionStarted', term, why: 'the log has no leader' });
-    this.send({ kind: 'claim', ...this.headOf(term), entries: this.log.nextEntries(term, [noop]) }, now);
+    this.send({ kind: 'claim', ...this.headOf(term, now), entries: this.log.nextEntries(term, [noop]) }, now);
     this.changed();
   }
 
   private get beatAt(): number {
     // Behind a pooler the lease is shorter, so three heartbeats in each would write too much WAL.
-    return this.lastSentAt + this.options.leaseMs / (this.options.self.pollMs === undefined ? 3 : 2);
+    return this.lastSentAt + this.beatLeaseMs / (this.options.self.pollMs === undefined ? 3 : 2);
   }
 
   /**
@@ -350,7 +377,7 @@ export class SharedLogMember {
    * log also reveals whether the write succeeded.
    */
   private claimEndsAt(write: OutstandingWrite): number {
-    return write.firstSentAt + this.options.leaseMs / 2;
+    return write.firstSentAt + this.sentLeaseMs / 2;
   }
 
   private retryWrite(write: OutstandingWrite, now: number): void {
@@ -379,20 +406,21 @@ export class SharedLogMember {
     if (this.write !== undefined) return this.retryWrite(this.write, now);
     const { release } = this;
     if (this.queue.isEmpty && release !== undefined) {
-      const head = this.headOf(this.term as Term);
+      const head = this.headOf(this.term as Term, now);
       return this.send({ kind: 'release', ...head, entries: [], to: release.to }, now);
     }
     if (this.queue.isEmpty && this.reads.length === 0 && now < this.beatAt) return;
     const batch = this.queue.next();
-    const head = this.headOf(this.term as Term);
+    const head = this.headOf(this.term as Term, now);
     const entries = this.log.nextEntries(this.term as Term, batch);
     for (const [offset, { id }] of batch.entries())
       this.effects.accepted.push({ id, index: (head.first + offset) as LogIndex, term: this.term as Term });
     this.send({ kind: 'entries', ...head, entries }, now, batch);
   }
 
-  private headOf(term: Term): Omit<LogRecord, 'kind' | 'entries' | 'to'> {
-    return { term, by: this.watch.claimant, after: this.log.tail.id, first: this.log.lastIndex + 1 };
+  private headOf(term: Term, now: number): Omit<LogRecord, 'kind' | 'entries' | 'to'> {
+    const by = this.watch.claimant(this.lease.leaseMs(now));
+    return { term, by, after: this.log.tail.id, first: this.log.lastIndex + 1 };
   }
 
   private send(record: LogRecord, now: number, batch: readonly Proposal[] = []): void {
@@ -401,11 +429,14 @@ export class SharedLogMember {
     const proposals = batch.map(({ id }) => id);
     this.write = new OutstandingWrite(this.log.tail.slot + 1, this.options.newSlotId(), record, proposals, reads, now);
     this.lastSentAt = now;
+    this.sentLeaseMs = record.by.leaseMs ?? this.options.leaseMs;
+    this.leaseUntil = Math.min(this.leaseUntil, now + this.sentLeaseMs);
     this.effects.calls.push(this.write.call);
   }
 
   private appendCompleted(id: SlotId, outcome: 'appended' | 'refused' | 'unknown', now: number): void {
     const { write } = this;
+    this.lease.completed(id, outcome, now);
     // Ignore the result of an abandoned write. If it succeeded, it will be read from the log like any other write.
     if (write === undefined || write.id !== id) return;
     if (outcome === 'unknown') return write.unanswered(now);
@@ -416,7 +447,9 @@ export class SharedLogMember {
 
   private written({ record, slot, id, reads, firstSentAt }: OutstandingWrite, now: number): void {
     this.effects.committed.push(...this.log.append(record, { slot, id }));
-    this.leaseUntil = firstSentAt + this.options.leaseMs;
+    this.leaseUntil = firstSentAt + this.sentLeaseMs;
+    // If a shorter lease is enough again, the record that states it is due sooner.
+    this.beatLeaseMs = Math.min(this.sentLeaseMs, this.lease.leaseMs(now));
     for (const read of reads)
       this.effects.reads.push({ id: read, index: this.log.lastIndex as LogIndex, term: this.term as Term });
     this.watch.follow(record);

@@ -181,6 +181,7 @@ export class SharedLogReplica implements GroupEngine {
       {
         self: { id, url, priority, bootId, fingerprint, readsRequests: true, pollMs: times?.pollMs },
         leaseMs: times?.leaseMs ?? engine.leaseMs,
+        leaseMsMax: engine.leaseMsMax,
         startWaitMs: members.filter(({ priority }) => priority > self.priority).length * (raft.priorityWaitMs ?? 0),
         batchBytesMax,
         queueBytesMax: raft.maxUncommittedBytes,

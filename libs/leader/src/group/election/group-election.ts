@@ -78,7 +78,8 @@ export class GroupElection extends Election {
     if (replica?.status?.role !== 'leader') return false;
     const { clock } = replica.ports;
     const { leaseUntil } = replica.running.status();
-    const sleptMs = clock.sleptSince?.(leaseUntil - replica.config.raft.electionTimeoutMinMs) ?? 0;
+    const leaseMs = replica.running.leaderLeaseMs ?? replica.config.raft.electionTimeoutMinMs;
+    const sleptMs = clock.sleptSince?.(leaseUntil - leaseMs) ?? 0;
     return clock.now() + sleptMs < leaseUntil;
   }
 
