@@ -24,7 +24,8 @@ export interface EngineTimes {
    */
   readonly leaseMs?: number;
   /**
-   * The timeout of one call to the server in ms, from 100 to 60000. The default is 2000.
+   * The timeout of one call to the server in ms, from 100 to 60000. The default is 2000, and grows while the server is
+   * slow.
    *
    * It must allow for the largest call, which carries up to 900 kB of commands, a single larger command, or about 1 MiB
    * of a snapshot. Base64 encoding adds a third to those sizes.

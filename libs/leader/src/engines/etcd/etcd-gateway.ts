@@ -4,6 +4,7 @@ import type { EtcdAddress } from './etcd-address.js';
 import { type EtcdCredentials, type EtcdPasswordFile, passwordOf } from './etcd-credentials.js';
 import { type EtcdError, failureOfAll, whileConnecting } from './etcd-error.js';
 import { EtcdMember } from './etcd-member.js';
+import { EtcdTimeouts } from './etcd-timeouts.js';
 import { readOptionFile } from './option-file.js';
 
 /**
@@ -19,6 +20,8 @@ export interface EtcdTls {
 export interface EtcdGatewayOptions {
   readonly address: EtcdAddress;
   readonly callMs: number;
+  /** The limit up to which the timeout of a call grows while the cluster is slow. */
+  readonly callMsMax: number;
   /** How long to wait for a member's response before the request is also sent to the next member, in ms. */
   readonly hedgeAfterMs: number;
   readonly credentials?: EtcdCredentials | EtcdPasswordFile | undefined;
@@ -28,6 +31,7 @@ export interface EtcdGatewayOptions {
 /** A client that presents the members of an etcd cluster as a single server. */
 export class EtcdGateway {
   readonly members: readonly EtcdMember[];
+  readonly timeouts: EtcdTimeouts;
   private readonly agent: Agent;
   private turn = 0;
 
@@ -35,9 +39,10 @@ export class EtcdGateway {
     private readonly options: EtcdGatewayOptions,
     keys: string,
   ) {
-    const { address, callMs, tls, credentials } = options;
+    const { address, callMs, callMsMax, tls, credentials } = options;
+    this.timeouts = new EtcdTimeouts({ minMs: callMs, maxMs: callMsMax });
     const connector = (): buildConnector.connector =>
-      buildConnector({ timeout: callMs, secureContext: secureContextOf(tls) });
+      buildConnector({ timeout: this.timeouts.msOf('/v3/kv/txn'), secureContext: secureContextOf(tls) });
     // Read the TLS files now, so that a missing file makes startup fail.
     connector();
     if (credentials !== undefined) passwordOf(credentials);
@@ -55,7 +60,7 @@ export class EtcdGateway {
       },
     });
     const hasCertificate = tls?.certFile !== undefined && tls.keyFile !== undefined;
-    const common = { dispatcher: this.agent, callMs, credentials, hasCertificate, keys };
+    const common = { dispatcher: this.agent, callMs, timeouts: this.timeouts, credentials, hasCertificate, keys };
     this.members = address.endpoints.map((endpoint) => new EtcdMember(endpoint, common));
   }
 
@@ -72,8 +77,7 @@ export class EtcdGateway {
    * @throws Error if no member responded successfully in time. The call may still have taken effect.
    */
   async call<Body>(path: string, body: object): Promise<Body> {
-    const signal = AbortSignal.timeout(this.options.callMs);
-    return this.firstOf((member) => member.call<Body>(path, body, signal));
+    return this.timeouts.run(path, (limit) => this.firstOf((member) => member.call<Body>(path, body, limit)));
   }
 
   async close(): Promise<void> {

@@ -83,7 +83,7 @@ export class EtcdLog implements SharedLog {
   }
 
   appendAtEnd(after: SlotPosition, id: SlotId, record: Uint8Array): Promise<number | 'refused'> {
-    return appendInTurn({ gateway: this.gateway, keys: this.keys, callMs: this.options.callMs }, after, { id, record });
+    return appendInTurn({ gateway: this.gateway, keys: this.keys }, after, { id, record });
   }
 
   async last(): Promise<Slot | undefined> {

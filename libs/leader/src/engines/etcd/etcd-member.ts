@@ -2,11 +2,13 @@ import type { Dispatcher } from 'undici/index.js';
 import type { EtcdEndpoint } from './etcd-address.js';
 import { type EtcdCredentials, type EtcdPasswordFile, passwordOf } from './etcd-credentials.js';
 import { EtcdError, failedConnection, grpcCodes, isTokenRejection, rejectedCallError } from './etcd-error.js';
+import type { CallLimit, EtcdTimeouts } from './etcd-timeouts.js';
 import { EtcdToken } from './etcd-token.js';
 
 export interface EtcdMemberOptions {
   readonly dispatcher: Dispatcher;
   readonly callMs: number;
+  readonly timeouts: EtcdTimeouts;
   readonly credentials: EtcdCredentials | EtcdPasswordFile | undefined;
   readonly hasCertificate: boolean;
   /** The prefix of all keys that this process reads and writes. */
@@ -32,13 +34,14 @@ export class EtcdMember {
   }
 
   /** @throws EtcdError if the call fails. */
-  call<Body>(path: string, body: object, signal = AbortSignal.timeout(this.options.callMs)): Promise<Body> {
-    return this.withToken((token) => this.responseTo<Body>(path, { body, token, signal }));
+  call<Body>(path: string, body: object, limit?: CallLimit): Promise<Body> {
+    if (limit === undefined) return this.options.timeouts.run(path, (own) => this.call(path, body, own));
+    return this.withToken((token) => this.responseTo<Body>(path, { body, token, ...limit }));
   }
 
   /** Sends a GET request to a path that requires no authentication. */
   get<Body>(path: string): Promise<Body> {
-    return this.responseTo(path, { signal: AbortSignal.timeout(this.options.callMs) });
+    return this.options.timeouts.run(path, (limit) => this.responseTo(path, limit));
   }
 
   /**
@@ -82,12 +85,15 @@ export class EtcdMember {
   }
 
   private async authenticate(): Promise<string | undefined> {
-    const { credentials, callMs } = this.options;
+    const { credentials, timeouts } = this.options;
     if (credentials === undefined) return undefined;
     const body = { name: credentials.username, password: this.passwordOf(credentials) };
     try {
-      const signal = AbortSignal.timeout(callMs);
-      return (await this.responseTo<{ readonly token: string }>('/v3/auth/authenticate', { body, signal })).token;
+      const path = '/v3/auth/authenticate';
+      const { token } = await timeouts.run(path, (limit) =>
+        this.responseTo<{ readonly token: string }>(path, { body, ...limit }),
+      );
+      return token;
     } catch (error) {
       // Authentication is disabled on the server. Some etcd releases then reject every token, so none is sent.
       if (error instanceof EtcdError && error.code === grpcCodes.failedPrecondition) return undefined;
@@ -105,7 +111,7 @@ export class EtcdMember {
 
   private async responseTo<Body>(path: string, call: EtcdCall): Promise<Body> {
     const { statusCode, body } = await this.request(path, call);
-    const text = await body.text().catch((error: unknown) => this.fail(error));
+    const text = await body.text().catch((error: unknown) => this.fail(error, call.ms));
     if (statusCode !== 200) throw rejectedCallError(statusCode, text, this.context);
     try {
       return JSON.parse(text) as Body;
@@ -116,7 +122,7 @@ export class EtcdMember {
   }
 
   private async request(path: string, call: EtcdCall): Promise<Dispatcher.ResponseData> {
-    const { body, token, ...options } = call;
+    const { body, token, ms, ...options } = call;
     const { endpoint } = this;
     const response = await this.options.dispatcher
       .request({
@@ -127,14 +133,14 @@ export class EtcdMember {
         body: body && JSON.stringify(body),
         ...options,
       })
-      .catch((error: unknown) => this.fail(error));
+      .catch((error: unknown) => this.fail(error, ms));
     this.wasReached = true;
     return response;
   }
 
-  private fail(cause: unknown): never {
+  private fail(cause: unknown, callMs = this.options.callMs): never {
     const { wasReached } = this;
-    throw failedConnection(cause, { ...this.context, wasReached, callMs: this.options.callMs });
+    throw failedConnection(cause, { ...this.context, wasReached, callMs });
   }
 
   private get context(): Parameters<typeof rejectedCallError>[2] {
@@ -144,6 +150,8 @@ export class EtcdMember {
 }
 
 interface EtcdCall extends Pick<Dispatcher.RequestOptions, 'signal' | 'bodyTimeout'> {
+  /** The timeout that `signal` enforces, for error messages. */
+  readonly ms?: number;
   readonly body?: object;
   readonly token?: string | undefined;
 }

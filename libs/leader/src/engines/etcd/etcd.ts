@@ -1,9 +1,18 @@
-import { type EngineTimes, leaseLimitOf, parseSnapshotLimit, parseTimes, type SnapshotLimit } from '../engine-options.js';
+import {
+  type EngineTimes,
+  leaseLimitOf,
+  parseSnapshotLimit,
+  parseTimes,
+  type SnapshotLimit,
+} from '../engine-options.js';
 import type { SharedLogEngine } from '../../log-store/shared-log.js';
 import { parseEtcdAddress } from './etcd-address.js';
 import { checkCredentials, type EtcdCredentials, type EtcdPasswordFile } from './etcd-credentials.js';
 import type { EtcdTls } from './etcd-gateway.js';
 import { EtcdLog } from './etcd-log.js';
+
+/** etcd itself gives up a request after about 7 s, so a longer wait would gain nothing. */
+const adaptiveCallMsMax = 8000;
 
 /** The options of {@link etcd}. */
 export interface EtcdOptions extends EngineTimes, SnapshotLimit {
@@ -56,6 +65,7 @@ export function etcd(urls: string | readonly string[] | undefined, options: Etcd
   const address = parseEtcdAddress(urls);
   const { prefix = 'quorumkit/', credentials, tls } = options;
   const { leaseMs, callMs } = parseTimes(options);
+  const callMsMax = options.callMs ?? adaptiveCallMsMax;
   const maxSnapshotBytes = parseSnapshotLimit(options, 256);
   if (credentials !== undefined) checkCredentials(credentials);
   // If one etcd member hangs, the leader must get a response from another one before its lease expires.
@@ -66,6 +76,16 @@ export function etcd(urls: string | readonly string[] | undefined, options: Etcd
     leaseMs,
     leaseMsMax: leaseLimitOf(options),
     open: (group) =>
-      new EtcdLog({ address, prefix, group, callMs, hedgeAfterMs: timeoutMs, credentials, tls, maxSnapshotBytes }),
+      new EtcdLog({
+        address,
+        prefix,
+        group,
+        callMs,
+        callMsMax,
+        hedgeAfterMs: timeoutMs,
+        credentials,
+        tls,
+        maxSnapshotBytes,
+      }),
   };
 }
