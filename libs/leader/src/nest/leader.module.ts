@@ -111,6 +111,7 @@ export class LeaderModule implements NestModule {
         election: group.election,
         leaderBehindOwnUrl: () => group.leaderBehindOwnUrl,
         basePath: () => this.groups.basePath,
+        slowness: () => group.replica?.slowness,
         misrouted,
         timeoutMs: options.timeoutMs ?? 30_000,
       };

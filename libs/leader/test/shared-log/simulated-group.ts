@@ -148,7 +148,8 @@ export class SimulatedGroup {
     this.shopsUntil = this.now;
     this.runFor(60_000);
     for (const { name, member } of this.processes.values())
-      if (member.leaderLeaseMs > 2 * leaseMs) this.violate(`${name} still waits ${member.leaderLeaseMs} ms for a lease`);
+      if (member.leaderLeaseMs > 2 * leaseMs)
+        this.violate(`${name} still waits ${member.leaderLeaseMs} ms for a lease`);
   }
 
   private toggleSlowness(): void {

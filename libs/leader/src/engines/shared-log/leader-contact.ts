@@ -20,7 +20,8 @@ export interface LeaderContactOptions {
  * connections.
  */
 const probeEveryMs = 2000;
-const responseTimeoutMs = 1000;
+/** A late response still counts, and a crash is detected by the closed connection, so a short timeout gains nothing. */
+const responseTimeoutMs = 5000;
 
 /**
  * Keeps a connection to the leader's process, to detect a crash long before the lease expires. The connection closes

@@ -10,6 +10,7 @@ import { OwnPresence } from './own-presence.js';
 import type { ServerHealth } from './server-health.js';
 import type { SharedLogMemberOptions } from './member-options.js';
 import { SharedLogMember } from './shared-log-member.js';
+import { SlowCommitAdvice } from './slow-commit-advice.js';
 import type { SharedLog, StoredSnapshot } from '../../log-store/shared-log.js';
 
 const slotsPerRead = 64;
@@ -19,6 +20,8 @@ export interface SharedLogDriverPorts {
   readonly log: SharedLog;
   /** Tracks the health of the database from the outcome of each read and append. */
   readonly health: ServerHealth;
+  /** Logs a warning about the server. */
+  readonly advise?: (message: string) => void;
   /** Detects that the leader's process has ended before its lease expires. */
   readonly contact?: Pick<LeaderContact, 'follow'>;
   /**
@@ -38,6 +41,7 @@ export class SharedLogDriver extends SerialDriver<GroupInput | LogInput> impleme
   /** For reading only. Inputs go through `submit`. */
   readonly member: SharedLogMember;
   private readonly presence: OwnPresence | undefined;
+  private readonly advice: SlowCommitAdvice | undefined;
   private readonly blockers = new Set<Blocker>();
   private stopFollowing: (() => void) | undefined;
   private saving = false;
@@ -53,6 +57,7 @@ export class SharedLogDriver extends SerialDriver<GroupInput | LogInput> impleme
   ) {
     super(ports.clock, listener);
     this.member = new SharedLogMember(options);
+    this.advice = ports.advise && new SlowCommitAdvice(this.member.lease, options.leaseMs, ports.advise);
     if (ports.holdsPresence === true)
       this.presence = new OwnPresence(ports.log, (presence) => this.submit({ kind: 'presenceChanged', presence }));
   }
@@ -146,6 +151,7 @@ export class SharedLogDriver extends SerialDriver<GroupInput | LogInput> impleme
     const { listener } = this;
     for (const call of effects.calls) this.call(call);
     this.notify(effects);
+    if (input.kind === 'appendCompleted') this.advice?.update(now);
     if (effects.status !== undefined) {
       this.ports.contact?.follow(this.member.followed);
       listener.status(effects.status);

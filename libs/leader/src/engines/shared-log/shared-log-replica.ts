@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { ReplicaId } from '@quorumkit/raft';
 import type { Clock, Timer } from '../../primitives/clock.js';
-import type { EngineHost, GroupEngine } from '../../group/runtime/group-engine.js';
+import type { EngineHost, GroupEngine, ServerSlowness } from '../../group/runtime/group-engine.js';
 import { GroupCalls } from '../../group/observing/group-calls.js';
 import { SharedSnapshotTaking } from '../../group/snapshots/shared-snapshot-taking.js';
 import { lastSlotOf } from '../../log-store/last-slot.js';
@@ -74,10 +74,19 @@ export class SharedLogReplica implements GroupEngine {
     return problem && `${this.settings.engine.server} does not take part (${problem})`;
   }
 
+  get slowness(): ServerSlowness | undefined {
+    const { clock, engine } = this.settings;
+    const callMs = this.driver?.member.slowCallMs(clock.now());
+    if (callMs === undefined) return undefined;
+    return { callMs, description: `${engine.server} is slow: a call has waited ${callMs} ms` };
+  }
+
   get leaderSeenWithinMs(): number {
     const { holdsPresence, leaseMs } = this.settings.engine;
     // Unless the leader holds a database session, only its next heartbeat shows that it is alive.
-    return holdsPresence === true ? (this.log.withoutPresence?.leaseMs ?? 0) : leaseMs / 2;
+    const heartbeatMs = holdsPresence === true ? (this.log.withoutPresence?.leaseMs ?? 0) : leaseMs / 2;
+    const statedMs = this.end.record?.by.presence === undefined ? (this.end.record?.by.leaseMs ?? 0) : 0;
+    return Math.max(heartbeatMs, statedMs);
   }
 
   /** Whether a failover of the database could lose acknowledged writes; undefined if that is not known. */
@@ -189,7 +198,14 @@ export class SharedLogReplica implements GroupEngine {
         newSlotId: randomUUID,
       },
       snapshot,
-      { clock, log: this.log, health: this.health, contact, holdsPresence: engine.holdsPresence },
+      {
+        clock,
+        log: this.log,
+        health: this.health,
+        contact,
+        holdsPresence: engine.holdsPresence,
+        advise: (message) => host.observer.serverAdvice?.(message),
+      },
       host.listener,
     );
     this.driver = driver;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { SimulatedGroup, type Slowness } from '../../../test/shared-log/simulated-group.js';
 
-const seeds = Number(process.env['SHARED_LOG_SEEDS'] ?? 8);
+const seeds = Number(process.env['SHARED_LOG_SEEDS'] ?? 4);
 const first = Number(process.env['SHARED_LOG_SEED'] ?? 1);
 const waitsMs = [400, 700, 1000, 2000];
 

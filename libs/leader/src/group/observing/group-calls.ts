@@ -1,3 +1,4 @@
+import { AdaptiveTimeout } from '../../primitives/adaptive-timeout.js';
 import { HttpMemberCalls } from '../../wire/calls/member-calls.js';
 import { leaderErrorFrom } from '../../primitives/errors/leader-error-from.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
@@ -9,7 +10,6 @@ import { type LogResponse, parseLogResponse } from './log-response.js';
 
 /** The maximum size of a response. It must fit a snapshot of the whole state, encoded as Base64 in JSON. */
 const responseBytesMax = 512 * 1024 * 1024;
-const requestTimeoutMs = 2000;
 const stateTimeoutMs = 60_000;
 
 /**
@@ -21,6 +21,7 @@ export class GroupCalls extends HttpMemberCalls {
    * The id of the observed group. It prevents calls to a different group that has the same name and a member's address.
    */
   groupId: string | undefined;
+  private readonly logTimeout = new AdaptiveTimeout({ minMs: 2000, maxMs: 8000 });
 
   constructor(
     private readonly name: string,
@@ -43,9 +44,14 @@ export class GroupCalls extends HttpMemberCalls {
   async log(member: MemberOptions, after: number): Promise<LogResponse> {
     const path = `/leader/log?group=${this.name}&after=${after}`;
     // A request from the start of the log may return a snapshot of the whole state, so it gets a longer timeout.
-    const response = parseLogResponse(
-      await this.send(member, 'GET', path, after === 0 ? stateTimeoutMs : requestTimeoutMs),
-    );
+    const timeoutMs = after === 0 ? stateTimeoutMs : this.logTimeout.ms;
+    const sentAt = performance.now();
+    const body = await this.send(member, 'GET', path, timeoutMs).catch((error: unknown) => {
+      this.logTimeout.expired(performance.now() - sentAt);
+      throw error;
+    });
+    this.logTimeout.responded(performance.now() - sentAt);
+    const response = parseLogResponse(body);
     if (response === undefined)
       throw new Error(`${member.url} sent a response that is not the log of group ${this.name}`);
     const groupId = response.status.groupId ?? this.groupId;

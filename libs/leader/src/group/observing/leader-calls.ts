@@ -10,12 +10,12 @@ import type { MemberOptions } from '../../primitives/member.js';
 import type { Outcome, ProposeOptions } from '../replicated-log/replicated-log.js';
 import type { GroupReplica } from '../runtime/group-replica.js';
 import type { GroupCalls } from './group-calls.js';
-import { sleep } from '../../primitives/clock.js';
+import { type Clock, sleep } from '../../primitives/clock.js';
 
-/**
- * The timeout of one attempt of a repeatable call. The leader may hang, and the next attempt can reach its successor.
- */
+/** How long a repeatable call waits before it is sent again. The leader may hang, and may have a successor by then. */
 const attemptMs = 2000;
+/** A late attempt stays in flight alongside the next ones, because the leader may only be slow. This is their limit. */
+const attemptsInFlightMax = 3;
 const retryMs = 50;
 
 interface LeaderCall<T> {
@@ -75,20 +75,42 @@ export async function atLeader<T>(replica: GroupReplica, deadline: number, call:
   const began = clock.now();
   let unanswered: LeaderError | undefined;
   let rejection: unknown;
-  while (clock.now() < deadline) {
-    const leader = replica.leaderRef();
+  const attempts = new Set<Promise<void>>();
+  let ended: { readonly result: T } | { readonly error: unknown } | undefined;
+  const attempt = async (leader: LeaderRef): Promise<void> => {
     const leftMs = Math.ceil(deadline - clock.now());
+    const timeoutMs = call.isRepeatable ? Math.min(leftMs, attemptsInFlightMax * attemptMs) : leftMs;
     try {
-      if (leader !== undefined)
-        return await call.send({ ...leader, priority: 1 }, call.isRepeatable ? Math.min(leftMs, attemptMs) : leftMs);
+      const result = await call.send({ ...leader, priority: 1 }, timeoutMs);
+      ended ??= { result };
     } catch (error) {
       const kind = classifyFailure(error);
-      if (kind === 'final') throw error;
+      if (kind === 'final') ended ??= { error };
       rejection = error;
-      if (kind === 'indeterminate') unanswered = call.noResponseError(leader as LeaderRef, error);
-      if (unanswered !== undefined && !call.isRepeatable) throw unanswered;
+      if (kind === 'indeterminate') unanswered = call.noResponseError(leader, error);
+      if (unanswered !== undefined && !call.isRepeatable) ended ??= { error: unanswered };
     }
-    await sleep(clock, retryMs, deadline);
+  };
+  while (ended === undefined && clock.now() < deadline) {
+    const leader = replica.leaderRef();
+    if (leader !== undefined && attempts.size < attemptsInFlightMax) {
+      const sent: Promise<void> = attempt(leader).finally(() => attempts.delete(sent));
+      attempts.add(sent);
+      await (call.isRepeatable ? firstBefore(clock, Math.min(clock.now() + attemptMs, deadline), attempts) : sent);
+    }
+    if (ended === undefined) await sleep(clock, retryMs, deadline);
   }
-  throw unanswered ?? new NoLeaderError(replica.config.name, clock.now() - began, { cause: rejection });
+  // The remaining attempts time out now, and determine whether the call may have had an effect.
+  if (ended === undefined) await Promise.all(attempts);
+  if (ended !== undefined && 'result' in ended) return ended.result;
+  const cause = rejection ?? replica.slowness?.description;
+  throw ended?.error ?? unanswered ?? new NoLeaderError(replica.config.name, clock.now() - began, { cause });
+}
+
+/** Resolves when one of the attempts has ended, or at the time `at`. */
+function firstBefore(clock: Clock, at: number, attempts: Iterable<Promise<void>>): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = clock.setTimer(at, resolve);
+    void Promise.race(attempts).then(() => resolve(timer.cancel()));
+  });
 }

@@ -36,6 +36,13 @@ export interface EngineHost {
   failed(error: unknown): void;
 }
 
+/** A log server whose calls take too long for the configured lease. */
+export interface ServerSlowness {
+  readonly callMs: number;
+  /** Names the server and the measured time. */
+  readonly description: string;
+}
+
 /** The storage backend of one replica. It opens the log and creates the `GroupDriver`, which runs the protocol. */
 export interface GroupEngine {
   readonly SnapshotTaker: SnapshotTakerClass;
@@ -45,6 +52,7 @@ export interface GroupEngine {
   open(host: EngineHost): Promise<void>;
   /** The reason why the server that stores the log is currently unavailable, if it is. */
   readonly serverProblem?: string | undefined;
+  readonly slowness?: ServerSlowness | undefined;
   /** How long a member that has just started may need to learn that a leader is alive, in ms. */
   readonly leaderSeenWithinMs?: number;
   /** Releases the engine's resources. Call it after the driver has stopped. */

@@ -18,6 +18,7 @@ import type { ReadPoint } from '../replicated-log/read-rounds.js';
 import { TimeStamps } from '../replicated-log/time-stamps.js';
 import { AppliedLog } from './applied-log.js';
 import type { DriverListener, GroupDriver } from './group-driver.js';
+import type { ServerSlowness } from './group-engine.js';
 import type { GroupExtension } from './group-extension.js';
 import { LeadershipTransfer } from './leadership-transfer.js';
 import { MemberList } from './member-list.js';
@@ -184,6 +185,11 @@ export class GroupReplica {
     return this.driver === undefined ? undefined : this.candidacy.termLed;
   }
 
+  /** Set while PostgreSQL or etcd responds slowly. */
+  get slowness(): ServerSlowness | undefined {
+    return this.ports.engine.slowness;
+  }
+
   get storeCondition(): StoreCondition {
     return this.leadershipTransfer.storeCondition;
   }
@@ -200,7 +206,8 @@ export class GroupReplica {
     // A process that may lead and knows no leader has not finished starting, or is failing to take over.
     const mayLead = this.reluctant !== 'configured' && !this.unfitStepDown.isUnfit;
     const needsLeader = needsCalls || mayLead;
-    return obstacleOf({ hasFailed, storeCondition, serverProblem, status, needsLeader, lagEntries }, lagMax);
+    const slowness = this.slowness?.description;
+    return obstacleOf({ hasFailed, storeCondition, serverProblem, slowness, status, needsLeader, lagEntries }, lagMax);
   }
 
   /** Called when the log store stops or resumes writing. A leader that cannot write gives up leadership. */
@@ -297,7 +304,7 @@ export class GroupReplica {
   }
 
   notLeader(): NotLeaderError {
-    const cause = this.ports.engine.serverProblem;
+    const cause = this.ports.engine.serverProblem ?? this.slowness?.description;
     const options = cause === undefined ? undefined : { cause };
     return new NotLeaderError(this.config.nodeId, this.leaderRef(), this.status?.term ?? 0, options);
   }

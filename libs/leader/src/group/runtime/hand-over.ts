@@ -22,7 +22,9 @@ export async function handOverLeadership(
   try {
     if (!leads()) return;
     replica.running.submit({ kind: 'transferLeadership', target: to as ReplicaId | undefined, reason });
-    const deadline = replica.ports.clock.now() + replica.config.limits.transferTimeoutMs;
+    // A slow server must commit the write in flight, the queued commands and the record that gives up leadership.
+    const commitsMs = 3 * (replica.slowness?.callMs ?? 0);
+    const deadline = replica.ports.clock.now() + replica.config.limits.transferTimeoutMs + commitsMs;
     await replica.changes.until(
       () => !leads() || replica.status?.transferringTo === undefined,
       deadline,

@@ -14,6 +14,8 @@ interface Member {
   readonly hasFailed: boolean;
   readonly storeCondition: StoreCondition;
   readonly serverProblem: string | undefined;
+  /** Describes the server's slowness, if it is slow. */
+  readonly slowness: string | undefined;
   readonly status: RaftStatus | undefined;
   /** Whether the member is of no use while it knows no leader. */
   readonly needsLeader: boolean;
@@ -36,7 +38,8 @@ export function obstacleOf(member: Member, lagMax = 1000): Obstacle | undefined 
   if (status === undefined) return notBegun;
   if (status.recovering)
     return { kind: 'recovering', why: 'its store was lost, and it cannot vote until it has caught up' };
-  if (needsLeader && status.leader === undefined) return { kind: 'noLeader', why: 'no leader is known' };
+  if (needsLeader && status.leader === undefined)
+    return { kind: 'noLeader', why: member.slowness ?? 'no leader is known' };
   if (lagEntries > lagMax) return { kind: 'behind', why: `${lagEntries} entries have not been applied yet` };
   return undefined;
 }

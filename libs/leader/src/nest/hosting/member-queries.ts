@@ -1,4 +1,6 @@
 import { HttpMemberCalls } from '../../wire/calls/member-calls.js';
+import type { MemberReply } from '../../wire/calls/member-status.js';
+import { AdaptiveTimeout } from '../../primitives/adaptive-timeout.js';
 import { MemberInUseError } from '../../primitives/errors/leader-errors.js';
 import type { MemberOptions, GroupMember } from '../../primitives/member.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
@@ -6,7 +8,7 @@ import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
 import type { PeerHistory } from '../../group/runtime/first-start.js';
 import type { MemberRejections } from '../../wire/transport/member-rejections.js';
 
-const requestTimeoutMs = 1000;
+const statusTimeouts = { minMs: 1000, maxMs: 4000 };
 /** Large enough for a snapshot part of 64 MiB, encoded as Base64 in JSON. */
 const partResponseBytesMax = 90 * 1024 * 1024;
 const partTimeoutMs = 30_000;
@@ -20,6 +22,7 @@ const ownAddressTimeoutMs = 500;
 export class MemberQueries {
   private readonly calls: HttpMemberCalls;
   private readonly partCalls: HttpMemberCalls;
+  private readonly timeouts = new Map<string, AdaptiveTimeout>();
 
   constructor(
     private readonly group: string,
@@ -34,7 +37,7 @@ export class MemberQueries {
 
   /** Queries whether a member has a log, and its current term. Rejects if there is no usable response. */
   async queryHistory(member: GroupMember): Promise<PeerHistory> {
-    const reply = await this.calls.status(member, requestTimeoutMs);
+    const reply = await this.statusOf(member);
     if (reply.kind !== 'status') throw new Error(reply.why);
     const { history, term, bootId, beganWith } = reply.status;
     const own = this.peerIdentities()?.own;
@@ -62,7 +65,7 @@ export class MemberQueries {
    * none. Returns undefined if the member is not running or does not respond.
    */
   async commandsOf(member: MemberOptions): Promise<number | undefined> {
-    const reply = await this.calls.status(member, requestTimeoutMs);
+    const reply = await this.statusOf(member);
     if (reply.kind !== 'status') return undefined;
     const { role, commands = 0 } = reply.status;
     return role === 'stopped' && commands === 0 ? undefined : commands;
@@ -83,5 +86,15 @@ export class MemberQueries {
 
   async close(): Promise<void> {
     await Promise.all([this.calls.close(), this.partCalls.close()]);
+  }
+
+  private async statusOf(member: MemberOptions): Promise<MemberReply> {
+    const timeout = this.timeouts.get(member.id) ?? new AdaptiveTimeout(statusTimeouts);
+    this.timeouts.set(member.id, timeout);
+    const sentAt = performance.now();
+    const reply = await this.calls.status(member, timeout.ms);
+    if (reply.kind === 'silent') timeout.expired(performance.now() - sentAt);
+    else timeout.responded(performance.now() - sentAt);
+    return reply;
   }
 }

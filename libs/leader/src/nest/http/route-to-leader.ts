@@ -1,6 +1,7 @@
 import { filter, firstValueFrom, of, timeout } from 'rxjs';
 import { Agent, Client, type Dispatcher } from 'undici/index.js';
 import type { Election, ElectionState } from '../../group/election/election.js';
+import type { ServerSlowness } from '../../group/runtime/group-engine.js';
 import { NoLeaderError } from '../../primitives/errors/leader-errors.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
@@ -16,6 +17,8 @@ import { colocatedHeader, isColocated, processSocketOf, socketHeaders } from './
 const forwardedHeader = 'x-leader-forwarded-by';
 /** How long a request waits for an election to end. */
 const electionWaitMsMax = 2000;
+/** How many calls to a slow log server may pass until a follower knows the new leader. */
+const callsInElection = 5;
 
 /** The global dispatcher is not used, because it may send requests and their credentials through an outbound proxy. */
 const direct = new Agent();
@@ -28,6 +31,7 @@ export interface ForwardingMember {
   readonly leaderBehindOwnUrl: () => string | undefined;
   /** Returns the path prefix of this application's routes. */
   readonly basePath: () => string;
+  readonly slowness?: () => ServerSlowness | undefined;
   readonly misrouted: MisroutedRequests;
   readonly timeoutMs: number;
 }
@@ -50,11 +54,13 @@ export async function routeToLeader(
   member: ForwardingMember,
   incoming: ClientRequest & { readonly originalUrl?: string },
 ): Promise<LeaderRoute | undefined> {
-  const waitMs = Math.min(electionWaitMsMax, member.timeoutMs);
+  const slowMs = callsInElection * (member.slowness?.()?.callMs ?? 0);
+  const waitMs = Math.min(electionWaitMsMax + slowMs, member.timeoutMs);
   if (!namesLeader(member.election.state())) await elected(member.election, waitMs);
   const { id, leader, leaderUrl, role, term } = member.election.state();
   if (role === 'leader') return undefined;
-  if (leader === undefined || leaderUrl === undefined) throw toHttp(new NoLeaderError(member.group, waitMs));
+  if (leader === undefined || leaderUrl === undefined)
+    throw toHttp(new NoLeaderError(member.group, waitMs, { cause: member.slowness?.()?.description }));
   const path = incoming.originalUrl ?? incoming.url ?? '/';
   const headers = { [forwardedHeader]: id };
 

@@ -80,8 +80,8 @@ export class NotLeaderError extends LeaderError {
     readonly term: number,
     options?: { readonly cause?: unknown },
   ) {
-    const where =
-      leader === undefined ? 'no leader is known; retry shortly' : `leader: ${leader.id} at ${leader.url}; retry there`;
+    const why = typeof options?.cause === 'string' ? options.cause : 'no leader is known';
+    const where = leader === undefined ? `${why}; retry shortly` : `leader: ${leader.id} at ${leader.url}; retry there`;
     super(`Replica ${replica} is not the leader in term ${term} (${where}). Nothing was written.`, options);
   }
 }

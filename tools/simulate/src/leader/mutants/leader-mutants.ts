@@ -7,6 +7,7 @@ import { leadership } from './leadership.js';
 import { peers } from './peers.js';
 import { recovery } from './recovery.js';
 import { replicatedState } from './replicated-state.js';
+import { slowness } from './slowness.js';
 import { starts } from './starts.js';
 
 export const leaderMutants: readonly Mutant[] = [
@@ -16,6 +17,7 @@ export const leaderMutants: readonly Mutant[] = [
   ...replicatedState,
   ...callers,
   ...leadership,
+  ...slowness,
   ...fences,
   ...peers,
   ...directory,
