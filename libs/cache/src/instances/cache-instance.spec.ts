@@ -48,6 +48,17 @@ async function twoInstances(options: InstanceOptions = {}, link: Link = { calls:
 const managerOf = (cache: CoherentCache) => createCache(coherentCacheManagerOptions(cache));
 const caught = (pending: Promise<unknown>) => pending.catch((error: unknown) => error);
 
+describe('a cache instance whose leader is slow', () => {
+  it('reports the measured time as the reason why it does not cache', async () => {
+    const { time, link, writer } = await twoInstances();
+    link.alter = (response) => new Promise((resolve) => time.after(1_900, () => resolve(response)));
+
+    await time.advance(9_000);
+
+    expect(writer.explain('toys/tux').because).toContain('takes 1900 ms');
+  });
+});
+
 describe('a cache instance that cannot reach the leader, which coordinates invalidations between instances', () => {
   it('rejects a write before it runs, serves no hits, and reports why', async () => {
     const { time, link, writer } = await twoInstances();

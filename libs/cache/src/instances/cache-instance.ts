@@ -36,6 +36,7 @@ export class CacheInstance implements OtherInstances {
   private authority: LeaseAuthority | undefined;
   private isRunning = false;
   private hasWarned = false;
+  private isLeaderSlow = false;
 
   /**
    * @param leaderScheduler - Times the leases that this instance grants as leader. Its clock must never run fast, or
@@ -89,9 +90,13 @@ export class CacheInstance implements OtherInstances {
       return { state: 'serving', because: 'This instance holds a lease from the leader' };
     if (!this.isRunning) return { state: 'stopped', because: 'The application has not started, or has shut down' };
     if (this.group.leader() === undefined)
-      return { state: 'no_leader', because: 'This instance knows of no leader that could grant it a lease' };
+      return {
+        state: 'no_leader',
+        because: this.group.slowness?.() ?? 'This instance knows of no leader that could grant it a lease',
+      };
     if (outage !== undefined)
       return { state: 'leader_unreachable', because: `This instance has no lease (${outage.cause.message})` };
+    if (this.isLeaderSlow) return { state: 'awaiting_lease', because: this.describeSlowLeader() };
     if (this.holder.wantsLease)
       return { state: 'awaiting_lease', because: 'This instance is waiting for a lease from the leader' };
     const why = this.config.serve ? 'it is a script, or is shutting down' : 'serve: false';
@@ -178,6 +183,7 @@ export class CacheInstance implements OtherInstances {
         this.leader.hangUp(outcome.cause.message);
       } else void this.reports.sendPending();
       this.logOutage();
+      this.logSlowness();
       if (this.changes.open.length === 0) this.changes.disableContext();
       const pauseMs = this.isSteady(outcome) ? Math.max(1, sentAt + heartbeatMs - scheduler.now()) : retryPauseMs;
       if (outcome.kind !== 'granted' && this.isRunning) await this.leader.pause(pauseMs);
@@ -192,6 +198,18 @@ export class CacheInstance implements OtherInstances {
   private isSteady(outcome: Outcome): boolean {
     if (outcome.kind === 'no-response') return outcome.cause instanceof LeaderTakesNoPartError;
     return outcome.kind === (this.holder.wantsLease ? 'known' : 'done');
+  }
+
+  /** A lease must outlast two heartbeats. The lower threshold for recovery keeps a borderline delay out of the log. */
+  private logSlowness(): void {
+    const thresholdMs = this.isLeaderSlow ? heartbeatMs / 2 : leaseMs / 2;
+    const isSlow = this.holder.wantsLease && this.leader.responseMs > thresholdMs;
+    if (isSlow && !this.isLeaderSlow) this.logger?.warn(`${this.describeSlowLeader()}. Writes continue.`);
+    this.isLeaderSlow = isSlow;
+  }
+
+  private describeSlowLeader(): string {
+    return `The leader is slow: renewing a lease of ${leaseMs} ms takes ${this.leader.responseMs} ms, so reads miss the cache`;
   }
 
   /**

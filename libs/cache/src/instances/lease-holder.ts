@@ -12,7 +12,7 @@ import { ownVersion } from '../serving/own-data.js';
 import { dropKey } from './drop-key.js';
 import type { HoldOffs } from './hold-offs.js';
 import { retryPauseMs, type LeaderCalls, type Outcome } from './leader-calls.js';
-import { heartbeatMs, leaseMs, type NoteUpdates, type HoldOff, type PeerCall, type Registration } from './messages.js';
+import { heartbeatMs, type NoteUpdates, type HoldOff, type PeerCall, type Registration } from './messages.js';
 
 /** Holds the lease from the leader that lets this instance cache, and removes the keys that the leader invalidates. */
 export class LeaseHolder {
@@ -35,7 +35,7 @@ export class LeaseHolder {
     if (holder === undefined && this.wantsLease && this.leader.outage === undefined) return this.register();
     const sentAt = scheduler.now();
 
-    const outcome = await this.leader.send({ kind: 'heartbeat', holder, ...updates }, leaseMs);
+    const outcome = await this.leader.sendRenewal({ kind: 'heartbeat', holder, ...updates });
 
     if (holder === undefined) return outcome;
     if (outcome.kind === 'void') this.lose(holder);
@@ -77,10 +77,7 @@ export class LeaseHolder {
     const session = formatSession({ instance, ordinal: this.ordinal });
     beginSession(state, session);
 
-    const outcome = await this.leader.send(
-      { kind: 'register', session, keepsHoldOffs: true, url: this.url() },
-      leaseMs,
-    );
+    const outcome = await this.leader.sendRenewal({ kind: 'register', session, keepsHoldOffs: true, url: this.url() });
 
     if (outcome.kind === 'granted' && takeGrant(state, session, { epoch: ownVersion.epoch, number: outcome.grant })) {
       counters[counters.flushesAtStart === 0 ? 'flushesAtStart' : 'flushesForSession'] += 1;

@@ -4,9 +4,10 @@ import {
   type InstanceInMemory,
   type PeerConnection,
 } from '@quorumkit/cache/internal/testing';
+import { AdaptiveTimeout } from '@quorumkit/leader/internal';
 import type { VirtualProcess } from '../world/virtual-process.js';
 import type { World } from '../world/world.js';
-import { changeMs, type InstancesPlan } from './plan.js';
+import { changeMs, type InstancesPlan, type Slowness } from './plan.js';
 
 interface Leadership {
   readonly term: number;
@@ -40,6 +41,7 @@ export class Fleet {
   readonly members: readonly Member[];
   /** Messages, loads and commits that wait for the plan to release them. If undefined, each has a random delay. */
   held: (() => void)[] | undefined;
+  slowness: Slowness | undefined;
   private readonly incarnations: InstanceInMemory[] = [];
   private leadership: Leadership | undefined;
 
@@ -87,13 +89,13 @@ export class Fleet {
   }
 
   /** Simulates one network hop. Never resolves if the member restarts meanwhile. */
-  hop({ process }: Member): Promise<void> {
+  hop({ process }: Member, extraMs = 0): Promise<void> {
     const { incarnation } = process;
     const { prng } = this.world;
     return new Promise((arrive) => {
       const go = () => {
         const delayMs = this.held === undefined ? prng.between(0.02, prng.chance(0.05) ? 300 : 0.5) : 0;
-        if (process.incarnation === incarnation) process.after(delayMs, arrive);
+        if (process.incarnation === incarnation) process.after(delayMs + extraMs, arrive);
       };
       if (this.held === undefined) go();
       else this.held.push(go);
@@ -129,9 +131,9 @@ export class Fleet {
         );
       },
       proveLeadership: async () => {
-        await this.hop(member);
+        await this.hop(member, this.slowness && this.world.prng.between(0.5, 1) * this.slowness.commitMs);
         const { leadership } = this;
-        await this.hop(member);
+        await this.hop(member, this.slowness?.commitMs);
         if (leadership?.member !== member) throw new Error('another instance leads');
         return leadership.term;
       },
@@ -141,6 +143,7 @@ export class Fleet {
           (instance) => instance.handleCall(term, call),
           ({ kind }) => `${kind} in term ${term}`,
         ),
+      adaptiveTimeout: (range) => new AdaptiveTimeout(range),
       hangUp: () => undefined,
       url: () => this.urlOf(member),
       connect: (url) => this.connect(member, incarnation, url),
@@ -175,13 +178,14 @@ export class Fleet {
       from.process.incarnation !== incarnation ||
       this.world.now < Math.max(from.cutUntil, to.cutUntil, from.severedUntil.get(to) ?? 0);
     const called = this.record(from, to, call);
-    await this.hop(to);
+    const oneWayMs = (this.slowness?.roundTripMs ?? 0) / 2;
+    await this.hop(to, oneWayMs);
     if (isLost() || to.running === undefined) return lost;
     called?.();
     const response = await serve(to.running.instance);
     const onResponse = this.record(to, from, call, describe(response));
     if (isLost()) return lost;
-    await this.hop(from);
+    await this.hop(from, oneWayMs);
     onResponse?.();
     this.world.note(() => `${from.process.name}: ${call} to ${to.process.name} returns ${describe(response)}`);
     return response;

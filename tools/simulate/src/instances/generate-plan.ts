@@ -2,7 +2,7 @@ import { Prng } from '../world/prng.js';
 import { earlierChanges, openings } from './openings.js';
 import { manners, toys, type InstancesPlan, type Step } from './plan.js';
 
-/** @param variant `interleaved`, or the name of a scripted scenario in `openings` to use as the whole plan */
+/** @param variant `interleaved`, `slow`, or the name of a scripted scenario in `openings` to use as the whole plan */
 export function generatePlan(seed: number, variant?: string): InstancesPlan {
   const random = new Prng(seed);
   const isInterleaved = variant === 'interleaved';
@@ -28,7 +28,19 @@ export function generatePlan(seed: number, variant?: string): InstancesPlan {
       : { kind: 'wait', ms: random.integer(0, random.pick([1, 5, 50, 600, 3_000])) },
   ]);
   const sharesAddress = opening?.sharesAddress ?? random.chance(0.1);
-  return { seed, isInterleaved, instances, sharesAddress, steps: [...(opening?.steps ?? earlier), ...steps] };
+  const slow = variant === 'slow' || random.chance(0.2) ? generateSlowSteps(random, instances.length) : [];
+  return { seed, isInterleaved, instances, sharesAddress, steps: [...(opening?.steps ?? earlier), ...steps, ...slow] };
+}
+
+function generateSlowSteps(random: Prng, count: number): readonly Step[] {
+  const delaysMs = [0, 200, 400, 1_000, 1_000];
+  return [
+    { kind: 'slow', commitMs: random.pick(delaysMs), roundTripMs: random.pick(delaysMs) },
+    ...Array.from({ length: 10 }).flatMap((): Step[] => [
+      generateStep(random, count),
+      { kind: 'wait', ms: random.integer(0, 3_000) },
+    ]),
+  ];
 }
 
 function generateStep(random: Prng, count: number): Step {

@@ -3,6 +3,7 @@ export const instanceGuarantees = {
   Abandoned: 'A write whose instance crashed is visible on every instance within changeMs plus one lease.',
   'Told Later': 'A write that no leader confirmed is visible on every instance after its instance reaches a leader.',
   Refused: 'A rejected write has written nothing.',
+  Progress: 'While commits or round trips take up to 1 s and nothing else fails, every write is acknowledged.',
   Recovery: 'After the faults end, no write is waiting and every instance caches.',
   'No Crash': 'Only the documented errors are thrown.',
 };

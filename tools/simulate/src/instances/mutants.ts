@@ -63,7 +63,7 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'spares-loads',
-      likelySeed: 4,
+      likelySeed: 8,
       where: 'interleaved',
       description: 'An invalidation removes the entry, but loads in flight still store their values.',
       rule: 'An invalidation voids the loads in flight, regardless of their versions.',
@@ -171,7 +171,7 @@ export const instanceMutants = mutantsIn(
     },
     {
       name: 'inner-invalidate',
-      likelySeed: 11,
+      likelySeed: 24,
       description: 'A call of invalidate inside a write is not repeated after the commit.',
       rule: 'The outermost write sends the invalidations.',
       edits: [['changes.js', 'this.extend(outer, [key]);', ';']],
@@ -377,6 +377,14 @@ export const instanceMutants = mutantsIn(
       rule: 'The latest note of a write lists all of its keys.',
       breaks: 'Abandoned',
       edits: [['changes.js', 'this.keysOfWrite(change) }', 'change.keys }']],
+    },
+    {
+      name: 'fixed-heartbeat-timeout',
+      where: 'slow',
+      description: 'An instance replaces its connection whenever a heartbeat takes longer than a lease.',
+      rule: 'The timeout of a heartbeat follows the leader’s response time.',
+      breaks: 'Progress',
+      edits: [['leader-calls.js', 'renewalTimeout?.ms ?? leaseMs', 'leaseMs']],
     },
     {
       name: 'serves-too-soon',

@@ -30,6 +30,13 @@ export interface ChangeStep {
   readonly otherKeys?: number;
 }
 
+export interface Slowness {
+  /** The duration of a commit on the election's server. A proof of leadership takes up to two of them. */
+  readonly commitMs: number;
+  /** The round-trip time between instances. */
+  readonly roundTripMs: number;
+}
+
 /** One step of a simulation. `at` and `from` are indexes of application instances. */
 export type Step =
   | ChangeStep
@@ -44,6 +51,8 @@ export type Step =
   | { readonly kind: 'sever'; readonly at: number; readonly from: number; readonly ms: number }
   /** Each instance, including the old leader, learns of the new leader after its own delay. */
   | { readonly kind: 'elect'; readonly at: number; readonly heardAfterMs: readonly number[] }
+  /** Lets earlier faults end, makes the system slow for all remaining steps, and checks that writes succeed. */
+  | ({ readonly kind: 'slow' } & Slowness)
   /** Lets suspended messages, loads and commits proceed. `places` are their indexes in the list of waiting ones. */
   | { readonly kind: 'release'; readonly places: readonly number[] };
 

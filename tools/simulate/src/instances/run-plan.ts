@@ -9,18 +9,16 @@ import { Shoppers } from './shoppers.js';
  * is shorter than the TTL of a cache entry.
  */
 const recoveryMs = 30_000;
+/** How long timeouts may take to adapt to slowness, and how long a slow write may take. */
+const adaptsInMs = 10_000;
 
 export async function runPlan(plan: InstancesPlan, { record = false, recorder }: RunOptions = {}): Promise<Outcome> {
   const world = new World(plan.seed, { keepTrace: record, recorder });
   const fleet = new Fleet(world, plan);
   const shoppers = new Shoppers(fleet);
-  const readAll = async () => {
-    for (const toy of toys) shoppers.readEverywhere(toy);
-    await world.runUntil(world.now + 500);
-  };
   fleet.elect(fleet.members[0] as Member, []);
   await world.runUntil(1_000);
-  await readAll();
+  await readAll(fleet, shoppers);
 
   for (const step of plan.steps) {
     if (world.violations.length > 0) break;
@@ -30,11 +28,7 @@ export async function runPlan(plan: InstancesPlan, { record = false, recorder }:
     await world.runUntil(world.now);
   }
 
-  fleet.releaseAll();
-  await world.runUntil(world.now + recoveryMs);
-  shoppers.requireInvalidationsSent();
-  await readAll();
-  if (world.violations.length === 0) checkRecovery(fleet, shoppers);
+  await recover(fleet, shoppers);
   fleet.stop();
   const [first] = world.violations;
   return {
@@ -73,6 +67,10 @@ async function take(step: Step, fleet: Fleet, shoppers: Shoppers): Promise<unkno
     }
     case 'elect':
       return fleet.elect(member, step.heardAfterMs);
+    case 'slow':
+      await recover(fleet, shoppers);
+      fleet.slowness = step;
+      return checkProgress(fleet, shoppers);
     case 'release':
       for (const place of step.places) {
         fleet.held?.splice(place % fleet.held.length, 1)[0]?.();
@@ -80,6 +78,34 @@ async function take(step: Step, fleet: Fleet, shoppers: Shoppers): Promise<unkno
       }
       return undefined;
   }
+}
+
+async function readAll({ world }: Fleet, shoppers: Shoppers): Promise<void> {
+  for (const toy of toys) shoppers.readEverywhere(toy);
+  await world.runUntil(world.now + 500);
+}
+
+async function recover(fleet: Fleet, shoppers: Shoppers): Promise<void> {
+  const { world } = fleet;
+  fleet.slowness = undefined;
+  fleet.releaseAll();
+  await world.runUntil(world.now + recoveryMs);
+  shoppers.requireInvalidationsSent();
+  await readAll(fleet, shoppers);
+  if (world.violations.length === 0) checkRecovery(fleet, shoppers);
+}
+
+async function checkProgress({ world, members }: Fleet, shoppers: Shoppers): Promise<void> {
+  await world.runUntil(world.now + adaptsInMs);
+  const expected = shoppers.counts.acknowledged + toys.length * members.length;
+  for (const toy of toys)
+    for (const [at, member] of members.entries()) {
+      shoppers.change(member, { kind: 'change', at, toy, manner: 'plain', names: 'key', lastsMs: 0 });
+      await world.runUntil(world.now + world.prng.between(0, 1_000));
+    }
+  await world.runUntil(world.now + adaptsInMs);
+  const missing = expected - shoppers.counts.acknowledged;
+  if (missing > 0) world.violate('Progress', `${missing} writes were not acknowledged while the system was slow`);
 }
 
 function checkRecovery({ world, members }: Fleet, { open }: Shoppers): void {
