@@ -1,8 +1,11 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 /** A TCP relay to a port on 127.0.0.1. While it is partitioned, it holds back bytes without closing connections. */
 export class Relay {
+  /** The delay that the relay adds to each round trip. */
+  roundTripMs = 0;
   private readonly pairs = new Set<readonly [Socket, Socket]>();
   private readonly server = createServer({ noDelay: true }, (socket) => this.accept(socket));
   private isPartitioned: () => boolean = () => false;
@@ -34,11 +37,16 @@ export class Relay {
     const pair = [near, far] as const;
     this.pairs.add(pair);
     for (const [from, to] of [pair, [far, near] as const]) {
-      from.on('data', (bytes) => to.write(bytes));
+      let last: Promise<unknown> | undefined;
+      const inOrder = (pass: () => void): void => {
+        if (last === undefined && this.roundTripMs === 0) pass();
+        else last = Promise.all([last, sleep(this.roundTripMs / 2)]).then(pass);
+      };
+      from.on('data', (bytes) => inOrder(() => to.write(bytes)));
       from.on('error', () => to.destroy());
       from.on('close', () => {
         this.pairs.delete(pair);
-        to.destroySoon();
+        inOrder(() => to.destroySoon());
       });
     }
     this.regulate(pair);

@@ -1,0 +1,57 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { describe, expect, it } from '@jest/globals';
+import { hasEtcd, hasPostgres } from '@quorumkit/leader/internal/testing';
+import { PriceFleet } from '@toystore/chaos/instances';
+
+const program = new URL('../../../../tools/chaos/dist/instances/price-process.js', import.meta.url);
+
+async function request(port: number, toy: number, method: string): Promise<{ status: number; price: unknown }> {
+  const response = await fetch(`http://127.0.0.1:${port}/toys/${toy}`, { method });
+  return { status: response.status, price: ((await response.json()) as { readonly price?: number }).price };
+}
+
+/** Writes on every instance, checks that no instance is stale after an acknowledgement, and returns the statuses. */
+function writeEverywhere({ ports }: PriceFleet): Promise<readonly number[]> {
+  return Promise.all(
+    ports.map(async (writer, toy) => {
+      const written = await request(writer, toy, 'PUT');
+      if (written.status === 200) for (const port of ports) expect(await request(port, toy, 'GET')).toEqual(written);
+      return written.status;
+    }),
+  );
+}
+
+/** A sudden slowdown may cost an election, so this waits for two successful rounds in a row. */
+async function untilAdapted(fleet: PriceFleet): Promise<void> {
+  const deadline = performance.now() + 60_000;
+  for (let successes = 0; successes < 2; await sleep(500)) {
+    if (performance.now() > deadline) throw new Error('Writes still fail a minute after the slowdown.');
+    successes = (await writeEverywhere(fleet)).every((status) => status === 200) ? successes + 1 : 0;
+  }
+}
+
+(hasPostgres && hasEtcd ? describe : describe.skip)('three application processes with coherent caches', () => {
+  it.each([
+    ['etcd', 'toLog', [400, 1000, 2000]],
+    ['postgres', 'toLog', [400, 1000]],
+    ['postgres', 'fromPeers', [400, 1000]],
+  ] as const)(
+    'keep their leader and acknowledge writes on %s while round trips (%s) take %j ms',
+    (engine, link, delaysMs) =>
+      PriceFleet.during({ engine, size: 3, isPartitionable: true, program }, async (fleet) => {
+        const relays = fleet.instances.flatMap((instance) => instance[link] ?? []);
+        for (const delayMs of delaysMs) {
+          for (const relay of relays) relay.roundTripMs = delayMs;
+          await untilAdapted(fleet);
+          const leader = await fleet.leader();
+
+          for (let round = 0; round < 3; round++) expect(await writeEverywhere(fleet)).toEqual([200, 200, 200]);
+
+          expect((await fleet.leader())?.port).toBe(leader?.port);
+        }
+        for (const relay of relays) relay.roundTripMs = 0;
+        await fleet.untilAllCache();
+      }),
+    400_000,
+  );
+});
