@@ -42,10 +42,6 @@ export class AdaptiveLease {
     return this.slow.filter((sample) => isRecent(sample, now))[1]?.ms ?? 0;
   }
 
-  isSlow(callMs: number): boolean {
-    return commitsInLease * callMs > this.options.leaseMs;
-  }
-
   sent(id: SlotId, now: number): void {
     this.sentAt.set(id, now);
   }
@@ -56,7 +52,7 @@ export class AdaptiveLease {
     this.sentAt.delete(id);
     if (outcome !== 'appended') return this.waited(now - sentAt, now);
     this.latest = { at: now, ms: now - sentAt };
-    if (this.isSlow(this.latest.ms))
+    if (commitsInLease * this.latest.ms > this.options.leaseMs)
       this.slow = [...this.slow.filter((sample) => isRecent(sample, now)), this.latest].sort((a, b) => b.ms - a.ms);
   }
 

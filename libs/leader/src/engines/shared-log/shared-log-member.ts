@@ -15,6 +15,8 @@ import type { GroupInput } from '../../group/runtime/group-driver.js';
 const noop = { kind: 'noop', data: new Uint8Array() } as const;
 /** A step that comes this long after its deadline shows that the process was paused. */
 const pausedMsMin = 100;
+/** Up to this duration of a call, the default timeouts suffice and errors do not blame the server. */
+const quickCallMsMax = 200;
 
 /**
  * The protocol of one member of a group whose log is on a server. It is a pure state machine that uses no clock,
@@ -125,11 +127,11 @@ export class SharedLogMember {
     return this.watch.leaseMs;
   }
 
-  /** How long a call to the server currently takes, or undefined if the configured lease allows for that time. */
+  /** How long a call to the server currently takes, or undefined if calls are quick. */
   slowCallMs(now: number): number | undefined {
     const readMs = Math.max(this.lastReadMs, this.readFrom === undefined ? 0 : now - this.readRequestedAt);
     const callMs = Math.max(this.lease.commitMs(now), this.role === 'leader' ? 0 : readMs);
-    return this.lease.isSlow(callMs) ? Math.round(callMs) : undefined;
+    return callMs > quickCallMsMax ? Math.round(callMs) : undefined;
   }
 
   get queuedBytes(): number {

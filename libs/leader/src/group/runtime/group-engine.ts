@@ -36,7 +36,7 @@ export interface EngineHost {
   failed(error: unknown): void;
 }
 
-/** A log server whose calls take too long for the configured lease. */
+/** A log server that responds slowly. */
 export interface ServerSlowness {
   readonly callMs: number;
   /** Names the server and the measured time. */
