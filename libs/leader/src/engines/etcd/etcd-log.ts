@@ -29,6 +29,8 @@ export interface EtcdLogOptions extends EtcdGatewayOptions {
  * arrives before the timeout.
  */
 const readBytes = 4 * 1024 * 1024;
+/** etcd cannot limit a response by size, and large records may follow small ones. */
+const slotsPerPageMax = 64;
 
 /**
  * Stores a group's log in etcd, under one key prefix:
@@ -98,7 +100,7 @@ export class EtcdLog implements SharedLog {
       const response = this.gateway.call<RangeResponse>('/v3/kv/range', {
         key: this.keys.keyOf(next),
         range_end: this.keys.logEnd,
-        limit: String(Math.min(limit, slotsMax - slots.length)),
+        limit: String(Math.min(limit, slotsPerPageMax, slotsMax - slots.length)),
       });
       // If a later page times out, return the log records read so far. The next read requests the rest, starting with a
       // small page.

@@ -13,7 +13,8 @@ import { SharedLogMember } from './shared-log-member.js';
 import { SlowCommitAdvice } from './slow-commit-advice.js';
 import type { SharedLog, StoredSnapshot } from '../../log-store/shared-log.js';
 
-const slotsPerRead = 64;
+/** Engines also limit a read's bytes. The count is high, so that a slow server returns many heartbeats in few calls. */
+const slotsPerRead = 512;
 
 export interface SharedLogDriverPorts {
   readonly clock: Clock;
