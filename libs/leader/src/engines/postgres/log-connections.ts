@@ -5,19 +5,37 @@ import type { Committed } from './postgres-session.js';
 import { type PrimarySession, rejection } from './primary-session.js';
 import { type Queries, stateOf, unsafeSettings } from './server-settings.js';
 import type { SharedConnections } from './shared-connections.js';
-import type { Statement } from './statement-batch.js';
+import type { Precondition } from './shared-trips.js';
+import type { Statement, Value } from './statement-batch.js';
 
 /** The timeout of a background call that no caller is waiting for, in ms. */
 export const longTimeoutMs = 60_000;
 
-type Use = <Result>(work: (opened: PrimarySession) => Promise<Result>) => Promise<Result>;
+type Access = <Result>(
+  call: (connection: PostgresConnection, check: Precondition) => Promise<Result>,
+) => Promise<Result>;
 
 /** The calls of `PostgresSession`, each of which waits for its turn on a shared connection. */
 export class LogConnection implements Queries {
-  constructor(readonly use: Use) {}
+  constructor(
+    private readonly access: Access,
+    private readonly timeoutMs?: number,
+  ) {}
 
-  query<Row extends QueryResultRow>(text: string, values?: unknown[]): Promise<{ readonly rows: Row[] }> {
-    return this.use(({ session }) => session.query<Row>(text, values));
+  use<Result>(work: (opened: PrimarySession) => Promise<Result>): Promise<Result> {
+    return this.access((connection, check) =>
+      connection.use((opened) => check(opened).then(() => work(opened)), this.timeoutMs),
+    );
+  }
+
+  query<Row extends QueryResultRow>(text: string, values: Value[] = []): Promise<{ readonly rows: Row[] }> {
+    if (this.timeoutMs !== undefined) return this.use(({ session }) => session.query<Row>(text, values));
+    return this.access(({ trips }, check) => trips.query<Row>({ text, values }, check));
+  }
+
+  /** Returns a `write` that shares its round trip with other calls. See `SharedTrips.write`. */
+  sharing(lock: string): Pick<LogConnection, 'write'> {
+    return { write: (...statements) => this.access(({ trips }, check) => trips.write(lock, statements, check)) };
   }
 
   write<Row extends QueryResultRow>(...statements: readonly Statement[]): Promise<Committed<Row>> {
@@ -54,16 +72,15 @@ export class LogConnections {
   }
 
   private on(connection: () => PostgresConnection, timeoutMs?: number): LogConnection {
-    return new LogConnection(async (work) => {
+    return new LogConnection(async (call) => {
       this.requireOpen();
-      const result = await connection().use(async (opened) => {
+      const result = await call(connection(), async (opened) => {
         this.requireOpen();
         if (!this.options.onlyJobs) await this.requireSafe(opened);
-        return work(opened);
-      }, timeoutMs);
+      });
       this.requireOpen();
       return result;
-    });
+    }, timeoutMs);
   }
 
   private requireOpen(): void {

@@ -1,5 +1,7 @@
 import { unreachable } from '@quorumkit/raft/internal';
 import { genesis } from '../../log-store/shared-log.js';
+import { isSideLog } from './append-notifications.js';
+import { isDatabaseError } from './installed-pg.js';
 import type { LogConnection } from './log-connections.js';
 import type { PostgresAddress } from './postgres-address.js';
 import { PostgresTables } from './postgres-tables.js';
@@ -47,6 +49,7 @@ const splitLog =
  * @throws SharedLogRefusedError if the group has two logs, or if it is new and a failover could lose its writes.
  */
 export async function openLog(writer: LogConnection, options: OpeningOptions, schemaInUse?: string): Promise<string> {
+  if (schemaInUse !== undefined && (await openSideLog(writer, options.group, schemaInUse))) return schemaInUse;
   const found = await locate(writer, options, schemaInUse);
   if (!found.isNew && !lacksObjects(found.place, found.surveys)) {
     await register(found.place, options.group, (statements) => writer.write(...statements));
@@ -87,6 +90,21 @@ export async function splitLogOf(queries: Queries, { schema, group }: OpeningOpt
   return chooseSchema(await surveySchemas(queries, defaultSchemas, group)).kind === 'split' ? splitLog : undefined;
 }
 
+/**
+ * Opens an additional log of a running group in one round trip, because a caller is waiting for it. Returns false for
+ * any other log, and if the server rejects the statements. A survey of the schema then finds the reason.
+ */
+async function openSideLog(writer: LogConnection, name: string, schema: string): Promise<boolean> {
+  if (!isSideLog({ name })) return false;
+  try {
+    await writer.sharing(name).write(...registration(schema, name));
+    return true;
+  } catch (error) {
+    if (isDatabaseError(error)) return false;
+    throw error;
+  }
+}
+
 async function locate(queries: Queries, options: OpeningOptions, schemaInUse: string | undefined): Promise<Located> {
   const schema = schemaInUse ?? options.schema;
   const surveys = await surveySchemas(queries, schema === undefined ? defaultSchemas : [schema], options.group);
@@ -113,15 +131,19 @@ async function register(
   group: string,
   run: (statements: readonly Statement[]) => Promise<unknown>,
 ): Promise<void> {
-  const { log, snapshots, barriers } = new PostgresTables(place.schema);
+  try {
+    await run(registration(place.schema, group));
+  } catch (error) {
+    throw lacksPrivilege(error) ? accessDenied(place, error) : error;
+  }
+}
+
+function registration(schema: string, group: string): readonly Statement[] {
+  const { log, snapshots, barriers } = new PostgresTables(schema);
   const texts = [
     `INSERT INTO ${barriers} VALUES ($1, 0) ON CONFLICT DO NOTHING`,
     `INSERT INTO ${log} SELECT $1, ${genesis.slot}, '${genesis.id}', '' WHERE NOT EXISTS (SELECT FROM ${log} WHERE name = $1)
       AND NOT EXISTS (SELECT FROM ${snapshots} WHERE name = $1) ON CONFLICT DO NOTHING`,
   ];
-  try {
-    await run(texts.map((text) => ({ text, values: [group] })));
-  } catch (error) {
-    throw lacksPrivilege(error) ? accessDenied(place, error) : error;
-  }
+  return texts.map((text) => ({ text, values: [group] }));
 }

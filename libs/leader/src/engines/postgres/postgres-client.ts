@@ -1,3 +1,5 @@
+import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import type { ConnectionOptions } from 'node:tls';
 import type { Client } from 'pg';
 import { isDatabaseError, newClient } from './installed-pg.js';
@@ -15,7 +17,7 @@ export type PostgresClient = Client & {
   /** The id of the backend process that serves the connection, as reported at startup. */
   readonly processID: number | null;
   readonly connection: {
-    readonly stream: { readonly localPort?: number; destroy(): void };
+    readonly stream: Duplex & Partial<Pick<Socket, 'localPort' | 'connecting' | 'bytesRead' | 'setKeepAlive'>>;
     on(event: 'authenticationSASL', listener: (request: { readonly mechanisms: readonly string[] }) => void): unknown;
   };
 };
@@ -26,23 +28,62 @@ class PasswordFunctionError extends Error {
   }
 }
 
-/** Connects with or without TLS, depending on what the address allows and the server accepts. */
-export async function connectTo(options: ClientOptions, host: PostgresHost): Promise<PostgresClient> {
-  const deadline = performance.now() + options.callMs;
-  const failures: unknown[] = [];
-  for (const ssl of tlsCandidates(options.address.tls, host.host)) {
-    try {
-      return await connectBy(options, host, ssl);
-    } catch (error) {
-      failures.push(error);
-      if (!mayTryOtherTlsMode(error) || performance.now() >= deadline) break;
-    }
+interface LoginProgress {
+  /** The clients that have been created, one for each TLS setting that was tried. */
+  readonly clients: PostgresClient[];
+  awaitsPassword: boolean;
+}
+
+/** Connects with or without TLS, depending on what the address allows and the server accepts. It has no timeout. */
+export class ConnectionAttempt {
+  readonly beganAt = performance.now();
+  readonly client: Promise<PostgresClient>;
+  readonly settled: Promise<void>;
+  /** How long the attempt took, once it has settled. */
+  elapsedMs = 0;
+  /** Whether the attempt has failed or was aborted, or its connection has been closed since. */
+  hasEnded = false;
+  private readonly progress: LoginProgress = { clients: [], awaitsPassword: false };
+
+  constructor(options: ClientOptions, host: PostgresHost) {
+    const ended = (): void => void (this.hasEnded = true);
+    this.client = this.connect(options, host).finally(() => (this.elapsedMs = performance.now() - this.beganAt));
+    this.settled = this.client.then((client) => void client.once('end', ended), ended);
   }
-  // Omit a failed TLS attempt from the message if another attempt followed, because TLS was optional in that case.
-  const reasons = failures
-    .filter((error) => error === failures.at(-1) || isDatabaseError(error))
-    .map((error) => reasonOf(error, options.address));
-  throw new Error([...new Set(reasons)].join(', then '));
+
+  /** What the attempt is waiting for: a name server, a host that has responded, or something that may never respond. */
+  get stage(): 'resolving' | 'responding' | 'silent' {
+    const { clients, awaitsPassword } = this.progress;
+    const stream = clients.at(-1)?.connection.stream;
+    // A socket gets its local port once the host name has been resolved.
+    if (stream?.connecting === true) return stream.localPort ? 'silent' : 'resolving';
+    const hasResponded = clients.some(
+      ({ connection }) => connection.stream.bytesRead || 'encrypted' in connection.stream,
+    );
+    return hasResponded && !awaitsPassword ? 'responding' : 'silent';
+  }
+
+  abort(): void {
+    this.hasEnded = true;
+    this.progress.clients.forEach(destroyConnection);
+  }
+
+  private async connect(options: ClientOptions, host: PostgresHost): Promise<PostgresClient> {
+    const failures: unknown[] = [];
+    for (const ssl of tlsCandidates(options.address.tls, host.host)) {
+      try {
+        return await connectBy(options, host, ssl, this.progress);
+      } catch (error) {
+        failures.push(error);
+        if (!mayTryOtherTlsMode(error) || this.hasEnded) break;
+      }
+    }
+    // Omit a failed TLS attempt from the message if another attempt followed, because TLS was optional in that case.
+    const reasons = failures
+      .filter((error) => error === failures.at(-1) || isDatabaseError(error))
+      .map((error) => reasonOf(error, options.address));
+    throw new Error([...new Set(reasons)].join(', then '));
+  }
 }
 
 /** Destroys the connection immediately. A graceful shutdown would wait for a query that hangs. */
@@ -51,15 +92,21 @@ export function destroyConnection(client: PostgresClient): void {
 }
 
 async function connectBy(
-  { address: { user, password, database, tls, session, stream }, callMs }: ClientOptions,
+  { address: { user, password, database, tls, session, stream } }: ClientOptions,
   { host, port }: PostgresHost,
   ssl: ConnectionOptions | false,
+  progress: LoginProgress,
 ): Promise<PostgresClient> {
   const mustProve = ssl !== false && tls.channelBinding === 'require';
   let proves = false;
   const requireProof = (): void => {
     if (mustProve && !proves)
       throw new Error('it did not authenticate itself with SCRAM-SHA-256-PLUS, which channel_binding=require demands');
+  };
+  const providePassword = (...context: []): Promise<string> => {
+    requireProof();
+    progress.awaitsPassword = true;
+    return currentPassword(password, context).finally(() => (progress.awaitsPassword = false));
   };
   const client = newClient({
     host,
@@ -68,10 +115,7 @@ async function connectBy(
     database,
     // `pg` calls a password function after the server has chosen the authentication method. The function can therefore
     // withhold the password if channel binding is required and the server does not offer it.
-    password:
-      mustProve || typeof password === 'function'
-        ? (...context) => (requireProof(), currentPassword(password, context))
-        : password,
+    password: mustProve || typeof password === 'function' ? providePassword : password,
     // Pass the host explicitly, because early releases of pg check the certificate against localhost when the host is
     // an IP address.
     ssl: ssl && { ...ssl, host },
@@ -79,10 +123,10 @@ async function connectBy(
     sslnegotiation: ssl ? tls.negotiation : 'postgres',
     ...session,
     enableChannelBinding: ssl !== false && tls.channelBinding !== 'disable',
-    connectionTimeoutMillis: callMs,
     keepAlive: true,
   }) as PostgresClient;
   requirePgInternals(client);
+  progress.clients.push(client);
   client.connection.on('authenticationSASL', ({ mechanisms }) => {
     proves = mechanisms.includes('SCRAM-SHA-256-PLUS');
   });

@@ -1,7 +1,9 @@
 import { SharedLogRefusedError } from '../../log-store/shared-log.js';
-import type { PostgresHost } from './postgres-address.js';
+import { CallTimeouts } from './call-timeouts.js';
+import { HostConnector } from './host-connector.js';
 import type { ClientOptions } from './postgres-client.js';
 import { connectToPrimary, type PrimarySession } from './primary-session.js';
+import { SharedTrips } from './shared-trips.js';
 
 /**
  * State that the connections of one engine share, so that all of them use the same server, even while an old primary
@@ -32,6 +34,9 @@ const idleMsMax = 7000;
 
 /** One connection to the host that is currently the primary. It is opened on demand, and reopened after a failure. */
 export class PostgresConnection {
+  readonly trips = new SharedTrips((work) => this.use(work));
+  private readonly timeouts: CallTimeouts;
+  private readonly connectors: readonly HostConnector[];
   private current: PrimarySession | undefined;
   private place = 0;
   private closed = false;
@@ -40,7 +45,10 @@ export class PostgresConnection {
   private failure: { readonly error: unknown } | undefined;
   private idle: NodeJS.Timeout | undefined;
 
-  constructor(private readonly options: ConnectionSettings) {}
+  constructor(private readonly options: ConnectionSettings) {
+    this.timeouts = new CallTimeouts(options.callMs);
+    this.connectors = options.address.hosts.map((host) => new HostConnector(options, host));
+  }
 
   /** Runs `work` on the connection after all earlier work has finished. */
   use<Result>(work: (opened: PrimarySession) => Promise<Result>, timeoutMs = this.options.callMs): Promise<Result> {
@@ -67,6 +75,7 @@ export class PostgresConnection {
     this.closed = true;
     clearTimeout(this.idle);
     this.current?.session.close();
+    for (const connector of this.connectors) connector.close();
   }
 
   private keepFresh(): void {
@@ -86,7 +95,7 @@ export class PostgresConnection {
     if (this.current?.session.isClosed === true) this.current = undefined;
     try {
       this.current ??= await this.connect();
-      this.current.session.timeoutMs = timeoutMs;
+      this.current.session.timeoutMsMin = timeoutMs;
       return await work(this.current);
     } catch (error) {
       const session = this.current?.session;
@@ -105,10 +114,10 @@ export class PostgresConnection {
     const failures: string[] = [];
     for (let tried = 0; tried < address.hosts.length && !this.closed; tried++) {
       const place = (first + tried) % address.hosts.length;
-      const host = address.hosts[place] as PostgresHost;
+      const connector = this.connectors[place] as HostConnector;
       let opened: PrimarySession | undefined;
       try {
-        opened = await connectToPrimary(this.options, host);
+        opened = await connectToPrimary(connector, this.timeouts);
         await this.options.opened?.(opened);
         if (this.closed) throw new Error('it was closed');
         this.place = primary.place = place;
@@ -117,8 +126,9 @@ export class PostgresConnection {
         return opened;
       } catch (error) {
         opened?.session.close();
+        if (this.closed) connector.close();
         if (error instanceof SharedLogRefusedError) throw error;
-        failures.push(`${host.name}: ${error instanceof Error ? error.message : String(error)}`);
+        failures.push(`${connector.host.name}: ${error instanceof Error ? error.message : String(error)}`);
       }
     }
     if (this.closed) throw new Error('The log was closed.');

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { QueryResultRow } from 'pg';
 import type {
   Mark,
@@ -13,7 +14,7 @@ import type {
 import { pooledJobsTimes } from '../engine-options.js';
 import { rejectTooLarge } from '../shared-log/snapshot-too-large-error.js';
 import { appendAtEndStatements } from './append-at-end.js';
-import type { NotifiedLog } from './append-notifications.js';
+import { isSideLog, type NotifiedLog } from './append-notifications.js';
 import { awaitedStandby } from './awaited-standby.js';
 import { passBarrier } from './barriers.js';
 import { DurableSlots } from './durable-slots.js';
@@ -36,6 +37,8 @@ export interface PostgresLogOptions extends OpeningOptions {
 
 /** The minimum interval between searches for a second log of the group, in ms. Each costs several queries. */
 const splitCheckMs = 60_000;
+/** How long an error waits for its explanation behind a pooler, whose queue would otherwise delay the retry, in ms. */
+const explanationMs = 500;
 
 /** Stores a group's log in three PostgreSQL tables, using the connections that all logs of the engine share. */
 export class PostgresLog implements SharedLog {
@@ -74,6 +77,8 @@ export class PostgresLog implements SharedLog {
     const { options, schemasInUse, connections } = this;
     this.tables.schema = await openLog(connections.writer, options, schemasInUse.of(options.group));
     if (!connections.isClosed) schemasInUse.add(this, options.group, this.tables.schema);
+    // The group's own log has already reported the advice.
+    if (isSideLog(this.notified) && this.shared.primary.isPooled) return;
     // This query also opens the read connection, so the process now has all connections that it needs to lead.
     this.advice = await adviceOn(connections.reader, options, this.tables.schema);
   }
@@ -120,7 +125,13 @@ export class PostgresLog implements SharedLog {
   }
 
   async appendAtEnd(after: SlotPosition, id: SlotId, record: Uint8Array): Promise<number | 'refused'> {
-    const { write, find } = appendAtEndStatements({ table: this.tables.log, group: this.options.group, after, id, record });
+    const { write, find } = appendAtEndStatements({
+      table: this.tables.log,
+      group: this.options.group,
+      after,
+      id,
+      record,
+    });
     const [stored] = await this.writeDurably<{ slot: string }>(write, find);
     if (stored === undefined) return 'refused';
     this.appended(Number(stored.slot));
@@ -197,13 +208,20 @@ export class PostgresLog implements SharedLog {
     write: readonly Statement[],
     otherwise: Statement,
   ): Promise<readonly Row[]> {
-    const writing = this.connections.writer.use(async ({ session }) => {
-      const { result, warning } = await session.write<Row>(...write);
+    const { writer } = this.connections;
+    const { group } = this.options;
+    const committing = writer.sharing(group).write<Row>(...write);
+    const writing = committing.then(({ result, warning, session }) => {
       const hasWritten = Boolean(result.rowCount);
-      const { rows } = hasWritten ? result : await session.query<Row>(otherwise.text, [...(otherwise.values ?? [])]);
+      if (hasWritten && warning === undefined) return result.rows;
       // A commit that wrote nothing has not waited for the standby, and one with a warning may have stopped waiting.
-      if (!hasWritten || warning !== undefined) await passBarrier(session, this.tables, this.options.group);
-      return rows;
+      return writer.use(async (opened) => {
+        // A new connection may lead to another server, where a barrier proves nothing about this write.
+        if (opened.session !== session) throw new Error('the connection was closed before the write was confirmed');
+        const { rows } = hasWritten ? result : await session.query<Row>(otherwise.text, [...(otherwise.values ?? [])]);
+        await passBarrier(session, this.tables, group);
+        return rows;
+      });
     });
     return writing.catch((error: unknown) => this.explain(error));
   }
@@ -222,13 +240,17 @@ export class PostgresLog implements SharedLog {
    * unresponsive server.
    */
   private async explain(error: unknown): Promise<never> {
-    const why = await awaitedStandby(this.connections.reader).catch(() => undefined);
-    throw why === undefined ? explainMissingTable(error, this.tables.schema) : new Error(why, { cause: error });
+    const finding = awaitedStandby(this.connections.reader).catch(() => undefined);
+    const limit = this.shared.primary.isPooled ? [sleep(explanationMs, undefined, { ref: false })] : [];
+    const why = await Promise.race([finding, ...limit]);
+    if (why === undefined) throw explainMissingTable(error, this.tables.schema);
+    throw new Error(`${why}: ${(error as Error).message}`, { cause: error });
   }
 
   private async ensureDurable(slots: readonly Slot[]): Promise<void> {
     if (!this.shared.primary.isPooled) await this.durable.awaitNotification(slots);
-    if (!this.durable.cover(slots))
-      this.durable.note(await passBarrier(this.connections.reader, this.tables, this.options.group));
+    if (this.durable.cover(slots)) return;
+    const { group } = this.options;
+    this.durable.note(await passBarrier(this.connections.reader.sharing(`${group} barrier`), this.tables, group));
   }
 }

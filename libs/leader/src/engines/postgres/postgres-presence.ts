@@ -41,7 +41,7 @@ export async function pollPresence(
   presence: Presence,
   log: { readonly table: string; readonly group: string; readonly from: number },
 ): Promise<PresencePoll> {
-  const [key, run] = presence.split(' ');
+  const [key = '', run = ''] = presence.split(' ');
   const { rows } = await queries.query<{ presence: PresencePoll }>(
     `SELECT CASE WHEN (SELECT max(slot) FROM ${log.table} WHERE name = $1) >= $2 THEN 'slots'
       WHEN NOT pg_try_advisory_xact_lock_shared($3) THEN 'held'

@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SharedLogRefusedError } from '../../log-store/shared-log.js';
+import type { CallTimeouts } from './call-timeouts.js';
+import type { HostConnector } from './host-connector.js';
 import { serviceOf } from './managed-service.js';
 import { isBehindPgpool, isBehindPooler } from './pooler.js';
-import type { PostgresAddress, PostgresHost } from './postgres-address.js';
-import { type ClientOptions, connectTo } from './postgres-client.js';
+import type { PostgresAddress } from './postgres-address.js';
 import { PostgresSession } from './postgres-session.js';
 import { type Queries, type ServerState, stateOf } from './server-settings.js';
 
@@ -26,9 +27,11 @@ const stayOpen = `SELECT set_config(name, '0', false) FROM pg_settings WHERE nam
  * @throws SharedLogRefusedError if the address is unsuitable. Any other error means that the server is temporarily
  * unusable.
  */
-export async function connectToPrimary(options: ClientOptions, host: PostgresHost): Promise<PrimarySession> {
-  const { address, callMs } = options;
-  const session = new PostgresSession(await connectTo(options, host), callMs);
+export async function connectToPrimary(connector: HostConnector, timeouts: CallTimeouts): Promise<PrimarySession> {
+  const { host } = connector;
+  const { address } = connector.options;
+  const client = await connector.connect();
+  const session = new PostgresSession(client, timeouts, (waitedMs) => connector.abandon(client, waitedMs));
   try {
     const state = await stateOf(session);
     if (state.recovering) await rejectStandby(session, state, address);

@@ -1,10 +1,11 @@
 import type { QueryResultRow } from 'pg';
 import { serviceOf, type ManagedServiceMarkers, serviceSigns } from './managed-service.js';
 import { type ReplicationClient, riskOfFailover } from './standbys.js';
+import type { Value } from './statement-batch.js';
 
 /** Runs single statements. Outside a transaction, a statement must be a `SELECT` that writes nothing. */
 export interface Queries {
-  query<Row extends QueryResultRow>(text: string, values?: unknown[]): Promise<{ readonly rows: Row[] }>;
+  query<Row extends QueryResultRow>(text: string, values?: Value[]): Promise<{ readonly rows: Row[] }>;
 }
 
 /** An SQL expression for the server's start time in microseconds, which distinguishes it from any other server. */

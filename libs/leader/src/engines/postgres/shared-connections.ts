@@ -24,7 +24,7 @@ export class SharedConnections {
     const { primary } = this;
     this.notifications = new AppendNotifications({
       isPooled: () => primary.isPooled,
-      query: (text, values) => this.reader.use(({ session }) => session.query(text, values)),
+      query: (text, values = []) => this.reader.trips.query({ text, values }),
     });
     this.writer = new PostgresConnection({ ...options, primary });
     this.listener = new PostgresConnection({

@@ -1,9 +1,11 @@
 import type { Client, Connection, QueryResult } from 'pg';
 import { Query } from './installed-pg.js';
 
+export type Value = string | number | boolean | Uint8Array | readonly string[];
+
 export interface Statement {
   readonly text: string;
-  readonly values?: readonly (string | number | boolean | Uint8Array)[];
+  readonly values?: readonly Value[];
 }
 
 /**
@@ -34,6 +36,8 @@ function submit(connection: Connection, statements: readonly Statement[]): void 
   connection.stream.uncork();
 }
 
-function encode(value: NonNullable<Statement['values']>[number]): string | Buffer {
-  return typeof value === 'object' ? Buffer.from(value.buffer, value.byteOffset, value.byteLength) : String(value);
+function encode(value: Value): string | Buffer {
+  if (typeof value !== 'object') return String(value);
+  if (ArrayBuffer.isView(value)) return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+  return `{${value.map((item) => `"${item.replace(/["\\]/g, '\\$&')}"`).join(',')}}`;
 }
