@@ -392,7 +392,12 @@ export class GroupJobs {
     const needsLeader = readEnd === undefined || replica.status?.role === 'leader' || this.hasUnrecorded;
     const index = needsLeader ? this.indexAtLeader(deadline) : readEnd();
     return new Promise((resolve, reject) => {
-      const timer = clock.setTimer(deadline, () => reject(replica.notLeader()));
+      const timer = clock.setTimer(deadline, () => {
+        const lacksLeader = needsLeader && replica.status?.leader === undefined;
+        reject(
+          lacksLeader ? replica.notLeader() : new Error(`reading its jobs is slow, and took more than ${timeoutMs} ms`),
+        );
+      });
       void index
         .then((end) => replica.applied(end, deadline))
         .then(resolve, reject)

@@ -13,10 +13,17 @@ export interface SideLogPlace {
   readonly clock: Clock;
 }
 
+interface OpenedLog {
+  readonly log: SharedLog;
+  isReady: boolean;
+  opening?: Promise<void> | undefined;
+  unfollow?: (() => void) | undefined;
+}
+
 /** An additional log on the group's database server, to which every instance may append. Open only while in use. */
 export class SideLog {
-  private opened: { readonly log: SharedLog; isReady: boolean; unfollow?: (() => void) | undefined } | undefined;
-  /** Serializes the operations, because the log supports only one at a time. */
+  private opened: OpenedLog | undefined;
+  private users = 0;
   private queue: Promise<unknown> = Promise.resolve();
   private poll: (() => void) | undefined;
   private isClosed = false;
@@ -40,17 +47,23 @@ export class SideLog {
 
   /** @param began - Called once all earlier `use` calls have finished, before this one connects and runs `work`. */
   use<Result>(work: (log: SharedLog) => Promise<Result>, began?: () => void): Promise<Result> {
-    const done = this.queue.then(async () => {
+    const done = this.queue.then(() => {
       began?.();
-      this.timer?.cancel();
-      try {
-        return await work(await this.connect());
-      } finally {
-        this.armTimer();
-      }
+      return this.useConcurrently(work);
     });
     this.queue = Promise.allSettled([done]);
     return done;
+  }
+
+  /** Runs `work` without waiting for other calls, and without delaying them. */
+  async useConcurrently<Result>(work: (log: SharedLog) => Promise<Result>): Promise<Result> {
+    this.users++;
+    this.timer?.cancel();
+    try {
+      return await work(await this.connect());
+    } finally {
+      if (--this.users === 0) this.armTimer();
+    }
   }
 
   async close(): Promise<void> {
@@ -75,9 +88,12 @@ export class SideLog {
   private async connect(): Promise<SharedLog> {
     const { engine, group } = this.place;
     if (this.isClosed) throw new Error(`Group ${group} has stopped.`);
-    const opened = (this.opened ??= { log: openUntraced(engine, `${group}.${this.suffix}`), isReady: false });
+    const opened: OpenedLog = (this.opened ??= {
+      log: openUntraced(engine, `${group}.${this.suffix}`),
+      isReady: false,
+    });
     if (opened.isReady) return opened.log;
-    await opened.log.open();
+    await (opened.opening ??= opened.log.open().finally(() => (opened.opening = undefined)));
     opened.isReady = true;
     this.followWhileWatched();
     return opened.log;

@@ -1,5 +1,6 @@
 import { GroupCalls } from '../../group/observing/group-calls.js';
 import { atLeader } from '../../group/observing/leader-calls.js';
+import { AdaptiveTimeout } from '../../primitives/adaptive-timeout.js';
 import { leaderErrorFrom } from '../../primitives/errors/leader-error-from.js';
 import { JobRefusedError } from '../../primitives/errors/leader-errors.js';
 import type { MemberOptions } from '../../primitives/member.js';
@@ -10,12 +11,13 @@ import type { Delivery } from './request-batch.js';
 import type { RequestChannel, RequestChannelPorts } from './request-channel.js';
 
 const path = '/leader/job-requests';
-/** The timeout of one call. The leader may hang, and the next attempt can reach its successor. */
+/** The shortest timeout of one call. The leader may hang, and the next attempt can reach its successor. */
 const attemptMs = 2000;
 
 /** Delivers job requests with embedded Raft: to the scheduler if this process leads, and otherwise over HTTP. */
 export class DirectRequests implements RequestChannel {
   private readonly calls: GroupCalls;
+  private current: { readonly url: string; readonly timeout: AdaptiveTimeout } | undefined;
 
   constructor(private readonly ports: RequestChannelPorts) {
     const { name, auth } = ports.replica.config;
@@ -66,13 +68,27 @@ export class DirectRequests implements RequestChannel {
     return this.calls;
   }
 
+  private timeoutFor(url: string): AdaptiveTimeout {
+    const maxMs = this.ports.replica.config.limits.deadlineMs;
+    if (this.current?.url !== url) this.current = { url, timeout: new AdaptiveTimeout({ minMs: attemptMs, maxMs }) };
+    return this.current.timeout;
+  }
+
   private async post(requests: readonly JobRequest[], deadline: number): Promise<readonly Delivery[]> {
     const { replica } = this.ports;
     const leader = replica.leaderRef();
     if (leader === undefined) throw replica.notLeader();
-    const timeoutMs = Math.max(1, Math.min(attemptMs, Math.ceil(deadline - replica.ports.clock.now())));
+    const { clock } = replica.ports;
+    const [timeout, began] = [this.timeoutFor(leader.url), clock.now()];
+    const timeoutMs = Math.max(1, Math.min(timeout.ms, Math.ceil(deadline - began)));
     const body = Buffer.from(JSON.stringify({ group: replica.config.name, timeoutMs, requests }));
-    const { status, json } = await this.callsToGroup().call({ ...leader, priority: 1 }, 'POST', path, body, timeoutMs);
+    const { status, json } = await this.callsToGroup()
+      .call({ ...leader, priority: 1 }, 'POST', path, body, timeoutMs)
+      .catch((error: unknown) => {
+        timeout.expired(clock.now() - began);
+        throw error;
+      });
+    timeout.responded(clock.now() - began);
     if (status === 200)
       return (json as readonly JobReceipt[]).map((result) => {
         const error = leaderErrorFrom(result);

@@ -18,8 +18,11 @@ export interface RequestSource {
   /** Calls `wake` whenever the log may have grown. Pass undefined to stop. */
   watch(wake: (() => void) | undefined): void;
   last(callback: (position: RequestPosition | undefined) => void): void;
-  /** Reads consecutive batches of job requests from log position `from` on. The result is empty if there are none. */
-  read(from: number, callback: (batches: readonly StoredBatch[] | undefined) => void): void;
+  /**
+   * Reads consecutive batches of job requests from log position `from` on. The result is empty if there are none.
+   * `isComplete` is true if it is known to include every batch that was stored before the call.
+   */
+  read(from: number, callback: (batches: readonly StoredBatch[] | undefined, isComplete?: boolean) => void): void;
   /** Called when the job requests at these log positions (inclusive) have been applied and can be removed. */
   applied(from: number, through: number): void;
 }
@@ -101,13 +104,15 @@ export class RequestFeed {
   }
 
   private read(cursor: Cursor, mark: ReadMark): void {
-    this.source.read(cursor.next, (batches) => {
+    this.source.read(cursor.next, (batches, isComplete) => {
       if (this.isOver) return;
       if (batches === undefined) return this.tryAgain();
       this.unapplied = batches;
-      if (batches.length === 0) this.endPass(mark);
-      // A read may return only a part of the log, so it does not show where the log ends.
-      else if (this.pass === undefined) this.locate(mark);
+      const last = batches.at(-1);
+      if (last === undefined) return this.endPass(mark);
+      if (isComplete === true) this.pass ??= { mark, end: last.slot };
+      // Any other read may return only a part of the log, so it does not show where the log ends.
+      if (this.pass === undefined) this.locate(mark);
       else this.apply(cursor, this.pass);
     });
   }

@@ -28,6 +28,8 @@ const trimEverySlots = 100;
 /** Applied batches stay for a while, because a writer's append is refused once the slot that it last saw is gone. */
 const retainedSlots = 1000;
 const retryMsMax = 50;
+/** Once a read takes this long, saving a round trip is worth an additional statement. */
+const slowReadMs = 100;
 
 interface StoredRecord {
   /** The number of requests in all batches up to and including the slot `seen`. */
@@ -57,6 +59,7 @@ export class RequestLog implements RequestChannel, RequestSource {
   private readonly clock: Clock;
   private readonly log: SideLog;
   private isFailing = false;
+  private isSlow = false;
 
   constructor(
     { replica, ledger, warn }: RequestChannelPorts,
@@ -92,15 +95,16 @@ export class RequestLog implements RequestChannel, RequestSource {
     );
     const began = clock.now();
     try {
-      do {
-        const batch = await this.log.use((log) => this.store(log, requests, deadline));
+      // On a slow server, losing the competition for a new log's first slot can take until the deadline.
+      for (let attempts = 0; attempts < 2 || clock.now() < deadline; attempts++) {
+        const batch = await this.log.useConcurrently((log) => this.store(log, requests, deadline));
         if (batch !== undefined) {
           this.log.grew();
           return this.results.of(batch, deadline);
         }
         // This append competed with another for one position. The random pause keeps the two from colliding again.
         await sleep(clock, randomInt(retryMsMax));
-      } while (clock.now() < deadline);
+      }
       throw new Error('other instances appended first every time');
     } catch (cause) {
       throw cause instanceof LeaderError ? cause : new NoLeaderError(group, clock.now() - began, { cause });
@@ -116,7 +120,7 @@ export class RequestLog implements RequestChannel, RequestSource {
   }
 
   waitingCount(): Promise<number> {
-    return this.log.use(async (log) => {
+    return this.log.useConcurrently(async (log) => {
       const tail = await endOf(log);
       return this.backlogLength(log, tail, await requestsThrough(log, tail));
     });
@@ -133,15 +137,26 @@ export class RequestLog implements RequestChannel, RequestSource {
 
   last(callback: (position: RequestPosition | undefined) => void): void {
     this.query(callback, async (log) => {
-      // Read the slot again, because only a read proves that it is durable.
-      const [tail] = await log.read((await endOf(log)).slot, 1);
+      const end = await endOf(log);
+      // Unless a leader has applied the slot, read it again, because only a read proves that it is durable.
+      const [tail] = end.slot <= this.ledger.lastAppliedSlot(logIdOf(end)) ? [end] : await log.read(end.slot, 1);
       if (tail === undefined) throw new Error('the server has lost the last request');
       return { log: logIdOf(tail), slot: tail.slot };
     });
   }
 
-  read(from: number, callback: (batches: readonly StoredBatch[] | undefined) => void): void {
-    this.query(callback, async (log) => (await log.read(from, slotsPerRead)).map(batchIn));
+  read(from: number, callback: (batches: readonly StoredBatch[] | undefined, isComplete?: boolean) => void): void {
+    let isComplete = false;
+    this.query<readonly StoredBatch[]>(
+      (batches) => callback(batches, isComplete),
+      async (log) => {
+        const began = this.clock.now();
+        const [end, slots] = await Promise.all([this.isSlow ? log.last?.() : undefined, log.read(from, slotsPerRead)]);
+        this.isSlow = this.clock.now() - began >= slowReadMs;
+        isComplete = slots.some(({ id }) => id === end?.id);
+        return slots.map(batchIn);
+      },
+    );
   }
 
   applied(from: number, through: number): void {
