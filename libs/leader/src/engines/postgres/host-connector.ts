@@ -44,8 +44,9 @@ export class HostConnector {
     clearTimeout(timer);
     if (winner !== second) second?.abort();
     if (winner === undefined) {
-      const reason = { resolving: ': name resolution is slow', responding: ': the login is slow', silent: '' };
-      throw new Error(`connecting timed out after ${msSince(first.beganAt)} ms${reason[first.stage]}`);
+      if (first.stage === 'silent') throw new Error(`connecting timed out after ${this.timeout.ms} ms`);
+      const step = first.stage === 'resolving' ? 'name resolution' : 'the login';
+      throw new Error(`connecting timed out after ${msSince(first.beganAt)} ms: ${step} is slow`);
     }
     this.forgetFirst(winner);
     const client = await winner.client;

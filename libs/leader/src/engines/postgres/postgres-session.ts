@@ -148,10 +148,15 @@ export class PostgresSession implements Queries {
   }
 
   /** Only whole transactions are measured, because the later statements of one do not wait for a pooler. */
-  private async measure<Result>(kind: TripKind, response: Promise<Result>): Promise<Result> {
+  private async measure<Result extends QueryResult | readonly QueryResult[]>(
+    kind: TripKind,
+    response: Promise<Result>,
+  ): Promise<Result> {
     const began = performance.now();
     const result = await this.send(response, kind);
-    this.timeouts.responded(kind, performance.now() - began);
+    // A write that changed no row had nothing to commit, so it does not show how long a commit takes.
+    const hasCommitted = [result].flat().some(({ command, rowCount }) => command !== 'SELECT' && Boolean(rowCount));
+    this.timeouts.responded(hasCommitted ? 'write' : 'read', performance.now() - began);
     return result;
   }
 
