@@ -42,6 +42,7 @@ const begin: readonly Statement[] = [
 ];
 const commit: Statement = { text: 'COMMIT' };
 
+const lockTimeout = '55P03';
 const readOnly = '25006';
 /** The errors that a session's defaults can cause: its isolation level (two codes), read-only mode and timeout. */
 const causedByDefaults = new Set(['25001', '40001', readOnly, '57014']);
@@ -110,6 +111,8 @@ export class PostgresSession implements Queries {
       };
     } catch (error) {
       if (writes.length === 0) throw error;
+      if (isDatabaseError(error) && error.code === lockTimeout)
+        error.message += `: another transaction is slow, and has held a lock for more than ${this.timeouts.lockMs} ms`;
       if (this.hasUnsuitableDefaults) return this.rollBack(error);
       if (isMixed) await this.endTransaction();
       if (!isCausedByDefaults(error)) throw error;
