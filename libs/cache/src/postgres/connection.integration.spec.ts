@@ -3,9 +3,31 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 
 import { Connection } from './connection.js';
+import { nextTurn } from './next-turn.js';
 
 /** The PostgreSQL protocol messages AuthenticationOk and ReadyForQuery, which complete a login. */
 const greeting = Buffer.from('520000000800000000' + '5a0000000549', 'hex');
+
+it('opens no other connection while a pooler keeps the place of one that has timed out', async () => {
+  const sockets: Socket[] = [];
+  const pooler = createServer({ allowHalfOpen: true }, (socket) => {
+    sockets.push(socket.once('data', () => socket.write(greeting)));
+  });
+  await once(pooler.listen(0, '127.0.0.1'), 'listening');
+  const { port } = pooler.address() as AddressInfo;
+  const connection = new Connection({ host: '127.0.0.1', port, user: 'app', ssl: false });
+  const failure = (): Promise<unknown> => connection.run('select', 200).catch((error: Error) => error.message);
+
+  for (let polls = 0; polls < 10; polls++) await failure();
+
+  expect(await failure()).toMatch(/the server is slow: a query has been waiting for \d+ ms/);
+  expect(sockets.length).toBeLessThanOrEqual(2);
+  for (const socket of sockets.splice(0)) socket.destroy();
+  while (sockets.length === 0) await failure().then(nextTurn);
+  for (const socket of sockets) socket.destroy();
+  pooler.close();
+  await connection.close();
+});
 
 describe.each([
   ['before the login', Buffer.alloc(0)],

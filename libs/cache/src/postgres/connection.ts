@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 // The default import, because `pg` has named exports for ES modules only since 8.15.
 import pg, {
   type Client,
@@ -14,6 +15,8 @@ import { ownClients } from './tracking/pg-driver.js';
 import { serverOf } from './tracking/server-identity.js';
 
 const connectTimeoutMs = 5000;
+/** How long a connection is kept that waits for a name server or in a pooler's queue. */
+const keptMsMax = 60_000;
 const closeTimeoutMs = 1000;
 
 /**
@@ -29,6 +32,9 @@ export class Connection {
   private readonly pool: Pool;
   /** The clients that are connected or connecting, each with a promise that resolves when its connection ends. */
   private readonly clients = new Map<Client, Promise<void>>();
+  private readonly responsive = new WeakSet<PoolClient>();
+  /** The clients that `abandon` has half closed, each with the time at which its statement was sent. */
+  private readonly abandoned = new Map<PoolClient, number>();
 
   constructor(given: string | object) {
     const config: PoolConfig = typeof given === 'string' ? { connectionString: given } : given;
@@ -43,8 +49,11 @@ export class Connection {
       ...config,
       ...ssl,
       // Replace 0 with the default too, because `pg` treats 0 as no timeout.
-      connectionTimeoutMillis: config.connectionTimeoutMillis || connectTimeoutMs,
-      Client: this.registering((config.Client ?? pg.Client) as typeof Client),
+      connectionTimeoutMillis: config.connectionTimeoutMillis || keptMsMax,
+      Client: this.registering(
+        (config.Client ?? pg.Client) as typeof Client,
+        config.connectionTimeoutMillis || connectTimeoutMs,
+      ),
       // In the options of an existing pool, `password` is not enumerable, so the spread above omits it.
       ...(config.password !== undefined && { password: config.password }),
       min: 0,
@@ -63,6 +72,10 @@ export class Connection {
    * @returns the JSON in the first column of the last statement, if any
    */
   async run<T = void>(statements: string, timeoutMs: number): Promise<T> {
+    const began = performance.now();
+    const [waitingSince] = this.abandoned.values();
+    if (waitingSince !== undefined)
+      throw new Error(`the server is slow: a query has been waiting for ${Math.round(began - waitingSince)} ms`);
     const text = `set transaction isolation level read committed; ${statements}`;
     const query = { text, rowMode: 'array', types: asText } as QueryConfig;
     let client: PoolClient | undefined;
@@ -72,15 +85,17 @@ export class Connection {
       let isReusable = isLate;
       try {
         const results = isLate ? [] : await client.query(query);
-        isReusable = true;
+        if (!isLate) this.responsive.add(client);
+        isReusable = !this.abandoned.has(client);
         return results;
       } finally {
+        this.abandoned.delete(client);
         client.release(!isReusable);
       }
     };
     const results = (await within(timeoutMs, withoutTracing(send), () => {
       isLate = true;
-      if (client !== undefined) destroy(client);
+      if (client !== undefined) this.abandon(client, began);
       throw new Error(`the server did not respond within ${timeoutMs} ms`);
     })) as QueryResult<string[]>[];
     const json = results.at(-1)?.rows[0]?.[0];
@@ -94,7 +109,20 @@ export class Connection {
     });
   }
 
-  private registering(Base: typeof Client): typeof Client {
+  /**
+   * Gives up a client whose statement has timed out. One that has only just logged in is probably in a pooler's queue,
+   * where PgBouncer keeps its place even if it leaves. It is only half closed, and no other client joins the queue until
+   * the pooler has closed the other half. PgBouncer does that immediately if the statement has reached a server.
+   */
+  private abandon(client: PoolClient, since: number): void {
+    const socket = socketOf(client);
+    if (socket === undefined || this.responsive.has(client)) return destroy(client);
+    this.abandoned.set(client, since);
+    const expiry = setTimeout(() => socket.destroy(), keptMsMax).unref();
+    socket.once('close', () => clearTimeout(expiry)).end();
+  }
+
+  private registering(Base: typeof Client, silenceMsMax: number): typeof Client {
     const { clients } = this;
     return class extends Base {
       constructor(config?: string | ClientConfig) {
@@ -104,9 +132,26 @@ export class Connection {
         const ended = new Promise<void>((resolve) => this.once('end', resolve));
         clients.set(this, ended);
         void ended.then(() => clients.delete(this));
+        limitSilence(this, silenceMsMax);
       }
     };
   }
+}
+
+/** Ends a connection attempt if the host sends nothing. The time that name resolution takes does not count. */
+function limitSilence(client: Client, timeoutMs: number): void {
+  const socket = socketOf(client);
+  const timer = setTimeout(() => {
+    // A socket gets its local port once the host name has been resolved.
+    if (socket?.bytesRead || (socket?.connecting && !socket.localPort)) return;
+    socket?.destroy(new Error(`connecting timed out after ${timeoutMs} ms`));
+  }, timeoutMs).unref();
+  socket?.once('lookup', () => timer.refresh());
+  for (const event of ['connect', 'end']) client.once(event, () => clearTimeout(timer));
+}
+
+function socketOf(client: Client | PoolClient): Socket | undefined {
+  return (client as Partial<Client>).connection?.stream as Socket | undefined;
 }
 
 /**
@@ -114,9 +159,9 @@ export class Connection {
  * exposes no socket, so it is ended instead.
  */
 function destroy(client: Client | PoolClient): void {
-  const { connection } = client as Partial<Client>;
-  if (connection === undefined) void (client as Client).end();
-  else connection.stream.destroy();
+  const socket = socketOf(client);
+  if (socket === undefined) void (client as Client).end();
+  else socket.destroy();
 }
 
 /** Settles like `work`, or like `onTimeout` if the work takes too long. */
