@@ -15,7 +15,7 @@ export interface ProcessSetup {
   readonly lead?: boolean;
   readonly leaseMs?: number;
   /** The job providers of `job-process.ts` that the process registers. Default: only `work`. */
-  readonly has?: readonly ('work' | 'polling')[];
+  readonly has?: readonly ('work' | 'polling' | 'hook')[];
   /** Whether the process runs without an HTTP server. */
   readonly isWorker?: boolean;
   /** Whether the process blocks in a bootstrap hook until the test calls its `open` method. */

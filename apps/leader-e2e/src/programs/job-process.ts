@@ -13,6 +13,7 @@ import {
   LeaderJob,
   LeaderJobs,
   LeaderModule,
+  OnElected,
 } from '@quorumkit/leader';
 import { engineAt } from '@quorumkit/leader/internal/testing';
 import type { ProcessSetup } from './job-fleet.js';
@@ -57,6 +58,13 @@ class Polling {
   }
 }
 
+class Hook {
+  @OnElected()
+  elected(): void {
+    report('elected');
+  }
+}
+
 class WarmUp {
   async onApplicationBootstrap(): Promise<void> {
     report('starting');
@@ -70,7 +78,7 @@ const group = { lead, ...(members && { members }), ...(server !== undefined && {
 
 @Module({
   imports: [LeaderModule.forRoot({ ...group, logger, metrics: false })],
-  providers: [WarmUp, ...has.map((name) => (name === 'work' ? Work : Polling))],
+  providers: [WarmUp, ...has.map((name) => ({ work: Work, polling: Polling, hook: Hook })[name])],
 })
 class AppModule {}
 

@@ -78,4 +78,11 @@ export const requestMutants = mutantsIn('libs/leader/dist/jobs', shared, [
     breaks: 'Progress',
     edits: [['core/decide-job.js', 'draft.restoreStart(withdrawn);', ';']],
   },
+  {
+    name: 'poll-while-waiting',
+    description: 'The leader polls a slow server again while its last read is still waiting.',
+    rule: 'Waiting adds no load: a poll is skipped while a read is in flight.',
+    breaks: 'Progress',
+    edits: [[feed, 'this.isWoken = true;', 'this.isWoken = true; if (this.isBusy) this.source.last(() => {});']],
+  },
 ]);

@@ -46,6 +46,8 @@ export class RequestWorld {
   private queries = 0;
   private wake: (() => void) | undefined;
   private term = 0;
+  /** Set while the server is slow. Each call then takes `waitMs`, and queries wait for those ahead of them. */
+  private slowness: { readonly waitMs: number; busyUntil: number } | undefined;
 
   constructor(
     private readonly random: Prng,
@@ -79,6 +81,7 @@ export class RequestWorld {
     this.queries = 0;
     this.runAwake(3 * pollMs);
     checkProgress(this.queries <= 3, `an idle leader has queried the request log ${this.queries} times in three polls`);
+    if (this.skewMsMax === 0) this.checkSlowServer();
   }
 
   private get trace(): ((line: string) => void) | undefined {
@@ -117,6 +120,19 @@ export class RequestWorld {
     }
     const hasRun = this.checks.calls.some(({ name, at }) => name === recordName(target) && at > from);
     checkProgress(hasRun, 'a schedule has not run during a steady stream of requests');
+  }
+
+  /** Checks that a run starts within five waits on a slow server, however often the leader is woken meanwhile. */
+  private checkSlowServer(): void {
+    const waitMs = this.random.pick([400, 1000, 2000]);
+    const target = { job: 'h', id: 'once-1' };
+    const dueAt = this.now + this.random.integer(4 * waitMs, 6 * waitMs);
+    this.trace?.(`each call to the server takes ${waitMs} ms from now on`);
+    this.slowness = { waitMs, busyUntil: 0 };
+    this.store([{ kind: 'schedule', ...target, schedule: { kind: 'once', at: dueAt }, data: '0' }]);
+    for (; this.now < dueAt + 5 * waitMs; this.runAwake(waitMs / 4)) this.member.defer(() => this.wake?.());
+    const hasRun = this.checks.calls.some(({ name, at }) => name === recordName(target) && at >= dueAt);
+    checkProgress(hasRun, `a run has not started within five waits of ${waitMs} ms`);
   }
 
   private generateRequests(): readonly JobRequest[] {
@@ -204,7 +220,7 @@ export class RequestWorld {
         // The leader may be killed after its entry is committed, but before it has learned of that.
         this.later(() => {
           this.commit(term, entry);
-          member.setTimer(this.time.now + random.integer(0, 60), () => {
+          member.setTimer(this.time.now + (this.slowness?.waitMs ?? random.integer(0, 60)), () => {
             member.apply();
             runtime.own.ledgerChanged();
             settled();
@@ -222,7 +238,10 @@ export class RequestWorld {
       this.queries++;
       this.later(() => {
         const result = this.time.now < faultsEndMs && random.chance(0.1) ? undefined : query();
-        this.later(() => callback(result));
+        const { slowness } = this;
+        if (slowness === undefined) return this.later(() => callback(result));
+        slowness.busyUntil = Math.max(slowness.busyUntil, this.time.now) + slowness.waitMs;
+        member.setTimer(slowness.busyUntil, () => callback(result));
       });
     };
     const poll = (): void => {
@@ -233,14 +252,19 @@ export class RequestWorld {
     return {
       watch: (wake) => (this.wake = wake),
       last: (callback) => respond(callback, () => ({ log: 'log', slot: stored.length })),
-      read: (from, callback) =>
-        respond(callback, () => stored.slice(Math.max(from - 1, this.trimmed)).slice(0, random.pick([2, 64]))),
+      read: (from, callback) => {
+        const end = random.chance(0.5) ? stored.at(-1) : undefined;
+        respond<readonly TimedBatch[]>(
+          (batches) => callback(batches, end && batches?.includes(end)),
+          () => stored.slice(Math.max(from - 1, this.trimmed)).slice(0, random.pick([2, 64])),
+        );
+      },
       applied: (_, through) => void (random.chance(0.2) && (this.trimmed = through - 1)),
     };
   }
 
   private later(run: () => void): void {
-    this.member.setTimer(this.time.now + this.random.integer(1, 30), run);
+    this.member.setTimer(this.time.now + (this.slowness === undefined ? this.random.integer(1, 30) : 0), run);
   }
 
   private commit(term: number, entry?: JobsEntry): void {
