@@ -18,17 +18,6 @@ export interface InstanceGroup {
   connect?(url: string): PeerConnection;
   /** Describes the delay of the server on which the election runs, with the measured time, while that server is slow. */
   slowness?(): string | undefined;
-  /**
-   * Creates the leader package's `AdaptiveTimeout`, which this folder must not import. Without this method, timeouts
-   * are fixed.
-   */
-  adaptiveTimeout?(range: { readonly minMs: number; readonly maxMs: number }): CallTimeout;
-}
-
-export interface CallTimeout {
-  readonly ms: number;
-  expired(waitedMs: number): void;
-  responded(elapsedMs: number): void;
 }
 
 /** A connection to whichever process listens at an address. */

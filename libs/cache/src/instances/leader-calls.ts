@@ -1,5 +1,6 @@
+import { AdaptiveTimeout } from '../calls/adaptive-timeout.js';
 import type { Scheduler } from '../calls/scheduler.js';
-import type { CallTimeout, InstanceGroup } from './instance-group.js';
+import type { InstanceGroup } from './instance-group.js';
 import { leaseMs, type CallResponse, type Call } from './messages.js';
 
 export const retryPauseMs = 50;
@@ -24,16 +25,14 @@ export class LeaderCalls {
   /** The shorter of the response times of the last two heartbeats, so that one pause does not count as slowness. */
   responseMs = 0;
   private lastResponseMs = 0;
-  private readonly renewalTimeout: CallTimeout | undefined;
+  private readonly renewalTimeout = new AdaptiveTimeout(renewalTimeouts);
   private readonly waiting = new Set<End>();
 
   constructor(
     private readonly group: InstanceGroup,
     private readonly scheduler: Scheduler,
     private readonly handleLocally: (term: number, call: Call) => Promise<CallResponse>,
-  ) {
-    this.renewalTimeout = group.adaptiveTimeout?.(renewalTimeouts);
-  }
+  ) {}
 
   /**
    * Sends a call once, and never rejects. Without a timeout, it waits until the response arrives or `hangUp` is called.
@@ -65,12 +64,12 @@ export class LeaderCalls {
   async sendRenewal(call: Call): Promise<Outcome> {
     const { scheduler, renewalTimeout } = this;
     const sentAt = scheduler.now();
-    const outcome = await this.send(call, renewalTimeout?.ms ?? leaseMs);
+    const outcome = await this.send(call, renewalTimeout.ms);
     const elapsedMs = scheduler.now() - sentAt;
-    if (outcome.kind === 'no-response') renewalTimeout?.expired(elapsedMs);
+    if (outcome.kind === 'no-response') renewalTimeout.expired(elapsedMs);
     // A registration does not wait for a proof of leadership, so it is quick even while heartbeats are slow.
     else if (call.kind === 'heartbeat') {
-      renewalTimeout?.responded(elapsedMs);
+      renewalTimeout.responded(elapsedMs);
       this.responseMs = Math.round(Math.min(elapsedMs, this.lastResponseMs));
       this.lastResponseMs = elapsedMs;
     }

@@ -4,14 +4,13 @@ import { Server as TlsServer } from 'node:https';
 import { Logger, type OnApplicationShutdown, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost, type ModuleRef } from '@nestjs/core';
 import type { ElectionState, HostedGroup } from '@quorumkit/leader';
-import { AdaptiveTimeout } from '@quorumkit/leader/internal';
 import { distinctUntilChanged, type Subscription } from 'rxjs';
 
 import { CacheOptionsError } from '../calls/options-error.js';
 import { systemScheduler } from '../calls/scheduler.js';
 import { invariant } from '../core/invariant.js';
 import { CacheInstance } from '../instances/cache-instance.js';
-import type { CallTimeout, InstanceGroup, PeerConnection } from '../instances/instance-group.js';
+import type { InstanceGroup, PeerConnection } from '../instances/instance-group.js';
 import type { InstanceConfig } from '../instances/instance-options.js';
 import type { CallResponse, Call } from '../instances/messages.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
@@ -93,10 +92,6 @@ export class GroupMember implements InstanceGroup, OnModuleInit, OnApplicationSh
 
   slowness(): string | undefined {
     return this.joined?.group.replica?.slowness?.description;
-  }
-
-  adaptiveTimeout(range: { readonly minMs: number; readonly maxMs: number }): CallTimeout {
-    return new AdaptiveTimeout(range);
   }
 
   private rejectHttp2(): void {

@@ -4,7 +4,6 @@ import {
   type InstanceInMemory,
   type PeerConnection,
 } from '@quorumkit/cache/internal/testing';
-import { AdaptiveTimeout } from '@quorumkit/leader/internal';
 import type { VirtualProcess } from '../world/virtual-process.js';
 import type { World } from '../world/world.js';
 import { changeMs, type InstancesPlan, type Slowness } from './plan.js';
@@ -143,7 +142,6 @@ export class Fleet {
           (instance) => instance.handleCall(term, call),
           ({ kind }) => `${kind} in term ${term}`,
         ),
-      adaptiveTimeout: (range) => new AdaptiveTimeout(range),
       hangUp: () => undefined,
       url: () => this.urlOf(member),
       connect: (url) => this.connect(member, incarnation, url),

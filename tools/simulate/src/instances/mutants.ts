@@ -384,7 +384,7 @@ export const instanceMutants = mutantsIn(
       description: 'An instance replaces its connection whenever a heartbeat takes longer than a lease.',
       rule: 'The timeout of a heartbeat follows the leader’s response time.',
       breaks: 'Progress',
-      edits: [['leader-calls.js', 'renewalTimeout?.ms ?? leaseMs', 'leaseMs']],
+      edits: [['leader-calls.js', 'renewalTimeout.ms', 'leaseMs']],
     },
     {
       name: 'serves-too-soon',
