@@ -75,10 +75,10 @@ export class SharedLogReplica implements GroupEngine {
   }
 
   get slowness(): ServerSlowness | undefined {
-    const { clock, engine } = this.settings;
+    const { clock } = this.settings;
     const callMs = this.driver?.member.slowCallMs(clock.now());
     if (callMs === undefined) return undefined;
-    return { callMs, description: `${engine.server} is slow: a call has waited ${callMs} ms` };
+    return { callMs, description: `the log server is slow: a call has waited ${callMs} ms` };
   }
 
   get leaderSeenWithinMs(): number {

@@ -39,7 +39,7 @@ export interface EngineHost {
 /** A log server that responds slowly. */
 export interface ServerSlowness {
   readonly callMs: number;
-  /** Names the server and the measured time. */
+  /** States the measured time. It reaches HTTP clients, so it omits the server's address. */
   readonly description: string;
 }
 

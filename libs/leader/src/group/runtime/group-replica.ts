@@ -304,8 +304,9 @@ export class GroupReplica {
   }
 
   notLeader(): NotLeaderError {
-    const cause = this.ports.engine.serverProblem ?? this.slowness?.description;
-    const options = cause === undefined ? undefined : { cause };
+    const slowness = this.slowness?.description;
+    const cause = this.ports.engine.serverProblem ?? slowness;
+    const options = cause === undefined ? undefined : { cause, slowness };
     return new NotLeaderError(this.config.nodeId, this.leaderRef(), this.status?.term ?? 0, options);
   }
 

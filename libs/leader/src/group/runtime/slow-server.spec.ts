@@ -72,7 +72,7 @@ describe('a member whose log server needs 2 s for a commit', () => {
     const { replica, events } = await slowMember({ leaseMs: 1000 });
 
     expect(events).toEqual([expect.stringContaining('Raise leaseMs')]);
-    expect(replica.obstacle()).toEqual({ kind: 'noLeader', why: 'memory is slow: a call has waited 2000 ms' });
+    expect(replica.obstacle()).toEqual({ kind: 'noLeader', why: 'the log server is slow: a call has waited 2000 ms' });
     expect(replica.notLeader().message).toContain('2000 ms');
   });
 });

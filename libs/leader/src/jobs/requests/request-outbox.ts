@@ -161,7 +161,10 @@ export class RequestOutbox {
     const term = replica.status?.term ?? 0;
     call.lastFailure = cause;
     if (classifyFailure(cause) === 'indeterminate')
-      call.unknownOutcome = new IndeterminateError(0, term, 'deadlinePassed', replica.leaderRef(), { cause });
+      call.unknownOutcome = new IndeterminateError(0, term, 'deadlinePassed', replica.leaderRef(), {
+        cause,
+        slowness: replica.slowness?.description,
+      });
     return true;
   }
 }

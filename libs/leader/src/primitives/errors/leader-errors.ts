@@ -78,9 +78,9 @@ export class NotLeaderError extends LeaderError {
     readonly replica: string,
     readonly leader: LeaderRef | undefined,
     readonly term: number,
-    options?: { readonly cause?: unknown },
+    options?: { readonly cause?: unknown; readonly slowness?: string | undefined },
   ) {
-    const why = typeof options?.cause === 'string' ? options.cause : 'no leader is known';
+    const why = options?.slowness ?? 'no leader is known';
     const where = leader === undefined ? `${why}; retry shortly` : `leader: ${leader.id} at ${leader.url}; retry there`;
     super(`Replica ${replica} is not the leader in term ${term} (${where}). Nothing was written.`, options);
   }
@@ -181,8 +181,9 @@ export class IndeterminateError extends LeaderError {
     readonly term: number,
     readonly why: 'leadershipLost' | 'deadlinePassed' | 'stopped',
     readonly leader?: LeaderRef,
-    options?: { readonly cause?: unknown },
+    options?: { readonly cause?: unknown; readonly slowness?: string | undefined },
   ) {
+    const slowness = options?.slowness === undefined ? '' : ` (${options.slowness})`;
     const reason = {
       leadershipLost: 'leadership was lost',
       deadlinePassed: 'its deadline passed',
@@ -190,7 +191,7 @@ export class IndeterminateError extends LeaderError {
     }[why];
     const what = index === 0 ? `sent to ${leader?.url ?? 'the leader'}` : `appended at index ${index}`;
     super(
-      `The command was ${what} (term ${term}), then ${reason}: it may or may not take effect. Retry with the same key.`,
+      `The command was ${what} (term ${term}), then ${reason}${slowness}: it may or may not take effect. Retry with the same key.`,
       options,
     );
   }
