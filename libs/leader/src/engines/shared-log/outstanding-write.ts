@@ -25,8 +25,6 @@ export class OutstandingWrite {
     readonly proposals: readonly number[],
     /** The ids of the linearizable reads for which this write confirms leadership. */
     readonly reads: readonly number[],
-    /** When the write was first sent. The leader's lease counts from then, as other members may have seen that copy. */
-    readonly firstSentAt: number,
   ) {
     this.bytes = encodeRecord(record);
   }

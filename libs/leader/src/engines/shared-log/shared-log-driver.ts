@@ -58,7 +58,7 @@ export class SharedLogDriver extends SerialDriver<GroupInput | LogInput> impleme
   ) {
     super(ports.clock, listener);
     this.member = new SharedLogMember(options);
-    this.advice = ports.advise && new SlowCommitAdvice(this.member.lease, options.leaseMs, ports.advise);
+    this.advice = ports.advise && new SlowCommitAdvice(this.member.lease.adaptive, options.leaseMs, ports.advise);
     if (ports.holdsPresence === true)
       this.presence = new OwnPresence(ports.log, (presence) => this.submit({ kind: 'presenceChanged', presence }));
   }

@@ -1,8 +1,8 @@
 import type { Entry, LogIndex, RaftStatus, ReplicaId, Term } from '@quorumkit/raft';
 import { type Proposal, type RejectedProposal, type Role, unreachable } from '@quorumkit/raft/internal';
-import { AdaptiveLease } from './adaptive-lease.js';
 import { anyMember, ClaimWatch } from './claim-watch.js';
 import { Claimants } from './claimants.js';
+import { HeldLease } from './held-lease.js';
 import { LogMemory } from './log-memory.js';
 import { type Claimant, type LogRecord, decodeRecord } from './log-record.js';
 import { type LogInput, type MemberEffects, noEffects } from './member-effects.js';
@@ -13,10 +13,6 @@ import type { Presence, PresencePoll, Slot, SlotId, StoredSnapshot } from '../..
 import type { GroupInput } from '../../group/runtime/group-driver.js';
 
 const noop = { kind: 'noop', data: new Uint8Array() } as const;
-/** A step that comes this long after its deadline shows that the process was paused. */
-const pausedMsMin = 100;
-/** Up to this duration of a call, the default timeouts suffice and errors do not blame the server. */
-const quickCallMsMax = 200;
 
 /**
  * The protocol of one member of a group whose log is on a server. It is a pure state machine that uses no clock,
@@ -29,9 +25,6 @@ const quickCallMsMax = 200;
  * The log cannot have two leaders, because each write names its predecessor and the server checks it. The lease
  * additionally ensures that a deposed leader _knows_ that it no longer leads: the leader counts the lease from when it
  * first sent a write, whereas followers count from when they saw that write.
- *
- * Each record states its lease, and followers obey the latest one that they have read. The leader therefore relies on a
- * longer lease only when its record is acknowledged, but on a shorter one as soon as it sends the record.
  */
 export class SharedLogMember {
   private effects = noEffects();
@@ -52,12 +45,11 @@ export class SharedLogMember {
   private readonly claimants: Claimants;
   readonly log = new LogMemory();
   private readonly watch: ClaimWatch;
-  readonly lease: AdaptiveLease;
+  readonly lease: HeldLease;
 
   private open = false;
   private readFrom: number | undefined;
   private readRequestedAt = 0;
-  private lastReadMs = 0;
   private readAt = 0;
   private wokenAt = -Infinity;
   private checksTail = false;
@@ -65,19 +57,13 @@ export class SharedLogMember {
   private write: OutstandingWrite | undefined;
   private readonly queue: ProposalQueue;
   private reads: number[] = [];
-  private leaseUntil = 0;
-  /** The lease that this member stated in the last record that it sent. */
-  private sentLeaseMs = 0;
-  /** The lease by which the next heartbeat is timed. */
-  private beatLeaseMs = 0;
-  private lastSentAt = 0;
   private release: { readonly to: string | undefined } | undefined;
 
   constructor(private readonly options: SharedLogMemberOptions) {
     this.claimants = new Claimants(options.self);
     this.queue = new ProposalQueue(options);
     this.watch = new ClaimWatch(options);
-    this.lease = new AdaptiveLease(options);
+    this.lease = new HeldLease(options);
   }
 
   /** Returns the status in Raft's terms, so that higher layers do not need to know which engine is in use. */
@@ -94,7 +80,7 @@ export class SharedLogMember {
       committedInTerm: role === 'leader',
       // Give up the lease as soon as the record that steps down (`release`) is sent. Other members may act on it before
       // this member gets the acknowledgement.
-      leaseUntil: role === 'leader' && this.write?.record.kind !== 'release' ? this.leaseUntil : 0,
+      leaseUntil: role === 'leader' && this.write?.record.kind !== 'release' ? this.lease.until : 0,
       transferringTo: release && ((release.to ?? anyMember) as ReplicaId),
       members,
       voters: members.map(({ id }) => id),
@@ -114,7 +100,7 @@ export class SharedLogMember {
    * expired, or 0.
    */
   leaderContactAgeMs(now: number): number {
-    return this.role === 'leader' ? Math.max(0, now - this.leaseUntil) : now - this.watch.seenAt;
+    return this.role === 'leader' ? Math.max(0, now - this.lease.until) : now - this.watch.seenAt;
   }
 
   /** The leader's process. It is undefined while no leader is known, and on the leader itself. */
@@ -127,13 +113,6 @@ export class SharedLogMember {
     return this.watch.leaseMs;
   }
 
-  /** How long a call to the server currently takes, or undefined if calls are quick. */
-  slowCallMs(now: number): number | undefined {
-    const readMs = Math.max(this.lastReadMs, this.readFrom === undefined ? 0 : now - this.readRequestedAt);
-    const callMs = Math.max(this.lease.commitMs(now), this.role === 'leader' ? 0 : readMs);
-    return callMs > quickCallMsMax ? Math.round(callMs) : undefined;
-  }
-
   get queuedBytes(): number {
     return this.queue.bytes;
   }
@@ -143,17 +122,17 @@ export class SharedLogMember {
     if (!this.open || this.effects.broken !== undefined) return Infinity;
     const { write } = this;
     if (this.role === 'leader')
-      return Math.min(this.leaseUntil + 1, write === undefined ? this.beatAt : write.nextDeadline);
-    if (write !== undefined) return Math.min(this.claimEndsAt(write), write.nextDeadline);
+      return Math.min(this.lease.until + 1, write === undefined ? this.lease.beatAt : write.nextDeadline);
+    if (write !== undefined) return Math.min(this.lease.claimEndsAt, write.nextDeadline);
     return this.readFrom === undefined ? this.readAt : Infinity;
   }
 
   step(input: GroupInput | LogInput, now: number): MemberEffects {
     this.effects = noEffects();
-    if (now > this.nextDeadline() + pausedMsMin) this.lease.paused();
+    this.lease.adaptive.received(input, { now, dueAt: this.nextDeadline() });
     this.take(input, now);
     if (this.open && this.effects.broken === undefined) this.goOn(now);
-    for (const call of this.effects.calls) if (call.kind === 'append') this.lease.sent(call.id, now);
+    for (const call of this.effects.calls) this.lease.adaptive.sent(call, now);
     return this.effects;
   }
 
@@ -230,11 +209,8 @@ export class SharedLogMember {
   }
 
   private goOn(now: number): void {
-    if (this.role === 'leader' && now > this.leaseUntil) {
-      const slowMs = this.slowCallMs(now);
-      const measured = slowMs === undefined ? '' : ` (it is slow: a write has waited ${slowMs} ms)`;
-      this.depose(`the log server acknowledged no write within the lease${measured}`, now);
-    }
+    if (this.role === 'leader' && now > this.lease.until)
+      this.depose(`the log server acknowledged no write within the lease${this.lease.adaptive.describeWait(now)}`, now);
     if (this.role === 'leader') this.lead(now);
     else if (this.write !== undefined) this.retryWrite(this.write, now);
     else if (this.readFrom === undefined && now >= this.readAt) this.read(now);
@@ -251,7 +227,6 @@ export class SharedLogMember {
 
   private slotsRead(read: readonly Slot[], presence: PresencePoll | undefined, now: number): void {
     const from = this.readFrom;
-    this.lastReadMs = now - this.readRequestedAt;
     this.readFrom = undefined;
     if (this.role === 'leader' || this.write !== undefined) return;
     const [first] = read;
@@ -362,28 +337,15 @@ export class SharedLogMember {
   private claim(now: number): void {
     const term = (this.term + 1) as Term;
     this.role = 'candidate';
-    this.lease.waited(this.lastReadMs, now);
+    this.lease.adaptive.waited(now - this.readRequestedAt, now);
     if (this.watch.claimed(term))
       this.effects.trace.push({ kind: 'electionStarted', term, why: 'the log has no leader' });
     this.send({ kind: 'claim', ...this.headOf(term, now), entries: this.log.nextEntries(term, [noop]) }, now);
     this.changed();
   }
 
-  private get beatAt(): number {
-    // Behind a pooler the lease is shorter, so three heartbeats in each would write too much WAL.
-    return this.lastSentAt + this.beatLeaseMs / (this.options.self.pollMs === undefined ? 3 : 2);
-  }
-
-  /**
-   * The time at which the write that claims leadership is no longer retried. The period is short, because reading the
-   * log also reveals whether the write succeeded.
-   */
-  private claimEndsAt(write: OutstandingWrite): number {
-    return write.firstSentAt + this.sentLeaseMs / 2;
-  }
-
   private retryWrite(write: OutstandingWrite, now: number): void {
-    if (this.role === 'candidate' && now >= this.claimEndsAt(write)) return this.sawNothingOfClaim(now);
+    if (this.role === 'candidate' && now >= this.lease.claimEndsAt) return this.sawNothingOfClaim(now);
     const call = write.again(now);
     if (call !== undefined) this.effects.calls.push(call);
   }
@@ -391,7 +353,7 @@ export class SharedLogMember {
   private presenceChanged(presence: Presence | undefined, now: number): void {
     this.watch.ownPresence = presence;
     // Followers watch the leader's database session to detect a crash, so a leader announces a new one immediately.
-    if (presence !== undefined) this.lastSentAt = -Infinity;
+    if (presence !== undefined) this.lease.renewImmediately();
     else if (this.role === 'leader') this.depose('its connection to the log server was closed', now);
     else if (this.role === 'candidate') this.sawNothingOfClaim(now);
   }
@@ -411,7 +373,7 @@ export class SharedLogMember {
       const head = this.headOf(this.term as Term, now);
       return this.send({ kind: 'release', ...head, entries: [], to: release.to }, now);
     }
-    if (this.queue.isEmpty && this.reads.length === 0 && now < this.beatAt) return;
+    if (this.queue.isEmpty && this.reads.length === 0 && now < this.lease.beatAt) return;
     const batch = this.queue.next();
     const head = this.headOf(this.term as Term, now);
     const entries = this.log.nextEntries(this.term as Term, batch);
@@ -421,7 +383,7 @@ export class SharedLogMember {
   }
 
   private headOf(term: Term, now: number): Omit<LogRecord, 'kind' | 'entries' | 'to'> {
-    const by = this.watch.claimant(this.lease.leaseMs(now));
+    const by = this.watch.claimant(this.lease.adaptive.leaseMs(now));
     return { term, by, after: this.log.tail.id, first: this.log.lastIndex + 1 };
   }
 
@@ -429,16 +391,13 @@ export class SharedLogMember {
     const reads = this.reads;
     this.reads = [];
     const proposals = batch.map(({ id }) => id);
-    this.write = new OutstandingWrite(this.log.tail.slot + 1, this.options.newSlotId(), record, proposals, reads, now);
-    this.lastSentAt = now;
-    this.sentLeaseMs = record.by.leaseMs ?? this.options.leaseMs;
-    this.leaseUntil = Math.min(this.leaseUntil, now + this.sentLeaseMs);
+    this.write = new OutstandingWrite(this.log.tail.slot + 1, this.options.newSlotId(), record, proposals, reads);
+    this.lease.sent(record.by, now);
     this.effects.calls.push(this.write.call);
   }
 
   private appendCompleted(id: SlotId, outcome: 'appended' | 'refused' | 'unknown', now: number): void {
     const { write } = this;
-    this.lease.completed(id, outcome, now);
     // Ignore the result of an abandoned write. If it succeeded, it will be read from the log like any other write.
     if (write === undefined || write.id !== id) return;
     if (outcome === 'unknown') return write.unanswered(now);
@@ -447,11 +406,9 @@ export class SharedLogMember {
     else this.written(write, now);
   }
 
-  private written({ record, slot, id, reads, firstSentAt }: OutstandingWrite, now: number): void {
+  private written({ record, slot, id, reads }: OutstandingWrite, now: number): void {
     this.effects.committed.push(...this.log.append(record, { slot, id }));
-    this.leaseUntil = firstSentAt + this.sentLeaseMs;
-    // If a shorter lease is enough again, the record that states it is due sooner.
-    this.beatLeaseMs = Math.min(this.sentLeaseMs, this.lease.leaseMs(now));
+    this.lease.acknowledged(now);
     for (const read of reads)
       this.effects.reads.push({ id: read, index: this.log.lastIndex as LogIndex, term: this.term as Term });
     this.watch.follow(record);
@@ -496,7 +453,7 @@ export class SharedLogMember {
     this.role = 'follower';
     this.leader = undefined;
     this.release = undefined;
-    this.leaseUntil = 0;
+    this.lease.until = 0;
     for (const { id } of this.queue.clear()) this.effects.rejected.push(this.rejection(id));
     this.rejectReads(this.reads);
     this.reads = [];

@@ -76,7 +76,7 @@ export class SharedLogReplica implements GroupEngine {
 
   get slowness(): ServerSlowness | undefined {
     const { clock } = this.settings;
-    const callMs = this.driver?.member.slowCallMs(clock.now());
+    const callMs = this.driver?.member.lease.adaptive.slowCallMs(clock.now());
     if (callMs === undefined) return undefined;
     return { callMs, description: `the log server is slow: a call has waited ${callMs} ms` };
   }

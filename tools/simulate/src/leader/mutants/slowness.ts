@@ -31,13 +31,7 @@ export const slowness = mutantsIn('libs/leader/src', { source, breaks: 'Liveness
     rule: 'A longer lease counts only when its record is acknowledged.',
     where: 'engines/shared-log/adaptive-lease › relies on a longer',
     breaks: 'One Leader',
-    edits: [
-      [
-        'engines/shared-log/shared-log-member.ts',
-        'Math.min(this.leaseUntil, now + this.sentLeaseMs)',
-        'now + this.sentLeaseMs',
-      ],
-    ],
+    edits: [['engines/shared-log/held-lease.ts', 'Math.min(this.until, now + leaseMs)', 'now + leaseMs']],
   },
   {
     name: 'shorter-lease-when-acknowledged',
@@ -45,20 +39,14 @@ export const slowness = mutantsIn('libs/leader/src', { source, breaks: 'Liveness
     rule: 'A shorter lease counts as soon as its record is sent.',
     where: 'engines/shared-log/adaptive-lease › relies on a shorter',
     breaks: 'One Leader',
-    edits: [
-      [
-        'engines/shared-log/shared-log-member.ts',
-        'Math.min(this.leaseUntil, now + this.sentLeaseMs)',
-        'this.leaseUntil',
-      ],
-    ],
+    edits: [['engines/shared-log/held-lease.ts', 'Math.min(this.until, now + leaseMs)', 'this.until']],
   },
   {
     name: 'pause-lengthens-lease',
     description: 'A member mistakes its own pause for a slow server.',
     rule: 'A write during which the process was paused is not measured.',
     where: 'engines/shared-log/adaptive-lease › was paused',
-    edits: [['engines/shared-log/shared-log-member.ts', 'this.lease.paused();', ';']],
+    edits: [['engines/shared-log/adaptive-lease.ts', 'this.sentAt.clear();', ';']],
   },
   {
     name: 'sleep-in-long-lease',
