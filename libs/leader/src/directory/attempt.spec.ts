@@ -19,6 +19,8 @@ describe('runAttempt, when its call to the leader gets no response,', () => {
       const attempt = runAttempt(() => new Promise(() => undefined), queried, {
         clock,
         deadline: 10_000,
+        repeatAt: Infinity,
+        onRepeat: () => undefined,
         lateAfterMs: 100,
         onLate: () => undefined,
         leader$,

@@ -22,10 +22,14 @@ export interface SharedLogMemberSettings {
   /** Fingerprints of this member's shared secrets. If set, opening the log checks that the group uses one of them. */
   readonly acceptedSecrets?: readonly string[] | undefined;
   readonly isObserver?: boolean;
+  /** Whether the application works with the state as soon as startup ends, so that `open` must wait for a slow server. */
+  readonly needsStateAtStart?: boolean;
   readonly sighted?: LeaderContactOptions['sighted'];
 }
 
 const openAgainMs = 1000;
+/** How long a slow server may delay the application's startup. */
+const openWaitMs = 10_000;
 /**
  * The maximum size of the commands in one log append. Even after encoding, an append stays below etcd's request limit
  * of 1.5 MiB.
@@ -59,14 +63,23 @@ export class SharedLogReplica implements GroupEngine {
   }
 
   /**
-   * Opens the log. If the server is unreachable, this method keeps retrying in the background. It throws if the server
-   * could lose acknowledged writes.
+   * Opens the log. If the server is unreachable or slow, this method continues in the background. It throws if the
+   * server could lose acknowledged writes.
    */
   async open(host: EngineHost): Promise<void> {
     this.host = host;
     host.opened();
-    if (await this.begin(host)) return;
-    this.beginLater(host);
+    const { clock, needsStateAtStart } = this.settings;
+    const opening = this.beginOrRetry(host);
+    if (needsStateAtStart === true) return opening;
+    await new Promise<void>((resolve, reject) => {
+      const limit = clock.setTimer(clock.now() + openWaitMs, () => {
+        this.health.responded('read', `opening the log has taken over ${openWaitMs} ms`, clock.now());
+        opening.catch((error: unknown) => host.failed(error));
+        resolve();
+      });
+      opening.finally(() => limit.cancel()).then(resolve, reject);
+    });
   }
 
   get serverProblem(): string | undefined {
@@ -135,15 +148,11 @@ export class SharedLogReplica implements GroupEngine {
     return first + entries.length - 1;
   }
 
-  private beginLater(host: EngineHost): void {
+  private async beginOrRetry(host: EngineHost): Promise<void> {
+    if ((await this.begin(host)) || host.isStopped()) return;
     const { clock } = this.settings;
     this.timer = clock.setTimer(clock.now() + openAgainMs, () => {
-      this.begin(host).then(
-        (hasBegun) => {
-          if (!hasBegun && !host.isStopped()) this.beginLater(host);
-        },
-        (error: unknown) => host.failed(error),
-      );
+      this.beginOrRetry(host).catch((error: unknown) => host.failed(error));
     });
   }
 

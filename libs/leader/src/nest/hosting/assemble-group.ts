@@ -136,8 +136,17 @@ function onServer(
   // An observer can never take over the group, so its secrets need not match the group's.
   const acceptedSecrets = isObserver || declared.options.replaceSecret === true ? undefined : ownSecrets;
   const probe = new OwnerProbe(calls, { id: config.nodeId, ownsUrl: false });
+  const needsStateAtStart = isObserver || declared.isStandalone;
   const server = new SharedLogReplica(
-    { engine, clock, bootId, acceptedSecrets, isObserver, sighted: (...found) => probe.sighted(...found) },
+    {
+      engine,
+      clock,
+      bootId,
+      acceptedSecrets,
+      isObserver,
+      needsStateAtStart,
+      sighted: (...found) => probe.sighted(...found),
+    },
     group,
   );
   const openReports = (): StoredReports =>
