@@ -13,6 +13,7 @@ Logger.overrideLogger(false);
 class Link implements HttpCaller {
   requests: 'arrive' | 'lost' = 'arrive';
   responses: 'arrive' | 'lost' = 'arrive';
+  responseMs = 0;
   readonly arrived: string[] = [];
   /** The requests that have arrived, so that a test can deliver a duplicate. */
   readonly copies: HttpCall[] = [];
@@ -28,7 +29,9 @@ class Link implements HttpCaller {
     this.arrived.push(`${call.method} ${call.path}`);
     this.copies.push(call);
     const response = this.serve(JSON.parse(JSON.stringify(call)) as HttpCall);
-    return this.responses === 'lost' ? this.timeOut(call) : response;
+    if (this.responses === 'lost' || this.responseMs > call.timeoutMs) return this.timeOut(call);
+    if (this.responseMs > 0) await new Promise<void>((resolve) => this.scheduler.after(this.responseMs, resolve));
+    return response;
   }
 
   /** Delivers a duplicate of the first request with this method, and discards the response. */
@@ -163,6 +166,14 @@ describe('a data owner and a frontend cache under network faults', () => {
     expect(frontend.cache.stats()).toMatchObject({ leaseInForce: true, sessionVoids: 1 });
     expect(await read()).toBe(9);
     expect(await servedFromCache()).toBe(true);
+  });
+
+  it('if the responses to invalidation requests are slow, a repeated request waits for its response', async () => {
+    toFrontend.responseMs = 500;
+    toOwner.requests = 'lost';
+
+    expect(await waitOf(owner.sell())).toBeLessThan(1_500);
+    expect(frontend.cache.stats().leaseInForce).toBe(true);
   });
 
   it('if invalidation requests are lost, the next heartbeat delivers the invalidation and the write completes', async () => {

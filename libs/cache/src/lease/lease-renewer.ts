@@ -1,10 +1,8 @@
 import { Injectable, Logger, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 
-import { AdaptiveTimeout } from '../calls/adaptive-timeout.js';
 import { callInBackground } from '../calls/background-call.js';
-import type { HttpCall, HttpResponse, HttpCaller } from '../calls/http-caller.js';
+import type { HttpResponse, HttpCaller } from '../calls/http-caller.js';
 import type { Cancel } from '../calls/scheduler.js';
-import { timedCall } from '../calls/timed-call.js';
 import {
   beginSession,
   endSession,
@@ -53,9 +51,10 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
   private heartbeatMs: number;
   /**
    * The timeout of a call to the owner, which is longer than the heartbeat interval. A slow response is still safe to
-   * use, because the lease counts from when the heartbeat was sent.
+   * use, because the lease counts from when the heartbeat was sent. The timeout is fixed: slower heartbeats could not
+   * sustain the default lease, and a longer wait would delay the recovery from a partition.
    */
-  private callTimeout: AdaptiveTimeout;
+  private callTimeoutMs: number;
   private loop: Promise<void> | undefined;
   private stopping = false;
   private failing = false;
@@ -72,7 +71,7 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     invariant(subscription !== undefined, "a cache of the application's own data needs no lease");
     this.subscription = subscription;
     this.heartbeatMs = subscription.heartbeatMs;
-    this.callTimeout = callTimeoutFor(this.heartbeatMs);
+    this.callTimeoutMs = this.heartbeatMs * 2;
     runtime.onEpochAhead = () => this.renewNow();
   }
 
@@ -151,7 +150,12 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     this.acknowledge = [];
     const body: SubscribeRequest = { id: subscriberId, session, callbackUrl: callbackUrl(), capability };
 
-    const response = await this.call({ method: 'POST', path: '/subscribers', body });
+    const response = await callInBackground(this.owner, {
+      method: 'POST',
+      path: '/subscribers',
+      body,
+      timeoutMs: this.callTimeoutMs,
+    });
 
     const granted = bodyOf(response, 201, parseSubscribeResponse);
     const { epoch } = granted;
@@ -168,9 +172,8 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     // (`session`) is then remembered only so that `stop` can cancel it at the data owner.
     takeGrant(state, session, grant);
     this.registered = { session, grant };
-    const grantedMs = Math.max(10, Math.min(heartbeatMs, granted.heartbeatMs));
-    if (grantedMs !== this.heartbeatMs) this.callTimeout = callTimeoutFor(grantedMs);
-    this.heartbeatMs = grantedMs;
+    this.heartbeatMs = Math.max(10, Math.min(heartbeatMs, granted.heartbeatMs));
+    this.callTimeoutMs = this.heartbeatMs * 2;
     // Registering does not grant a lease, so send the first heartbeat immediately.
     return 0;
   }
@@ -182,7 +185,7 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     const sentAt = scheduler.now();
 
     const path = `/subscribers/${encodeURIComponent(this.subscription.subscriberId)}/heartbeat`;
-    const response = await this.call({ method: 'PUT', path, body });
+    const response = await callInBackground(this.owner, { method: 'PUT', path, body, timeoutMs: this.callTimeoutMs });
 
     if (response.status === 404 || response.status === 410) return this.loseSession(sentAt);
     const renewal = bodyOf(response, 200, parseHeartbeatResponse);
@@ -216,11 +219,6 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     if (this.runtime.scheduler.now() - this.lastTurnAt >= 50) this.wake();
   }
 
-  private call(call: Omit<HttpCall, 'timeoutMs'>): Promise<HttpResponse> {
-    const now = (): number => this.runtime.scheduler.now();
-    return timedCall(this.callTimeout, now, (timeoutMs) => callInBackground(this.owner, { ...call, timeoutMs }));
-  }
-
   private async releaseLease(): Promise<void> {
     if (this.registered === undefined) return;
     const path = `/subscribers/${encodeURIComponent(this.subscription.subscriberId)}?session=${this.registered.session}`;
@@ -241,11 +239,6 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     this.wake = () => undefined;
     cancel();
   }
-}
-
-/** A lease lasts for at least four heartbeats. It survives one lost call at the shortest timeout. */
-function callTimeoutFor(heartbeatMs: number): AdaptiveTimeout {
-  return new AdaptiveTimeout({ minMs: 2 * heartbeatMs, maxMs: 8 * heartbeatMs });
 }
 
 function bodyOf<T>(response: HttpResponse, status: number, parse: (body: unknown) => Parsed<T>): T {
