@@ -22,7 +22,11 @@ const readersFiles = [
 ];
 
 // With an empty PATH, no program runs. Each shell calls its handler for unknown commands, which records the arguments.
-const recorder = `record() { local line=$(printf '<%s>' "$@"); printf '%s\\n' "$line" >&3; }
+// In a pipeline, it also reads its input, because the command before it could otherwise get SIGPIPE.
+const recorder = `record() {
+  local line=$(printf '<%s>' "$@"); printf '%s\\n' "$line" >&3
+  if [ -p /dev/stdin ]; then /bin/cat >/dev/null; fi
+}
 command_not_found_handle() { record "$@"; }
 command_not_found_handler() { record "$@"; }
 cd() { record cd "$@"; }
