@@ -239,7 +239,7 @@ export const orderMutants = mutantsIn('libs', { source, breaks: 'Liveness' }, [
     description: 'The frontend generates a new idempotency key for each attempt.',
     rule: 'Every attempt to place an order carries the same idempotency key.',
     breaks: 'Placed If Sold',
-    likelySeed: 8,
+    likelySeed: 11,
     edits: [
       [
         `${frontend}/orders/submit-order.js`,

@@ -248,7 +248,7 @@ export const salesMutants = mutantsIn('libs', { source, breaks: 'One Intent a Ke
     name: 'asked order called not placed',
     description: 'A leader abandons an order while the catalog is selling it.',
     rule: 'A shopper is told that nothing was placed only if it is certain that nothing was sold.',
-    likelySeed: 218,
+    likelySeed: 386,
     edits: [
       [
         `${order}/batching/sales-batcher.js`,
