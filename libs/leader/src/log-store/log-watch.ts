@@ -26,19 +26,25 @@ export interface SegmentEnd {
 interface FollowedSegment {
   readonly path: string;
   readonly absolutePath: string;
-  readonly inode: bigint;
+  /** Undefined if the file had disappeared before it could be examined. No file counts as the same then. */
+  readonly file: Pick<BigIntStats, 'dev' | 'ino'> | undefined;
   bytes: number;
 }
 
 /** `unknown` stands for any other error, such as a timeout of a network file system. */
 type FileState = BigIntStats | 'absent' | 'unknown';
+type Presence = 'present' | 'absent' | 'unknown';
+
+/** The errors after which the next start would not reach the file either. Another user's folder causes EACCES. */
+const absenceCodes: ReadonlySet<string | undefined> = new Set(['ENOENT', 'ENOTDIR', 'EACCES', 'ELOOP', 'ESTALE']);
 
 /**
  * Detects that the files of an open log were deleted, moved, replaced or truncated. The operating system still accepts
  * writes to such a file, but the next start would not find them.
  *
- * Only proof counts: a path that does not exist, or a segment with another inode or too few bytes. Inodes are compared
- * only for the open segment, because some file systems renumber files that are not open.
+ * Only proof changes the result, in either direction. Files are missing if a path leads nowhere, or if the segment has
+ * another inode or too few bytes. They are back once a check has seen every one of them. Inodes are compared only for
+ * the open segment, because some file systems renumber files that are not open.
  */
 export class LogWatch {
   readonly #log: WatchedLog;
@@ -62,7 +68,7 @@ export class LogWatch {
   /** Starts watching. Resolves to undefined if the log is not on the real disk, as in a simulation. */
   static async begin(log: WatchedLog, segment: SegmentEnd): Promise<LogWatch | undefined> {
     const watch = new LogWatch(log);
-    if (typeof stateNow(segment.path) === 'string') return undefined;
+    if (typeof stateNow(resolve(segment.path)) === 'string') return undefined;
     watch.#isOnOwnDisk = await isOwnDisk(log.folder).catch(() => false);
     await watch.follow(segment);
     watch.#timer = setInterval(() => void watch.#checkOnTimer(), checkIntervalMs).unref();
@@ -82,7 +88,8 @@ export class LogWatch {
     }
     const absolutePath = join(this.#folder, basename(path));
     const file = await this.#stateOf(absolutePath);
-    this.#segment = typeof file === 'string' ? undefined : { path, absolutePath, inode: file.ino, bytes };
+    this.#segment =
+      file === 'unknown' ? undefined : { path, absolutePath, file: file === 'absent' ? undefined : file, bytes };
   }
 
   /** Forgets the segment until the next `follow`, because the store itself is about to replace that file. */
@@ -97,7 +104,7 @@ export class LogWatch {
     const isUnchanged =
       typeof folder !== 'string' && folder.ino === complete?.ino && folder.mtimeNs === complete.mtimeNs;
     // Other file systems may not update a folder's modification time.
-    if (!isUnchanged || (!this.#isOnOwnDisk && (await this.#isSegmentReplaced()))) await this.check();
+    if (!isUnchanged || (!this.#isOnOwnDisk && (await this.#findSegment()) !== 'present')) await this.check();
   }
 
   /** Checks every file of the log. Never rejects. */
@@ -105,13 +112,14 @@ export class LogWatch {
     const number = ++this.#checksStarted;
     const startedAt = Date.now();
     const folder = await this.#stateOf(this.#folder);
-    const isMissing = folder === 'absent' || (await this.#isSegmentReplaced()) || (await this.#lacksFile());
+    const findings = folder === 'absent' ? [folder] : [await this.#findSegment(), await this.#findNeededFiles()];
+    const isMissing = findings.includes('absent');
+    const isComplete = findings.every((finding) => finding === 'present');
     if (number <= this.#checksSettled) return;
     this.#checksSettled = number;
     const isSettled = typeof folder !== 'string' && Math.abs(startedAt - Number(folder.mtimeMs)) > timestampTickMs;
-    this.#completeFolder = isSettled && !isMissing ? folder : undefined;
-    // A folder that cannot be examined is no proof that the files have returned.
-    if (isMissing === this.#isMissing || (folder === 'unknown' && !isMissing)) return;
+    this.#completeFolder = isSettled && isComplete ? folder : undefined;
+    if (this.#isMissing ? !isComplete : !isMissing) return;
     this.#isMissing = isMissing;
     this.#log.onChange();
   }
@@ -129,25 +137,28 @@ export class LogWatch {
     this.#isTimerChecking = false;
   }
 
-  async #isSegmentReplaced(): Promise<boolean> {
+  async #findSegment(): Promise<Presence> {
     const segment = this.#segment;
-    if (segment === undefined) return false;
-    const { absolutePath, inode, bytes } = segment;
-    const file = await this.#stateOf(absolutePath);
-    if (file === 'unknown' || segment !== this.#segment) return false;
-    return file === 'absent' || file.ino !== inode || file.size < bytes;
+    if (segment === undefined) return 'unknown';
+    const { absolutePath, file, bytes } = segment;
+    const found = await this.#stateOf(absolutePath);
+    if (segment !== this.#segment) return 'unknown';
+    if (typeof found === 'string') return found;
+    return found.ino === file?.ino && found.dev === file.dev && found.size >= bytes ? 'present' : 'absent';
   }
 
-  async #lacksFile(): Promise<boolean> {
+  async #findNeededFiles(): Promise<Presence> {
     const needed = this.#neededNames();
     // The listing only saves `stat` calls. If it fails, each file is examined.
     const listed = new Set(await readdir(this.#folder).catch(() => []));
+    let presence: Presence = 'present';
     for (const name of needed.filter((each) => !listed.has(each))) {
+      const file = await this.#stateOf(join(this.#folder, name));
       // The store may have compacted the log in the meantime, and no longer need the file.
-      if ((await this.#stateOf(join(this.#folder, name))) === 'absent' && this.#neededNames().includes(name))
-        return true;
+      if (file === 'absent' && this.#neededNames().includes(name)) return file;
+      if (file === 'unknown') presence = file;
     }
-    return false;
+    return presence;
   }
 
   #neededNames(): readonly string[] {
@@ -170,6 +181,5 @@ function stateNow(path: string): FileState {
 }
 
 function stateAfter(error: unknown): FileState {
-  const code = errorCodeOf(error);
-  return code === 'ENOENT' || code === 'ENOTDIR' ? 'absent' : 'unknown';
+  return absenceCodes.has(errorCodeOf(error)) ? 'absent' : 'unknown';
 }
