@@ -57,6 +57,16 @@ describe('classifyHolder, which classifies the holder of a lock file as alive, d
     },
   );
 
+  it.each([
+    ['this Mac', 'mac-1', 'dead'],
+    ['another Mac', 'mac-2', 'elsewhere'],
+  ])('recognizes %s by its hardware if the boot id and the host name differ', (_, machine, verdict) => {
+    const mac = { pid: 7, host: 'laptop-2.local', machine: 'mac-1', started: undefined, boot: 'second' };
+    const table = { self: () => mac, look: () => running(undefined) };
+
+    expect(classifyHolder({ ...mac, host: 'laptop.local', machine, boot: 'first' }, table)).toBe(verdict);
+  });
+
   it('treats a holder in WSL as being on another host when it checks from Windows, instead of as dead because Windows lacks that pid', () => {
     const table = { self: () => ({ ...self, ...onWindows }), look: () => gone };
 

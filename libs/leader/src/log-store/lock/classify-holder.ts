@@ -34,15 +34,16 @@ export function classifyHolder(
   { kernelLock, pipeLock, isOnOwnDisk = false }: LockEvidence = {},
 ): Verdict {
   const self = table.self();
+  const isSameMachine = holder.host === self.host || (holder.machine !== undefined && holder.machine === self.machine);
   if (kernelLock === 'held') return 'alive';
   if (pipeLock === 'held') return 'alive';
-  if (pipeLock === 'free' && holder.host === self.host) return 'dead';
+  if (pipeLock === 'free' && isSameMachine) return 'dead';
   // Windows and WSL share folders and a host name, but neither can see the other's processes or locks.
   if ((isOnWindows(holder) && isOnLinux(self)) || (isOnLinux(holder) && isOnWindows(self))) return 'elsewhere';
   if (holder.boot === undefined || self.boot === undefined) {
-    return holder.host === self.host ? classifyRun(holder, table.look(holder.pid)) : 'elsewhere';
+    return isSameMachine ? classifyRun(holder, table.look(holder.pid)) : 'elsewhere';
   }
-  if (holder.boot !== self.boot) return isOnOwnDisk || holder.host === self.host ? 'dead' : 'elsewhere';
+  if (holder.boot !== self.boot) return isOnOwnDisk || isSameMachine ? 'dead' : 'elsewhere';
   // A free kernel lock is trusted only after the boot ids have matched, because some network file systems track these
   // locks separately on each machine.
   if (kernelLock === 'free') return 'dead';

@@ -247,7 +247,7 @@ async function release(options: FolderLockOptions, number: number): Promise<void
 }
 
 function parseLock(text: string): LockRecord | undefined {
-  const { pid, host, started, boot, pidSpace, since, released, hasKernelLock, pipe, isOnOwnDisk } =
+  const { pid, host, machine, started, boot, pidSpace, since, released, hasKernelLock, pipe, isOnOwnDisk } =
     parseJsonFields(text);
   if (typeof pid !== 'number' || typeof host !== 'string' || typeof since !== 'string') return undefined;
   return {
@@ -255,6 +255,7 @@ function parseLock(text: string): LockRecord | undefined {
     host,
     since,
     released: released === true,
+    machine: typeof machine === 'string' ? machine : undefined,
     started: typeof started === 'string' ? started : undefined,
     boot: typeof boot === 'string' ? boot : undefined,
     pidSpace: typeof pidSpace === 'string' ? pidSpace : undefined,

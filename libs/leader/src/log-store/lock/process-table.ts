@@ -11,6 +11,8 @@ import { queryPipeLock, takePipeLock } from './pipe-lock.js';
 export interface ProcessIdentity {
   readonly pid: number;
   readonly host: string;
+  /** The hardware UUID of a Mac, whose host name changes with its network. Undefined on other systems. */
+  readonly machine?: string | undefined;
   /**
    * The start time of the process in the kernel's units (on Linux, clock ticks since boot), or undefined if unknown.
    */
@@ -64,6 +66,7 @@ export const systemProcessTable: ProcessTable = {
     return {
       pid: process.pid,
       host: hostname(),
+      machine: machineId(),
       started: lookup.kind === 'running' ? lookup.started : undefined,
       boot: bootId(),
       pidSpace: pidSpace(),
@@ -107,6 +110,15 @@ function pidSpace(): string | undefined {
 function innermostPid(entry: string): number {
   const [, pids = ''] = /^NSpid:(.*)$/m.exec(readProc(`/proc/${entry}/status`) ?? '') ?? [];
   return Number(pids.trim().split(/\s+/).at(-1));
+}
+
+let macMachineId: string | undefined;
+
+function machineId(): string | undefined {
+  if (process.platform !== 'darwin') return undefined;
+  const query = `/usr/sbin/ioreg -rd1 -c IOPlatformExpertDevice | /usr/bin/awk -F'"' '/IOPlatformUUID/ { print $4 }'`;
+  macMachineId ??= spawnSync('/bin/sh', ['-c', query], { encoding: 'utf8' }).stdout?.trim();
+  return macMachineId === '' ? undefined : macMachineId;
 }
 
 let macBootId: string | undefined;
