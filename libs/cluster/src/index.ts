@@ -1,5 +1,6 @@
 export { CatalogGroupTransport } from './catalog-group/catalog-group-transport.js';
 export { type InjectedFaults, injectedFaults } from './faults/injected-faults.js';
+export { archiveCsv } from './lost-files/archive-csv.js';
 export { LostFilesMonitor } from './lost-files/lost-files-monitor.js';
 export { IncomingCallsModule } from './peers/incoming-calls.module.js';
 export { type Peer, PeerConnections } from './peers/peer-connections.js';

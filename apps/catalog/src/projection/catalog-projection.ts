@@ -1,5 +1,8 @@
+import { existsSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
 import { Inject, Injectable, Logger, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
-import { writeFileAtomically } from '@toystore/cluster';
+import { LeaderHealthIndicator } from '@quorumkit/leader';
+import { archiveCsv, writeFileAtomically } from '@toystore/cluster';
 import { StockStateMachine } from '@toystore/domain/catalog';
 import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
 import { catalogCsv } from './catalog-csv.js';
@@ -10,6 +13,9 @@ const writeIntervalMs = 1_000;
 /**
  * Maintains `catalog.csv`, a readable copy of the stock. The file is replaced atomically, so a reader never sees a
  * partial write. It lags slightly behind the log, which remains the source of truth.
+ *
+ * The file is never overwritten with an earlier state, such as the snapshot of a member that starts without a majority.
+ * `catalog.csv.index` records the log index of its state for that purpose.
  */
 @Injectable()
 export class CatalogProjection implements OnApplicationBootstrap, OnApplicationShutdown {
@@ -23,6 +29,7 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
 
   constructor(
     private readonly machine: StockStateMachine,
+    private readonly health: LeaderHealthIndicator,
     @Inject(catalogConfig.KEY) config: Pick<CatalogConfig, 'catalogCsvPath'>,
   ) {
     this.path = config.catalogCsvPath;
@@ -55,12 +62,30 @@ export class CatalogProjection implements OnApplicationBootstrap, OnApplicationS
     this.timer.unref();
   }
 
+  private get hasCaughtUp(): boolean {
+    return this.health.check({ lagMax: 0 }).every(({ ready, hasQuorum }) => ready && hasQuorum);
+  }
+
+  /** Resolves to undefined if the index is unknown, as for the file of an earlier release. */
+  private async readIndex(): Promise<number | undefined> {
+    if (!existsSync(this.path)) return 0;
+    const text = await readFile(`${this.path}.index`, 'utf8').catch(() => '');
+    return /^\d+\n$/.test(text) ? Number(text) : undefined;
+  }
+
   /** Never rejects. A failed write is retried after the interval. */
   private async write(): Promise<void> {
     if (!this.isStale || !this.machine.ledger.isLoaded) return;
-    this.isStale = false;
+    const { ledger } = this.machine;
     try {
-      await writeFileAtomically(this.path, await catalogCsv(this.machine.ledger.list()));
+      const writtenIndex = await this.readIndex();
+      const isFileAhead = writtenIndex !== undefined && writtenIndex > ledger.sequence;
+      if ((isFileAhead || writtenIndex === undefined) && !this.hasCaughtUp) return;
+      if (isFileAhead) this.logger.warn(await archiveCsv(this.path));
+      this.isStale = false;
+      const index = ledger.sequence;
+      await writeFileAtomically(this.path, await catalogCsv(ledger.list()));
+      await writeFile(`${this.path}.index`, `${index}\n`);
       this.isFailing = false;
     } catch (error) {
       this.isStale = true;

@@ -24,6 +24,12 @@ export function csvHeader(columns: Columns): string {
   return stringify([[...columns]], spreadsheetCsvOptions.start);
 }
 
+/** Returns the known columns that a header names. The file may be from a release that had fewer. */
+export function columnsIn(header: string): Columns {
+  const names = header.trim().split(',');
+  return names.flatMap((name) => allWithCost.filter((column) => column === name));
+}
+
 /** Formats orders as CSV rows. Names and notes are escaped so that a spreadsheet neither evaluates nor splits them. */
 export function csvRows(orders: readonly PlacedOrder[], columns: Columns): string {
   const rows = orders.map((order) =>

@@ -1,22 +1,19 @@
 import { type FileHandle, mkdir, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { ProjectedFile } from './projected-file.js';
+
+const headerBytesMax = 4096;
 
 /**
- * The file that `OrdersProjection` writes. Every write has an explicit position, so a partly failed write can be
- * repeated exactly. Writes are not synced individually: data that a crash loses or tears is detected and repaired at
- * the next start.
+ * The file that `OrdersProjection` writes. It only grows. After a restart, its content is compared with the expected
+ * text byte by byte, and what is missing at the end is appended. Writes therefore need no individual sync.
  */
 export class OrdersFile {
-  private projected: ProjectedFile;
-  private pending: (() => Promise<void>) | undefined;
+  private position = 0;
 
   private constructor(
     private readonly file: FileHandle,
     private readonly foundBytes: number,
-  ) {
-    this.projected = new ProjectedFile(foundBytes);
-  }
+  ) {}
 
   static async open(path: string): Promise<OrdersFile> {
     await mkdir(dirname(path), { recursive: true });
@@ -28,25 +25,26 @@ export class OrdersFile {
   }
 
   /**
-   * Appends `text` after the verified part of the file, unless the file already has it there. If this method rejects,
-   * the write must be retried successfully with `repeat` before `follow` is called again.
+   * Appends `text` after the verified part of the file, unless the file already has it there. Resolves to false, and
+   * changes nothing, if the file has other content there. A call that rejects can be repeated.
    */
-  async follow(text: string): Promise<void> {
+  async follow(text: string): Promise<boolean> {
     const bytes = Buffer.from(text);
-    const { isComparing, verifiedBytes } = this.projected;
-    const found = isComparing ? await this.read(verifiedBytes, bytes.length) : Buffer.alloc(0);
-    const step = this.projected.follow(bytes, found);
-    if (step.kind === 'present') return;
-    this.pending = async () => {
-      if (step.truncateFirst) await this.file.truncate(step.position);
-      await writeFully(this.file, step.bytes, step.position);
-    };
-    await this.repeat();
+    const found = this.isAhead ? await this.read(this.position, bytes.length) : Buffer.alloc(0);
+    if (!found.equals(bytes.subarray(0, found.length))) return false;
+    await writeFully(this.file, bytes.subarray(found.length), this.position + found.length);
+    this.position += bytes.length;
+    return true;
   }
 
   /** The number of bytes at the start of the file that are known to be correct. */
   get followedBytes(): number {
-    return this.projected.verifiedBytes;
+    return this.position;
+  }
+
+  /** Whether the file has content after its verified part. */
+  get isAhead(): boolean {
+    return this.position < this.foundBytes;
   }
 
   /**
@@ -58,28 +56,17 @@ export class OrdersFile {
     const start = bytes - expected.length;
     if (start < 0 || bytes > this.foundBytes || !(await this.read(start, expected.length)).equals(expected))
       return false;
-    this.projected = new ProjectedFile(this.foundBytes, bytes);
+    this.position = bytes;
     return true;
   }
 
-  async startsWith(text: string): Promise<boolean> {
-    const expected = Buffer.from(text);
-    return (await this.read(0, expected.length)).equals(expected);
+  /** Resolves to the first line with its line break, or to undefined if the file has no complete line. */
+  async readHeader(): Promise<string | undefined> {
+    return /^[^\n]*\n/.exec((await this.read(0, headerBytesMax)).toString())?.[0];
   }
 
   sync(): Promise<void> {
     return this.file.datasync();
-  }
-
-  /** Whether the last write failed. */
-  get mustRepeat(): boolean {
-    return this.pending !== undefined;
-  }
-
-  /** Retries the last write if it failed. */
-  async repeat(): Promise<void> {
-    await this.pending?.();
-    this.pending = undefined;
   }
 
   close(): Promise<void> {

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Logger } from '@nestjs/common';
@@ -36,6 +36,18 @@ function replica() {
     });
   };
   return { machine, projection, order };
+}
+
+async function runWith(...names: string[]): Promise<void> {
+  const { projection, order } = replica();
+  names.forEach(order);
+  projection.onApplicationBootstrap();
+  await projection.onApplicationShutdown();
+}
+
+async function archives(): Promise<string[]> {
+  const names = (await readdir(folder)).filter((name) => /^orders-.*\.csv$/.test(name));
+  return Promise.all(names.map((name) => readFile(join(folder, name), 'utf8')));
 }
 
 describe('OrdersProjection (writes orders.csv)', () => {
@@ -98,6 +110,32 @@ describe('OrdersProjection (writes orders.csv)', () => {
     await projection.onApplicationShutdown();
 
     expect(await readFile(path, 'utf8')).toBe(`\ufeff${earlier}1,fox,1\n`);
+  });
+
+  it.each([
+    ['more columns', '\ufeffnumber,name,quantity,note,cost\n0,tux,1,,\n1,fox,3,,0.30\n'],
+    ['the header of an earlier release', 'number,name,quantity\n0,tux,1\n1,fox,3\n'],
+  ])('leaves a file with %s unchanged while the applied log is behind it', async (_, ahead) => {
+    await writeFile(path, ahead);
+
+    await runWith();
+    await runWith('tux');
+
+    expect(await readFile(path, 'utf8')).toBe(ahead);
+    expect(await archives()).toEqual([]);
+  });
+
+  it.each([
+    ['orders that a restore has dropped', '\ufeffnumber,name,quantity\n0,tux,1\n1,lego,2\n2,lego,3\n'],
+    ['a damaged end', `\ufeffnumber,name,quantity\n0,tux,1\n1,f${'\0'.repeat(200)}`],
+    ['no header', '\0'.repeat(200)],
+  ])('archives a file with %s, and writes a correct one', async (_, old) => {
+    await writeFile(path, old);
+
+    await runWith('tux', 'fox');
+
+    expect(await readFile(path, 'utf8')).toBe('\ufeffnumber,name,quantity\n0,tux,1\n1,fox,1\n');
+    expect(await archives()).toEqual([old]);
   });
 
   it('includes orders that arrived in a snapshot', async () => {

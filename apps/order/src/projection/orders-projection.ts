@@ -1,8 +1,10 @@
+import { rename, rm } from 'node:fs/promises';
 import { Inject, Injectable, Logger, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
+import { archiveCsv } from '@toystore/cluster';
 import { OrderStateMachine } from '@toystore/domain/order';
 import { orderConfig, type OrderConfig } from '../config/order.config.js';
 import { type CsvCheckpoint, readCheckpoints, writeMarks } from './followed-marks.js';
-import { type Columns, columnsOf, csvHeader, csvRows } from './orders-csv.js';
+import { columnsIn, columnsOf, csvHeader, csvRows } from './orders-csv.js';
 import { OrdersFile } from './orders-file.js';
 
 const rowsPerWriteMax = 2_000;
@@ -18,15 +20,20 @@ const pauseMs = 100;
 /**
  * Maintains `orders.csv`, a readable copy of the applied log. It never blocks the log: an order does not wait for its
  * row, and a failed write is retried later.
+ *
+ * The file may be the last record of an order, so no row is ever dropped. While the file is ahead of the applied log,
+ * as on a replica that starts without a majority, it stays unchanged. If it contradicts the log, it is archived.
  */
 @Injectable()
 export class OrdersProjection implements OnApplicationBootstrap, OnApplicationShutdown {
   private readonly logger = new Logger(OrdersProjection.name);
   private readonly path: string;
   private file: OrdersFile | undefined;
-  private columns: Columns = [];
+  private header = '';
   /** The number of orders whose rows have been passed to the file. */
   private followed = 0;
+  /** Whether the state has returned to an earlier one, as when the log's server is restored. */
+  private isRewound = false;
   private marks: readonly CsvCheckpoint[] = [];
   private work: Promise<void> | undefined;
   private pause: NodeJS.Timeout | undefined;
@@ -38,7 +45,10 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
     @Inject(orderConfig.KEY) config: Pick<OrderConfig, 'ordersCsvPath'>,
   ) {
     this.path = config.ordersCsvPath;
-    machine.changes$.subscribe(() => this.wake());
+    machine.changes$.subscribe(() => {
+      this.isRewound ||= machine.ledger.orderCount < this.followed;
+      this.wake();
+    });
   }
 
   onApplicationBootstrap(): void {
@@ -68,45 +78,73 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
   }
 
   private get isComplete(): boolean {
-    return this.file?.mustRepeat === false && this.followed === this.machine.ledger.orderCount;
+    return (
+      this.file !== undefined && !this.failing && !this.isRewound && this.followed === this.machine.ledger.orderCount
+    );
   }
 
   private async catchUp(): Promise<void> {
     const { ledger } = this.machine;
-    if (this.columns !== columnsOf(ledger)) await this.rewriteFile();
-    const file = await this.openFile();
-    await file.repeat();
-    while (this.followed < ledger.orderCount) {
-      if (this.columns !== columnsOf(ledger)) return this.catchUp();
-      const orders = ledger.ordersFrom(this.followed, rowsPerWriteMax);
-      // The orders are counted before they are written, because `OrdersFile` itself retries a failed write.
-      this.followed += orders.length;
-      await file.follow(csvRows(orders, this.columns));
-      await this.markProgress(file);
+    for (;;) {
+      if (this.isRewound) await this.closeFile();
+      const file = this.file ?? (await this.openFile());
+      if (file.followedBytes === 0) await this.follow(file, this.header, 0);
+      else if (!file.isAhead && this.header !== csvHeader(columnsOf(ledger))) await this.rewriteFile();
+      else if (this.followed < ledger.orderCount) {
+        const orders = ledger.ordersFrom(this.followed, rowsPerWriteMax);
+        await this.follow(file, csvRows(orders, columnsIn(this.header)), orders.length);
+      } else break;
     }
     if (this.failing) this.logger.log(`${this.path} can be written again and is complete.`);
     this.failing = false;
   }
 
-  /** Starts again from the first order, because a change of columns changes every row. */
+  private async follow(file: OrdersFile, text: string, orderCount: number): Promise<void> {
+    if (await file.follow(text)) {
+      this.followed += orderCount;
+      await this.markProgress(file);
+    } else {
+      await this.closeFile();
+      this.logger.warn(await archiveCsv(this.path));
+    }
+  }
+
+  /** Replaces the file atomically, because a change of columns changes every row. */
   private async rewriteFile(): Promise<void> {
+    const { ledger } = this.machine;
+    const columns = columnsOf(ledger);
+    const temporary = `${this.path}.tmp`;
+    await rm(temporary, { force: true });
+    const file = await OrdersFile.open(temporary);
+    try {
+      await file.follow(csvHeader(columns));
+      for (let first = 0; first < this.followed && !this.isRewound; first += rowsPerWriteMax)
+        await file.follow(csvRows(ledger.ordersFrom(first, rowsPerWriteMax), columns));
+      await file.sync();
+    } finally {
+      await file.close();
+    }
+    if (this.isRewound) return;
+    await this.closeFile();
+    await rename(temporary, this.path);
+  }
+
+  private async closeFile(): Promise<void> {
     const { file } = this;
     this.file = undefined;
-    this.columns = columnsOf(this.machine.ledger);
     this.followed = 0;
+    this.isRewound = false;
     this.marks = [];
     await file?.close();
   }
 
+  /** An existing file keeps its columns until all its rows have been compared with the log. */
   private async openFile(): Promise<OrdersFile> {
-    if (this.file !== undefined) return this.file;
     const file = await OrdersFile.open(this.path);
     this.file = file;
-    const header = csvHeader(this.columns);
-    // Rewrite the file if its CSV header differs, even if its rows are correct. For example, earlier releases wrote no
-    // byte-order mark.
-    const isResumed = (await file.startsWith(header)) && (await this.resumeFromCheckpoint(file));
-    if (!isResumed) await file.follow(header);
+    this.header = csvHeader(columnsOf(this.machine.ledger));
+    this.header = (await file.readHeader()) ?? this.header;
+    await this.resumeFromCheckpoint(file);
     return file;
   }
 
@@ -114,17 +152,16 @@ export class OrdersProjection implements OnApplicationBootstrap, OnApplicationSh
    * Resumes `orders.csv` from its latest checkpoint, but only if the last rows before it match the orders in the
    * replicated log. The file may be left over from another log.
    */
-  private async resumeFromCheckpoint(file: OrdersFile): Promise<boolean> {
+  private async resumeFromCheckpoint(file: OrdersFile): Promise<void> {
     const { ledger } = this.machine;
     const marks = (await readCheckpoints(this.path)).filter(({ orders }) => orders <= ledger.orderCount);
     const newest = marks.at(-1);
-    if (newest === undefined) return false;
+    if (newest === undefined) return;
     const first = Math.max(0, newest.orders - rowsPerWriteMax);
-    const rows = csvRows(ledger.ordersFrom(first, newest.orders - first), this.columns);
-    if (!(await file.skipTo(newest.bytes, rows))) return false;
+    const rows = csvRows(ledger.ordersFrom(first, newest.orders - first), columnsIn(this.header));
+    if (!(await file.skipTo(newest.bytes, rows))) return;
     this.followed = newest.orders;
     this.marks = marks;
-    return true;
   }
 
   private async markProgress(file: OrdersFile): Promise<void> {
