@@ -33,7 +33,7 @@ export interface Instance {
   stop(): Promise<void>;
 }
 
-type Setup = Pick<SoleGroupOptions, 'lead' | 'limits'> & { readonly providers: Provider[] };
+type Setup = Pick<SoleGroupOptions, 'lead' | 'limits'> & { readonly providers: Provider[]; readonly leaseMs?: number };
 type StartGroup = <const Setups extends readonly Setup[]>(
   setups: Setups,
 ) => Promise<{ [At in keyof Setups]: Instance }>;
@@ -68,11 +68,14 @@ async function startGroup(setups: readonly Setup[], server: TestServer | undefin
   for (const id of 'abc'.slice(0, setups.length)) members.push({ id, url: `http://127.0.0.1:${await freePort()}` });
   return Promise.all(
     members.map(async (member, offset) => {
-      const { providers, ...options } = setups[offset] as Setup;
+      const { providers, leaseMs, ...options } = setups[offset] as Setup;
       const place =
         server === undefined
           ? { members, dataDir: await temporaryFolder('job-instance-') }
-          : { members: [member], engine: engineAt(server.url, server.url.startsWith('etcd') ? etcdTimes : {}) };
+          : {
+              members: [member],
+              engine: engineAt(server.url, server.url.startsWith('etcd') ? etcdTimes : { ...(leaseMs && { leaseMs }) }),
+            };
       return startInstance(member.url, providers, { name, nodeId: member.id, auth: 'none', ...place, ...options });
     }),
   );

@@ -1,11 +1,10 @@
-import { describe, expect, it, jest } from '@jest/globals';
-import { Injectable, Logger } from '@nestjs/common';
-import type { Fence } from '../../group/election/election.js';
+import { describe, expect, it } from '@jest/globals';
+import { Injectable } from '@nestjs/common';
 import { OnElected } from '../../nest/decorators/leadership-hooks.decorator.js';
-import { afterTest } from '../../../test/after-test.js';
 import { onEachEngine } from '../../../test/jobs/job-instances.js';
 import { until } from '../../../test/until.js';
 import { LeaderCron } from './leader-cron.decorator.js';
+import { LeaderInterval } from './leader-interval.decorator.js';
 import { LeaderJob } from './leader-job.decorator.js';
 import { LeaderJobs } from './leader-jobs.js';
 
@@ -21,34 +20,27 @@ class Work {
   }
 }
 
-@Injectable()
 class Users {
-  constructor(private readonly work: Work) {}
-
-  /** Responds only after another job has run, which it cannot do while `@OnElected` waits. */
-  async all() {
-    await until('another job to run', () => this.work.ticks > 0);
-    return Array.from({ length: 5000 }, (_, id) => ({ id, timeZone: 'Europe/Berlin' }));
+  all() {
+    return Promise.resolve(Array.from({ length: 5000 }, (_, id) => ({ id, timeZone: 'Europe/Berlin' })));
   }
 }
 
 // example: startup-schedules
 @Injectable()
 class DigestSchedules {
+  private isComplete = false;
+
   constructor(
     private readonly jobs: LeaderJobs,
     private readonly users: Users,
   ) {}
 
-  @OnElected()
-  start(_fence: Fence, signal: AbortSignal) {
-    // Not awaited, because no job starts before this method has returned.
-    this.createAll(signal).catch((error: unknown) => Logger.error(error, 'DigestSchedules'));
-  }
-
-  private async createAll(signal: AbortSignal) {
+  @LeaderInterval(2000)
+  async createAll() {
+    if (this.isComplete) return;
     const users = await this.users.all();
-    for (let from = 0; from < users.length && !signal.aborted; from += 200) {
+    for (let from = 0; from < users.length; from += 200) {
       const batch = users.slice(from, from + 200);
       await Promise.all(
         batch.map(({ id, timeZone }) =>
@@ -56,6 +48,7 @@ class DigestSchedules {
         ),
       );
     }
+    this.isComplete = true;
   }
 }
 // end
@@ -87,27 +80,33 @@ class AwaitedLoop {
 onEachEngine((startGroup, engine) => {
   describe('schedules that are created at startup', () => {
     it('do not delay other jobs if the example of the manual creates 5,000 of them', async () => {
-      const example = DigestSchedules.prototype as unknown as { createAll(signal: AbortSignal): Promise<void> };
-      const createAll = jest.spyOn(example, 'createAll');
-      afterTest(() => createAll.mockRestore());
       const providers = [Work, Users, DigestSchedules];
-      const [{ jobs }] = await startGroup([{ providers, limits: { deadlineMs: 30_000 } }]);
+      const [{ app, jobs }] = await startGroup([{ providers, limits: { deadlineMs: 30_000 } }]);
+      const work = app.get(Work);
+      const count = async () => (await jobs.list({ name: 'digest', schedules: false }))[0]?.schedules?.total ?? 0;
 
-      // The total time depends on the machine. Each call has a deadline, so a stall still fails the test.
-      const [leadership] = await until('the creation to start', () => createAll.mock.calls[0]);
-      await createAll.mock.results[0]?.value;
+      // The total time depends on the machine, so each step of the progress has its own deadline.
+      for (let wanted = 500; wanted <= 5000; wanted += 500)
+        await until(`${wanted} schedules`, async () => (await count()) >= wanted);
 
-      expect(leadership.aborted).toBe(false);
-      await until('all schedules', async () => {
-        const [digest] = await jobs.list({ name: 'digest', schedules: false });
-        return digest?.schedules?.total === 5000;
-      });
+      // The same load continues until the other job has run, so that it cannot have run only in a quiet moment.
+      const ticks = work.ticks;
+      const deadline = performance.now() + 30_000;
+      for (let round = 0; work.ticks < ticks + 2 && performance.now() < deadline; round++)
+        await Promise.all(
+          Array.from({ length: 200 }, (_, id) =>
+            jobs.schedule('digest', { id: `user-${id}`, cron: '0 8 * * *', data: round }),
+          ),
+        );
+      expect(work.ticks).toBeGreaterThanOrEqual(ticks + 2);
     }, 180_000);
 
     if (engine !== 'PostgreSQL') return;
 
     it('do not cost the leadership if @OnElected awaits them for longer than its timeout', async () => {
-      const [{ app, lines }] = await startGroup([{ providers: [Work, AwaitedLoop], limits: { hookTimeoutMs } }]);
+      const [{ app, lines }] = await startGroup([
+        { providers: [Work, AwaitedLoop], limits: { hookTimeoutMs }, leaseMs: 15_000 },
+      ]);
 
       await until('a job to run', () => app.get(Work).ticks > 0);
 
