@@ -1,7 +1,7 @@
 import { isEntryKey, type CacheKey } from './cache-key.js';
 import { heldUnder, type CoherentCacheState } from './cache-state.js';
 import { invalidate, type InvalidateOutcome } from './coherent-cache.js';
-import { raiseGlobalFloor } from './floors.js';
+import { clearFloors, raiseGlobalFloor } from './floors.js';
 import { removeAll } from './held-entries.js';
 import { leaseEnd, leaseInForce, noLease, type Grant, type Lease } from './lease.js';
 import { noteChangeOfEverything } from './recent-changes.js';
@@ -50,6 +50,9 @@ export function endSession<V>(cache: CoherentCacheState<V>): void {
 export function takeGrant<V>(cache: CoherentCacheState<V>, session: string, grant: Grant): boolean {
   const { lease } = cache;
   if (lease.kind !== 'asked' || lease.session !== session || lease.grant !== undefined) return false;
+  // Versions fall when the owner's data is restored from a backup, and the old floors would then reject every value.
+  // Nothing is stored before the first lease, which sets a floor that covers all earlier writes.
+  clearFloors(cache.floors);
   cache.lease = { kind: 'asked', session, grant };
   return true;
 }

@@ -359,6 +359,21 @@ describe('the core state machine of CoherentCache', () => {
       expect(fill(cache, before, value('before', 9), now)).toMatchObject({ verdict: 'void' });
     });
 
+    it.each([2, 5])('caches again when an owner in epoch 5 is restored from a backup and opens epoch %i', (epoch) => {
+      beginSession(cache, 's.2');
+      lease('s.2', { epoch: 5, sequence: 40 });
+      invalidate(cache, tux, at(41, 5));
+      const before = load();
+
+      beginSession(cache, 's.3');
+      lease('s.3', { epoch, sequence: 7 });
+
+      expect(fill(cache, before, value('lost', 41, 5), now)).toMatchObject({ verdict: 'void' });
+      expect(fill(cache, load(), value('restored', 7, epoch), now)).toMatchObject({ verdict: 'stored' });
+      invalidate(cache, tux, at(8, epoch));
+      expect(serve(cache, tux, now).kind).toBe('load');
+    });
+
     it('stores only values from the epoch (run of the data owner) that granted the lease, and reports a value from a newer epoch', () => {
       expect(fill(cache, load(), value('new life', 1, 2), now)).toMatchObject({
         kind: 'answer',

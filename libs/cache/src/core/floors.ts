@@ -64,6 +64,11 @@ export function raiseGlobalFloor(floors: Floors, version: Version): void {
   floors.global = newerOf(floors.global, version, floors.compare);
 }
 
+export function clearFloors(floors: Floors): void {
+  floors.byKey.clear();
+  floors.global = beforeAnyVersion;
+}
+
 function forgetOldest(floors: Floors, merge: MergeFloor): void {
   for (const [key, version] of floors.byKey) {
     floors.byKey.delete(key);
