@@ -4,6 +4,7 @@ import type { MemberCalls } from '../wire/calls/member-calls.js';
 import type { StatusProbes } from './status-probes.js';
 import { anyMember, type MemberStatus } from '../wire/calls/member-status.js';
 import type { Search } from './search.js';
+import type { TermFloor } from './term-floor.js';
 
 export interface AddressSearchSettings {
   readonly addresses: readonly string[];
@@ -37,15 +38,17 @@ export class AddressSearch implements Search {
     private readonly trace: (event: DirectoryEvent) => void,
   ) {}
 
-  async find(newestTerm: () => number, beginRound: () => (leader: Leader) => boolean): Promise<Leader | undefined> {
+  async find(floor: TermFloor, beginRound: () => (leader: Leader) => boolean): Promise<Leader | undefined> {
     this.cancelled = false;
     const startedAt = this.clock.now();
     for (let round = 0; !this.cancelled; round++) {
       const isAcceptable = beginRound();
+      const requestedAt = this.clock.now();
       const leaders = await this.probe();
       if (this.cancelled) return undefined;
+      for (const each of leaders) floor.confirmed(each, requestedAt);
       const [leader] = leaders
-        .filter((each) => each.term >= newestTerm() && isAcceptable(each))
+        .filter((each) => each.term >= floor.term && isAcceptable(each))
         .sort((left, right) => right.term - left.term);
       if (leader !== undefined) {
         this.probes.found(leader);

@@ -13,6 +13,7 @@ import { StatusProbes } from './status-probes.js';
 import type { MemberReply, MemberReport } from '../wire/calls/member-status.js';
 import { type DirectorySettings, parseDirectoryOptions } from './parse-directory-options.js';
 import type { Search } from './search.js';
+import { TermFloor } from './term-floor.js';
 
 /** The dependencies of a `LeaderDirectory` that a test can replace. */
 export interface DirectoryPorts {
@@ -40,7 +41,8 @@ const timerSlackMs = 2;
  *
  * - It adopts only a leader that a majority of the voters follows. With `addresses`, it adopts only a leader that
  *   itself reports a valid lease.
- * - It never returns to an older term or to an older member list.
+ * - It never returns to an older term or to an older member list, unless the group was restored from a backup. It
+ *   recognizes that by a leader of an older term that keeps its majority or its lease for 2 s.
  * - Concurrent callers share one probe.
  * - Nominations are rate-limited.
  *
@@ -66,7 +68,7 @@ export class LeaderDirectory {
   private readonly known = new BehaviorSubject<Leader | undefined>(undefined);
   /** Set while the known leader is suspected to have failed. Responses to requests sent before that do not clear it. */
   private suspicion: { readonly leader: Leader } | undefined;
-  private newestTerm = 0;
+  private readonly floor: TermFloor;
   private adoptions = 0;
   private searching = false;
   private surveying: Promise<readonly MemberReport[]> | undefined;
@@ -92,6 +94,7 @@ export class LeaderDirectory {
       settings.addresses.length > 0
         ? new AddressSearch(settings, probes, calls, clock, settings.trace)
         : new LeaderSearch(settings, probes, calls, clock, ports.random ?? Math.random, settings.trace);
+    this.floor = new TermFloor(clock);
     this.waiters = new LeaderWaiters(this.settings.group, this.clock);
   }
 
@@ -327,7 +330,7 @@ export class LeaderDirectory {
     this.searching = true;
     void this.search
       .find(
-        () => this.newestTerm,
+        this.floor,
         () => this.acceptance(),
         () => this.suspicion?.leader.id,
       )
@@ -349,7 +352,7 @@ export class LeaderDirectory {
   private adopt(leader: Leader): void {
     if (this.closed) return;
     this.adoptions++;
-    this.newestTerm = leader.term;
+    this.floor.moveTo(leader.term);
     this.suspicion = undefined;
     if (!isSame(this.known.value, leader)) this.known.next(leader);
     this.waiters.found(leader);

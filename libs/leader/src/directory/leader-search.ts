@@ -7,6 +7,7 @@ import type { MemberCalls } from '../wire/calls/member-calls.js';
 import type { StatusProbes } from './status-probes.js';
 import type { MemberReply } from '../wire/calls/member-status.js';
 import type { Search } from './search.js';
+import type { TermFloor } from './term-floor.js';
 
 export interface SearchSettings {
   readonly pollIntervalMs: number;
@@ -69,7 +70,7 @@ export class LeaderSearch implements Search {
   ) {}
 
   async find(
-    newestTerm: () => number,
+    floor: TermFloor,
     beginRound: () => (leader: Leader) => boolean,
     suspect: () => string | undefined,
   ): Promise<Leader | undefined> {
@@ -81,7 +82,7 @@ export class LeaderSearch implements Search {
     const lateRounds: Round[] = [];
     const nextRound = async (): Promise<Round> => {
       const isAcceptable = beginRound();
-      const decision = await this.probe(newestTerm(), (late) => (lateRounds[0] = { isAcceptable, decision: late }));
+      const decision = await this.probe(floor, (late) => (lateRounds[0] = { isAcceptable, decision: late }));
       return { isAcceptable, decision };
     };
     for (this.unchangedRounds = 0; !this.cancelled; this.unchangedRounds++) {
@@ -117,13 +118,18 @@ export class LeaderSearch implements Search {
    * other decision waits until all voters have replied or `settleMs` has passed. Members that are discovered through a
    * reply are queried in the same round.
    */
-  private probe(newestTerm: number, onLateLeader: (decision: LeaderDecision) => void): Promise<LeaderDecision> {
+  private probe(floor: TermFloor, onLateLeader: (decision: LeaderDecision) => void): Promise<LeaderDecision> {
     const queried = new Set<string>();
     const replies = new Map<string, MemberReply>();
+    const requestedAt = this.clock.now();
     let roundTripMs = 0;
     return new Promise((resolve) => {
-      const decide = (): LeaderDecision =>
-        decideLeader({ voters: votersIn(this.probes.known), replies, newestTerm, leaderAliveMs, roundTripMs });
+      const decide = (): LeaderDecision => {
+        const view = { voters: votersIn(this.probes.known), replies, leaderAliveMs, roundTripMs };
+        const inAnyTerm = decideLeader({ ...view, newestTerm: 0 });
+        if (inAnyTerm.kind === 'adopt') floor.confirmed(inAnyTerm, requestedAt);
+        return decideLeader({ ...view, newestTerm: floor.term });
+      };
       const conclude = (decision: LeaderDecision): void => {
         isConcluded = true;
         timer.cancel();

@@ -21,6 +21,8 @@ export class StatusProbes {
   /** The group id that each member has reported, by member id. */
   private readonly groupIds = new Map<string, string>();
   private readonly foreignMembers = new Map<string, string>();
+  /** The ids of the members whose last status request failed. */
+  private readonly unreachable = new Set<string>();
   private ownGroup: string | undefined;
   private latest: KnownMembers;
 
@@ -70,7 +72,11 @@ export class StatusProbes {
   /** Requests the status of one member without sharing the request with other callers. */
   async probeSeparately(member: MemberOptions, timeoutMs: number = this.of(member).lateMs): Promise<MemberReply> {
     const reply = await this.calls.status(member, timeoutMs);
-    if (reply.kind !== 'status') return reply;
+    if (reply.kind !== 'status') {
+      this.unreachable.add(member.id);
+      return reply;
+    }
+    this.unreachable.delete(member.id);
     const foreignMember = this.foreignMemberIn(member, reply.status);
     if (foreignMember !== undefined) return { kind: 'silent', why: foreignMember };
     this.learn(reply.status);
@@ -91,14 +97,18 @@ export class StatusProbes {
     if (groupId === undefined) this.groupIds.delete(id);
     else this.groupIds.set(id, groupId);
     const before = this.ownGroup;
-    this.ownGroup = groupNamedByMost(allMembersOf(this.latest), this.groupIds) ?? before;
+    // On a server, one member can run a restored group, so the ids that stopped members once reported must not outvote it.
+    const counted = allMembersOf(this.latest).filter(
+      (member) => !(status.sharesLog && this.unreachable.has(member.id)),
+    );
+    this.ownGroup = groupNamedByMost(counted, this.groupIds) ?? before;
     // Most members now report a different group id, so discard the discovered members: they may be in the wrong group.
     if (before !== undefined && this.ownGroup !== before) this.latest = initialMembers(this.settings.members);
     if (groupId === undefined || groupId === this.ownGroup) {
       this.foreignMembers.delete(id);
       return undefined;
     }
-    const why = `${url} belongs to group ${groupId}, but the other members belong to ${this.ownGroup}: correct the URL of ${id} in this process`;
+    const why = `${url} belongs to group ${groupId}, but the other members belong to ${this.ownGroup}: correct the URL of ${id} in this process, or the settings of ${id}`;
     if (this.foreignMembers.get(id) !== groupId) this.trace({ kind: 'memberFailed', member: id, what: 'group', why });
     this.foreignMembers.set(id, groupId);
     return why;

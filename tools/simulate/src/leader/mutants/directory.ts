@@ -27,6 +27,21 @@ export const directory = mutantsIn('libs/leader/src', { source, breaks: 'Livenes
     edits: [['directory/decide-leader.ts', "role === 'leader' && term >= view.newestTerm", "role === 'leader'"]],
   },
   {
+    name: 'deposed-leader-as-restored',
+    description: 'Callers mistake a deposed leader for the leader of a restored group.',
+    rule: 'A caller returns to an earlier term only if much later requests confirm its leader again.',
+    breaks: 'One Leader',
+    where: 'directory/restored-group',
+    edits: [['directory/term-floor.ts', '>= restoredAfterMs', '>= restoredAfterMs * 0']],
+  },
+  {
+    name: 'restored-group-ignored',
+    description: 'Callers wait forever for a term that a restore has undone.',
+    rule: 'A caller follows a group whose terms have fallen.',
+    where: 'directory/restored-group',
+    edits: [['directory/term-floor.ts', 'if (term >= this.lowest) return;', 'if (term >= 0) return;']],
+  },
+  {
     name: 'leader-not-serving',
     alias: 'leader-not-in-office',
     description: 'Callers go to a leader that does not serve yet.',
