@@ -3,6 +3,7 @@
 export type { Attempt, CallOptions, DirectoryEvent, Leader } from './directory/directory-options.js';
 export type { DirectoryPorts } from './directory/leader-directory.js';
 export { readStoppedMember, type StoppedMember } from './engines/moving/stopped-member.js';
+export type { IdentifiedEngine } from './engines/shared-log/group-census.js';
 export type { GroupLimits, PortDecorators } from './group/options/group-options.js';
 export type { RaftTuning } from './group/options/raft-engine.js';
 export type { ProposeOptions, ReadConsistency } from './group/replicated-log/replicated-log.js';

@@ -1,5 +1,7 @@
+import { createHash } from 'node:crypto';
 import { accessSync, constants } from 'node:fs';
 import type { etcd } from '@quorumkit/leader/etcd';
+import type { IdentifiedEngine } from '@quorumkit/leader/internal';
 import type { EngineAccess } from './engine-access.js';
 import { etcdArgumentsOf } from './etcd-arguments.js';
 import { postgresUrlOf } from './postgres-url.js';
@@ -38,7 +40,21 @@ export async function storeEngine({
   const engine = /^etcds?:/.test(url.trim())
     ? (await import('@quorumkit/leader/etcd')).etcd(...etcdArgumentsOf(url, access))
     : (await import('@quorumkit/leader/postgres')).postgres(postgresUrlOf(url, access));
-  return { ...engine, open: (group) => engine.open(`${storeName}-${group}`) };
+  const named: IdentifiedEngine = {
+    ...engine,
+    identity: identityOf(storeName),
+    open: (group) => engine.open(`${storeName}-${group}`),
+  };
+  return named;
+}
+
+/** A group id has no dots and at most 64 characters, so a digest distinguishes the names that it cannot spell out. */
+function identityOf(storeName: string): IdentifiedEngine['identity'] {
+  const digest = createHash('sha256').update(storeName).digest('hex').slice(0, 8);
+  return {
+    groupId: `store-${storeName.replaceAll('.', '_').slice(0, 48)}-${digest}`,
+    advice: 'Set the same ENGINE and STORE_NAME on every machine, and restart the services where you changed them',
+  };
 }
 
 /**

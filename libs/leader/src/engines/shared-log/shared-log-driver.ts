@@ -32,7 +32,7 @@ export interface SharedLogDriverPorts {
 }
 
 /** A reason why this member should not lead. Each reason is set and cleared independently. */
-type Blocker = 'quiesced' | 'unfit' | 'full';
+type Blocker = 'quiesced' | 'unfit' | 'full' | 'outnumbered';
 
 /**
  * Runs a `SharedLogMember` against its log. It feeds inputs to the member, performs the resulting effects, and submits
@@ -125,6 +125,10 @@ export class SharedLogDriver extends SerialDriver<GroupInput | LogInput> impleme
 
   setUnfit(isUnfit: boolean): void {
     this.objectTo('unfit', isUnfit);
+  }
+
+  setOutnumbered(isOutnumbered: boolean): void {
+    this.objectTo('outnumbered', isOutnumbered);
   }
 
   setReluctant(isReluctant: boolean): void {

@@ -5,6 +5,7 @@ import type { EngineHost, GroupEngine, ServerSlowness } from '../../group/runtim
 import { GroupCalls } from '../../group/observing/group-calls.js';
 import { SharedSnapshotTaking } from '../../group/snapshots/shared-snapshot-taking.js';
 import { lastSlotOf } from '../../log-store/last-slot.js';
+import type { GroupCensus } from './group-census.js';
 import { LeaderContact, type LeaderContactOptions } from './leader-contact.js';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import { type Claimant, type LogRecord, decodeRecord } from './log-record.js';
@@ -24,6 +25,7 @@ export interface SharedLogMemberSettings {
   readonly isObserver?: boolean;
   /** Whether the application works with the state as soon as startup ends, so that `open` must wait for a slow server. */
   readonly needsStateAtStart?: boolean;
+  readonly census?: GroupCensus | undefined;
   readonly sighted?: LeaderContactOptions['sighted'];
 }
 
@@ -84,7 +86,8 @@ export class SharedLogReplica implements GroupEngine {
 
   get serverProblem(): string | undefined {
     const { problem } = this.health;
-    return problem && `${this.settings.engine.server} does not take part (${problem})`;
+    if (problem === undefined) return this.settings.census?.problem;
+    return `${this.settings.engine.server} does not take part (${problem})`;
   }
 
   get slowness(): ServerSlowness | undefined {
@@ -110,6 +113,7 @@ export class SharedLogReplica implements GroupEngine {
   async close(): Promise<void> {
     this.watch.stop();
     this.timer?.cancel();
+    await this.settings.census?.close();
     await this.contact?.close();
     await this.prompts?.close();
     await this.log.close();
@@ -182,7 +186,7 @@ export class SharedLogReplica implements GroupEngine {
   }
 
   private takePart(host: EngineHost, snapshot: Awaited<ReturnType<SharedLog['loadSnapshot']>>): void {
-    const { engine, clock, bootId, sighted } = this.settings;
+    const { engine, clock, bootId, sighted, census } = this.settings;
     const { name, auth, self, members, raft } = host.config;
     const contact = new LeaderContact({
       group: name,
@@ -219,6 +223,7 @@ export class SharedLogReplica implements GroupEngine {
     );
     this.driver = driver;
     host.takePart(driver, { lostStore: false });
+    census?.start(() => driver.setOutnumbered(!census.mayLead));
     driver.start(this.end.slot);
     this.watch.start();
     this.promptLeader(host);

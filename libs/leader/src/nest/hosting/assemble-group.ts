@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { GroupCensus, type IdentifiedEngine } from '../../engines/shared-log/group-census.js';
 import { SharedLogReplica } from '../../engines/shared-log/shared-log-replica.js';
 import type { FitnessCheck } from '../../group/election/fitness.js';
 import { IdentityFile } from '../../group/identity/identity-file.js';
@@ -23,6 +24,7 @@ import type { SharedLogEngine } from '../../log-store/shared-log.js';
 import type { Clock } from '../../primitives/clock.js';
 import { splitMemberUrl } from '../../primitives/member-rules.js';
 import type { MemberOptions } from '../../primitives/member.js';
+import { HttpMemberCalls } from '../../wire/calls/member-calls.js';
 import { type SettledConfiguration, settledConfigurationOf } from '../../wire/calls/settled-configuration.js';
 import { GroupIdentity } from '../../wire/group-id/group-identity.js';
 import { PeerIdentities } from '../../wire/group-id/peer-identities.js';
@@ -50,6 +52,7 @@ export interface AssembledGroup {
   readonly server?: SharedLogReplica;
   readonly http?: HttpPeerTransport;
   readonly peerIdentities?: PeerIdentities;
+  readonly census?: GroupCensus;
   readonly identityFile?: IdentityFile;
   /** Whether catching up needs other members, which can connect only after startup. */
   readonly needsPeers: boolean;
@@ -137,6 +140,7 @@ function onServer(
   const acceptedSecrets = isObserver || declared.options.replaceSecret === true ? undefined : ownSecrets;
   const probe = new OwnerProbe(calls, { id: config.nodeId, ownsUrl: false });
   const needsStateAtStart = isObserver || declared.isStandalone;
+  const { peerIdentities, census } = identityOnServer(engine, config, clock, user);
   const server = new SharedLogReplica(
     {
       engine,
@@ -145,6 +149,7 @@ function onServer(
       acceptedSecrets,
       isObserver,
       needsStateAtStart,
+      census,
       sighted: (...found) => probe.sighted(...found),
     },
     group,
@@ -166,6 +171,8 @@ function onServer(
     config,
     replica,
     server,
+    peerIdentities,
+    census,
     needsPeers: false,
     isObserver: () => isObserver || (mayBeScript && applicationCheck.isObserver),
     members: () => config.members,
@@ -176,6 +183,25 @@ function onServer(
       if (mayBeScript) await applicationCheck.run();
     },
   };
+}
+
+function identityOnServer(
+  { identity }: IdentifiedEngine,
+  { name, auth, self, members }: GroupConfig,
+  clock: Clock,
+  { observer }: ReplicaUser,
+): Pick<AssembledGroup, 'peerIdentities' | 'census'> {
+  if (identity === undefined) return {};
+  const { groupId, advice } = identity;
+  const identities = new PeerIdentities(
+    new GroupIdentity(groupId),
+    self.url,
+    () => clock.now(),
+    (found) => observer.otherGroup?.({ ...found, advice: `${advice}.` }),
+  );
+  const calls = new HttpMemberCalls(name, auth, () => identities.header);
+  const peers = members.filter(({ id }) => id !== self.id);
+  return { peerIdentities: identities, census: new GroupCensus({ peers, identities, advice, calls, clock }) };
 }
 
 function asObserver(config: GroupConfig, parts: GroupParts, user: ReplicaUser): AssembledGroup {

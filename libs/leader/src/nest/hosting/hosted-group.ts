@@ -1,6 +1,7 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import type { ReplicaId, Term } from '@quorumkit/raft';
 import { encodeExport } from '../../engines/moving/exported-state.js';
+import type { GroupCensus } from '../../engines/shared-log/group-census.js';
 import { LostWritesError } from '../../engines/shared-log/lost-writes-error.js';
 import type { FitnessCheck } from '../../group/election/fitness.js';
 import { GroupElection } from '../../group/election/group-election.js';
@@ -61,7 +62,7 @@ export class HostedGroup {
   hasCallers = false;
   /** @internal The transport to the other members. Only embedded Raft without a custom transport has it. */
   http: HttpPeerTransport | undefined;
-  /** @internal Tracks the group ids of this member and its peers. It is defined whenever `http` is. */
+  /** @internal Tracks the group ids of this member and its peers. It is defined with `http` or `census`. */
   peerIdentities: PeerIdentities | undefined;
   /** @internal Tracks the members whose URL is served by something else, such as an unrelated server. */
   readonly refusals: MemberRejections;
@@ -153,6 +154,11 @@ export class HostedGroup {
   /** Whether a failover of the database that stores the log could lose acknowledged writes; undefined if unknown. */
   get serverRisksLoss(): boolean | undefined {
     return this.assembled?.server?.risksLoss;
+  }
+
+  /** @internal */
+  get census(): GroupCensus | undefined {
+    return this.assembled?.census;
   }
 
   /** @internal */

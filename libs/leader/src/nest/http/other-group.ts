@@ -9,6 +9,7 @@ import { problemException } from './problem-details.js';
  */
 export function rejectOtherGroup(group: HostedGroup | undefined, sender: unknown, method: string): void {
   if (sender === undefined) return;
+  group?.census?.called(sender);
   const other = group?.peerIdentities?.called('a caller from outside', sender, undefined);
   // A GET from another group is served, because it changes nothing and its response identifies this group.
   if (other === undefined || method === 'GET') return;

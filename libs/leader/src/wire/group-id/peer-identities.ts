@@ -14,6 +14,8 @@ export interface OtherGroup {
   readonly theirs: string | undefined;
   /** The id of this member's group, or undefined if it has none yet. */
   readonly own: string | undefined;
+  /** How to correct the mismatch, if the engine knows a likelier cause than a wrong address. */
+  readonly advice?: string;
 }
 
 interface PeerIdentity {
