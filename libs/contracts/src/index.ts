@@ -68,6 +68,7 @@ export { faultMsMax, FaultRequest, FaultRequest as FaultOrder } from './faults/f
 export { FaultReport, PointPassages } from './faults/fault-report.js';
 export { Interrupts, type InterruptSignal } from './interrupts.js';
 export { LabError, type LabErrorCode } from './lab/lab-error.js';
+export { type Capture, decodeCapture, encodeCapture } from './lab/capture.js';
 export type { Breakage, LabProcess, LabView } from './lab/lab-view.js';
 export {
   type MessageTrace,

@@ -34,6 +34,7 @@ export const catalogRoutes = {
   subscribers: '/subscribers',
   heartbeat: '/subscribers/:id/heartbeat',
   audit: '/audit',
+  auditCapture: '/audit/capture',
   auditCopy: '/audit/copy',
   auditSettings: '/audit/settings',
   auditState: '/audit/state',
@@ -44,6 +45,7 @@ export const orderRoutes = {
   orders: '/orders',
   order: '/orders/:number',
   audit: '/audit',
+  auditCapture: '/audit/capture',
   auditState: '/audit/state',
   hold: '/audit/hold',
 } as const;

@@ -1,12 +1,15 @@
-import { Controller, Get, Header, Query } from '@nestjs/common';
-import { LeaderGroups } from '@quorumkit/leader';
-import { type CatalogAudit, catalogRoutes, type ProductAudit } from '@toystore/contracts';
+import { Controller, Delete, Get, Header, HttpCode, Post, Query } from '@nestjs/common';
+import { type HostedGroup, LeaderGroups } from '@quorumkit/leader';
+import { type CatalogAudit, catalogRoutes, encodeCapture, type ProductAudit } from '@toystore/contracts';
 import { CatalogEpoch, type ProductFigures, StockStateMachine } from '@toystore/domain/catalog';
 import { openEpoch } from '../stock/open-epoch.js';
+import { PendingCaptures } from './pending-captures.js';
 
 /** Serves each product's stock figures, for the checks that compare them with the orders and between catalogs. */
 @Controller(catalogRoutes.audit)
 export class AuditController {
+  private readonly captures = new PendingCaptures();
+
   constructor(
     private readonly machine: StockStateMachine,
     private readonly epoch: CatalogEpoch,
@@ -31,8 +34,22 @@ export class AuditController {
   /** Exports the complete state of the replicated catalog, from which another toy store can be started. */
   @Get('state')
   @Header('content-type', 'application/octet-stream')
-  state(): Uint8Array | undefined {
-    return this.groups.find('catalog')?.exportState();
+  state(): Uint8Array {
+    return (this.groups.find('catalog') as HostedGroup).exportState();
+  }
+
+  /** Captures the leader's figures and state under `id`, so that orders can resume before they are downloaded. */
+  @Post('capture')
+  @HttpCode(204)
+  capture(@Query('id') id: string): void {
+    this.captures.add(id, () => encodeCapture({ audit: this.audit('true'), state: this.state() }));
+  }
+
+  /** Removes a capture, and responds with it. */
+  @Delete('capture')
+  @Header('content-type', 'application/octet-stream')
+  takeCapture(@Query('id') id: string): Uint8Array {
+    return this.captures.take(id);
   }
 
   private products(): ProductAudit[] {

@@ -1,7 +1,8 @@
-import { Controller, Get, Header } from '@nestjs/common';
-import { type Election, InjectElection, LeaderGroups } from '@quorumkit/leader';
-import { OrderAudit, orderRoutes } from '@toystore/contracts';
+import { Controller, Get, Header, HttpCode, Post, Query } from '@nestjs/common';
+import { type Election, type HostedGroup, InjectElection, LeaderGroups } from '@quorumkit/leader';
+import { encodeCapture, OrderAudit, orderRoutes } from '@toystore/contracts';
 import { Leadership, OrderStateMachine } from '@toystore/domain/order';
+import { releaseHold } from './release-hold.js';
 
 /**
  * `GET /audit` summarizes this replica's applied state, for the checks that compare it with the other replicas and the
@@ -19,8 +20,20 @@ export class AuditController {
   /** Exports the complete replicated state of the order service, from which another toy store can be started. */
   @Get('state')
   @Header('content-type', 'application/octet-stream')
-  state(): Uint8Array | undefined {
-    return this.groups.find('orders')?.exportState();
+  state(): Uint8Array {
+    return (this.groups.find('orders') as HostedGroup).exportState();
+  }
+
+  /**
+   * Ends the hold `id`, and responds with the figures and the state at that moment, so that no order waits for the
+   * download. This method must stay synchronous, or a sale could precede the capture.
+   */
+  @Post('capture')
+  @HttpCode(200)
+  @Header('content-type', 'application/octet-stream')
+  capture(@Query('id') id?: string): Uint8Array {
+    releaseHold(this.leadership, id);
+    return encodeCapture({ audit: this.audit(), state: this.state() });
   }
 
   /** This method is synchronous, so that all figures describe the same moment. */

@@ -157,6 +157,18 @@ describe('hold() on the sales batcher (pauses sales for a consistent read of the
     expect(await waiting).toMatchObject({ kind: 'placed' });
   });
 
+  it("keeps orders waiting until the last holder's release()", async () => {
+    const batcher = one.service.leadership.sales!;
+    await Promise.all([batcher.hold(60_000, 'first'), batcher.hold(60_000, 'second')]);
+
+    expect(batcher.release('first')).toBe(true);
+    const waiting = shop(group, orderOf('a'));
+    await until(() => one.service.leadership.unrecordedCount === 1, 'the order is pending');
+
+    expect([catalog.executions.size, batcher.release('second')]).toEqual([0, true]);
+    expect(await waiting).toMatchObject({ kind: 'placed' });
+  });
+
   it('lets orders resume when its time limit expires, and release() then returns false', async () => {
     const batcher = one.service.leadership.sales!;
 

@@ -87,18 +87,18 @@ export class SalesBatcher {
   /**
    * Suspends sales for up to `forMs`, during which new orders wait. Resolves to true once every sale is in the log, or
    * to false if sales resume first. After true, the order log and the stock are consistent with each other until sales
-   * resume.
+   * resume. The holds of different holders are independent.
    */
-  async hold(forMs: number): Promise<boolean> {
-    this.salesHold.begin(forMs);
-    while (this.salesHold.isOn && (!this.isOpen || this.pending.isSelling))
+  async hold(forMs: number, holder = ''): Promise<boolean> {
+    this.salesHold.begin(holder, forMs);
+    while (this.salesHold.isHeldBy(holder) && (!this.isOpen || this.pending.isSelling))
       await new Promise((resolve) => setTimeout(resolve, holdPollMs));
-    return this.salesHold.isOn;
+    return this.salesHold.isHeldBy(holder);
   }
 
-  /** Resumes sales. Returns true if they were still suspended, so that nothing was sold since `hold` resolved. */
-  release(): boolean {
-    return this.salesHold.end();
+  /** Ends a hold. Returns true if it was still in effect, so that nothing was sold since `hold` resolved. */
+  release(holder = ''): boolean {
+    return this.salesHold.end(holder);
   }
 
   /**
@@ -148,7 +148,7 @@ export class SalesBatcher {
 
   private end(): void {
     this.opening.notify();
-    this.salesHold.end();
+    this.salesHold.endAll();
     this.work.notify();
     this.onGivenUp(this.pending.waitingKeys);
   }
