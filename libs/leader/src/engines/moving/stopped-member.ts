@@ -9,12 +9,18 @@ import { nodeFileOps } from '../../log-store/node-file-ops.js';
 import type { Parts } from '../../log-store/part-store.js';
 import { recoverLog } from '../../log-store/recovery/recover-log.js';
 import { readSetAside } from '../../log-store/recovery/set-aside.js';
+import { originIn } from '../../wire/group-id/group-origin.js';
 
 /** The log of a member that is not running. Its last entries may never have been committed. */
 export interface StoppedMember {
   readonly group: string;
-  /** Undefined if the member has not learned its group's id. */
+  /**
+   * Undefined if the member has not learned its group's id. A member that was created from an export has only the start
+   * of the id until then.
+   */
   readonly groupId: string | undefined;
+  /** Whether the group was created from an export. */
+  readonly isImported: boolean;
   /** The highest term that the member has seen. */
   readonly term: number;
   readonly lastLogTerm: number;
@@ -42,9 +48,12 @@ export async function readStoppedMember(dataDir: string, group: string): Promise
   const last = log?.entries.at(-1) ?? log?.snapshot;
   if (log === undefined || last === undefined) return undefined;
   const { mark, snapshot, parts, entries } = log;
+  const identity = await new IdentityFile(files, dataDir, group).readAny();
+  const groupId = identity?.groupId ?? identity?.origin;
   return {
     group,
-    groupId: (await new IdentityFile(files, dataDir, group).readAny())?.groupId,
+    groupId,
+    isImported: originIn(groupId ?? '') !== undefined,
     term: mark.hardState.term,
     lastLogTerm: last.term,
     lastLogIndex: last.index,
