@@ -30,8 +30,8 @@ export async function main(): Promise<void> {
     up: async (options) => (await import('./cli/up.js')).up({ ...options, log: stdout }),
     importStore: async (options) => (await import('./cli/import-store.js')).importStore(options),
     exportOffline: async ({ environmentFile, ...options }) => {
-      const { CURRENCY: currency } = environmentFile === undefined ? {} : readMembersFile(environmentFile);
-      return (await import('./moving/export-offline.js')).exportOffline({ ...options, currency });
+      const settings = environmentFile === undefined ? {} : readMembersFile(environmentFile);
+      return (await import('./moving/export-offline.js')).exportOffline({ ...options, settings });
     },
     demo: async () => (await import('./cli/demo.js')).demo({ log: stdout }),
     stdout,

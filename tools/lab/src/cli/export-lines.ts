@@ -8,11 +8,10 @@ export function offlineExportLines(report: OfflineExportReport): readonly string
   return [
     `It was read from ${[sources.orders, sources.catalog].filter(Boolean).join(' and ')}.`,
     ...unreadable.map(({ folder, problem }) => `${folder} was skipped: ${problem}.`),
-    ...(sources.catalog === null
-      ? ['NO CATALOG WAS FOUND, so the file has no toys for sale. Import your toy list into the new store.']
-      : reconciliationLines(report)),
+    ...(sources.catalog === null ? [] : reconciliationLines(report)),
     `${lastOrder === null ? 'Orders' : `The last order has number ${lastOrder}. Later orders`} may have been acknowledged by members that are not in this folder, and so may later changes to toys, prices and stock.`,
     'The last orders may include some whose shoppers received no confirmation.',
+    ...(report.problems ?? []),
   ];
 }
 

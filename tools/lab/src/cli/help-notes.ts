@@ -142,7 +142,9 @@ JSON output: {"applied","added","repriced","unchanged","unlisted","reading"}
 "skippedCount", "adjustedCount", the list's "currency" or "currencySign", and "storeCurrency" if
 that differs.`,
 
-  'toys export': 'JSON output: {"file"}',
+  'toys export': `The file - is standard output. With npm run, add --silent before lab.
+
+JSON output: {"file"}`,
 
   'toys set': `${correctionNotes}
 
@@ -160,7 +162,10 @@ JSON output: {"before","replayed","endedRollback"}`,
   export: `The file starts with a line of JSON that describes the store. For each group (orders and catalog),
 it then has a line with the size in "bytes", followed by the group's state. The last line has the
 "sha256" of everything before it. The file gets its final name only when it is complete, and later
-releases can read it.
+releases can read it. An existing export with more orders is kept under another name ("previous").
+
+A symbolic link, pipe or device is written through. The file - is standard output, and the report
+then goes to standard error.
 
 --offline reads the subfolders of --data-dir, whatever their names, and skips damaged logs. It takes
 the whole logs of the most up-to-date order replica and catalog as committed, and reconciles them:
@@ -168,22 +173,26 @@ the whole logs of the most up-to-date order replica and catalog as committed, an
   - Units that the catalog sold to lost orders stay out of stock, and are booked as an adjustment.
   - Orders that the catalog lacks are deducted from the stock.
   - Toys that the catalog lacks count as removed, until you import them again.
-The file records a currency only if --env sets CURRENCY.
+The shop settings come from --env, or else from the last npm start. The file is written, but the
+exit code is 1, if no catalog is intact, its history differs from that of the orders, or an
+orders.csv has later orders ("problems").
 
-JSON output: {"file","orders","products"}
+JSON output: {"file","orders","products","previous"}
 With --offline, it also has "lastOrder", "sources":{"orders","catalog"}, "unreadable":[{"folder",
 "problem"}], "ordersRecovered", "ordersLost", "ordersDeducted" and "adjustments":[{"name","units",
 "reason"}], where the reason is lost-orders, lost-restock or lost-toy. The last four fields are
 also present if a running store could not write, and "unread" then lists members that did not respond.`,
 
   import: `An import into an existing store is rejected. A store whose import was interrupted does not start.
+The file - is standard input.
 
 With --env, the command creates the folders order and catalog in --data-dir, and gives them to the
-owner of --data-dir if it runs as root. It stops if CURRENCY differs from the export's. If the file
-sets ENGINE, one import creates the store on that server for all machines, under an unused
-STORE_NAME.
+owner of --data-dir if it runs as root. It stops if CURRENCY differs from the export's, or if only the
+export has RESTOCK=off. If the file sets ENGINE, one import creates the store on that server for all
+machines, under an unused STORE_NAME.
 
-JSON output: {"dataDir","orders","products","currency","isOnServer"}`,
+JSON output: {"dataDir","orders","products","currency","isRestocking","restockLevel",
+"restockIntervalMs","isOnServer"}`,
 
   verify: `JSON output: {"ok","orders","replicas","products","violations"}
 It also has "unchecked":[{"name","state"}] if some processes could not be checked.`,

@@ -1,27 +1,28 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { readExportedCurrency } from '../moving/store-file.js';
+import { resolve } from 'node:path';
+import { isStream } from '../moving/file-target.js';
+import { readStaged } from '../moving/staged-file.js';
+import { findExport, readStoreFile } from '../moving/store-file.js';
+import { StoreState } from '../moving/store-state.js';
 import { startStore } from '../store/start-store.js';
 import type { ImportReport, ImportStore } from './moving-commands.js';
 import { readMembersFile } from './settings-files.js';
 import { storeSettings } from './store-settings.js';
 import { typedPath } from './typed-path.js';
 
-/** Performs a dry run: imports the file into a temporary folder, which is removed afterwards. */
-async function tryImport(file: string): Promise<ImportReport> {
-  const dataDir = await mkdtemp(join(tmpdir(), 'toystore-import-'));
-  try {
-    return await importInto(dataDir, { file }, { ENGINE: '', STORE_NAME: '' });
-  } finally {
-    await rm(dataDir, { recursive: true, force: true });
-  }
+/** Performs a dry run: loads and verifies the file in memory, so that it needs no writable folder. */
+async function tryImport(file: string, dataDir: string): Promise<ImportReport> {
+  const store = await readStoreFile(file);
+  const { orders, products } = StoreState.verified(file, store).figures;
+  return { dataDir, orders, products, ...store.settings };
 }
 
 export const importStore: ImportStore = async ({ dataDir, environmentFile, engine, dryRun, ...options }) => {
-  if (dryRun) return tryImport(options.file);
-  if (environmentFile === undefined)
-    return importInto(resolve(dataDir), options, engine === undefined ? {} : { ENGINE: engine });
+  if (dryRun) return tryImport(options.file, dataDir);
+  if (environmentFile === undefined) {
+    const importFrom = (file: string): Promise<ImportReport> =>
+      importInto(resolve(dataDir), { ...options, file }, engine === undefined ? {} : { ENGINE: engine });
+    return isStream(options.file) ? readStaged({ file: options.file, dataDir }, importFrom) : importFrom(options.file);
+  }
   const { importMachine } = await import('../moving/import-machine.js');
   return importMachine(options.file, { dataDir: resolve(dataDir), settings: readMembersFile(environmentFile) });
 };
@@ -42,12 +43,11 @@ async function importInto(
   });
   try {
     const { orders, products } = await store.verify();
-    const currency = await readExportedCurrency(file);
     return {
       dataDir,
       orders,
       products: products.filter(({ removed }) => !removed).length,
-      ...(currency !== undefined && { currency }),
+      ...(await findExport(file))?.settings,
     };
   } finally {
     await store.stop();

@@ -4,11 +4,14 @@ import { shellWord } from '../hints/shell-word.js';
 import { LabError } from '../lab-error.js';
 import type { OfflineExportReport } from '../moving/export-offline.js';
 import type { ExportReport } from '../moving/export-store.js';
+import type { ExportedSettings } from '../moving/exported-settings.js';
+import { isStream, standardStream } from '../moving/file-target.js';
+import { exportStaged } from '../moving/staged-file.js';
 import { defaultDataDir } from '../store/defaults.js';
 import { hasPassword, redactEngine } from '../store/redact-engine.js';
 import type { ClientOptions, CommandPorts } from './command-ports.js';
 import { offlineExportLines, reconciliationLines } from './export-lines.js';
-import { typedPath } from './typed-path.js';
+import { typedFile, typedPath } from './typed-path.js';
 
 interface ExportOptions extends ClientOptions {
   readonly down?: boolean;
@@ -21,18 +24,17 @@ interface ImportOptions extends ClientOptions {
   readonly catalogs?: number;
 }
 
-export interface ImportReport {
+/** The import does not apply the exported store's settings, so the new store must be configured with them. */
+export interface ImportReport extends ExportedSettings {
   readonly dataDir: string;
   readonly orders: number;
   readonly products: number;
-  /** The exported store's currency. The import does not apply it, so the new store must be configured with it. */
-  readonly currency?: string;
   /** True if `--env` selected a PostgreSQL or etcd server, which now has the data of all machines. */
   readonly isOnServer?: true;
 }
 
 /**
- * Imports an export file into a new toy store, verifies the data and stops the store. `dryRun` also deletes it. With
+ * Imports an export file into a new toy store, verifies the data and stops the store. `dryRun` only verifies. With
  * `environmentFile`, it creates only the members of one machine of the store that this file describes.
  */
 export type ImportStore = (options: {
@@ -44,7 +46,7 @@ export type ImportStore = (options: {
   readonly catalogs?: number;
 }) => Promise<ImportReport>;
 
-/** Exports the stopped members in a data folder. The environment file provides the store's currency. */
+/** Exports the stopped members in a data folder. The environment file provides the shop settings. */
 export type ExportOffline = (options: {
   readonly file: string;
   readonly dataDir: string;
@@ -54,6 +56,7 @@ export type ExportOffline = (options: {
 interface MovingPorts extends CommandPorts {
   readonly importStore: ImportStore;
   readonly exportOffline: ExportOffline;
+  readonly exitCode: (code: number) => void;
   readonly wholeNumber: (text: string) => number;
 }
 
@@ -63,7 +66,7 @@ export function addMovingCommands(program: Command, ports: MovingPorts): void {
   addImportCommand(program, ports);
 }
 
-function addExportCommand(program: Command, { command, send, exportOffline, print }: MovingPorts): void {
+function addExportCommand(program: Command, { command, send, exportOffline, print, exitCode }: MovingPorts): void {
   command(
     program,
     'export <file>',
@@ -77,19 +80,29 @@ function addExportCommand(program: Command, { command, send, exportOffline, prin
     )
     .action(async (typed: string, options: ExportOptions) => {
       const { down = false, dataDir, env } = options;
-      const file = typedPath(typed);
-      const text = ({ orders, products }: ExportReport, lines: readonly string[]): string =>
+      const file = typedFile(typed);
+      const isStreamed = isStream(file);
+      const output = { ...options, written: file };
+      const text = ({ orders, products, previous }: ExportReport, lines: readonly string[]): string =>
         [
-          `${file} has ${contents(orders, products)}. ${lines.join('\n')}`,
-          `To create a store from this file: npm run lab -- import ${shellWord(file)} ${env === undefined ? '' : `--env ${shellWord(env)} `}--data-dir DIR`,
+          `${isStreamed ? 'The export' : file} has ${contents(orders, products)}. ${lines.join('\n')}`,
+          ...(previous
+            ? [`The file's previous export may have data that this one lacks, and was saved as ${previous}.`]
+            : []),
+          `To create a store from this file: npm run lab -- import ${isStreamed ? 'FILE' : shellWord(file)} ${env === undefined ? '' : `--env ${shellWord(env)} `}--data-dir DIR`,
         ].join('\n');
       if (options.offline) {
         const report = await exportOffline({ file, dataDir, ...(env && { environmentFile: typedPath(env) }) });
-        print(options, report, () => text(report, offlineExportLines(report)));
+        print(output, report, () => text(report, offlineExportLines(report)));
+        if (report.problems) exitCode(1);
         return;
       }
-      const report = (await send(options, { kind: 'export', file, down }).catch(suggestOffline)) as ExportReport;
-      print(options, report, () =>
+      const exportTo = async (path: string): Promise<ExportReport> =>
+        (await send(options, { kind: 'export', file: path, down }).catch(suggestOffline)) as ExportReport;
+      const report = await (isStreamed && env === undefined
+        ? exportStaged({ file, dataDir, down }, exportTo)
+        : exportTo(file));
+      print(output, report, () =>
         text(report, [
           down ? 'The store has stopped.' : 'Orders placed from now on are not included.',
           ...reconciliationLines(report),
@@ -124,30 +137,30 @@ function addImportCommand(program: Command, { importStore, print, wholeNumber }:
       ),
     )
     .option('--catalogs <count>', 'how many catalogs the new store has', wholeNumber)
-    .option('--dry-run', 'only validate the file: import it into a temporary folder, then remove that folder')
+    .option('--dry-run', 'only validate the file: load it into memory and check every invariant')
     .option('--json', 'print one JSON document on stdout')
     .action(async (file: string, options: ImportOptions, command: Command) => {
       const { dataDir, env, engine, catalogs, dryRun = false } = options;
       if (env !== undefined && !dryRun) requireMachineOptions(command);
       const report = await importStore({
         ...(dryRun && { dryRun }),
-        file: typedPath(file),
+        file: typedFile(file),
         dataDir,
         ...(env !== undefined && { environmentFile: typedPath(env) }),
         ...(engine && { engine }),
         ...(catalogs !== undefined && { catalogs }),
       });
-      print(options, report, ({ orders, products, currency = 'USD', isOnServer }) => {
+      print(options, report, ({ orders, products, currency = 'USD', isRestocking, isOnServer }) => {
         const imported = contents(orders, products);
         if (dryRun)
-          return `${file} is valid: a temporary store imported its ${imported}, and every invariant held. The temporary store was removed.`;
+          return `${file === standardStream ? 'The export' : file} is valid: it has ${imported}, and every invariant holds. Nothing was written.`;
         const result =
           env === undefined
-            ? `The store in ${dataDir} has ${imported}, as exported; every invariant holds. Start it: npm start -- --data-dir ${shellWord(dataDir)}${currency === 'USD' ? '' : ` --currency ${currency}`}${engine ? engineHint(engine) : ''}`
+            ? `The store in ${dataDir} has ${imported}, as exported; every invariant holds. Start it: npm start -- --data-dir ${shellWord(dataDir)}${currency === 'USD' ? '' : ` --currency ${currency}`}${isRestocking === false ? ' --no-restock' : ''}${engine ? engineHint(engine) : ''}`
             : isOnServer
               ? `The server in ${env} has ${imported}, as exported; every invariant holds. Start the services on all machines, without another import.`
               : `This machine's order replica and catalog in ${dataDir} have ${imported}, as exported; every invariant holds. Import the same file on each of the other machines, and then start the services on all of them. Keep any other machine of the old store off.`;
-        return `${result}\n${reissueWarning(orders)}`;
+        return [result, ...restockLines(report), reissueWarning(orders)].join('\n');
       });
     });
 }
@@ -166,6 +179,26 @@ function requireMachineOptions(command: Command): void {
 
 function contents(orders: number, products: number): string {
   return `${counted(orders, 'order')} and ${counted(products, 'product')}`;
+}
+
+const catalogDefaults: Readonly<Record<string, number>> = { RESTOCK_LEVEL: 100, RESTOCK_INTERVAL_MS: 10_000 };
+
+/** Describes the restocking settings that the start command has no option for, or that the file lacks. */
+function restockLines({ isRestocking, restockLevel, restockIntervalMs }: ExportedSettings): readonly string[] {
+  if (isRestocking === false) return [];
+  const settings = Object.entries({ RESTOCK_LEVEL: restockLevel, RESTOCK_INTERVAL_MS: restockIntervalMs })
+    .flatMap(([variable, value]) =>
+      value === undefined || value === catalogDefaults[variable] ? [] : `${variable}=${value}`,
+    )
+    .join(' and ');
+  return [
+    ...(isRestocking
+      ? []
+      : [
+          'The file does not record whether restocking was off. If it was, set RESTOCK=off before the first start, or sold-out toys are refilled.',
+        ]),
+    ...(settings ? [`The exported store had ${settings}. Give the new store the same settings.`] : []),
+  ];
 }
 
 /** Order numbers start at 0 and have no gaps, so the count of orders is the next number. */

@@ -162,6 +162,33 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
     expect(out.join()).toContain('--data-dir /b --currency EUR');
   });
 
+  it.each([
+    [{ isRestocking: false }, / --no-restock\nThe next order/],
+    [{ isRestocking: true, restockLevel: 5, restockIntervalMs: 10_000 }, /had RESTOCK_LEVEL=5\. /],
+    [{}, /does not record whether restocking was off/],
+  ])('passes on the restocking settings %j after an import', async (settings, expected) => {
+    expect((await run(['import', '/a'], settings)).out.join()).toMatch(expected);
+  });
+
+  it('exits with 1 after an incomplete offline export', async () => {
+    const { out, exitCode } = await run(['export', '/a', '--offline'], {
+      orders: 1,
+      products: 0,
+      sources: {},
+      unreadable: [],
+      problems: ['No catalog.'],
+    });
+
+    expect([exitCode, out.join()]).toEqual([1, expect.stringContaining('No catalog.')]);
+  });
+
+  it('never replaces a backup with a toy list', async () => {
+    const file = join(temporaryFolder(), 'shop.toystore');
+    writeFileSync(file, '{"format":"toystore-export","version":1,"orders":1,"hash":"a"}\n');
+
+    await expect(run(['toys', 'export', file], { list: '' })).rejects.toThrow('is a backup of a store');
+  });
+
   it('never prints the password in an --engine URL', async () => {
     const { started, out } = await run(['import', '/a', '--engine', 'postgres://app:p@ss/w@db/shop']);
 

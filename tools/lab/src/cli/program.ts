@@ -4,6 +4,7 @@ import { sendCommand } from '../control/control-client.js';
 import type { LabCommand } from '../control/lab-command.js';
 import type { FaultedProcess } from '../faults/process-faults.js';
 import { LabError } from '../lab-error.js';
+import { isStandardOutput } from '../moving/file-target.js';
 import type { CutReport } from '../network/fault-network.js';
 import type { ProcessPair } from '../network/link-table.js';
 import type { ExplainReport } from '../observation/explain-product.js';
@@ -17,7 +18,7 @@ import { idleWaitMsDefault } from '../verification/verify-store.js';
 import { asTypedHere, programName } from '../installation/store-commands.js';
 import { defaultDataDir, defaultPort } from '../store/defaults.js';
 import { commandsForStore, type StoreLocation } from '../hints/commands-for-store.js';
-import type { ClientOptions } from './command-ports.js';
+import type { ClientOptions, PrintOptions } from './command-ports.js';
 import { faultLines } from './fault-lines.js';
 import { addHelpNotes } from './help-notes.js';
 import { printResult } from './output.js';
@@ -114,10 +115,12 @@ export function labProgram(ports: ProgramPorts): Command {
       if (exitCode !== 0) ports.exitCode(exitCode);
     });
 
-  const print = <T>(options: ClientOptions, result: T, text: (result: T) => string): void =>
-    printResult({ json: options.json === true, stdout: ports.stdout, stderr: ports.stderr }, result, () =>
+  const print = <T>(options: PrintOptions, result: T, text: (result: T) => string): void => {
+    const stdout = options.written !== undefined && isStandardOutput(options.written) ? ports.stderr : ports.stdout;
+    printResult({ json: options.json === true, stdout, stderr: ports.stderr }, result, () =>
       commandsForStore(text(result), options),
     );
+  };
   const send = ({ env, dataDir }: ClientOptions, command: LabCommand): Promise<unknown> =>
     env === undefined ? ports.send(dataDir, command) : ports.sendToMembers(typedPath(env), command);
   const sendAndPrint = async <T>(

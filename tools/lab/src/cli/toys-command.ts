@@ -1,13 +1,15 @@
 import { type Command, Option } from 'commander';
 import { toyListBytesMax, type ToyImportReport, toyListOptions, type ToyListOptions } from '@toystore/contracts';
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { LabError, messageOf } from '../lab-error.js';
+import { standardStream, writeThrough } from '../moving/file-target.js';
+import { findExport } from '../moving/store-file.js';
 import { importLines } from '../toys/import-lines.js';
 import { type ToyExport, unknownImportOutcome } from '../toys/toy-list-transfer.js';
 import type { ClientOptions, CommandPorts } from './command-ports.js';
 import { unlessInterrupted } from './interrupted-write.js';
 import { addToyCorrections } from './toy-corrections.js';
-import { typedPath } from './typed-path.js';
+import { typedFile, typedPath } from './typed-path.js';
 
 interface ImportOptions extends ClientOptions {
   readonly dryRun?: boolean;
@@ -37,9 +39,13 @@ export function addToysCommand(program: Command, { command, send, print }: Comma
   command(toys, 'export <file>', 'write the toys as a list that can be edited and imported again').action(
     async (typed: string, options: ClientOptions) => {
       const { list } = (await send(options, { kind: 'export-toys' })) as ToyExport;
-      const file = typedPath(typed);
-      writeList(file, list);
-      print(options, { file }, () => `The toy list was written to ${file}.`);
+      const file = typedFile(typed);
+      await writeList(file, list);
+      print(
+        { ...options, written: file },
+        { file },
+        () => `The toy list was written to ${file === standardStream ? 'standard output' : file}.`,
+      );
     },
   );
   addToyCorrections(toys, { command, send, print });
@@ -76,9 +82,14 @@ function readList(path: string): Buffer {
   }
 }
 
-function writeList(path: string, list: string): void {
+async function writeList(path: string, list: string): Promise<void> {
+  if ((await findExport(path)) !== undefined)
+    throw new LabError(
+      'invalid-command',
+      `${path} is a backup of a store, and a toy list has no orders. Nothing was changed. Choose another file.`,
+    );
   try {
-    writeFileSync(path, list);
+    await writeThrough(path, [Buffer.from(list)]);
   } catch (cause) {
     throw new LabError('invalid-command', `The toy list cannot be written: ${messageOf(cause)}`, { cause });
   }

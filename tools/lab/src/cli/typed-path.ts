@@ -1,4 +1,5 @@
 import { dirname, resolve } from 'node:path';
+import { standardStream } from '../moving/file-target.js';
 
 /**
  * Returns the folder in which the user typed the command. npm runs a script in the package's folder and stores the
@@ -14,4 +15,9 @@ export function typedIn(env: NodeJS.ProcessEnv, workingDirectory: string): strin
 /** Resolves a path from the command line or the environment against the folder in which the user typed the command. */
 export function typedPath(path: string): string {
   return resolve(typedIn(process.env, process.cwd()), path);
+}
+
+/** Like {@link typedPath}, for an argument that may also be `-`. */
+export function typedFile(path: string): string {
+  return path === standardStream ? path : typedPath(path);
 }

@@ -13,6 +13,7 @@ import { storeSettings } from './store-settings.js';
 import { hasPassword, redactEngine } from '../store/redact-engine.js';
 import { engineEnvironment } from '../store/store-name.js';
 import { LabError, messageOf } from '../lab-error.js';
+import { recordSettings } from '../moving/offline-settings.js';
 import { watchFirstImport } from '../toys/first-import.js';
 import { stopOnHangUp } from './stop-on-hang-up.js';
 import { surviveErrors } from './survive-errors.js';
@@ -104,6 +105,9 @@ export async function up(options: UpOptions & { log: (line: string) => void }): 
       },
     });
     ready = true;
+    await recordSettings(dataDir, { ...process.env, ...env }).catch((error: unknown) =>
+      log(`The settings could not be recorded for export --offline: ${messageOf(error)}`),
+    );
     const report = firstImport();
     if (report !== undefined) options.log(report.text);
     log(welcome(store));

@@ -38,7 +38,9 @@ export function requireNewStore(dataDir: string, storeName: string | undefined):
 /** Throws if the folder contains a store or a part of one. `advice` ends the error's message. */
 export function requireNoStore(dataDir: string, advice: string): void {
   requireNoHalfImport(dataDir);
-  const there = readdirSync(dataDir).filter((name) => /^(store-name|(order|catalog)(-\d+)?)$/.test(name));
+  const there = readdirSync(dataDir).filter((name) =>
+    /^(store-name|(order|catalog)(-\d+)?|(orders|catalog)\.identity)$/.test(name),
+  );
   if (there.length === 0) return;
   throw new LabError(
     'store-exists',

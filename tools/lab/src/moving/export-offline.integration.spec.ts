@@ -1,5 +1,5 @@
 import 'reflect-metadata';
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { foundGroup } from '@quorumkit/leader';
@@ -147,6 +147,11 @@ async function folderWith(store: Store): Promise<string> {
   return dataDir;
 }
 
+function damage(folder: string): void {
+  const snapshot = readdirSync(folder).find((name) => name.endsWith('.snapshot')) as string;
+  writeFileSync(join(folder, snapshot), 'garbage');
+}
+
 /** Exports a folder, and returns the report and the store that a new order leader finds after the import. */
 async function recover(dataDir: string) {
   const file = join(dataDir, 'shop.toystore');
@@ -203,6 +208,7 @@ describe('an offline export', () => {
       expect(imported.verify()).toMatchObject({ ok: true, violations: [], orders: report.orders });
       expect(imported.placed.slice(0, left.placed.length)).toEqual(left.placed);
       if (tail.length === 0) {
+        expect(report.problems).toBeUndefined();
         expect(imported.placed).toEqual(real.placed.slice(0, report.orders));
         expect(report.orders + report.ordersLost).toBe(Math.max(left.placed.length, left.stock.ledger.soldDebits));
         if (report.ordersLost > 0) expect(report.ordersRecovered).toBe(0);
@@ -293,8 +299,8 @@ describe('an offline export', () => {
     const padding = Array<OrderCommand>(5).fill({ kind: 'version', version: 2 });
     await saveMember(join(dataDir, 'longer'), 'orders', replayed(padding, [], 1));
     await saveMember(join(dataDir, 'damaged'), 'orders', replayed(orderLog, [], 3));
-    const snapshot = readdirSync(join(dataDir, 'damaged')).find((name) => name.endsWith('.snapshot')) as string;
-    writeFileSync(join(dataDir, 'damaged', snapshot), 'garbage');
+    damage(join(dataDir, 'damaged'));
+    for (const name of ['order', 'longer', 'damaged']) rmSync(join(dataDir, name, 'orders.identity'));
 
     const { report } = await recover(dataDir);
 
@@ -329,10 +335,82 @@ describe('an offline export', () => {
     await expect(recover(dataDir)).rejects.toThrow(/No subfolder .* has an intact log of an order replica/);
   });
 
+  it('accepts a member that imported the same file and never joined, but not one that imported another', async () => {
+    const dataDir = await folderWith(storeWithOrders(1));
+    cpSync(join(dataDir, 'order'), join(dataDir, 'same'), { recursive: true });
+    const identity = join(dataDir, 'order', 'orders.identity');
+    const { origin } = JSON.parse(readFileSync(identity, 'utf8')) as { origin: string };
+    writeFileSync(identity, JSON.stringify({ member: 'a', origin, groupId: `${origin}-1234` }));
+    await recover(dataDir);
+
+    await saveMember(join(dataDir, 'other'), 'orders', storeWithOrders(2));
+
+    await expect(recover(dataDir)).rejects.toThrow(/order \(with .*same\) and .*other belong to different stores/);
+  });
+
+  it.each([1, 2])("reports another store's catalog next to %d orders", async (orders) => {
+    const other = Store.opened();
+    other.sell([{ name: 'fox', quantity: 1 }]);
+
+    const { report } = await recover(await folderWith(replayed(storeWithOrders(orders).orderLog, other.catalogLog)));
+
+    expect(report.problems).toEqual([expect.stringContaining('different stores')]);
+  });
+
+  it('names the CSV copy of the only catalog if its log is damaged, and preserves the previous export', async () => {
+    const dataDir = await folderWith(storeWithOrders(1));
+    const before = readFileSync((await recover(dataDir)).file);
+    const copy = join(dataDir, 'catalog', 'catalog.csv');
+    writeFileSync(copy, 'name,quantity,price\n');
+    damage(join(dataDir, 'catalog'));
+
+    const { report } = await recover(dataDir);
+
+    expect(report).toMatchObject({ orders: 1, problems: [expect.stringContaining(copy)] });
+    expect(readFileSync(report.previous as string)).toEqual(before);
+  });
+
+  it('names the CSV copy of a damaged order log, unless another replica has its orders', async () => {
+    const dataDir = await folderWith(storeWithOrders(2));
+    const copy = join(dataDir, 'order', 'orders.csv');
+    writeFileSync(copy, 'number,name,quantity\n0,tux,1\n1,tux,1\n');
+    expect((await recover(dataDir)).report.problems).toBeUndefined();
+    damage(join(dataDir, 'order'));
+
+    await expect(recover(dataDir)).rejects.toThrow(copy);
+    await saveMember(join(dataDir, 'behind'), 'orders', storeWithOrders(1));
+    expect((await recover(dataDir)).report.problems).toBeUndefined();
+    appendFileSync(copy, '2,tux,1\n');
+    expect((await recover(dataDir)).report.problems).toEqual([expect.stringContaining(copy)]);
+  });
+
+  it('preserves the export that it replaces only if that has more orders', async () => {
+    const file = join(temporaryFolder(), 'backup');
+    const backUp = async (orders: number) =>
+      exportOffline({ file, dataDir: await folderWith(storeWithOrders(orders)) });
+
+    for (const orders of [1, 2, 2]) expect((await backUp(orders)).previous).toBeUndefined();
+    const { previous } = await backUp(0);
+
+    expect(await readStoreFile(previous as string)).toMatchObject({ orders: 2 });
+  });
+
+  it("is imported on a machine only with restocking still off, and never into a member's folder", async () => {
+    const source = await folderWith(storeWithOrders(1));
+    const [file, dataDir, settings] = [join(source, 'backup'), temporaryFolder(), { RESTOCK: 'off' }];
+    await exportOffline({ file, dataDir: source, settings });
+
+    await expect(importMachine(file, { dataDir, settings: {} })).rejects.toThrow('Set RESTOCK=off');
+    expect(await importMachine(file, { dataDir, settings })).toMatchObject({ isRestocking: false });
+    await expect(importMachine(file, { dataDir: join(dataDir, 'order'), settings })).rejects.toThrow(
+      'There is a store',
+    );
+  });
+
   it('is imported on a machine only with its currency, and never over existing members', async () => {
     const source = await folderWith(storeWithOrders(2));
     const [file, dataDir] = [join(source, 'euro.toystore'), join(temporaryFolder(), 'toystore')];
-    await exportOffline({ file, dataDir: source, currency: 'EUR' });
+    await exportOffline({ file, dataDir: source, settings: { CURRENCY: 'EUR' } });
     const settings = { CURRENCY: 'EUR' };
 
     await expect(importMachine(file, { dataDir, settings: {} })).rejects.toThrow('Set CURRENCY=EUR');

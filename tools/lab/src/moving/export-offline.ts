@@ -3,17 +3,30 @@ import { join } from 'node:path';
 import { StorageDamagedError, StoreInUseError } from '@quorumkit/leader';
 import { OfflineGroup, readStoppedMember, type StoppedMember } from '@quorumkit/leader/internal';
 import type { Reconciliation } from '@toystore/domain/recovery';
+import type { Environment } from '@toystore/service';
 import { messageOf } from '../lab-error.js';
-import { exportError, exportReconciled, type ExportReport } from './export-store.js';
+import { csvCopies, lastOrderIn } from './csv-copies.js';
+import { exportError } from './export-error.js';
+import { recordedSettings, settingsIn } from './offline-settings.js';
+import { type SavedExport, saveExport } from './save-export.js';
 import type { MovedGroup } from './store-file.js';
-import { StoreState } from './store-state.js';
+import { type ReconciledStore, StoreState } from './store-state.js';
 
-export interface OfflineExportReport extends Omit<ExportReport, keyof Reconciliation>, Reconciliation {
+export interface OfflineExportReport extends SavedExport, Reconciliation {
   /** The number of the last order in the file, or null if it has no order. */
   readonly lastOrder: number | null;
   /** The folders that the file was made from. `catalog` is null if no catalog was found. */
   readonly sources: { readonly orders: string; readonly catalog: string | null };
   /** The folders that were skipped because their logs are damaged. */
+  readonly unreadable: readonly DamagedFolder[];
+  /** Present if the file is not a complete copy of one store. Each message says what to do. */
+  readonly problems?: readonly string[];
+}
+
+interface FoundMembers {
+  readonly folders: readonly string[];
+  readonly replica: FoundMember;
+  readonly catalog: FoundMember | undefined;
   readonly unreadable: readonly DamagedFolder[];
 }
 
@@ -36,34 +49,70 @@ const emptyCatalog = { group: 'catalog', term: 1, snapshot: undefined, parts: ne
 export async function exportOffline(options: {
   readonly file: string;
   readonly dataDir: string;
-  readonly currency?: string | undefined;
+  readonly settings?: Environment;
 }): Promise<OfflineExportReport> {
-  const { replica, catalog, unreadable } = await findMembers(options.dataDir);
+  const members = await findMembers(options.dataDir);
+  const { replica, catalog, unreadable } = members;
   const load = (): StoreState =>
     new StoreState(
       (machine) => OfflineGroup.ofMember(replica, machine),
       (machine) => OfflineGroup.ofMember(catalog ?? emptyCatalog, machine),
     );
-  const report = await exportReconciled(load, options);
+  const store = StoreState.reconciled(load);
+  const problems = [...(await missingOrders(members, store)), ...catalogProblems(members, store)];
+  const settings = { ...(await recordedSettings(options.dataDir)), ...settingsIn(options.settings ?? {}) };
+  const isIncomplete = problems.length > 0;
+  const report = await saveExport(store, { file: options.file, settings, isIncomplete });
   return {
     ...report,
+    ...store.reconciliation,
     lastOrder: report.orders === 0 ? null : report.orders - 1,
     sources: { orders: replica.folder, catalog: catalog?.folder ?? null },
     unreadable,
+    ...(isIncomplete && { problems }),
   };
 }
 
-async function findMembers(
-  dataDir: string,
-): Promise<{ replica: FoundMember; catalog: FoundMember | undefined; unreadable: readonly DamagedFolder[] }> {
+/** Names each CSV copy that has more orders than the export, as that of a damaged log can. */
+async function missingOrders({ folders }: FoundMembers, { orders }: ReconciledStore): Promise<readonly string[]> {
+  const problems: string[] = [];
+  for (const path of csvCopies('orders', folders)) {
+    const last = await lastOrderIn(path);
+    if (last >= orders)
+      problems.push(
+        `ORDERS ARE MISSING: the CSV copy ${path} has the orders ${orders} to ${last}, which no intact log has. Save that file, and check whether a backup has more orders.`,
+      );
+  }
+  return problems;
+}
+
+function catalogProblems({ folders, replica, catalog }: FoundMembers, store: ReconciledStore): readonly string[] {
+  if (catalog === undefined) {
+    const copies = csvCopies('catalog', folders).join(' or ');
+    return [
+      `NO INTACT CATALOG WAS FOUND, so the file has the orders but no toys for sale. Add the toys to the new store with toys import, from ${copies ? `the CSV copy ${copies}` : "your toy list or a catalog's catalog.csv"}.`,
+    ];
+  }
+  // The two groups have unrelated ids, but an import always creates both.
+  const haveIds = replica.groupId !== undefined && catalog.groupId !== undefined;
+  if (!store.hasDiverged && !(haveIds && replica.isImported !== catalog.isImported)) return [];
+  return [
+    `${replica.folder} and ${catalog.folder} have different histories, and may belong to different stores. Export the folders of one store, or check the toys and their stock after the import.`,
+  ];
+}
+
+async function findMembers(dataDir: string): Promise<FoundMembers> {
   const unreadable: DamagedFolder[] = [];
   const folders = await foldersWithLogs(dataDir);
   const replica = await mostUpToDate('orders', folders, unreadable);
   const catalog = await mostUpToDate('catalog', folders, unreadable);
-  if (replica !== undefined) return { replica, catalog, unreadable };
+  if (replica !== undefined) return { folders, replica, catalog, unreadable };
   const damage = unreadable.map(({ problem }) => `${problem}. `).join('');
+  const copies = csvCopies('orders', folders).join(' and ');
+  const rescue =
+    copies && `Save the CSV copy of the orders in ${copies}, which may have orders that your backup lacks. `;
   throw exportError(
-    `${damage}No subfolder of ${dataDir} has an intact log of an order replica. Name the folder that contains order-1 or order with --data-dir, or import a backup. A store on PostgreSQL or etcd has no log there: start it, and export it without --offline.`,
+    `${damage}No subfolder of ${dataDir} has an intact log of an order replica. ${rescue}Name the folder that contains order-1 or order with --data-dir, or import a backup. A store on PostgreSQL or etcd has no log there: start it, and export it without --offline.`,
   );
 }
 
@@ -94,15 +143,29 @@ async function mostUpToDate(
   for (const folder of folders) {
     const member = await readMember(folder, group, unreadable);
     if (member === undefined) continue;
-    if (member.groupId !== undefined) groupIds.set(member.groupId, folder);
+    if (member.groupId !== undefined) groupIds.set(folder, member.groupId);
     const lead = best && (member.lastLogTerm - best.lastLogTerm || member.lastLogIndex - best.lastLogIndex);
     if (lead === undefined || lead > 0) best = { ...member, folder };
   }
-  if (groupIds.size > 1)
-    throw exportError(
-      `${[...groupIds.values()].join(' and ')} belong to different stores. Move the folders of the other store away.`,
-    );
+  requireOneStore(groupIds);
   return best;
+}
+
+/** Takes the group id of each folder. An imported member that has not joined its group has a prefix of the id. */
+function requireOneStore(groupIds: ReadonlyMap<string, string>): void {
+  const ids = [...groupIds.values()];
+  const stores = new Map<string, readonly string[]>();
+  for (const [folder, id] of groupIds) {
+    const fullId = ids.find((other) => other !== id && other.startsWith(id)) ?? id;
+    stores.set(fullId, [...(stores.get(fullId) ?? []), folder]);
+  }
+  if (stores.size <= 1) return;
+  const names = [...stores.values()].map(([first, ...rest]) =>
+    rest.length > 0 ? `${first} (with ${rest.join(', ')})` : first,
+  );
+  throw exportError(
+    `${names.join(' and ')} belong to different stores, or have imported different files. Move the folders of the other store away.`,
+  );
 }
 
 async function readMember(

@@ -7,7 +7,8 @@ import { ConfigError, currencyField, engineFields, type Environment, readConfig 
 import type { ImportReport } from '../cli/moving-commands.js';
 import { LabError, messageOf } from '../lab-error.js';
 import { requireNoStore } from './bootstrap-store.js';
-import { type MovedGroup, movedGroups, readExportedCurrency, readStoreFile, type StoreFile } from './store-file.js';
+import { settingsIn } from './offline-settings.js';
+import { type MovedGroup, movedGroups, readStoreFile, type StoreFile } from './store-file.js';
 import { StoreState } from './store-state.js';
 
 /** The data folder of each group's member, as the systemd unit and the Compose file for three machines name it. */
@@ -22,7 +23,7 @@ export async function importMachine(
   { dataDir, settings }: { readonly dataDir: string; readonly settings: Environment },
 ): Promise<ImportReport> {
   const store = await readStoreFile(file);
-  const currency = await readExportedCurrency(file);
+  const { currency, isRestocking } = store.settings;
   try {
     const config = readConfig({ ...engineFields, currency: currencyField() }, settings);
     if (currency !== undefined && currency !== config.currency)
@@ -30,7 +31,12 @@ export async function importMachine(
         'invalid-command',
         `The prices in ${file} are in ${currency}, but the new store would show them as ${config.currency}. Nothing was changed. Set CURRENCY=${currency} in the file that --env names, on every machine.`,
       );
-    const products = verifiedProducts(file, store);
+    if (isRestocking === false && settingsIn(settings).isRestocking !== false)
+      throw new LabError(
+        'invalid-command',
+        `The store in ${file} had restocking off, but the new store would refill its sold-out toys. Nothing was changed. Set RESTOCK=off in the file that --env names, on every machine. You can change it after the import.`,
+      );
+    const { products } = StoreState.verified(file, store).figures;
     await mkdir(dataDir, { recursive: true });
     requireNoStore(dataDir, "Stop this machine's services, move those folders away, and import again.");
     const { storeEngine } = await import('@toystore/cluster/engine');
@@ -40,7 +46,7 @@ export async function importMachine(
       dataDir,
       orders: store.orders,
       products,
-      ...(currency && { currency }),
+      ...store.settings,
       ...(engine && { isOnServer: true }),
     };
   } catch (cause) {
@@ -49,18 +55,6 @@ export async function importMachine(
       throw new LabError('invalid-command', `${cause.message}\nCheck the file that --env names.`, { cause });
     throw new LabError('data-folder', `Nothing was imported into ${dataDir}: ${messageOf(cause)}`, { cause });
   }
-}
-
-/** Throws unless the file's states load and satisfy the store's invariants. Returns the number of toys for sale. */
-function verifiedProducts(file: string, { states, orders, hash }: StoreFile): number {
-  const state = StoreState.ofExports(states);
-  const { figures } = state;
-  const isAsExported = figures.orders === orders && figures.hash === hash;
-  const violation = isAsExported
-    ? state.firstViolation()
-    : 'Its orders differ from those that its first line describes.';
-  if (violation === undefined) return figures.products;
-  throw new LabError('invalid-command', `${file} cannot be imported: ${violation} Nothing was changed.`);
 }
 
 /** Writes the folders under a temporary name, so that no service can start on a partly written log. */

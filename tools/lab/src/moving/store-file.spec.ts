@@ -1,8 +1,9 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { lstatSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.js';
-import { type MovedGroup, readExportedCurrency, readStoreFile, writeStoreFile } from './store-file.js';
+import { type MovedGroup, readStoreFile, writeStoreFile } from './store-file.js';
 
 let folder: string;
 let file: string;
@@ -35,7 +36,7 @@ describe("the file to which lab export writes a toy store's data", () => {
     async (more, currency) => {
       await writeStoreFile(file, { ...head, ...more }, states());
 
-      expect(await readExportedCurrency(file)).toBe(currency);
+      expect((await readStoreFile(file)).settings.currency).toBe(currency);
     },
   );
 
@@ -61,6 +62,52 @@ describe("the file to which lab export writes a toy store's data", () => {
     expect(readFileSync(file)).toEqual(before);
   });
 
+  it('is written through a symbolic link, dangling or not [needs a POSIX shell]', async () => {
+    symlinkSync('target', file);
+
+    for (const orders of [2, 3]) {
+      await writeStoreFile(file, { ...head, orders }, states());
+
+      expect(await readStoreFile(join(folder, 'target'))).toMatchObject({ orders });
+    }
+  });
+
+  it('is written to and read from a named pipe [needs a POSIX shell]', async () => {
+    execFileSync('mkfifo', [file]);
+    const large = Buffer.alloc(300_000, 'x');
+
+    const [read] = await Promise.all([
+      readStoreFile(file),
+      writeStoreFile(file, head, [
+        ['orders', large],
+        ['catalog', large],
+      ]),
+    ]);
+
+    expect([large.equals(read.states.catalog), lstatSync(file).isFIFO()]).toEqual([true, true]);
+  });
+
+  it('is intact after concurrent writes', async () => {
+    await Promise.all([1, 22, 333].map((orders) => writeStoreFile(file, { ...head, orders }, states())));
+
+    expect([1, 22, 333]).toContain((await readStoreFile(file)).orders);
+  });
+
+  it('is not replaced by an export that cannot be read back', async () => {
+    await writeStoreFile(file, head, states());
+
+    await expect(writeStoreFile(file, head, [])).rejects.toThrow('a part of it is missing');
+
+    expect(await readStoreFile(file)).toMatchObject({ orders: 2 });
+  });
+
+  it('is read although npm run has printed its banner first', async () => {
+    await writeStoreFile(file, head, states());
+    writeFileSync(file, `\n> lab\n> node main.js export -\n\n${readFileSync(file, 'utf8')}`);
+
+    expect(await readStoreFile(file)).toMatchObject({ orders: 2 });
+  });
+
   it('is rejected if it is truncated at any position', async () => {
     await writeStoreFile(file, head, states());
     const whole = readFileSync(file);
@@ -78,6 +125,7 @@ describe("the file to which lab export writes a toy store's data", () => {
       (text: string) => text.replace('"version":1', '"version":2'),
       /has version 2.*reads version 1/,
     ],
+    ['a second export appended', (text: string) => text + text, /several exports/],
     ['the content of a CSV toy list', () => 'name,quantity,price\ntux,1,9.99\n', /not written by lab export/],
   ])('is rejected with a reason when the file has %s', async (_, change, reason) => {
     await writeStoreFile(file, head, states());

@@ -1,6 +1,9 @@
-import { createHash, type Hash } from 'node:crypto';
-import { type FileHandle, open, rename, rm } from 'node:fs/promises';
+import { createHash, type Hash, randomBytes } from 'node:crypto';
+import { open, rename, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { LabError, messageOf } from '../lab-error.js';
+import { type ExportedSettings, validSettings } from './exported-settings.js';
+import { isStream, readFrom, regularFileAt, writeThrough } from './file-target.js';
 
 /** The replication groups whose states together are the complete state of a store. */
 export const movedGroups = ['orders', 'catalog'] as const;
@@ -13,54 +16,72 @@ export interface StoreFigures {
   readonly hash: string;
 }
 
-export interface StoreFileHead extends StoreFigures {
+export interface StoreFileHead extends StoreFigures, ExportedSettings {
   readonly format: 'toystore-export';
   readonly version: 1;
   readonly exportedAt: string;
-  /** The `CURRENCY` of the exported store. Absent if it was unknown, and in the files of earlier releases. */
-  readonly currency?: string;
 }
 
 export interface StoreFile extends StoreFigures {
   readonly states: Readonly<Record<MovedGroup, Uint8Array>>;
 }
 
+export interface ImportedFile extends StoreFile {
+  readonly settings: ExportedSettings;
+}
+
+type States = AsyncIterable<readonly [MovedGroup, Uint8Array]> | Iterable<readonly [MovedGroup, Uint8Array]>;
+
 const lineBytesMax = 4096;
 const lineFeed = 10;
-/** The number of bytes in one read or write. */
-const pieceBytes = 8 * 1024 * 1024;
+/** What `npm run` prints on standard output before the output of `export -`. */
+const npmBanner = /^\n(> [^\n]*\n)+\n/;
 
 /**
  * Writes an export file. It starts with a header line in JSON. For each group follow a line with its name and length,
  * the bytes of its state and a line feed. The last line has the SHA-256 of everything before it. The file is written
- * under a temporary name and renamed once it is complete and synced, so an existing file is replaced only then.
+ * under a temporary name and renamed once it is synced and has been read back, so an existing file is replaced only
+ * then. Symbolic links are followed. A pipe, a device or `-` (standard output) is written directly.
  *
  * @param states consumed in sequence, so that only one state has to be in memory at a time
  */
-export async function writeStoreFile(
-  path: string,
-  head: StoreFileHead,
-  states: AsyncIterable<readonly [MovedGroup, Uint8Array]> | Iterable<readonly [MovedGroup, Uint8Array]>,
-): Promise<void> {
-  const unfinished = `${path}.unfinished`;
-  const file = await open(unfinished, 'w', 0o600);
+export async function writeStoreFile(path: string, head: StoreFileHead, states: States): Promise<void> {
+  const file = regularFileAt(path);
+  if (file === undefined) return writeThrough(path, encode(head, states));
+  // Concurrent exports may have the same target.
+  const unfinished = `${file}.${randomBytes(4).toString('hex')}.unfinished`;
   try {
-    const sink = new Sink(file);
-    await sink.line(head);
-    for await (const [group, bytes] of states) {
-      await sink.line({ group, bytes: bytes.length });
-      for (let at = 0; at < bytes.length; at += pieceBytes) await sink.write(bytes.subarray(at, at + pieceBytes));
-      await sink.write(Buffer.from('\n'));
-    }
-    await sink.line({ sha256: sink.digest() });
-    await file.sync();
-    await file.close();
-    await rename(unfinished, path);
+    await writeThrough(unfinished, encode(head, states), 0o600);
+    await readWith(unfinished, readStates);
+    await rename(unfinished, file);
   } catch (error) {
-    await file.close().catch(() => undefined);
     await rm(unfinished, { force: true });
     throw error;
   }
+  await syncFolder(dirname(file));
+}
+
+async function syncFolder(path: string): Promise<void> {
+  try {
+    const folder = await open(path, 'r');
+    await folder.sync().finally(() => folder.close());
+  } catch (error) {
+    // A backup folder may be write-only. Windows and some network file systems cannot sync folders.
+    if (!['EACCES', 'EPERM', 'EISDIR', 'EINVAL', 'ENOTSUP'].includes((error as NodeJS.ErrnoException).code ?? ''))
+      throw error;
+  }
+}
+
+async function* encode(head: StoreFileHead, states: States): AsyncGenerator<Uint8Array> {
+  const line = (content: object): Buffer => Buffer.from(`${JSON.stringify(content)}\n`);
+  const hash = createHash('sha256').update(line(head));
+  yield line(head);
+  for await (const [group, bytes] of states)
+    for (const chunk of [line({ group, bytes: bytes.length }), bytes, Buffer.of(lineFeed)]) {
+      hash.update(chunk);
+      yield chunk;
+    }
+  yield line({ sha256: hash.digest('hex') });
 }
 
 /**
@@ -68,32 +89,41 @@ export async function writeStoreFile(
  *
  * @throws LabError if the file is not an export file, or is incomplete or damaged
  */
-export async function readStoreFile(path: string): Promise<StoreFile> {
-  let file: FileHandle | undefined;
+export async function readStoreFile(path: string): Promise<ImportedFile> {
   try {
-    file = await open(path, 'r');
-    return await readStates(new Source(file));
+    return await readWith(path, readStates);
   } catch (cause) {
     throw new LabError('invalid-command', `${path} cannot be imported: ${messageOf(cause)}. Nothing was changed.`, {
       cause,
     });
-  } finally {
-    await file?.close();
   }
 }
 
-/** The currency in the first line of a file that `readStoreFile` has accepted. */
-export async function readExportedCurrency(path: string): Promise<string | undefined> {
-  const file = await open(path, 'r');
-  const { currency } = (await new Source(file).line().finally(() => file.close())) as { currency?: unknown };
-  return typeof currency === 'string' && /^[A-Z]{3}$/.test(currency) ? currency : undefined;
+/** Reads only the first line of an export. Resolves to undefined unless `path` is a regular file with such a line. */
+export async function findExport(path: string): Promise<Omit<ImportedFile, 'states'> | undefined> {
+  return isStream(path) ? undefined : readWith(path, readHead).catch(() => undefined);
 }
 
-async function readStates(source: Source): Promise<StoreFile> {
-  const { format, version, orders, hash } = (await source.line()) as Partial<StoreFileHead>;
+async function readWith<T>(path: string, read: (source: Source) => Promise<T>): Promise<T> {
+  const stream = readFrom(path);
+  try {
+    return await read(new Source(stream[Symbol.asyncIterator]()));
+  } finally {
+    stream.destroy();
+  }
+}
+
+async function readHead(source: Source): Promise<Omit<ImportedFile, 'states'>> {
+  await source.skip(npmBanner);
+  const { format, version, orders, hash, ...rest } = (await source.line()) as Partial<StoreFileHead>;
   if (format !== 'toystore-export') throw new Error('it was not written by lab export');
   if (version !== 1 || typeof orders !== 'number' || typeof hash !== 'string')
     throw new Error(`it has version ${String(version)}, and this release reads version 1`);
+  return { orders, hash, settings: validSettings(rest) };
+}
+
+async function readStates(source: Source): Promise<ImportedFile> {
+  const head = await readHead(source);
   const states: Partial<Record<MovedGroup, Uint8Array>> = {};
   for (;;) {
     const digest = source.digest();
@@ -109,42 +139,45 @@ async function readStates(source: Source): Promise<StoreFile> {
   }
   const { orders: orderState, catalog } = states;
   if (orderState === undefined || catalog === undefined) throw new Error('a part of it is missing');
-  return { orders, hash, states: { orders: orderState, catalog } };
+  // Importing only the first export would silently drop the orders of the later ones.
+  if ((await source.peek()).includes('"format":"toystore-export"'))
+    throw new Error(
+      'several exports were appended to it. Copy the last one, from its line with "toystore-export", to a new file',
+    );
+  return { ...head, states: { orders: orderState, catalog } };
 }
 
-class Sink {
-  private readonly hash: Hash = createHash('sha256');
-
-  constructor(private readonly file: FileHandle) {}
-
-  line(content: object): Promise<void> {
-    return this.write(Buffer.from(`${JSON.stringify(content)}\n`));
-  }
-
-  async write(bytes: Uint8Array): Promise<void> {
-    this.hash.update(bytes);
-    await this.file.writeFile(bytes);
-  }
-
-  digest(): string {
-    return this.hash.copy().digest('hex');
-  }
-}
-
+/** Reads a stream from start to end, and hashes what it returns. */
 class Source {
   private readonly hash: Hash = createHash('sha256');
-  private position = 0;
+  private buffered: Buffer = Buffer.alloc(0);
 
-  constructor(private readonly file: FileHandle) {}
+  constructor(private readonly chunks: AsyncIterator<Buffer>) {}
+
+  /** Returns the next `length` bytes, or fewer at the end, without consuming them. */
+  async peek(length = lineBytesMax): Promise<Buffer> {
+    const chunks = [this.buffered];
+    for (let bytes = this.buffered.length; bytes < length;) {
+      const next = await this.chunks.next();
+      if (next.done) break;
+      chunks.push(next.value);
+      bytes += next.value.length;
+    }
+    if (chunks.length > 1) this.buffered = Buffer.concat(chunks);
+    return this.buffered.subarray(0, length);
+  }
+
+  async skip(prefix: RegExp): Promise<void> {
+    const [found = ''] = prefix.exec((await this.peek()).toString('latin1')) ?? [];
+    this.buffered = this.buffered.subarray(found.length);
+  }
 
   async line(): Promise<object> {
-    const ahead = Buffer.alloc(lineBytesMax);
-    const { bytesRead } = await this.file.read(ahead, 0, lineBytesMax, this.position);
-    const length = ahead.subarray(0, bytesRead).indexOf(lineFeed) + 1;
+    const ahead = await this.peek();
+    const length = ahead.indexOf(lineFeed) + 1;
     if (length === 0)
-      throw new Error(bytesRead < lineBytesMax ? 'it is truncated' : 'it was not written by lab export');
-    const text = ahead.toString('utf8', 0, length);
-    this.passed(ahead.subarray(0, length));
+      throw new Error(ahead.length < lineBytesMax ? 'it is truncated' : 'it was not written by lab export');
+    const text = (await this.bytes(length)).toString('utf8');
     try {
       const content: unknown = JSON.parse(text);
       if (typeof content === 'object' && content !== null) return content;
@@ -154,24 +187,15 @@ class Source {
     throw new Error('it was not written by lab export');
   }
 
-  async bytes(length: number): Promise<Uint8Array> {
-    const { size } = await this.file.stat();
-    if (this.position + length > size) throw new Error('it is truncated');
-    const all = Buffer.alloc(length);
-    for (let at = 0; at < length;) {
-      const { bytesRead } = await this.file.read(all, at, Math.min(pieceBytes, length - at), this.position);
-      if (bytesRead === 0) throw new Error('it is truncated');
-      this.passed(all.subarray(at, (at += bytesRead)));
-    }
-    return all;
+  async bytes(length: number): Promise<Buffer> {
+    const bytes = await this.peek(length);
+    if (bytes.length !== length) throw new Error('it is truncated');
+    this.buffered = this.buffered.subarray(length);
+    this.hash.update(bytes);
+    return bytes;
   }
 
   digest(): string {
     return this.hash.copy().digest('hex');
-  }
-
-  private passed(bytes: Uint8Array): void {
-    this.hash.update(bytes);
-    this.position += bytes.length;
   }
 }

@@ -3,8 +3,10 @@ import { OfflineGroup } from '@quorumkit/leader/internal';
 import { type StockCommand, StockStateMachine } from '@toystore/domain/catalog';
 import { type OrderCommand, OrderStateMachine } from '@toystore/domain/order';
 import { reconcile, type Reconciliation } from '@toystore/domain/recovery';
+import { LabError, messageOf } from '../lab-error.js';
 import { salesViolations } from '../verification/orders-are-sales.js';
 import { checkProduct, stockViolations } from '../verification/stock-conservation.js';
+import { exportError } from './export-error.js';
 import type { StoreFile } from './store-file.js';
 
 /** Loads a group's state into a new state machine. */
@@ -14,6 +16,8 @@ export interface ReconciledStore extends StoreFile {
   /** The number of toys for sale. */
   readonly products: number;
   readonly reconciliation: Reconciliation;
+  /** Whether each of the two states had sales that the other lacked. */
+  readonly hasDiverged: boolean;
 }
 
 /** The state of a whole store in this process's memory. */
@@ -35,7 +39,33 @@ export class StoreState {
     );
   }
 
-  get figures(): Omit<ReconciledStore, 'states' | 'reconciliation'> {
+  /** Reconciles the state that `load` returns. Any failure is reported as that of an export. */
+  static reconciled(load: () => StoreState): ReconciledStore {
+    try {
+      return load().reconcile();
+    } catch (cause) {
+      throw exportError(messageOf(cause), cause);
+    }
+  }
+
+  /** Throws unless the states of the export `file` load and satisfy the store's invariants. */
+  static verified(file: string, { states, orders, hash }: StoreFile): StoreState {
+    try {
+      const state = StoreState.ofExports(states);
+      const isAsExported = state.figures.orders === orders && state.figures.hash === hash;
+      const violation = isAsExported
+        ? state.firstViolation()
+        : 'Its orders differ from those that its first line describes.';
+      if (violation !== undefined) throw new Error(violation);
+      return state;
+    } catch (cause) {
+      throw new LabError('invalid-command', `${file} cannot be imported: ${messageOf(cause)} Nothing was changed.`, {
+        cause,
+      });
+    }
+  }
+
+  get figures(): Pick<ReconciledStore, 'orders' | 'hash' | 'products'> {
     const { orderCount, hash } = this.orders.ledger;
     return { orders: orderCount, hash, products: this.stock.ledger.list().length };
   }
@@ -45,10 +75,11 @@ export class StoreState {
    *
    * @throws Error if they are empty, or still violate an invariant.
    */
-  reconcile(): ReconciledStore {
+  private reconcile(): ReconciledStore {
     const { orderGroup, catalogGroup } = this;
     const [orders, stock] = [this.orders.ledger, this.stock.ledger];
     if (!stock.isLoaded && orders.orderCount === 0) throw new Error('It has no orders and no toys.');
+    const hasDiverged = this.hasDiverged();
     const reconciliation = reconcile(
       { ledger: orders, apply: (command, needs) => orderGroup.apply(command, needs) },
       { ledger: stock, apply: (command, needs) => catalogGroup.apply(command, needs) },
@@ -57,11 +88,22 @@ export class StoreState {
     if (violation !== undefined) throw new Error(violation);
     // The catalog rejects an order leader whose term is below the highest that it has seen.
     const states = { orders: orderGroup.export(stock.term), catalog: catalogGroup.export() };
-    return { ...this.figures, states, reconciliation };
+    return { ...this.figures, states, reconciliation, hasDiverged };
+  }
+
+  /** In one history, the state with more sales has sold at least as many units of each toy. */
+  private hasDiverged(): boolean {
+    const [orders, stock] = [this.orders.ledger, this.stock.ledger];
+    const lead = orders.orderCount - stock.soldDebits;
+    if (lead === 0) return orders.soldDigest !== stock.soldDigest;
+    const surplus = new Map(orders.soldByProduct().map(({ name, quantity }) => [name, quantity]));
+    for (const { name, sold } of [...stock.list(), ...stock.listRemoved()])
+      surplus.set(name, (surplus.get(name) ?? 0) - sold);
+    return [...surplus.values()].some((units) => units * lead < 0);
   }
 
   /** Runs the checks of `verify` that need no running store. Returns the first violation, or undefined if all hold. */
-  firstViolation(): string | undefined {
+  private firstViolation(): string | undefined {
     const [orders, stock] = [this.orders.ledger, this.stock.ledger];
     if (orders.recomputeHash() !== orders.hash) return 'The orders do not match their hash.';
     const products = [...stock.list(), ...stock.listRemoved().map((product) => ({ ...product, removed: true }))];

@@ -1,0 +1,36 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { currencyField, durationMs, type Environment, flag, integer } from '@toystore/service';
+import { type ExportedSettings, validSettings } from './exported-settings.js';
+
+const fileName = 'last-settings.json';
+const fields = {
+  currency: currencyField(),
+  isRestocking: flag('RESTOCK', { default: true }),
+  restockLevel: integer('RESTOCK_LEVEL', { min: 1, max: Number.MAX_SAFE_INTEGER }),
+  restockIntervalMs: durationMs('RESTOCK_INTERVAL_MS', { minMs: 1, maxMs: Number.MAX_SAFE_INTEGER }),
+};
+
+/** Returns the shop settings to which `env` gives a valid value. */
+export function settingsIn(env: Environment): ExportedSettings {
+  const entries = Object.entries(fields).flatMap(([name, field]) => {
+    const text = env[field.variable];
+    const result = text ? field.read(text) : undefined;
+    return result?.ok ? [[name, result.value] as const] : [];
+  });
+  return validSettings(Object.fromEntries(entries));
+}
+
+/** Records the shop settings of a start for `export --offline`, because the logs do not contain them. */
+export function recordSettings(dataDir: string, env: Environment): Promise<void> {
+  return writeFile(join(dataDir, fileName), `${JSON.stringify({ isRestocking: true, ...settingsIn(env) })}\n`);
+}
+
+export async function recordedSettings(dataDir: string): Promise<ExportedSettings> {
+  try {
+    return validSettings(JSON.parse(await readFile(join(dataDir, fileName), 'utf8')) as object);
+  } catch {
+    // A missing or damaged record must not prevent a recovery. The import reports that the settings are unknown.
+    return {};
+  }
+}
