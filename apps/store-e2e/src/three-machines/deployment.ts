@@ -58,10 +58,12 @@ export class Deployment {
     await rm(this.folder, { recursive: true, force: true });
   }
 
-  /** Points the host names `toys-1` to `toys-3` at these places, for all machines. */
+  /** Points the host names `toys-1` to `toys-3` at these places. As on Debian, a machine's own name is 127.0.1.1. */
   async resolveNames(places: readonly number[]): Promise<void> {
-    const lines = places.map((place, offset) => `${addressOf(place)} toys-${offset + 1}\n`);
-    await writeFile(join(this.folder, 'hosts'), `127.0.0.1 localhost\n${lines.join('')}`);
+    for (const own of [0, ...machines, spare]) {
+      const lines = places.map((place, at) => `${place === own ? '127.0.1.1' : addressOf(place)} toys-${at + 1}\n`);
+      await writeFile(join(this.folder, `hosts-${own}`), `127.0.0.1 localhost\n${lines.join('')}`);
+    }
   }
 
   /** Installs a new machine with an empty disk at `place`, with the settings of the machine at `like`. */
@@ -103,8 +105,7 @@ export class Deployment {
   }
 
   async stop(place: number, signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
-    const running = this.services.get(place)?.filter(({ exitCode, signalCode }) => (exitCode ?? signalCode) === null);
-    await Promise.all((running ?? []).map((service) => (service.kill(signal), once(service, 'exit'))));
+    await Promise.all(this.runningAt(place).map((service) => (service.kill(signal), once(service, 'exit'))));
   }
 
   /** Makes a machine vanish as in a power failure: its peers receive no reset. */
@@ -120,13 +121,17 @@ export class Deployment {
   async follow(block: string, places: readonly number[]): Promise<string> {
     let output = '';
     for (const line of namedBlock('store/deploy.md', block).split('\n'))
-      for (const place of places) {
-        const [, verb] = /^systemctl (stop|restart|enable --now)( toystore@\w+){3}$/.exec(line) ?? [];
-        if (verb === 'stop') await this.stop(place, 'SIGTERM');
-        else if (verb !== undefined) await this.start(place);
-        else output += await this.shell(place, line);
-      }
+      for (const place of places) output += await this.run(place, line);
     return output;
+  }
+
+  /** Like `shell`, but also performs `systemctl` commands. */
+  async run(place: number, line: string): Promise<string> {
+    const [, verb] = /^systemctl (stop|restart|enable --now)( toystore@\w+){3}$/.exec(line) ?? [];
+    if (verb === undefined) return this.shell(place, line);
+    if (verb === 'stop') await this.stop(place, 'SIGTERM');
+    else if (verb === 'restart' || this.runningAt(place).length === 0) await this.start(place);
+    return '';
   }
 
   /** Runs a command line of the manual on a machine. Resolves to its output, and rejects if it fails. */
@@ -143,7 +148,7 @@ export class Deployment {
   /** Starts a program on a machine, or in the namespace that connects the machines if `place` is undefined. */
   spawn(place: number | undefined, command: readonly string[], env: NodeJS.ProcessEnv = process.env): ChildProcess {
     const withHosts = ['unshare', '--mount', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"'];
-    return this.network.spawn(place, [...withHosts, join(this.folder, 'hosts'), ...command], {
+    return this.network.spawn(place, [...withHosts, join(this.folder, `hosts-${place ?? 0}`), ...command], {
       env: { PATH: process.env['PATH'], ...env },
       cwd: checkout,
     });
@@ -189,6 +194,10 @@ export class Deployment {
         ((await this.read(place, '/health/ready')) as { checks: { leader: string } })?.checks.leader === 'ready';
       await until(`the frontend of machine ${place} is ready`, isReady, 240_000);
     }
+  }
+
+  private runningAt(place: number): readonly ChildProcess[] {
+    return this.services.get(place)?.filter(({ exitCode, signalCode }) => (exitCode ?? signalCode) === null) ?? [];
   }
 
   /** Runs the lab with the settings of machine 1, which these tests never lose. */

@@ -183,8 +183,8 @@ With --offline, it also has "lastOrder", "sources":{"orders","catalog"}, "unread
 "reason"}], where the reason is lost-orders, lost-restock or lost-toy. The last four fields are
 also present if a running store could not write, and "unread" then lists members that did not respond.`,
 
-  import: `An import into an existing store is rejected. A store whose import was interrupted does not start.
-The file - is standard input.
+  import: `An import into an existing store is rejected without --replace. A store whose import was interrupted
+does not start. The file - is standard input.
 
 With --env, the command creates the folders order and catalog in --data-dir, and gives them to the
 owner of --data-dir if it runs as root. It stops if CURRENCY differs from the export's, or if only the
@@ -192,7 +192,7 @@ export has RESTOCK=off. If the file sets ENGINE, one import creates the store on
 machines, under an unused STORE_NAME.
 
 JSON output: {"dataDir","orders","products","currency","isRestocking","restockLevel",
-"restockIntervalMs","isOnServer"}`,
+"restockIntervalMs","isOnServer","replaced":{"folder","orders"}}`,
 
   verify: `JSON output: {"ok","orders","replicas","products","violations"}
 It also has "unchecked":[{"name","state"}] if some processes could not be checked.`,

@@ -16,7 +16,7 @@ async function tryImport(file: string, dataDir: string): Promise<ImportReport> {
   return { dataDir, orders, products, ...store.settings };
 }
 
-export const importStore: ImportStore = async ({ dataDir, environmentFile, engine, dryRun, ...options }) => {
+export const importStore: ImportStore = async ({ dataDir, environmentFile, engine, dryRun, replace, ...options }) => {
   if (dryRun) return tryImport(options.file, dataDir);
   if (environmentFile === undefined) {
     const importFrom = (file: string): Promise<ImportReport> =>
@@ -24,7 +24,11 @@ export const importStore: ImportStore = async ({ dataDir, environmentFile, engin
     return isStream(options.file) ? readStaged({ file: options.file, dataDir }, importFrom) : importFrom(options.file);
   }
   const { importMachine } = await import('../moving/import-machine.js');
-  return importMachine(options.file, { dataDir: resolve(dataDir), settings: readMembersFile(environmentFile) });
+  return importMachine(options.file, {
+    dataDir: resolve(dataDir),
+    settings: readMembersFile(environmentFile),
+    replace,
+  });
 };
 
 /** Imports the file into a new store, which runs only until it has been verified. */

@@ -20,6 +20,7 @@ interface ExportOptions extends ClientOptions {
 
 interface ImportOptions extends ClientOptions {
   readonly dryRun?: boolean;
+  readonly replace?: boolean;
   readonly engine?: string;
   readonly catalogs?: number;
 }
@@ -31,6 +32,8 @@ export interface ImportReport extends ExportedSettings {
   readonly products: number;
   /** True if `--env` selected a PostgreSQL or etcd server, which now has the data of all machines. */
   readonly isOnServer?: true;
+  /** Where `--replace` has moved the old members, and how many orders their CSV copy has. */
+  readonly replaced?: { readonly folder: string; readonly orders: number };
 }
 
 /**
@@ -39,6 +42,7 @@ export interface ImportReport extends ExportedSettings {
  */
 export type ImportStore = (options: {
   readonly dryRun?: boolean;
+  readonly replace?: boolean;
   readonly file: string;
   readonly dataDir: string;
   readonly environmentFile?: string;
@@ -136,14 +140,21 @@ function addImportCommand(program: Command, { importStore, print, wholeNumber }:
         'ENGINE',
       ),
     )
+    .option('--replace', "with --env: move this machine's stopped order replica and catalog into a subfolder")
     .option('--catalogs <count>', 'how many catalogs the new store has', wholeNumber)
     .option('--dry-run', 'only validate the file: load it into memory and check every invariant')
     .option('--json', 'print one JSON document on stdout')
     .action(async (file: string, options: ImportOptions, command: Command) => {
-      const { dataDir, env, engine, catalogs, dryRun = false } = options;
+      const { dataDir, env, engine, catalogs, replace, dryRun = false } = options;
+      if (replace && env === undefined)
+        throw new LabError(
+          'invalid-command',
+          '--replace needs --env. Nothing was changed. On one machine, import into a new folder.',
+        );
       if (env !== undefined && !dryRun) requireMachineOptions(command);
       const report = await importStore({
         ...(dryRun && { dryRun }),
+        ...(replace && { replace }),
         file: typedFile(file),
         dataDir,
         ...(env !== undefined && { environmentFile: typedPath(env) }),
@@ -160,7 +171,7 @@ function addImportCommand(program: Command, { importStore, print, wholeNumber }:
             : isOnServer
               ? `The server in ${env} has ${imported}, as exported; every invariant holds. Start the services on all machines, without another import.`
               : `This machine's order replica and catalog in ${dataDir} have ${imported}, as exported; every invariant holds. Import the same file on each of the other machines, and then start the services on all of them. Keep any other machine of the old store off.`;
-        return [result, ...restockLines(report), reissueWarning(orders)].join('\n');
+        return [result, ...replacedLines(report), ...restockLines(report), reissueWarning(orders)].join('\n');
       });
     });
 }
@@ -179,6 +190,12 @@ function requireMachineOptions(command: Command): void {
 
 function contents(orders: number, products: number): string {
   return `${counted(orders, 'order')} and ${counted(products, 'product')}`;
+}
+
+function replacedLines({ replaced, orders }: ImportReport): readonly string[] {
+  if (replaced === undefined) return [];
+  const loss = ` THE FILE LACKS THEIR ORDERS ${orders} TO ${replaced.orders - 1}. To keep those, export that folder with --offline, and import the result instead.`;
+  return [`The old order replica and catalog are now in ${replaced.folder}.${replaced.orders > orders ? loss : ''}`];
 }
 
 const catalogDefaults: Readonly<Record<string, number>> = { RESTOCK_LEVEL: 100, RESTOCK_INTERVAL_MS: 10_000 };

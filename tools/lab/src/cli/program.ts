@@ -1,5 +1,4 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { readFileSync } from 'node:fs';
 import { sendCommand } from '../control/control-client.js';
 import type { LabCommand } from '../control/lab-command.js';
 import type { FaultedProcess } from '../faults/process-faults.js';
@@ -12,7 +11,6 @@ import type { StatusReport } from '../observation/status-report.js';
 import { parseSignal } from '../supervision/kill-signal.js';
 import type { HealReport } from '../store/local-store.js';
 import type { NamedProcess } from '../supervision/supervisor.js';
-import { parseOrderRecords } from '../verification/acknowledged-orders.js';
 import type { VerifyReport } from '../verification/verify-report.js';
 import { idleWaitMsDefault } from '../verification/verify-store.js';
 import { asTypedHere, programName } from '../installation/store-commands.js';
@@ -25,6 +23,7 @@ import { printResult } from './output.js';
 import { cutLines, statusTable, verifyTables } from './tables.js';
 import { explanationLines } from './explanation-lines.js';
 import { addMovingCommands, type ExportOffline, type ImportStore } from './moving-commands.js';
+import { readOrders } from './order-files.js';
 import { addToysCommand } from './toys-command.js';
 import { typedPath } from './typed-path.js';
 import type { UpOptions } from './up.js';
@@ -234,14 +233,12 @@ export function labProgram(ports: ProgramPorts): Command {
   clientCommand('verify', 'wait until the store is idle and check every invariant; exit code 1 if one is violated')
     .option(
       '--orders <files...>',
-      "clients' order files, or an orders.csv: every order in them must exist, with the same cost if both sides have one",
+      "clients' order files, an orders.csv or an export: every order in them must exist, with the same cost if both sides have one",
     )
     .option('--wait <ms>', 'how long to wait for the store to become idle', wholeNumber, idleWaitMsDefault)
     .option('--allow-unchecked', 'do not fail because of replicas that are dead or paused')
     .action(async (options: ClientOptions & VerifySettings) => {
-      const acknowledged = (options.orders ?? []).flatMap((file) =>
-        parseOrderRecords(readOrderFile(typedPath(file)), file),
-      );
+      const acknowledged = (await Promise.all((options.orders ?? []).map(readOrders))).flat();
       const { wait: restWaitMs, allowUnchecked = false } = options;
       const report = (await send(options, {
         kind: 'verify',
@@ -277,14 +274,4 @@ function pairOf(a: string | undefined, b: string | undefined): { pair?: ProcessP
 function wholeNumber(text: string): number {
   if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('It must be a whole number.');
   return Number(text);
-}
-
-function readOrderFile(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch (cause) {
-    throw new LabError('invalid-command', `The order file ${file} cannot be read: ${(cause as Error).message}`, {
-      cause,
-    });
-  }
 }

@@ -35,11 +35,11 @@ export function requireNewStore(dataDir: string, storeName: string | undefined):
   requireNoStore(dataDir, 'Choose a new folder with --data-dir.');
 }
 
-/** Throws if the folder contains a store or a part of one. `advice` ends the error's message. */
-export function requireNoStore(dataDir: string, advice: string): void {
+/** Throws if the folder contains a store or a part of one that is not `ignored`. `advice` ends the error's message. */
+export function requireNoStore(dataDir: string, advice: string, ignored: readonly string[] = []): void {
   requireNoHalfImport(dataDir);
-  const there = readdirSync(dataDir).filter((name) =>
-    /^(store-name|(order|catalog)(-\d+)?|(orders|catalog)\.identity)$/.test(name),
+  const there = readdirSync(dataDir).filter(
+    (name) => !ignored.includes(name) && /^(store-name|(order|catalog)(-\d+)?|(orders|catalog)\.identity)$/.test(name),
   );
   if (there.length === 0) return;
   throw new LabError(

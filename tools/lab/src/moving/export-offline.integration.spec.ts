@@ -9,6 +9,7 @@ import { fingerprintOf, type OrderCommand, OrderStateMachine, type RecordedSale 
 import fc from 'fast-check';
 import { temporaryFolder } from '../../test/temporary-folder.js';
 import { judgeStore } from '../verification/verify-report.js';
+import { readOrders } from '../cli/order-files.js';
 import { exportOffline } from './export-offline.js';
 import { importMachine } from './import-machine.js';
 import { readStoreFile } from './store-file.js';
@@ -405,6 +406,23 @@ describe('an offline export', () => {
     await expect(importMachine(file, { dataDir: join(dataDir, 'order'), settings })).rejects.toThrow(
       'There is a store',
     );
+  });
+
+  it('replaces the members of a machine only when they are stopped, and keeps their folders', async () => {
+    const source = await folderWith(storeWithOrders(2));
+    const [file, dataDir] = [join(source, 'backup'), temporaryFolder()];
+    await exportOffline({ file, dataDir: source });
+    const replace = () => importMachine(file, { dataDir, settings: {}, replace: true });
+    await replace();
+    const running = new FileLogStore({ dataDir: join(dataDir, 'catalog'), groupName: 'catalog', onFailure() {} });
+    await running.open();
+
+    await expect(replace().finally(() => running.close())).rejects.toThrow('could still accept orders');
+    const { replaced } = await replace();
+
+    expect(readdirSync(dataDir).sort()).toEqual(['catalog', 'order', expect.stringMatching(/^replaced-/)]);
+    expect(await exportOffline({ file, dataDir: replaced?.folder ?? '' })).toMatchObject({ orders: 2 });
+    expect((await readOrders(file)).map(({ number }) => number)).toEqual([0, 1]);
   });
 
   it('is imported on a machine only with its currency, and never over existing members', async () => {

@@ -7,20 +7,26 @@ import { ConfigError, currencyField, engineFields, type Environment, readConfig 
 import type { ImportReport } from '../cli/moving-commands.js';
 import { LabError, messageOf } from '../lab-error.js';
 import { requireNoStore } from './bootstrap-store.js';
+import { lastOrderIn } from './csv-copies.js';
 import { settingsIn } from './offline-settings.js';
+import { archiveMembers, folderNames, requireSilentReplicas, requireStoppedMembers } from './replaced-members.js';
 import { type MovedGroup, movedGroups, readStoreFile, type StoreFile } from './store-file.js';
 import { StoreState } from './store-state.js';
 
-/** The data folder of each group's member, as the systemd unit and the Compose file for three machines name it. */
-const folderNames: Readonly<Record<MovedGroup, string>> = { orders: 'order', catalog: 'catalog' };
+interface MachineImport {
+  readonly dataDir: string;
+  readonly settings: Environment;
+  /** Whether the stopped members in `dataDir` are archived. Otherwise, they prevent the import. */
+  readonly replace?: boolean | undefined;
+}
 
 /**
- * Creates the order replica and the catalog of one machine from an export. It starts no process and calls no other
- * machine. If `settings` select PostgreSQL or etcd, it creates the logs of all machines on that server instead.
+ * Creates the order replica and the catalog of one machine from an export. It starts no process.
+ * If `settings` select PostgreSQL or etcd, it creates the logs of all machines on that server instead.
  */
 export async function importMachine(
   file: string,
-  { dataDir, settings }: { readonly dataDir: string; readonly settings: Environment },
+  { dataDir, settings, replace = false }: MachineImport,
 ): Promise<ImportReport> {
   const store = await readStoreFile(file);
   const { currency, isRestocking } = store.settings;
@@ -38,15 +44,22 @@ export async function importMachine(
       );
     const { products } = StoreState.verified(file, store).figures;
     await mkdir(dataDir, { recursive: true });
-    requireNoStore(dataDir, "Stop this machine's services, move those folders away, and import again.");
+    if (replace) await requireStoppedMembers(dataDir);
+    const advice = 'Check --data-dir. To replace the folders order and catalog, stop the services and add --replace.';
+    requireNoStore(dataDir, advice, replace ? Object.values(folderNames) : []);
     const { storeEngine } = await import('@toystore/cluster/engine');
     const engine = await storeEngine(config);
-    await (engine === undefined ? createFolders(store, dataDir) : createOnServer(store, engine));
+    if (engine !== undefined) {
+      if (replace) await requireSilentReplicas(settings);
+      await createOnServer(store, engine);
+    }
+    const folder = await (engine === undefined ? createFolders(store, dataDir) : archiveMembers(dataDir));
     return {
       dataDir,
       orders: store.orders,
       products,
       ...store.settings,
+      ...(folder && { replaced: { folder, orders: (await lastOrderIn(join(folder, 'order', 'orders.csv'))) + 1 } }),
       ...(engine && { isOnServer: true }),
     };
   } catch (cause) {
@@ -57,15 +70,20 @@ export async function importMachine(
   }
 }
 
-/** Writes the folders under a temporary name, so that no service can start on a partly written log. */
-async function createFolders({ states }: StoreFile, dataDir: string): Promise<void> {
+/**
+ * Writes the folders under a temporary name, so that no service can start on a partly written log. Only then does it
+ * archive the old ones, and it resolves to the archive's path.
+ */
+async function createFolders({ states }: StoreFile, dataDir: string): Promise<string | undefined> {
   const staging = await mkdtemp(join(dataDir, '.import-'));
   try {
     for (const group of movedGroups)
       await foundGroup(groupOptions(group, join(staging, folderNames[group])), states[group]);
     await adoptOwner(staging, dataDir);
+    const archive = await archiveMembers(dataDir);
     for (const name of Object.values(folderNames)) await rename(join(staging, name), join(dataDir, name));
     await nodeFileOps.syncFolder(dataDir);
+    return archive;
   } finally {
     await rm(staging, { recursive: true, force: true });
   }

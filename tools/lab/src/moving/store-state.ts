@@ -1,7 +1,7 @@
 import type { StateMachine } from '@quorumkit/leader';
 import { OfflineGroup } from '@quorumkit/leader/internal';
 import { type StockCommand, StockStateMachine } from '@toystore/domain/catalog';
-import { type OrderCommand, OrderStateMachine } from '@toystore/domain/order';
+import { type OrderCommand, OrderStateMachine, type PlacedOrder } from '@toystore/domain/order';
 import { reconcile, type Reconciliation } from '@toystore/domain/recovery';
 import { LabError, messageOf } from '../lab-error.js';
 import { salesViolations } from '../verification/orders-are-sales.js';
@@ -63,6 +63,10 @@ export class StoreState {
         cause,
       });
     }
+  }
+
+  get placedOrders(): readonly PlacedOrder[] {
+    return this.orders.ledger.ordersFrom(0, this.orders.ledger.orderCount);
   }
 
   get figures(): Pick<ReconciledStore, 'orders' | 'hash' | 'products'> {
