@@ -12,8 +12,9 @@ async function bootstrap(service: ServiceRun): Promise<void> {
     serviceAppOptions,
   );
   service.attach(app);
-  const { host, port } = app.get<CatalogConfig>(catalogConfig.KEY);
-  await service.listen(app, { host, port });
+  const { host, port, nodeId, members } = app.get<CatalogConfig>(catalogConfig.KEY);
+  const advertisedUrl = members.find(({ id }) => id === nodeId)?.url;
+  await service.listen(app, { host, port, advertisedUrl, callers: members });
   // A leader is elected only after the catalog listens, and it then loads the toy list. Wait for that, so that an
   // unusable list fails the start.
   await app.get(StockLifecycle).untilLoaded();

@@ -27,9 +27,17 @@ async function bootstrap(service: ServiceRun): Promise<void> {
   );
 
   service.attach(app);
-  const { host, port, internalHost, internalPort } = app.get<FrontendConfig>(frontendConfig.KEY);
+  const { host, port, internalHost, internalPort, callbackUrl, catalogMembers } = app.get<FrontendConfig>(
+    frontendConfig.KEY,
+  );
   // Open the internal port first, because the catalog sends invalidations to it as soon as the cache has a lease.
-  const internalUrl = await service.listen(internalApp, { host: internalHost, port: internalPort });
+  const internalUrl = await service.listen(internalApp, {
+    host: internalHost,
+    port: internalPort,
+    hostVariable: 'INTERNAL_HOST',
+    advertisedUrl: callbackUrl,
+    callers: catalogMembers,
+  });
   app.get(CacheLease).start(internalUrl);
   await service.listen(app, { host, port });
 }

@@ -11,8 +11,9 @@ async function bootstrap(service: ServiceRun): Promise<void> {
     serviceAppOptions,
   );
   service.attach(app);
-  const { host, port } = app.get<OrderConfig>(orderConfig.KEY);
-  await service.listen(app, { host, port });
+  const { host, port, nodeId, members } = app.get<OrderConfig>(orderConfig.KEY);
+  const advertisedUrl = members.find(({ id }) => id === nodeId)?.url;
+  await service.listen(app, { host, port, advertisedUrl, callers: members });
 }
 
 // Reports a failed start, and shuts the application down gracefully on SIGTERM and SIGINT.

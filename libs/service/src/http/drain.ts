@@ -1,5 +1,6 @@
 import type { Server, ServerResponse } from 'node:http';
 
+import { closeListeners } from './second-listener.js';
 import { endIdleConnections, markDraining } from './server-factory.js';
 
 const streams = new WeakMap<Server, Set<ServerResponse>>();
@@ -28,7 +29,7 @@ export async function drainServer(server: Server, graceMs: number): Promise<bool
   markDraining(server);
   if (!server.listening) return true;
   let isClean = true;
-  const closed = new Promise<void>((resolve) => server.close(() => resolve()));
+  const closed = closeListeners(server);
   endIdleConnections(server);
   for (const response of streams.get(server) ?? []) response.end();
   const sweep = setInterval(() => endIdleConnections(server), idleSweepMs);

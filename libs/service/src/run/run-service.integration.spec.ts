@@ -1,5 +1,9 @@
+import dns from 'node:dns';
+import type { Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
 import { Controller, Get, type INestApplication, Res } from '@nestjs/common';
-import { describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { FastifyReply } from 'fastify';
 
 import { ConfigError } from '../config/config-error.js';
@@ -11,6 +15,7 @@ import { CollectingSink } from '../testing/collecting-sink.js';
 import { exchangeRaw, openSocket } from '../testing/raw-http.js';
 
 import type { HangUp } from './hang-up.js';
+import { type ListenAddress, missingLoopback, requireReachable } from './listen-address.js';
 import type { ProcessPort } from './process-port.js';
 import { runService, type RunServiceOptions, type ServiceRun } from './run-service.js';
 
@@ -93,6 +98,7 @@ class SlowController {
 
 interface StartOptions {
   readonly bootstrap?: (service: ServiceRun, app: INestApplication) => void;
+  readonly address?: (server: Server) => ListenAddress;
   readonly shutdownDelayMs?: number;
   readonly options?: RunServiceOptions;
 }
@@ -109,7 +115,8 @@ async function started(more: StartOptions = {}) {
       const app = await bootService({ controllers: [SlowController] }, { kind: 'public', logger, shutdownDelayMs });
       service.attach(app);
       more.bootstrap?.(service, app);
-      port = Number(new URL(await service.listen(app, { host: '127.0.0.1', port: 0 })).port);
+      const address = more.address?.(app.getHttpServer() as Server) ?? { host: '127.0.0.1', port: 0 };
+      port = Number(new URL(await service.listen(app, address)).port);
     },
     { graceMs: 60_000, process, ...more.options },
   );
@@ -331,5 +338,69 @@ describe('runService', () => {
     });
     process.send('SIGTERM');
     await new Promise((resolve) => setImmediate(resolve));
+  });
+});
+
+describe('a machine whose own name resolves to a loopback address', () => {
+  // macOS has no second IPv4 loopback address.
+  const own = process.platform === 'darwin' ? '::1' : '127.0.1.1';
+  const hosts: Record<string, string> = { shop1: own, six: '::1', shop2: '203.0.113.77' };
+  const callers = [{ url: 'http://shop1:1' }, { url: 'http://shop2:1' }];
+  beforeEach(() => {
+    const { lookup } = dns;
+    const withHosts = (name: string, ...rest: unknown[]): unknown =>
+      Reflect.apply(lookup, dns, [hosts[name] ?? name, ...rest]);
+    jest.spyOn(dns, 'lookup').mockImplementation(withHosts as never);
+  });
+  afterEach(() => void jest.restoreAllMocks());
+
+  it('serves requests to that name, and finishes them at shutdown', async () => {
+    const { process, port } = await started({
+      address: (server) => ({
+        host: '127.0.0.1',
+        port: 0,
+        get advertisedUrl() {
+          return `http://shop1:${(server.address() as AddressInfo).port}`;
+        },
+      }),
+    });
+    await new Promise((resolve) => setImmediate(resolve));
+    const response = fetch(`http://shop1:${port}/slow`);
+    await Promise.race([gate.arrived, response]).finally(() => process.send('SIGTERM'));
+
+    await new Promise((resolve) => setImmediate(resolve));
+    await expect(fetch(`http://shop1:${port}/health/live`)).rejects.toThrow();
+    expect(process.exitCodes).toEqual([]);
+    gate.open();
+
+    expect([await (await response).json(), await process.exited]).toEqual([{ done: true }, 0]);
+  });
+
+  it.each([
+    ['http://six:1', '0.0.0.0', '::1'],
+    ['http://shop1:1', own, undefined],
+    ['http://shop1:1', '::', undefined],
+    ['http://shop1:2', '192.0.2.1', undefined],
+    ['https://shop1:1', '192.0.2.1', undefined],
+    ['http://shop2:1', '127.0.0.1', undefined],
+  ])('adds, for the URL %s and a listener on %s, the address %s', async (advertisedUrl, host, expected) => {
+    expect(await missingLoopback({ host, port: 1, advertisedUrl }, host)).toBe(expected);
+  });
+
+  it('fails the start if HOST is that name and another machine must connect', async () => {
+    const { process } = await started({ address: () => ({ host: 'shop1', port: 0, callers }) });
+
+    expect(process.exitCodes).toEqual([1]);
+    expect(process.errors.join()).toContain(
+      `HOST=shop1: it must be this machine's IP address, because shop1 resolves to ${own}`,
+    );
+  });
+
+  it.each<[string, Partial<ListenAddress>]>([
+    ['all callers are on this machine', { callers: callers.slice(0, 1) }],
+    ['a proxy forwards to the process', { advertisedUrl: 'https://shop1' }],
+    ['HOST is an IP address', { host: own }],
+  ])('accepts a loopback HOST if %s', async (_, more) => {
+    await expect(requireReachable({ host: 'shop1', port: 1, callers, ...more })).resolves.toBeUndefined();
   });
 });

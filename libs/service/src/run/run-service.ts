@@ -1,4 +1,5 @@
 import type { Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { INestApplication, NestApplicationOptions } from '@nestjs/common';
@@ -7,12 +8,14 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Readiness } from '../health/readiness.js';
 import { drainServer } from '../http/drain.js';
 import { listenerUrl } from '@toystore/contracts/settings';
+import { listenAlsoOn } from '../http/second-listener.js';
 import { markDraining } from '../http/server-factory.js';
 import { createJsonLogger, JsonLogger } from '../log/json-logger.js';
 import { BeforeShutdown, type ShutdownHook, type ShutdownStep } from '../module/before-shutdown.js';
 import { SERVICE_SETTINGS, type ServiceSettings } from '../module/service-settings.js';
 
 import type { HangUp } from './hang-up.js';
+import { type ListenAddress, missingLoopback, requireReachable } from './listen-address.js';
 import { ownProcess, type ProcessPort } from './process-port.js';
 import { runFor } from './shutdown-delay.js';
 import { isSelfExplaining } from './self-explaining.js';
@@ -66,9 +69,9 @@ export interface ServiceRun {
   afterShutdown(name: string, hook: ShutdownHook): void;
   /**
    * Starts listening, and resolves to the base URL. At shutdown the applications are drained, and then closed in
-   * reverse order.
+   * reverse order. If the host name in `advertisedUrl` resolves to a loopback address, the application listens there too.
    */
-  listen(app: NestFastifyApplication, address: { host: string; port: number }): Promise<string>;
+  listen(app: NestFastifyApplication, address: ListenAddress): Promise<string>;
   /** Starts a graceful shutdown without a signal. */
   stop(reason: string): void;
 }
@@ -156,13 +159,17 @@ class ProcessRun implements ServiceRun {
     this.after.unshift({ name, run });
   }
 
-  async listen(app: NestFastifyApplication, { host, port }: { host: string; port: number }): Promise<string> {
+  async listen(app: NestFastifyApplication, address: ListenAddress): Promise<string> {
+    const { host, port } = address;
+    await requireReachable(address);
     this.apps.unshift(app);
     await app.listen(port, host);
     const bound = (app.getHttpServer() as Server).address();
     const actual = typeof bound === 'object' && bound !== null ? bound.port : port;
     const url = listenerUrl(host, actual);
     this.logger.write('info', 'listening', { url });
+    // The start does not wait for this, because a silent name server would delay it by seconds.
+    void this.listenOnLoopback(app.getHttpServer() as Server, { ...address, port: actual });
     return url;
   }
 
@@ -204,6 +211,20 @@ class ProcessRun implements ServiceRun {
     if (isSelfExplaining(error)) this.process.writeError(`${error.message}\n`);
     else this.logger.write('error', 'the service could not start', { failure: error });
     this.exit(exitCodes.notStarted);
+  }
+
+  private async listenOnLoopback(server: Server, address: ListenAddress): Promise<void> {
+    const { advertisedUrl, port } = address;
+    try {
+      const host = await missingLoopback(address, (server.address() as AddressInfo).address);
+      if (host === undefined || !server.listening) return;
+      await listenAlsoOn(server, host);
+      this.logger.write('info', 'also listening on loopback', { url: listenerUrl(host, port), advertisedUrl });
+    } catch (failure) {
+      // The start continues, because the port's owner may be a proxy that forwards to this process.
+      const message = `${advertisedUrl} resolves to a loopback address on which this process cannot listen, so processes on this machine may not reach it. Free that port, or give the name this machine's IP address in /etc/hosts.`;
+      this.logger.write('warn', message, { failure });
+    }
   }
 
   private async shutDown(reason: string): Promise<void> {
