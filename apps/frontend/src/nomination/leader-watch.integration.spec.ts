@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { ScheduleModule, SchedulerRegistry } from '@nestjs/schedule';
 import { Test } from '@nestjs/testing';
 import { type Leader, LeaderDirectory } from '@quorumkit/leader';
@@ -12,7 +12,8 @@ const leader: Leader = { id: 'order-3', url: 'http://order-3', term: 7 };
 async function watch({
   heartbeatIntervalMs = 60_000,
   checkLeader = async () => undefined,
-}: { heartbeatIntervalMs?: number; checkLeader?: () => Promise<void> } = {}) {
+  survey = () => [],
+}: { heartbeatIntervalMs?: number; survey?: () => readonly object[]; checkLeader?: () => Promise<void> } = {}) {
   const lines: string[] = [];
   const logger = createJsonLogger({
     level: 'info',
@@ -26,6 +27,7 @@ async function watch({
     close: async () => void did.push('close'),
     leader$: () => known,
     checkLeader,
+    survey: async () => survey(),
   };
   const application = await Test.createTestingModule({
     imports: [ScheduleModule.forRoot()],
@@ -107,5 +109,41 @@ describe('LeaderWatch (tracks the leader of the order replicas for the frontend)
       { message: 'leader unknown' },
     ]);
     await application.close();
+  });
+});
+
+describe('the readiness of a frontend without an order leader', () => {
+  afterEach(() => void jest.restoreAllMocks());
+
+  const replica = (id: string, status: object = {}): object => ({
+    member: { id },
+    reply: { kind: 'status', status: { leader: 'order-3', term: 7, leaderContactAgeMs: 20, ...status } },
+  });
+  const refusing = { member: { id: 'order-3' }, reply: { kind: 'gone', why: 'ECONNREFUSED' } };
+
+  it.each<[boolean, string, (now: number) => readonly object[]]>([
+    [false, 'the replicas follow a leader that it cannot reach', () => [replica('order-1'), refusing]],
+    [false, 'it rejects a working leader', () => [replica('order-3', { inOffice: true })]],
+    [true, 'the leader has died', (now) => [replica('order-1', { leaderContactAgeMs: now }), refusing]],
+    [true, 'one election follows another', (now) => [replica('order-1', { term: now }), refusing]],
+    [true, 'the leader is not serving yet', () => [replica('order-1'), replica('order-3', { inOffice: false })]],
+    [true, 'no replica responds', () => [refusing]],
+  ])('is %s after three heartbeats if %s', async (expected, _, repliesAt) => {
+    let now = 0;
+    const { application, known, leaderWatch } = await watch({ survey: () => repliesAt(now) });
+    jest.spyOn(performance, 'now').mockImplementation(() => now);
+    const isReady = async (): Promise<boolean> => (await application.get(Readiness).report()).ready;
+    const seen: boolean[] = [];
+
+    for (now of [0, 3000, 6000]) {
+      await leaderWatch.heartbeat();
+      seen.push(await isReady());
+    }
+    known.next(leader);
+    known.next(undefined);
+    seen.push(await isReady());
+    await application.close();
+
+    expect(seen).toEqual([true, true, expected, true]);
   });
 });

@@ -5,6 +5,7 @@ import { JsonLogger, Readiness } from '@toystore/service';
 import type { Subscription } from 'rxjs';
 import { type FrontendConfig, frontendConfig, heartbeatIntervalMsDefault } from '../config/frontend.config.js';
 import { leaderReadiness } from './leader-readiness.js';
+import { findMissedLeader, type MissedLeader } from './missed-leader.js';
 
 export const heartbeatName = 'leader-heartbeat';
 
@@ -16,6 +17,7 @@ export const heartbeatName = 'leader-heartbeat';
 export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdown {
   /** The leader that a majority follows, as of the last heartbeat or failed call; undefined while there is none. */
   leader: Leader | undefined;
+  missedLeader: MissedLeader | undefined;
   /** Whether a leader was ever found. The frontend stays ready after losing it, as requests wait for the next one. */
   hasFoundLeader = false;
   /** Before the first heartbeat, a missing leader may only mean that discovery has not finished. */
@@ -35,6 +37,7 @@ export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdow
     this.readiness.register('leader', () => leaderReadiness(this));
     this.changes = this.directory.leader$().subscribe((leader) => {
       this.leader = leader;
+      this.missedLeader = undefined;
       if (leader) this.hasFoundLeader = true;
       this.logger.write('info', leader ? 'leader known' : 'leader unknown', { leader: leader?.id, term: leader?.term });
     });
@@ -63,6 +66,16 @@ export class LeaderWatch implements OnApplicationBootstrap, OnApplicationShutdow
     if (this.beating) return;
     this.beating = true;
     await this.directory.checkLeader();
+    if (this.leader === undefined) await this.lookForMissedLeader();
     this.beating = false;
+  }
+
+  private async lookForMissedLeader(): Promise<void> {
+    const reports = await this.directory.survey();
+    const missed = findMissedLeader(reports, this.missedLeader, performance.now());
+    // The cause contains internal addresses, so it stays out of the public readiness report.
+    if (missed?.isConfirmed && !this.missedLeader?.isConfirmed)
+      this.logger.write('warn', 'this frontend cannot use the order leader', { leader: missed.id, why: missed.why });
+    this.missedLeader = missed;
   }
 }
