@@ -37,7 +37,7 @@ export class OrdersHealth implements OnModuleInit {
   private checkSales(): ReadinessResult {
     const { sales } = this.leadership;
     return sales?.isOpen === false
-      ? { ready: true, lacks: 'it leads, and has no session with the catalog' }
+      ? { ready: true, lacks: sales.mismatch ?? 'it leads, and has no session with the catalog' }
       : { ready: true };
   }
 }

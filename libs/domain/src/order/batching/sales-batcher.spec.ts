@@ -29,6 +29,18 @@ describe('SalesBatcher, with which the order service’s leader sends orders to 
     ]);
   });
 
+  it('sells nothing through a catalog that lacks recorded sales, and names the cause', async () => {
+    await shop(group, orderOf('a'));
+    const older = new FakeCatalog({ tux: 10 });
+    jest.spyOn(catalog.transport, 'request').mockImplementation((call) => older.transport.request(call));
+
+    await group.elect(two);
+
+    expect(await two.place(orderOf('b'))).toMatchObject({ kind: 'unavailable' });
+    expect(two.service.leadership.sales?.mismatch).toContain('lacks the last 1 of the recorded sales');
+    expect(older.stock.get('tux')).toBe(10);
+  });
+
   it('looks up a new idempotency key only once in each spelling (quoted and unquoted), because lookups are expensive', async () => {
     const lookup = jest.spyOn(one.machine.ledger, 'lookup');
 

@@ -37,6 +37,8 @@ const holdPollMs = 2;
  *    order is accepted.
  */
 export class SalesBatcher {
+  /** Why the catalog's data does not fit the order log, if the last handshake has found that. */
+  mismatch: string | undefined;
   private readonly pending = new PendingOrders();
   private readonly spans = new BatchSpans(this.pending);
   private readonly work = new Condition();
@@ -188,6 +190,13 @@ export class SalesBatcher {
     if (ledger.salesThrough === undefined)
       await this.term.commit({ kind: 'sales', first, sales: [] }, 'The first sales', { needs: logVersionMin });
     if (this.term.isOver) return;
+    // Such a catalog would reuse sale numbers, so it would deduct stock for sales that the order log then ignores.
+    const lacking = (ledger.salesThrough ?? 0) - (first + open.length - 1);
+    this.mismatch =
+      lacking > 0
+        ? `the catalog lacks the last ${lacking} of the recorded sales, so it has lost data or is from an older backup: restore the whole store from one export`
+        : undefined;
+    if (this.mismatch !== undefined) throw new Error(this.mismatch);
     this.pending.takeOver({ first, items: open }, ledger.salesThrough ?? 0);
     this.session = till;
     this.opening.notify();
