@@ -294,6 +294,7 @@ export class HostedGroup {
       history: this.replica?.history ?? 'unknown',
       beganWith: this.replica?.beganWith ?? [],
       groupId: this.peerIdentities?.own.isSettled === true ? (this.peerIdentities.own.id ?? null) : null,
+      ...(this.peerIdentities?.own.origin !== undefined && { origin: this.peerIdentities.own.origin }),
       sharesLog: this.traits.server !== undefined,
       digest: this.replica?.state.digest() ?? null,
       commands: this.commands,

@@ -52,6 +52,8 @@ export interface ReplicaStatus {
    * `<group>.identity` in the data directory.
    */
   readonly groupId: string | null;
+  /** @internal Identifies the export from which this member's log was created, even before the group has an id. */
+  readonly origin?: string;
   /**
    * Whether PostgreSQL or etcd stores the log. If so, that server determines the leader, and no majority of the members
    * has to be running.
