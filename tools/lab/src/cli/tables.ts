@@ -3,9 +3,10 @@ import Table from 'cli-table3';
 import { counted } from '../counted.js';
 import type { CutReport } from '../network/fault-network.js';
 import { lostFilesLines } from '../observation/lost-files.js';
+import { otherStoreLines } from '../observation/other-stores.js';
 import { rejectionLines, unreachableLines } from '../observation/rejection.js';
 import { differenceLines } from '../observation/shop-settings.js';
-import { entriesBehind, isOfOtherStore, type StatusReport } from '../observation/status-report.js';
+import { entriesBehind, type StatusReport } from '../observation/status-report.js';
 import type { VerifyReport } from '../verification/verify-report.js';
 
 /** The newest version of the replicated log's entry format that release 0.1.2 can apply. */
@@ -56,12 +57,7 @@ export function statusTable(report: StatusReport): string {
     ...(hasEarlierRelease ? rollbackLines(services) : []),
     ...rejectionLines(services),
     ...unreachableLines(services),
-    ...services
-      .filter((service) => isOfOtherStore(service, services))
-      .map(
-        ({ name }) =>
-          `${name} belongs to another store. If it is from before an import, turn it off or rebuild it (docs/store/runbook.md#rebuild-a-member).`,
-      ),
+    ...otherStoreLines(services),
     ...(report.frontends?.length === 0 ? ['No frontend is known to the catalog.'] : []),
     ...(hosts === undefined ? [] : [`No frontend is known on ${hosts.join(', ')}.`]),
     ...differenceLines(differences),

@@ -1,12 +1,14 @@
 import { lookup } from 'node:dns/promises';
-import { type KnownFrontend, publicRoutes, type SettingsAudit } from '@toystore/contracts';
+import { isIP } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import { type KnownFrontend, type SettingsAudit } from '@toystore/contracts';
 import { listenerUrl } from '@toystore/contracts/settings';
 import type { ServiceSpec } from '../topology/store-topology.js';
-import { type ServicePeer, ServicePeers, type TransportFactory } from './service-peers.js';
+import { queryFailedChecks } from './failed-checks.js';
+import { frontendCondition } from './frontend-availability.js';
+import { ServicePeers, type TransportFactory } from './service-peers.js';
 import { querySettings, type ReportedSettings } from './shop-settings.js';
 import { type ServiceStatus, type StatusReport, unobserved } from './status-report.js';
-
-const deadlineMs = 2_000;
 
 export interface FoundFrontends {
   /** Undefined if no catalog could list the frontends. */
@@ -36,10 +38,18 @@ export async function findFrontends(
   const peers = new ServicePeers(specs, open);
   try {
     const all = specs.map(({ name }) => peers.peer(name));
-    const [settings, isLive] = await Promise.all([querySettings(all), Promise.all(all.map(responds))]);
+    const [settings, checks] = await Promise.all([querySettings(all), Promise.all(all.map(queryFailedChecks))]);
     const frontends = specs.map(({ name, url }, offset): ServiceStatus => {
-      const state = isLive[offset] === true ? 'running' : 'silent';
-      return { name, kind: 'frontend', pid: null, state, url: publicUrlOf(url, settings.get(name)), ...unobserved };
+      const state = checks[offset] === undefined ? 'silent' : 'running';
+      return {
+        name,
+        kind: 'frontend',
+        pid: null,
+        state,
+        url: publicUrlOf(url, settings.get(name)),
+        ...unobserved,
+        ...frontendCondition(checks[offset]),
+      };
     });
     return { frontends, settings };
   } finally {
@@ -74,7 +84,12 @@ function hostsOf(services: readonly ServiceStatus[]): Promise<readonly Host[]> {
   return Promise.all(
     [...names].map(async (name) => {
       const resolved = await lookup(name, { all: true }).catch(() => []);
-      return { name, addresses: [name, ...resolved.map(({ address }) => address)] };
+      const addresses = resolved.map(({ address }) => address);
+      // A machine may resolve its own name to a loopback address, while its frontend listens on another.
+      const isOwnName =
+        isIP(name) === 0 && addresses.some((address) => address === '::1' || address.startsWith('127.'));
+      const own = isOwnName ? Object.values(networkInterfaces()).flatMap((each) => each ?? []) : [];
+      return { name, addresses: [name, ...addresses, ...own.map(({ address }) => address)] };
     }),
   );
 }
@@ -91,11 +106,4 @@ function publicUrlOf(internalUrl: string, { host, port }: Partial<SettingsAudit>
 
 function specOf({ id, url }: KnownFrontend): ServiceSpec {
   return { name: id, kind: 'frontend', nodeId: id, url, internalUrl: url, entry: '', dataDir: '', env: {} };
-}
-
-function responds({ transport }: ServicePeer): Promise<boolean> {
-  return transport.request({ method: 'GET', path: publicRoutes.live, deadlineMs }).then(
-    ({ status }) => status === 200,
-    () => false,
-  );
 }

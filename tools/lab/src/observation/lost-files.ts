@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { publicRoutes } from '@toystore/contracts';
+import { queryFailedChecks } from './failed-checks.js';
 import type { ServicePeer } from './service-peers.js';
 import type { ServiceStatus } from './status-report.js';
 
@@ -74,13 +74,6 @@ export function watchLostFiles(store: WatchedStore, report: (message: string) =>
 }
 
 /** Queries whether a process has lost the files of its log. Resolves to false if it does not respond. */
-export async function lacksFiles({ transport }: ServicePeer): Promise<boolean> {
-  try {
-    const { body } = await transport.request({ method: 'GET', path: publicRoutes.ready, deadlineMs: watchIntervalMs });
-    const { checks } = JSON.parse(body.toString('utf8')) as { readonly checks: { readonly files?: string } };
-    return (checks.files ?? 'ready') !== 'ready';
-  } catch {
-    // The callers report an unresponsive process in other ways.
-    return false;
-  }
+export async function lacksFiles(peer: ServicePeer): Promise<boolean> {
+  return (await queryFailedChecks(peer))?.['files'] !== undefined;
 }

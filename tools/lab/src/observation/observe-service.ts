@@ -58,7 +58,7 @@ async function observeReplica(peer: ServicePeer): Promise<Observation> {
   ]);
   if (response?.kind !== 'audit') return { ...unobserved, ...status };
   const { role, term, lastLogIndex, commitIndex, appliedIndex, orders, hash } = response.audit;
-  const { obstacle = null, logVersion = null, storage, groupId, roundTripsMs } = status;
+  const { obstacle = null, logVersion = null, storage, groupId, origin, sharesLog, roundTripsMs } = status;
   return {
     role,
     term,
@@ -71,6 +71,8 @@ async function observeReplica(peer: ServicePeer): Promise<Observation> {
     obstacle,
     ...(storage && { storage }),
     ...(groupId && { groupId }),
+    ...(origin && { origin }),
+    ...(sharesLog && { sharesLog }),
     ...(roundTripsMs && { roundTripsMs }),
   };
 }
@@ -95,7 +97,7 @@ export async function leaderStatus(
   const fields = JSON.parse(body.toString('utf8')) as Record<string, unknown>;
   const number = (name: string): number | null => (typeof fields[name] === 'number' ? fields[name] : null);
   const text = (name: string): string | null => (typeof fields[name] === 'string' ? fields[name] : null);
-  const [storage, groupId] = [text('storage'), text('groupId')];
+  const [storage, groupId, origin] = [text('storage'), text('groupId'), text('origin')];
   const roundTripsMs = fields['roundTripsMs'] as Observation['roundTripsMs'];
   return {
     role: text('role'),
@@ -108,6 +110,8 @@ export async function leaderStatus(
     obstacle: (fields['obstacle'] as { readonly why: string } | null | undefined)?.why ?? null,
     ...((storage === 'full' || storage === 'missing') && { storage }),
     ...(groupId !== null && { groupId }),
+    ...(groupId === null && origin !== null && { origin }),
+    ...(fields['sharesLog'] === true && { sharesLog: true }),
     ...(roundTripsMs && { roundTripsMs }),
   };
 }

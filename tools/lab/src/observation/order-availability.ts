@@ -1,5 +1,6 @@
 import { messageOf } from '../lab-error.js';
 import type { ServiceKind } from '../topology/store-topology.js';
+import { describeChecks, queryFailedChecks } from './failed-checks.js';
 import { blockingMembers } from './lost-files.js';
 import type { ServicePeer } from './service-peers.js';
 import { isUnknown, type StatusReport } from './status-report.js';
@@ -11,8 +12,8 @@ type Finding = Pick<StatusReport, 'ordersRefused' | 'ordersUnknown'>;
 
 /**
  * Adds to the report the reason why no order can be placed, or why that cannot be determined. An order needs a leading
- * order replica that reaches a leading catalog. A process that the lab cannot query may be one of those leaders, so it
- * is no evidence of an outage. Never rejects.
+ * order replica that reaches a leading catalog, and both must pass all of their own readiness checks. A process that
+ * the lab cannot query may be one of those leaders, so it is no evidence of an outage. Never rejects.
  */
 export async function withOrderAvailability(
   report: StatusReport,
@@ -25,9 +26,22 @@ export async function withOrderAvailability(
   const ofOrders = leader === null ? withoutLeader('order', report) : {};
   const ofCatalogs = catalogLeader === null ? withoutLeader('catalog', report) : {};
   const outage = [ofOrders, ofCatalogs].find(({ ordersRefused }) => ordersRefused !== undefined);
-  // Prefer the order leader's own report, because it may reach a catalog that this supervisor cannot reach.
-  const finding = outage ?? (leader === null ? ofOrders : ((await fitnessOf(peer(leader))) ?? ofCatalogs));
+  if (outage !== undefined || leader === null) return { ...report, ...(outage ?? ofOrders) };
+  const findings = await Promise.all([
+    // Prefer the order leader's own report, because it may reach a catalog that this supervisor cannot reach.
+    fitnessOf(peer(leader)).then((fitness) => fitness ?? ofCatalogs),
+    ...[catalogLeader ?? [], leader].flat().map((name) => checksOf(peer(name))),
+  ]);
+  const finding =
+    findings.find(({ ordersRefused }) => ordersRefused) ?? findings.find(({ ordersUnknown }) => ordersUnknown);
   return { ...report, ...finding };
+}
+
+async function checksOf(leader: ServicePeer): Promise<Finding> {
+  const checks = await queryFailedChecks(leader);
+  if (checks === undefined) return { ordersUnknown: `${leader.spec.name} stopped responding` };
+  const problems = describeChecks(checks);
+  return problems === null ? {} : { ordersRefused: `${leader.spec.name} cannot sell (${problems})` };
 }
 
 function withoutLeader(kind: ServiceKind, { services }: StatusReport): Finding {

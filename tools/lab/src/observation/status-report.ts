@@ -15,12 +15,18 @@ export interface Observation {
   readonly hash: string | null;
   /** The version of the log's entry format that a release must support to read this process's replicated log. */
   readonly logVersion: number | null;
-  /** The reason why the process cannot accept writes. */
+  /** The reason why the process cannot accept writes, or the readiness checks that a frontend fails. */
   readonly obstacle: string | null;
   /** Present while the process cannot write its log, because its disk is full or the log's files are gone. */
   readonly storage?: 'full' | 'missing';
   /** The id of the process's group, once the process has learned it. */
   readonly groupId?: string;
+  /** Identifies the backup that the process has imported, until it learns its `groupId`, which starts with this. */
+  readonly origin?: string;
+  /** Present if PostgreSQL or etcd stores the process's log. */
+  readonly sharesLog?: true;
+  /** Whether a frontend has an order leader to which it can send orders. Absent if it has not responded. */
+  readonly reachesLeader?: boolean;
   /** On a leader, the round-trip time of its heartbeats to each follower, in ms. */
   readonly roundTripsMs?: Readonly<Record<string, number>>;
   /** Present when the process is reachable but rejects the lab's requests. */
@@ -106,14 +112,30 @@ export function isUnknown({ state, rejection }: ServiceStatus): boolean {
   return state === 'silent' || rejection !== undefined;
 }
 
+/** Returns as much of its group's id as a process knows. */
+export function reportedGroup({ groupId, origin }: ServiceStatus): string | undefined {
+  return groupId ?? origin;
+}
+
+/** Whether both processes report a group, and it may be the same one. */
+export function isSameGroup(a: ServiceStatus, b: ServiceStatus): boolean {
+  if (a.origin !== undefined) return reportedGroup(b)?.startsWith(a.origin) === true;
+  return b.origin === undefined ? a.groupId !== undefined && a.groupId === b.groupId : isSameGroup(b, a);
+}
+
 /**
- * Whether more processes of the same kind report another group id. Such a process is from the store that was there
- * before an import, or has a wrong address.
+ * Whether more processes of the same kind report another group. Such a process has imported another backup, is from the
+ * store that was there before an import, or has a wrong address or `STORE_NAME`.
  */
-export function isOfOtherStore({ kind, groupId }: ServiceStatus, all: readonly ServiceStatus[]): boolean {
-  const ids = all.flatMap((other) => (other.kind === kind && other.groupId) || []);
-  const countOf = (id: string): number => ids.filter((each) => each === id).length;
-  return groupId !== undefined && ids.some((id) => countOf(id) > countOf(groupId));
+export function isOfOtherStore(service: ServiceStatus, all: readonly ServiceStatus[]): boolean {
+  const members = all.filter(({ kind }) => kind === service.kind);
+  if (reportedGroup(service) === undefined) {
+    // Earlier releases report no origin. Their member of another import has data, but never finds the group's leader.
+    const isLeftOut = service.role === 'preCandidate' && (service.commitIndex ?? 0) > 0;
+    return isLeftOut && members.some(({ role, groupId }) => role === 'leader' && groupId?.startsWith('import-'));
+  }
+  const sizeOf = (member: ServiceStatus): number => members.filter((other) => isSameGroup(member, other)).length;
+  return members.some((other) => !isSameGroup(service, other) && sizeOf(other) > sizeOf(service));
 }
 
 /**
@@ -141,7 +163,7 @@ function leadingCatalogOf(rows: readonly ServiceStatus[]): string | null {
 function leaderOf(rows: readonly ServiceStatus[], kind: ServiceKind): string | null {
   let leader: ServiceStatus | undefined;
   for (const row of rows) {
-    if (row.kind !== kind || row.state !== 'running' || row.role !== 'leader') continue;
+    if (row.kind !== kind || row.state !== 'running' || row.role !== 'leader' || isOfOtherStore(row, rows)) continue;
     if (leader === undefined || (row.term ?? 0) > (leader.term ?? 0)) leader = row;
   }
   return leader?.name ?? null;

@@ -17,6 +17,7 @@ import { correctToy } from '../corrections/correct-toy.js';
 import { LabError } from '../lab-error.js';
 import { type ExportReport, exportRunningStore } from '../moving/export-store.js';
 import { findFrontends, type FoundFrontends, hostsWithoutFrontend } from '../observation/find-frontends.js';
+import { withFrontendAvailability } from '../observation/frontend-availability.js';
 import { observeService } from '../observation/observe-service.js';
 import {
   type ServicePeer,
@@ -147,12 +148,12 @@ class MemberStore {
       this.survey(status),
     ]);
     const hosts = await hostsWithoutFrontend(status.services, frontends ?? []);
-    return {
+    return withFrontendAvailability({
       ...report,
       ...(frontends && { frontends }),
       ...(hosts.length > 0 && { hostsWithoutFrontend: hosts }),
       ...findDifferences(settings),
-    };
+    });
   }
 
   /** The currency of the running processes. It is undefined if their release does not report it. */

@@ -4,6 +4,8 @@ import { LabError } from '../lab-error.js';
 import { type ExportReport, exportRunningStore } from '../moving/export-store.js';
 import type { Cut } from '../network/link-table.js';
 import { explainAt, requireProductName, type ExplainReport } from '../observation/explain-product.js';
+import { queryFailedChecks } from '../observation/failed-checks.js';
+import { frontendCondition, withFrontendAvailability } from '../observation/frontend-availability.js';
 import { observeService } from '../observation/observe-service.js';
 import type { ServicePeers } from '../observation/service-peers.js';
 import { findDifferences, querySettings } from '../observation/shop-settings.js';
@@ -57,7 +59,14 @@ export abstract class RunningStore {
       this.status().then((status) => withFindings(status, (name) => this.peers.peer(name))),
       querySettings(configured.map(({ name }) => this.peers.peer(name))),
     ]);
-    return { ...report, ...findDifferences(settings) };
+    const services = await Promise.all(
+      report.services.map(async (row) =>
+        row.kind === 'frontend' && row.state === 'running'
+          ? { ...row, ...frontendCondition(await queryFailedChecks(this.peers.peer(row.name))) }
+          : row,
+      ),
+    );
+    return withFrontendAvailability({ ...report, services, ...findDifferences(settings) });
   }
 
   /**
