@@ -35,9 +35,11 @@ describe('SalesBatcher, with which the order service’s leader sends orders to 
     jest.spyOn(catalog.transport, 'request').mockImplementation((call) => older.transport.request(call));
 
     await group.elect(two);
+    const { sales } = two.service.leadership;
+    await until(() => sales?.isOpen === true || sales?.mismatch !== undefined, 'the handshake has ended');
 
+    expect(sales?.mismatch).toContain('lacks the last 1 of the recorded sales');
     expect(await two.place(orderOf('b'))).toMatchObject({ kind: 'unavailable' });
-    expect(two.service.leadership.sales?.mismatch).toContain('lacks the last 1 of the recorded sales');
     expect(older.stock.get('tux')).toBe(10);
   });
 
