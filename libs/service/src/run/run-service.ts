@@ -69,7 +69,7 @@ export interface ServiceRun {
   afterShutdown(name: string, hook: ShutdownHook): void;
   /**
    * Starts listening, and resolves to the base URL. At shutdown the applications are drained, and then closed in
-   * reverse order. If the host name in `advertisedUrl` resolves to a loopback address, the application listens there too.
+   * reverse order. If the host name in `advertisedUrl` resolves to loopback, the application listens there too.
    */
   listen(app: NestFastifyApplication, address: ListenAddress): Promise<string>;
   /** Starts a graceful shutdown without a signal. */
