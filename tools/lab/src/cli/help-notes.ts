@@ -39,6 +39,8 @@ It also has "ordersRefused" while the store rejects orders, "ordersUnknown" if t
 determine that, and "hasEarlierRelease", which is true for an upgraded store. A process that cannot
 write its log has "storage": full, or missing if its files were deleted, moved or replaced.
 "slow":[{"name","roundTripMs","to"}] lists the members whose round trips take 100 ms or more.
+A frontend has "reachesLeader", and its "obstacle" lists its failing checks. A member has "sharesLog"
+on PostgreSQL or etcd, and "origin" between an import and joining its group.
 
 "differences" lists the shop's settings that differ, as [{"setting","values":[{"value","names"}]}].
 With --env, the frontends are in "frontends" instead of "services", and
