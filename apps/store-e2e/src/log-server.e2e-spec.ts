@@ -1,8 +1,11 @@
-import { readFile } from 'node:fs/promises';
+import { execFile } from 'node:child_process';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { describe, expect, it } from '@jest/globals';
 import { hasPostgres, startPostgres } from '@quorumkit/leader/internal/testing';
 import { startStore } from '@toystore/lab';
+import { labMain } from './lab-up.js';
 import { startStoreUnderTest, until } from './store-under-test.js';
 
 interface Ready {
@@ -51,7 +54,24 @@ interface Ready {
       );
       // Without a `store-name` file in the data directory, the services use their default store name.
       const again = await startStore({ dataDir, env: { ENGINE: server.url } });
-      expect(await again.verify().finally(() => again.stop())).toMatchObject({ ok: true, orders: 1 });
+      const file = join(dataDir, 'shop.toystore');
+      const verified = again.export(file).then(() => again.verify());
+      expect(await verified.finally(() => again.stop())).toMatchObject({ ok: true, orders: 1 });
+
+      // The import runs on one machine, so the members on the others keep their folders.
+      const settings = join(dataDir, 'store.env');
+      await writeFile(settings, `ENGINE=${server.url}\nSTORE_NAME=other\nRESTOCK=off\n`);
+      await promisify(execFile)(process.execPath, [
+        labMain,
+        'import',
+        file,
+        '--env',
+        settings,
+        '--data-dir',
+        join(dataDir, 'other-machine'),
+      ]);
+      const restored = await startStore({ dataDir, env: { ENGINE: server.url, STORE_NAME: 'other' } });
+      expect(await restored.verify().finally(() => restored.stop())).toMatchObject({ ok: true, orders: 1 });
     } finally {
       await stop();
       await server.dispose();

@@ -84,7 +84,8 @@ if (!isPossible) console.warn('NO NETWORK NAMESPACES: restores are not tested he
     await run(start);
 
     await expectNoLoss([1, 2]);
-    expect(await run(status, [3])).toMatch(/order-3.* another store/);
+    for (const line of [status, verify.replace('60000', '1000')])
+      expect(await run(line, [3])).toMatch(/order-3 belongs to another store/);
   });
 
   scenario('is told that the store is not running without the start', async () => {

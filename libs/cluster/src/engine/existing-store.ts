@@ -55,7 +55,7 @@ export async function engineOfMember(
   if (!hasLocalLog && !hasUsedServer) return server;
   const missingStore = otherStore(
     `a store on a server, but ${server.server} has no store named ${settings.storeName}`,
-    `Set ENGINE and ${name} as before, or restore the server's data.`,
+    `Set ENGINE and ${name} as before, or restore the server's data. After a change of STORE_NAME, import an export first.`,
   );
   return requiringLog(server, member.group, hasLocalLog ? localStore : missingStore);
 }
@@ -71,7 +71,8 @@ function requiringLog(server: LogServer, group: string, error: Error): LogServer
       log.open = async (): Promise<void> => {
         await openLog();
         // Compaction never removes the last record, so a length of 0 means that no member has ever written to the log.
-        if ((await log.read(1, 1)).length === 0) throw error;
+        // An import creates only a snapshot.
+        if ((await log.read(1, 1)).length === 0 && (await log.loadSnapshot()) === undefined) throw error;
       };
       return log;
     },

@@ -122,7 +122,7 @@ function suggestOffline(error: unknown): never {
   if (!(error instanceof LabError) || !['no-leader', 'no-store'].includes(error.code)) throw error;
   throw error.reworded(
     (message) =>
-      `${message}\nTo export a store that is stopped, or that has lost its majority for good, use --offline (docs/store/deploy.md#restore).`,
+      `${message}\nTo export a store that is stopped, or that has lost its majority for good, use --offline (docs/store/deploy.md#restore). A store on PostgreSQL or etcd must be running, and status shows why it is not.`,
   );
 }
 
@@ -192,9 +192,12 @@ function contents(orders: number, products: number): string {
   return `${counted(orders, 'order')} and ${counted(products, 'product')}`;
 }
 
-function replacedLines({ replaced, orders }: ImportReport): readonly string[] {
+function replacedLines({ replaced, orders, isOnServer }: ImportReport): readonly string[] {
   if (replaced === undefined) return [];
-  const loss = ` THE FILE LACKS THEIR ORDERS ${orders} TO ${replaced.orders - 1}. To keep those, export that folder with --offline, and import the result instead.`;
+  const remedy = isOnServer
+    ? 'start the old store with its own settings and export it'
+    : 'export that folder with --offline';
+  const loss = ` THE FILE LACKS ${counted(replaced.orders - orders, 'order')} of theirs, from number ${orders}. To lose none, ${remedy}, and import the result instead.`;
   return [`The old order replica and catalog are now in ${replaced.folder}.${replaced.orders > orders ? loss : ''}`];
 }
 

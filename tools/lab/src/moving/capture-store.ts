@@ -33,19 +33,21 @@ const downloadDeadlineMs = 3_600_000;
 /** The deadline for a request with a short response. It may have to wait for the captures of other exports. */
 const requestDeadlineMs = 30_000;
 const attemptsMax = 3;
-/** Lets the waiting orders through before they are paused again. */
+/** Lets the waiting orders through before they are paused again. A random part separates concurrent exports. */
 const retryDelayMs = 1_000;
 
 /** Reads a consistent state from the two leaders. Orders are paused while it is captured, but not for its download. */
 export async function captureStore(leaders: SourceMembers): Promise<StoreCapture> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await withHold(leaders, captureAndRelease);
+      return await withHold(leaders, captureAndRelease).catch((error: unknown) => {
+        if (statusOf(error) !== 404) throw error;
+        return withHold(leaders, downloadAndRelease);
+      });
     } catch (error) {
-      if (statusOf(error) === 404) return withHold(leaders, downloadAndRelease);
       // In a large store, the captures of concurrent exports can outlast this export's hold.
       if (statusOf(error) !== 409 || attempt === attemptsMax) throw error;
-      await sleep(retryDelayMs);
+      await sleep(retryDelayMs * (1 + Math.random()));
     }
   }
 }

@@ -25,6 +25,7 @@ import {
   signedTransports,
   type TransportFactory,
 } from '../observation/service-peers.js';
+import { otherStoreLines } from '../observation/other-stores.js';
 import { rejectionLines, unreachableLines } from '../observation/rejection.js';
 import { findDifferences, prevailingCurrency, querySettings } from '../observation/shop-settings.js';
 import { withFindings } from '../observation/status-findings.js';
@@ -32,7 +33,8 @@ import { reportStatus, type ServiceStatus, type StatusReport } from '../observat
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
 import { exportToys, importToys } from '../toys/toy-list-transfer.js';
 import { takeSnapshot } from '../verification/take-snapshot.js';
-import { verifyStore } from '../verification/verify-store.js';
+import type { VerifyReport } from '../verification/verify-report.js';
+import { type VerifyOptions, verifyStore } from '../verification/verify-store.js';
 
 const { clusterSecret, clusterSecretFile } = commonFields({});
 const schema = {
@@ -63,8 +65,7 @@ export async function runOnMembers(
       case 'status':
         return await store.condition();
       case 'verify':
-        requireAccepted((await store.status()).services);
-        return await verifyStore(() => takeSnapshot(store.members), command);
+        return await store.verify(command);
       case 'export':
         if (command.down) throw onlyForParent('export --down');
         return await store.export(command.file, (await store.currency()) ?? environment['CURRENCY']);
@@ -120,6 +121,15 @@ class MemberStore {
     const secret = await secretIn(settings, warn);
     const specs = [...specsOf('catalog', catalogsOf(settings)), ...specsOf('order', settings.members)];
     return new MemberStore(specs, signedTransports(secret));
+  }
+
+  async verify(options: VerifyOptions): Promise<VerifyReport> {
+    requireAccepted((await this.status()).services);
+    const report = await verifyStore(() => takeSnapshot(this.members), options);
+    // Members of different stores would otherwise only seem to lag.
+    const detail = report.ok ? '' : otherStoreLines((await this.status()).services).join(' ');
+    if (detail === '') return report;
+    return { ...report, violations: [...report.violations, { invariant: 'replicas-agree', subject: 'store', detail }] };
   }
 
   get members(): Parameters<typeof takeSnapshot>[0] {
