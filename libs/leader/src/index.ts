@@ -13,6 +13,7 @@ export type { GroupOptions, GroupLimits, PortDecorators } from './group/options/
 export type { MemberOptions, GroupMember } from './primitives/member.js';
 export { sharedSecret } from './wire/signing/shared-secret.js';
 export { raft, type RaftEngine, type RaftTuning } from './group/options/raft-engine.js';
+export { singleProcess } from './group/options/single-process.js';
 export { foundGroup } from './engines/moving/found-group.js';
 export { Election, type ElectionState } from './group/election/election.js';
 export { Membership, type ChangeOptions } from './group/membership/membership.js';

@@ -76,8 +76,8 @@ import { electionToken, membershipToken, replicatedLogToken } from './tokens.js'
  *   `/leader/service-calls`
  * - `POST /raft/:group/messages`, and `Upgrade` requests to `/raft/:group/stream`
  *
- * A global route prefix must apply to both `leader` and `raft`, or to neither. On Fastify, the module adds a body
- * parser for `application/octet-stream` if the application has none.
+ * A global route prefix must apply to both `leader` and `raft`, or to neither. The routes do not appear in an
+ * OpenAPI document.
  *
  * @example
  * ```ts
@@ -92,7 +92,7 @@ export class LeaderModule implements NestModule {
     private readonly discovery: DiscoveryService,
     private readonly scanner: MetadataScanner,
     private readonly modules: ModulesContainer,
-    private readonly application: ApplicationConfig,
+    private readonly application: ApplicationConfig = groups.applicationConfig,
   ) {}
 
   configure(consumer: MiddlewareConsumer): void {

@@ -1,3 +1,4 @@
+import timers from 'node:timers';
 import { SleptTime } from './slept-time.js';
 import { outsideTrace } from './tracing.js';
 
@@ -36,6 +37,13 @@ export interface Timer {
 /** The longest delay that Node's timers support. A timer with a longer delay fires immediately. */
 const longestTimerMs = 2 ** 31 - 1;
 
+/** Node's own functions, as they were before a test could install fake timers. */
+const realTimers = {
+  setTimeout: timers.setTimeout,
+  clearTimeout: timers.clearTimeout,
+  setImmediate: timers.setImmediate,
+};
+
 /**
  * The real clock. Its callbacks run outside any OpenTelemetry trace, because a timer that reschedules itself would
  * otherwise extend one trace forever.
@@ -45,6 +53,7 @@ export class SystemClock implements Clock {
     () => performance.now(),
     () => Date.now(),
   );
+  private timers: Pick<typeof realTimers, 'setTimeout' | 'clearTimeout'> = globalThis;
 
   now(): number {
     return this.slept.now();
@@ -55,6 +64,7 @@ export class SystemClock implements Clock {
   }
 
   setTimer(at: number, fire: () => void): Timer {
+    const { setTimeout, clearTimeout } = this.timers;
     let timer: NodeJS.Timeout;
     const arm = (): void => {
       const delayMs = Math.max(0, Math.ceil(at - performance.now()));
@@ -69,7 +79,14 @@ export class SystemClock implements Clock {
   }
 
   defer(run: () => void): void {
-    setImmediate(outsideTrace, run);
+    // The fake timers of Jest, Vitest and Sinon have this property. They await only promises before they advance further.
+    if (Object.hasOwn(setTimeout, 'clock')) void Promise.resolve(run).then(outsideTrace);
+    else realTimers.setImmediate(outsideTrace, run);
+  }
+
+  /** @internal Sets real timers from now on, because a test does not advance fake ones while it awaits a shutdown. */
+  ignoreFakeTimers(): void {
+    this.timers = realTimers;
   }
 }
 

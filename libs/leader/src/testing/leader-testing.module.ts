@@ -1,11 +1,10 @@
 import type { DynamicModule } from '@nestjs/common';
 import type { GroupLimits } from '../group/options/group-options.js';
+import { inMemoryGroup } from '../group/options/single-process.js';
 import { leaderOptionsToken } from '../nest/hosting/leader-groups.js';
 import { type LeaderModuleOptions, soleGroupName } from '../nest/leader-module-options.js';
 import { LeaderModule } from '../nest/leader.module.js';
-import { MemoryLogStore } from '../log-store/memory-log-store.js';
 import { type Clock, SystemClock } from '../primitives/clock.js';
-import { InMemoryNetwork } from './in-memory-network.js';
 
 /** The options of `LeaderTestingModule`. */
 export interface LeaderTestingOptions {
@@ -88,17 +87,7 @@ function inMemory({
     onFatal: (error) => {
       throw error;
     },
-    groups: groups.map((name) => ({
-      name,
-      nodeId: 'test',
-      members: [{ id: 'test', url: 'http://test.invalid', priority: 1 }],
-      dataDir: 'memory',
-      auth: 'none',
-      clock,
-      logStore: new MemoryLogStore({ name }),
-      transport: new InMemoryNetwork(clock).transport('test'),
-      ...(limits && { limits }),
-    })),
+    groups: groups.map((name) => ({ ...inMemoryGroup(name, 'test'), clock, ...(limits && { limits }) })),
   };
 }
 

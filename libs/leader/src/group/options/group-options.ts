@@ -70,7 +70,7 @@ export interface GroupOptions {
    * Where the log is stored. With `raft()`, the default, the members store it on their own disks.
    *
    * `postgres(…)` from `@quorumkit/leader/postgres` and `etcd(…)` from `@quorumkit/leader/etcd` store it on an existing
-   * server. `members` then lists only this process, and `dataDir` is not used.
+   * server. `members` then lists only this process, and `dataDir` is not used. `singleProcess()` keeps it in memory.
    */
   readonly engine?: RaftEngine | SharedLogEngine;
   /** How calls between members are authenticated. Use `'none'` only if no one else can reach the listener. */

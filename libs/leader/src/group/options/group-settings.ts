@@ -5,6 +5,7 @@ import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js
 import type { GroupOptions } from './group-options.js';
 import type { MemberOptions } from '../../primitives/member.js';
 import { sharedSecret } from '../../wire/signing/shared-secret.js';
+import { inMemoryGroup, isSingleProcess } from './single-process.js';
 
 /** A member as the application configures it, with an optional priority. */
 export type MemberSettings = Omit<MemberOptions, 'priority'> & {
@@ -85,6 +86,9 @@ export interface CompletedGroup extends GroupOptions {
   readonly observer: boolean;
 }
 
+/** The number of entries after which `singleProcess()` compacts its log, which occupies the application's heap. */
+const memoryEntriesMax = 2000;
+
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
@@ -98,10 +102,22 @@ export function completeGroup(
   machine: string = hostname(),
 ): CompletedGroup {
   const given = (name: string): string | undefined => environment[name] || undefined;
+  const observer = settings.observer ?? isTrue('LEADER_OBSERVER', given('LEADER_OBSERVER'));
+  const pauseJobs = settings.pauseJobs ?? isTrue('LEADER_PAUSE_JOBS', given('LEADER_PAUSE_JOBS'));
+  if (isSingleProcess(settings.engine))
+    return {
+      ...settings,
+      ...inMemoryGroup(settings.name, 'local'),
+      // There is no other process to observe, but a script must still run no jobs.
+      ...(observer && { lead: false }),
+      limits: { snapshotEveryEntries: memoryEntriesMax, ...settings.limits },
+      pauseJobs,
+      isOpenByDefault: false,
+      observer: false,
+    };
   const listed = settings.members ?? given('LEADER_MEMBERS') ?? soleMemberOf(settings, given, machine);
   const members = membersOf(listed, settings.name);
   const ids = [...members, ...(settings.joining ? [settings.joining] : [])].map(({ id }) => id);
-  const observer = settings.observer ?? isTrue('LEADER_OBSERVER', given('LEADER_OBSERVER'));
   const nodeId =
     settings.nodeId ??
     given('LEADER_NODE_ID') ??
@@ -123,7 +139,7 @@ export function completeGroup(
       settings.auth ??
       (secret === undefined ? 'none' : sharedSecret(secret, { second: given('LEADER_SECOND_SECRET') })),
     replaceSecret: settings.replaceSecret ?? isTrue('LEADER_REPLACE_SECRET', given('LEADER_REPLACE_SECRET')),
-    pauseJobs: settings.pauseJobs ?? isTrue('LEADER_PAUSE_JOBS', given('LEADER_PAUSE_JOBS')),
+    pauseJobs,
     isOpenByDefault: settings.auth === undefined && secret === undefined,
     observer,
   };

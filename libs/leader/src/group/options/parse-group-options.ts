@@ -5,6 +5,7 @@ import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js
 import type { GroupLimits, GroupOptions } from './group-options.js';
 import type { MemberOptions } from '../../primitives/member.js';
 import { isMemberId, isMemberPriority, memberUrlOf } from '../../primitives/member-rules.js';
+import { isSingleProcess } from './single-process.js';
 
 /** The options of one group after validation, with all defaults filled in. The object is frozen. */
 export interface GroupConfig {
@@ -21,6 +22,8 @@ export interface GroupConfig {
   /** If PostgreSQL or etcd stores the log, only the timeouts and limits of these Raft options are used. */
   readonly raft: RaftOptions;
   readonly sharedLog: SharedLogEngine | undefined;
+  /** @internal Whether the engine is `singleProcess()`. */
+  readonly isSingleProcess?: boolean;
   readonly limits: GroupLimits;
   readonly ports: Pick<GroupOptions, 'transport' | 'logStore' | 'clock' | 'decorate'>;
 }
@@ -85,7 +88,13 @@ function choiceProblems(options: GroupOptions): string[] {
   if (typeof (options.pauseJobs ?? false) !== 'boolean')
     problems.push(`pauseJobs: must be true or false, got ${JSON.stringify(options.pauseJobs)}`);
   if (typeof lead !== 'boolean') problems.push(`lead: must be true or false, got ${JSON.stringify(lead)}`);
-  if (!lead && members.length === 1 && joining === undefined && engine?.kind !== 'sharedLog')
+  if (
+    !lead &&
+    members.length === 1 &&
+    joining === undefined &&
+    engine?.kind !== 'sharedLog' &&
+    !isSingleProcess(engine)
+  )
     problems.push(
       'lead: false requires other members, or a log on PostgreSQL or etcd. Otherwise, no process would ever serve',
     );
@@ -213,6 +222,7 @@ export function parseGroupOptions(options: GroupOptions, seed: number): GroupCon
     isJoining: options.joining !== undefined,
     raft,
     sharedLog: options.engine?.kind === 'sharedLog' ? options.engine : undefined,
+    isSingleProcess: isSingleProcess(options.engine),
     limits,
     ports: {
       ...(transport && { transport }),

@@ -71,6 +71,7 @@ export interface RunOptions extends JobTargetOptions {
 export class LeaderJobs {
   /** The pending checks whether a job exists. Concurrent requests for a job share one, so they stay in order. */
   private readonly lookups = new Map<string, Promise<void>>();
+  private hasWarned = false;
 
   constructor(private readonly groups: LeaderGroups) {}
 
@@ -251,8 +252,17 @@ export class LeaderJobs {
       );
     if (this.lookups.has(key)) await this.lookups.get(key);
     const group = groupWith(request.job, groups, { needsHandler: request.kind === 'schedule' });
+    if (request.kind === 'schedule' && group.config.isSingleProcess) this.warnOfVolatileSchedule(request.job);
     // `RequestOutbox` batches the requests, and stores them in the `RequestLog` or sends them to the leader.
     return send(group.jobs.outbox);
+  }
+
+  private warnOfVolatileSchedule(job: string): void {
+    if (this.hasWarned) return;
+    this.hasWarned = true;
+    this.groups.warn(
+      `singleProcess() keeps schedules, such as this one of ${inspect(job)}, only in memory, so a restart forgets them. Create them again at each start, or use another engine`,
+    );
   }
 
   private groupsCalled(name: string | undefined): readonly HostedGroup[] {

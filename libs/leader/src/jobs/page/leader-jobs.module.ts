@@ -8,6 +8,7 @@ import {
   VERSION_NEUTRAL,
 } from '@nestjs/common';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
+import { HideFromOpenApi } from '../../nest/http/hide-from-open-api.decorator.js';
 import { JobsController } from './jobs.controller.js';
 
 /** The options of `LeaderJobsModule.forRoot`. */
@@ -89,6 +90,11 @@ export class LeaderJobsModule {
       protected override readonly isGuarded = guards.length > 0;
     }
     for (const decorator of decorators) decorator(LeaderJobsController);
+    // An application that passes a decorator such as `ApiTags` wants the routes in its document.
+    const isDocumented = Reflect.getMetadataKeys(LeaderJobsController).some((key) =>
+      String(key).startsWith('swagger/'),
+    );
+    if (!isDocumented) HideFromOpenApi()(LeaderJobsController);
 
     return { module: LeaderJobsModule, imports, controllers: [LeaderJobsController] };
   }

@@ -10,6 +10,7 @@ import {
 } from '@nestjs/common';
 import { ApplicationConfig, DiscoveryService, HttpAdapterHost, MetadataScanner, ModulesContainer } from '@nestjs/core';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
+import { SystemClock } from '../../primitives/clock.js';
 import { messageOf } from '../../log-store/errors.js';
 import type { CallAuthenticator } from '../../wire/signing/call-authenticator.js';
 import { completeGroup } from '../../group/options/group-settings.js';
@@ -23,14 +24,13 @@ import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
 import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
 import { jobSettingsProblems } from '../../jobs/nest/job-settings.js';
 import { ScheduledJobs } from '../../jobs/nest/scheduled-jobs.js';
-import { findSchedulerRegistry } from '../../jobs/nest/scheduler-registry.js';
+import { findSchedulerRegistry, ignoredSwitchWarnings } from '../../jobs/nest/scheduler-registry.js';
 import { HostedGroup } from './hosted-group.js';
 import { MemberStreams } from './member-streams.js';
 import { LeaderWork, type WorkOfProviders } from './leader-work.js';
 import { mikroOrmWarning } from './mikro-orm-warning.js';
 import { requireNestInternals } from './nest-internals.js';
 import { openCallsWarning } from './open-calls.js';
-import { acceptRawBodies } from './raw-body.js';
 import { describeOtherGroup } from '../../wire/group-id/describe-other-group.js';
 import { rejectSecondModule } from './single-module.js';
 import { describeTrace } from './trace-line.js';
@@ -119,6 +119,11 @@ export class LeaderGroups
     return !(this.hasGuardedJobsPage && this.openByDefault.includes(config.name));
   }
 
+  /** @internal For subclasses of `LeaderModule` whose constructor does not pass it on. */
+  get applicationConfig(): ApplicationConfig {
+    return this.application;
+  }
+
   /** @internal The path prefix that this application adds to the routes of its controllers. */
   get basePath(): string {
     // NestJS 10 injects no `ApplicationConfig` into a standalone application.
@@ -128,7 +133,6 @@ export class LeaderGroups
   onModuleInit(): void {
     requireNestInternals(this.discovery, this);
     const { httpAdapter } = this.adapterHost;
-    acceptRawBodies(httpAdapter);
     // Despite its type, `httpAdapter` is null in an application without HTTP.
     if (httpAdapter) this.memberStreams.openAt(httpAdapter.getHttpServer() as unknown);
   }
@@ -162,6 +166,7 @@ export class LeaderGroups
   }
 
   async beforeApplicationShutdown(): Promise<void> {
+    for (const { clock } of this.all) if (clock instanceof SystemClock) clock.ignoreFakeTimers();
     await Promise.all(
       this.all.map((group) => group.handOver((what, error) => this.logger.warn(`${what}: ${messageOf(error)}`))),
     );
@@ -211,6 +216,10 @@ export class LeaderGroups
 
   /** The result is final, because a lazily loaded module can add neither a state machine nor a route. */
   private admitCallers(group: HostedGroup, { hasStateMachine, hasLeaderRoutes }: GroupUserCode): void {
+    if (hasStateMachine && group.config.isSingleProcess)
+      throw new InvalidOptionsError(`Group ${group.config.name}`, [
+        'engine: singleProcess() cannot have a state machine, because a restart would lose its state. Use raft() with one member, which stores the log on disk',
+      ]);
     const hasServices = this.memberStreams.hasAdded(group);
     group.hasCallers = hasStateMachine || hasLeaderRoutes || hasServices;
     if (this.isClosed(group) || !this.openByDefault.includes(group.config.name)) return;
@@ -245,6 +254,9 @@ export class LeaderGroups
       const failed = (error: unknown): void => this.report('an @OnJobEnded method failed', error);
       group.jobs.observe({ ended: (ended) => void notify(ended).catch(failed) });
     }
+    const { name } = group.config;
+    if (!group.isObserver && this.options.groups.find((each) => each.name === name)?.lead !== false)
+      for (const warning of ignoredSwitchWarnings(this.discovery, jobs)) this.logger.warn(`[${name}] ${warning}`);
     const registry = findSchedulerRegistry(this.discovery);
     const scheduled = new ScheduledJobs(jobs, group, registry, this.logger);
     group.afterHandOver(() => scheduled.finished());

@@ -36,7 +36,8 @@ export class MemberStreams {
    */
   openAt(server: unknown): void {
     this.servers.add(server);
-    const services = [...this.groups().flatMap((group) => this.serviceOf(group) ?? []), ...this.added];
+    const added = this.added.filter(({ group }) => !group.config.isSingleProcess);
+    const services = [...this.groups().flatMap((group) => this.serviceOf(group) ?? []), ...added];
     // Without any `StreamService` to serve, the server keeps Node's default handling of upgrade requests.
     if (services.length === 0 || !(server instanceof Server || server instanceof TlsServer)) return;
     const host = StreamHost.of(server as Server);

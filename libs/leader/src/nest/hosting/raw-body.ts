@@ -1,18 +1,5 @@
-import type { AbstractHttpAdapter } from '@nestjs/core';
-
 /** The maximum body size of a peer message, with room for an append batch (1 MiB) plus the largest entry (4 MiB). */
 export const peerMessageBytesMax = 16 * 1024 * 1024;
-
-const mediaType = 'application/octet-stream';
-
-interface FastifyLike {
-  hasContentTypeParser(type: string): boolean;
-  addContentTypeParser(
-    type: string,
-    options: { parseAs: 'buffer'; bodyLimit: number },
-    parse: (request: unknown, body: Buffer, done: (error: null, body: Buffer) => void) => void,
-  ): void;
-}
 
 interface RequestLike {
   readonly readableDidRead?: boolean;
@@ -23,19 +10,6 @@ interface RequestLike {
 }
 
 type RequestStream = AsyncIterable<Buffer> & { readonly readableEnded?: boolean };
-
-/**
- * Registers a parser for binary bodies, because Fastify rejects media types that have no parser. If the application has
- * its own parser, that one is kept.
- */
-export function acceptRawBodies(adapter: AbstractHttpAdapter | undefined): void {
-  if (adapter?.getType() !== 'fastify') return;
-  const fastify = adapter.getInstance() as FastifyLike;
-  if (fastify.hasContentTypeParser(mediaType)) return;
-  fastify.addContentTypeParser(mediaType, { parseAs: 'buffer', bodyLimit: peerMessageBytesMax }, (_, body, done) =>
-    done(null, body),
-  );
-}
 
 /** Returns whether `body` may be the empty object that the parsers of Express 4 leave on a request that they skip. */
 export function isPlaceholder(body: unknown): boolean {

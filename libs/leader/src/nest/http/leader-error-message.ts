@@ -1,6 +1,7 @@
 import type { ArgumentsHost } from '@nestjs/common';
 import { throwError } from 'rxjs';
 import type { LeaderError } from '../../primitives/errors/leader-errors.js';
+import { publicMessage } from './public-text.js';
 
 interface WebSocketClient {
   /**
@@ -17,9 +18,13 @@ interface WebSocketClient {
  * package. Returns the value that an exception filter must return, or undefined to leave the response to Nest.
  */
 export function respondToMessage(error: LeaderError, host: ArgumentsHost): unknown {
-  const { message, extensions } = error;
   const { term } = error as { readonly term?: number };
-  const response = { status: 'error', message, ...extensions, ...(term !== undefined && { term }) };
+  const response = {
+    status: 'error',
+    message: publicMessage(error),
+    ...error.extensions,
+    ...(term !== undefined && { term }),
+  };
   switch (host.getType<string>()) {
     case 'rpc':
       return throwError(() => response);

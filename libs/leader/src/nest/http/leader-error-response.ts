@@ -3,6 +3,7 @@ import { LeaderError } from '../../primitives/errors/leader-errors.js';
 import { leaderErrorStatus } from '../../primitives/errors/leader-error-status.js';
 import { InvalidCallError } from '../../wire/calls/parse-call.js';
 import { problemException } from './problem-details.js';
+import { publicMessage } from './public-text.js';
 import { badRequest } from './requests.js';
 
 /** Converts this package's errors into an `HttpException` with an RFC 9457 body. Returns other errors unchanged. */
@@ -10,7 +11,7 @@ export function toHttp(error: unknown, more: object = {}): unknown {
   if (error instanceof InvalidCallError) return badRequest(error.message);
   if (!(error instanceof LeaderError)) return error;
   const members = { title: error.name, ...error.extensions, ...more };
-  return problemException(leaderErrorStatus(error), error.message, members, error);
+  return problemException(leaderErrorStatus(error), publicMessage(error), members, error);
 }
 
 /**

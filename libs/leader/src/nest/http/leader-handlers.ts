@@ -2,16 +2,18 @@ import { NotFoundException } from '@nestjs/common';
 import type { GroupMember } from '../../primitives/member.js';
 import { InvalidCallError, parseCall } from '../../wire/calls/parse-call.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
-import type { ReplicaStatus } from '../hosting/replica-status.js';
+import type { ReplicaFitness, ReplicaStatus } from '../hosting/replica-status.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 import {
   type LeaderHint,
   type Nomination,
   type TransferRequest,
+  namedGroup,
   parseMemberChange,
   requestedGroup,
 } from './requests.js';
 import { problemDetails } from './problem-details.js';
+import { publicObstacle, publicUnfitReason } from './public-text.js';
 
 /**
  * The response to `POST /leader/nominations`, `/leader/hints` and `/leader/transfers`: whether this replica accepted
@@ -31,9 +33,21 @@ interface MembersResponse {
   readonly members: readonly GroupMember[];
 }
 
-/** Handles the routes for snapshots, leadership and membership, which directories, operators and other members call. */
+/** Handles the routes for status, snapshots, leadership and membership, which directories, operators and other members call. */
 export class LeaderHandlers {
   constructor(private readonly groups: LeaderGroups) {}
+
+  status(name?: string): ReplicaStatus {
+    const group = namedGroup(this.groups, name);
+    const status = group.status();
+    return group.config.auth === 'none' ? { ...status, obstacle: publicObstacle(status.obstacle) } : status;
+  }
+
+  async fitness(name?: string): Promise<ReplicaFitness> {
+    const group = namedGroup(this.groups, name);
+    const fitness = await group.fitness();
+    return group.config.auth === 'none' ? { ...fitness, why: publicUnfitReason(fitness.why) } : fitness;
+  }
 
   /**
    * Returns a part of the snapshot that this replica is sending, encoded as Base64. The member that lacks the part

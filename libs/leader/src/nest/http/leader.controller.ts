@@ -1,4 +1,5 @@
 import { Controller, Get, Post, Req, Res, UseGuards, VERSION_NEUTRAL } from '@nestjs/common';
+import { HideFromOpenApi } from './hide-from-open-api.decorator.js';
 import { LeaderCallGuard } from './leader-call.guard.js';
 import type { MemberCall, MemberReply } from './member-call.js';
 import { MemberRoutes } from './member-routes.js';
@@ -8,6 +9,7 @@ import { MemberRoutes } from './member-routes.js';
  * interceptor of the application can reject a call but cannot change its response.
  */
 @Controller({ path: 'leader', version: VERSION_NEUTRAL })
+@HideFromOpenApi()
 @UseGuards(LeaderCallGuard)
 export class LeaderController {
   constructor(private readonly routes: MemberRoutes) {}

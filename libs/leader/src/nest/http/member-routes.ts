@@ -13,7 +13,7 @@ import { ObserverHandlers } from './observer-handlers.js';
 import { NodeReply } from './node-reply.js';
 import { rejectOtherGroup } from './other-group.js';
 import { PeerMessages } from './peer-messages.js';
-import { namedGroup, requestedGroup } from './requests.js';
+import { requestedGroup } from './requests.js';
 import { toHttp, withHttpErrors } from './leader-error-response.js';
 
 interface RouteRequest {
@@ -39,8 +39,8 @@ export class MemberRoutes {
     const observers = new ObserverHandlers(groups);
     this.peers = new PeerMessages(groups);
     this.handlers = new Map<string, RouteHandler>([
-      ['GET /leader/status', ({ query }) => namedGroup(groups, query.group).status()],
-      ['GET /leader/fitness', ({ query }) => namedGroup(groups, query.group).fitness()],
+      ['GET /leader/status', ({ query }) => leader.status(query.group)],
+      ['GET /leader/fitness', ({ query }) => leader.fitness(query.group)],
       ['GET /leader/snapshot-part', ({ query }) => leader.snapshotPart(query.group, query.name)],
       ['POST /leader/nominations', ({ body }) => leader.nominate(body)],
       ['POST /leader/hints', ({ body }) => leader.hint(body)],

@@ -69,7 +69,8 @@ export function badRequest(problem: string): BadRequestException {
 /** @throws NotFoundException if this process has no group with the name that a request specifies. */
 export function namedGroup(groups: LeaderGroups, name: string | undefined): HostedGroup {
   const group = groups.find(name);
-  if (group === undefined) throw new NotFoundException(problemDetails(404, 'This process has no such group.'));
+  if (group === undefined || group.config.isSingleProcess)
+    throw new NotFoundException(problemDetails(404, 'This process has no such group.'));
   return group;
 }
 

@@ -3,6 +3,7 @@ import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { LeaderGroups } from '../hosting/leader-groups.js';
 import { peerMessageBytesMax } from '../hosting/raw-body.js';
+import { acceptBinaryBodies } from './binary-bodies.js';
 import { CallVerification, UnverifiedCallError } from './call-verification.js';
 import { giveBack, holdBody } from './held-body.js';
 import { type NodeRequest, type RequestActions, interceptRequests } from './intercept-requests.js';
@@ -38,13 +39,19 @@ export class VerifiedCalls implements OnModuleInit {
   onModuleInit(): void {
     const { httpAdapter } = this.adapterHost;
     // Despite its type, `httpAdapter` is null in an application without HTTP.
-    if (!httpAdapter || !this.verification.isPossible) return;
+    if (!httpAdapter) return;
     const { basePath } = this.groups;
-    interceptRequests(httpAdapter, (request, response, actions) => {
-      const { method, url = '', headers } = request;
+    const routeOf = ({ method, url = '' }: NodeRequest): string => {
       const [path = ''] = url.split('?', 1);
-      const route = path.startsWith(`${basePath}/`) ? `${method} ${path.slice(basePath.length)}` : '';
-      if (!this.routes.has(route) || headers.origin !== undefined) actions.pass();
+      return path.startsWith(`${basePath}/`) ? `${method} ${path.slice(basePath.length)}` : '';
+    };
+    const servesCalls = (): boolean =>
+      this.groups.all.some((group) => !group.config.isSingleProcess && !this.groups.isClosed(group));
+    acceptBinaryBodies(httpAdapter, (request) => this.routes.has(routeOf(request)) && servesCalls());
+    if (!this.verification.isPossible) return;
+    interceptRequests(httpAdapter, (request, response, actions) => {
+      const route = routeOf(request);
+      if (!this.routes.has(route) || request.headers.origin !== undefined) actions.pass();
       else void this.receive(route, request, response, actions);
     });
   }

@@ -3,6 +3,7 @@ import type { StoreCondition } from '../../log-store/log-store.js';
 import type { Obstacle } from '../../wire/calls/member-status.js';
 import type { HostedGroup } from '../hosting/hosted-group.js';
 import { LeaderGroups } from '../hosting/leader-groups.js';
+import { publicObstacle } from '../http/public-text.js';
 
 /** The health of this process's replica of one group. */
 export interface GroupHealth {
@@ -94,7 +95,12 @@ export class LeaderHealthIndicator {
   }
 
   private result<K extends string>(key: K, isUp: boolean): LeaderHealthResult<K> {
-    return { [key]: { status: isUp ? 'up' : 'down', groups: this.check() } } as LeaderHealthResult<K>;
+    // Health routes usually have no authentication.
+    const groups: readonly GroupHealth[] = this.check().map((health) => ({
+      ...health,
+      obstacle: publicObstacle(health.obstacle),
+    }));
+    return { [key]: { status: isUp ? 'up' : 'down', groups } } as LeaderHealthResult<K>;
   }
 }
 
