@@ -32,16 +32,18 @@ export class GroupShutdown {
     for (const work of this.before)
       await work().catch((error: unknown) => report('a task that runs before the shutdown failed', error));
     const { replica } = this.group;
-    if (replica?.status === undefined) return;
-    const { term } = replica.status;
+    if (replica?.isOpen !== true) return;
+    const term = replica.status?.term;
     replica.stopServing();
     await this.passOn(replica, report);
     await Promise.all(this.after.map((finished) => finished()));
     await replica.extension.finish?.();
+    // The replica has been replaced if the server has lost writes in the meantime.
+    const current = this.group.replica ?? replica;
     // While its jobs finished, this process may have been re-elected because no member took over. Hand over again.
-    if (replica.status?.term !== term) await this.passOn(replica, report);
-    replica.quiesce();
-    await replica.idle(replica.ports.clock.now() + replica.config.limits.handoverGraceMs);
+    if (current !== replica || current.status?.term !== term) await this.passOn(current, report);
+    current.quiesce();
+    await current.idle(replica.ports.clock.now() + replica.config.limits.handoverGraceMs);
   }
 
   private async passOn(replica: GroupReplica, report: Report): Promise<void> {
