@@ -53,8 +53,8 @@ export class RequestForecast {
   }
 
   /** Returns the responses that a leader is expected to give to a batch that it has not applied yet. */
-  async resultsOf({ id, slot }: StoredBatch, deadline: number): Promise<readonly (JobResponse | undefined)[]> {
-    if ((this.unapplied.at(-1)?.slot ?? 0) < slot) await this.refresh(deadline);
+  async resultsOf({ id }: StoredBatch, deadline: number): Promise<readonly (JobResponse | undefined)[]> {
+    if (!this.unapplied.some((batch) => batch.id === id)) await this.refresh(deadline);
     return this.extend().results.get(id) ?? [];
   }
 
@@ -62,8 +62,11 @@ export class RequestForecast {
     const { replica, source } = this;
     if (replica.ports.clock.now() >= deadline) throw new Error('the stored job requests were not read in time');
     const { log, slot: end } = await responseOf<RequestPosition>((callback) => source.last(callback));
-    const { log: knownLog = log, slot: knownEnd = 0 } = this.unapplied.at(-1) ?? {};
-    if (knownLog !== log || knownEnd > end) [this.unapplied, this.forecast] = [[], undefined];
+    const known = this.unapplied.at(-1);
+    // The server may have lost the last batch that was read, and given its slot to another.
+    const stored = known && (await responseOf<readonly StoredBatch[]>((callback) => source.read(known.slot, callback)));
+    if (stored?.[0]?.id === known?.id) this.unapplied.push(...(stored?.slice(1) ?? []));
+    else [this.unapplied, this.forecast] = [[], undefined];
     const next = (): number => Math.max(this.unapplied.at(-1)?.slot ?? 0, this.ledger.lastAppliedSlot(log)) + 1;
     while (next() <= end) {
       const batches = await responseOf<readonly StoredBatch[]>((callback) => source.read(next(), callback));

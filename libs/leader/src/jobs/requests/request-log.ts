@@ -176,7 +176,7 @@ export class RequestLog implements RequestChannel, RequestSource {
     requests: readonly JobRequest[],
     deadline: number,
   ): Promise<StoredBatch | undefined> {
-    const tail = await endOf(log);
+    const tail = await this.endAfterApplied(log, deadline);
     const before = await requestsThrough(log, tail);
     const unappliedSlots = tail.slot - this.ledger.lastAppliedSlot(logIdOf(tail));
     // Counting takes a query, which is saved while the limit is out of reach.
@@ -186,7 +186,7 @@ export class RequestLog implements RequestChannel, RequestSource {
     // The first batch chooses the log's id, so it must be in the first slot.
     const isFirst = tail.slot === genesis.slot;
     const logId = isFirst ? randomBytes(4).toString('hex') : logIdOf(tail);
-    const id = `${logId}-${randomBytes(12).toString('hex')}`;
+    const id = newBatchId(logId);
     const storedAt = this.clock.epochMs();
     const record = Buffer.from(JSON.stringify({ before, seen: tail.slot, storedAt, requests } satisfies StoredRecord));
     const mayMove = !isFirst && log.appendAtEnd !== undefined;
@@ -202,6 +202,25 @@ export class RequestLog implements RequestChannel, RequestSource {
       if (this.ledger.resultsOf(id) !== undefined)
         return { log: logId, slot: this.ledger.lastAppliedSlot(logId), id, requests, storedAt };
       if (this.clock.now() >= deadline) throw new IndeterminateError(0, 0, 'deadlinePassed', undefined, { cause });
+    }
+  }
+
+  /**
+   * Returns the log's last slot. If the server has lost batches that a leader has applied, it first fills their slots
+   * with empty ones, because no leader would read a request there.
+   */
+  private async endAfterApplied(log: SharedLog, deadline: number): Promise<Slot> {
+    for (let tail = await endOf(log); ;) {
+      const applied = this.ledger.lastAppliedSlot(logIdOf(tail));
+      if (tail.slot >= applied) return tail;
+      // Usually, another batch was just stored and applied while the response was in flight.
+      tail = await endOf(log);
+      if (tail.slot >= applied) return tail;
+      // This rejects if the group's own log was rolled back too, in which case the ledger is outdated.
+      await this.server.readEnd();
+      if (this.clock.now() >= deadline) throw new Error('the server has lost stored requests');
+      const empty: StoredRecord = { before: await requestsThrough(log, tail), storedAt: 0, requests: [] };
+      await appendNext(log, tail, newBatchId(logIdOf(tail)), Buffer.from(JSON.stringify(empty)));
     }
   }
 
@@ -236,6 +255,10 @@ export class RequestLog implements RequestChannel, RequestSource {
       },
     );
   }
+}
+
+function newBatchId(logId: string): string {
+  return `${logId}-${randomBytes(12).toString('hex')}`;
 }
 
 function logIdOf({ id }: Slot): string {
