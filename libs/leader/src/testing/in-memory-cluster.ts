@@ -18,7 +18,7 @@ import type { PeerHistory } from '../group/runtime/first-start.js';
 import { GroupReplica } from '../group/runtime/group-replica.js';
 import { RaftMember } from '../group/runtime/raft-member.js';
 import type { ReplicaObserver } from '../group/runtime/replica-observer.js';
-import { replicatedJobs } from '../jobs/replicated-jobs.js';
+import { type ReplicaWithJobs, replicatedJobs } from '../jobs/replicated-jobs.js';
 import { InMemoryNetwork } from './in-memory-network.js';
 
 /** The options of an `InMemoryCluster`. */
@@ -79,11 +79,11 @@ export interface ClusterMember<M extends StateMachine> {
   readonly stateMachine: M;
   readonly isRunning: boolean;
   /** @internal */
-  readonly replica: GroupReplica | undefined;
+  readonly replica: ReplicaWithJobs | undefined;
 }
 
 class Member<M extends StateMachine> implements ClusterMember<M> {
-  replica: GroupReplica | undefined;
+  replica: ReplicaWithJobs | undefined;
   readonly election: GroupElection;
   readonly log: ReplicatedLog<unknown, unknown>;
   readonly membership: Membership;
@@ -177,9 +177,9 @@ export class InMemoryCluster<M extends StateMachine = StateMachine> {
     const config = parseGroupOptions(this.groupOptions(id), part.starts * 1000 + this.ids.indexOf(id));
     const hooks = this.options.hooks?.(id);
     const peerIdentities = (this.options.peerIdentities ?? this.options.acquaintances)?.(id, config.self.url);
-    const common = { clock, ...(peerIdentities && { peerIdentities }) };
     const engine = new RaftMember({
-      ...common,
+      clock,
+      ...(peerIdentities && { peerIdentities }),
       store: part.storage.newStore((condition) => part.replica?.storeConditionChanged(condition)),
       transport: this.network.transport(id, peerIdentities),
       bootId: bootIdOf(part),
@@ -187,7 +187,7 @@ export class InMemoryCluster<M extends StateMachine = StateMachine> {
     });
     const replica = new GroupReplica(
       config,
-      { ...common, engine, queryFitness: (member) => this.isFit(id, member.id) },
+      { ...engine.ports, engine, queryFitness: (member) => this.isFit(id, member.id) },
       {
         stateMachine: part.stateMachine,
         hooks: {
@@ -200,7 +200,7 @@ export class InMemoryCluster<M extends StateMachine = StateMachine> {
       },
       { state: replicatedJobs() },
     );
-    part.replica = replica;
+    part.replica = replica as ReplicaWithJobs;
     replica.changes.on(() => part.election.announce());
     await replica.start();
     replica.allowServing();

@@ -33,6 +33,8 @@ export interface GroupDriver {
   readonly unwrittenBytes: number;
   /** Present only if a database server stores the snapshots for all members. */
   readonly snapshots?: SharedSnapshots;
+  /** Called once, by the engine. */
+  start(): void;
   submit(input: GroupInput): void;
   /** Makes the driver recompute its timer, because its listener's next timeout (`nextDeadline`) may now be earlier. */
   deadlineChanged(): void;

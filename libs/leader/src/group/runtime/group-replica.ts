@@ -87,6 +87,7 @@ export class GroupReplica {
       driver: () => this.driver,
       progressed: () => {
         extension.update?.();
+        user.applied?.();
         this.candidacy.reconsider();
       },
       failed: (error) => this.fail(error),
@@ -168,9 +169,9 @@ export class GroupReplica {
   }
 
   /** Resolves to the reason why this process should not lead now, or undefined if it is fit. Never rejects. */
-  unfitReason(): Promise<string | undefined> {
+  unfitReason(options?: { readonly fresh: boolean }): Promise<string | undefined> {
     if (this.reluctant !== undefined) return Promise.resolve(reluctanceTexts[this.reluctant]);
-    return this.leadershipTransfer.fitness.unfitReason();
+    return this.leadershipTransfer.fitness.unfitReason(options);
   }
 
   get reluctance(): Reluctance | undefined {

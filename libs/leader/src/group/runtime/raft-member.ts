@@ -11,7 +11,7 @@ import type { RaftPorts } from './replica-ports.js';
 export class RaftMember implements GroupEngine {
   readonly SnapshotTaker = SnapshotTaking;
 
-  constructor(private readonly ports: RaftPorts) {}
+  constructor(readonly ports: RaftPorts) {}
 
   get partStore(): PartStore | undefined {
     return this.ports.fetchPart && this.ports.store.parts;

@@ -11,8 +11,8 @@ import type { QueryPeerHistory } from './first-start.js';
 import type { GroupEngine } from './group-engine.js';
 import type { ReplicaObserver } from './replica-observer.js';
 
-/** The dependencies of one replica, whichever engine stores its log. */
-export interface ReplicaPorts {
+/** The dependencies of one replica, whichever engine stores its log. With embedded Raft, they include the engine's. */
+export interface ReplicaPorts extends Partial<RaftPorts> {
   readonly clock: Clock;
   readonly engine: GroupEngine;
   /** Checks that must pass in addition to the application's `@FitToLead` methods. */
@@ -21,14 +21,15 @@ export interface ReplicaPorts {
    * Queries whether a member's application is fit to lead. It may reject. If it is omitted, every member counts as fit.
    */
   readonly queryFitness?: (member: GroupMember, needs: { readonly jobs: boolean }) => Promise<boolean>;
-  /** Tracks the group's id and which peers share it. If it is omitted, the group has no id. */
-  readonly peerIdentities?: PeerIdentities;
   /** Called whenever the membership changes, with the members that the transport must be able to reach. */
   readonly reach?: (members: readonly GroupMember[]) => void;
 }
 
 /** The dependencies of the embedded Raft engine. */
-export interface RaftPorts extends Pick<ReplicaPorts, 'clock' | 'peerIdentities'> {
+export interface RaftPorts {
+  readonly clock: Clock;
+  /** Tracks the group's id and which peers share it. If it is omitted, the group has no id. */
+  readonly peerIdentities?: PeerIdentities;
   readonly store: LogStore;
   readonly transport: PeerTransport;
   /** An id that changes with each restart. Peers use it to confirm that this process helped to start the group. */
@@ -48,6 +49,8 @@ export interface ReplicaUser {
   /** The reason why this replica initially cannot serve as leader. By default, it can. */
   readonly reluctance?: Reluctance | undefined;
   readonly observer: ReplicaObserver;
+  /** Called when more entries have been applied. */
+  readonly applied?: () => void;
   /** Called when the replica has stopped because it can no longer uphold its guarantees. The process must end. */
   onFatal(error: Error): void;
 }

@@ -272,7 +272,7 @@ async function onRaft(config: GroupConfig, parts: GroupParts, user: ReplicaUser)
   });
   const replica: GroupReplica = new GroupReplica(
     config,
-    { ...network, clock, engine },
+    { ...network, ...engine.ports, engine },
     user,
     jobs.extension({
       ...directJobLinks(config, parts),
