@@ -22,7 +22,7 @@ import { type Intervention, InterventionLog } from './intervention-log.js';
 import { jobCalls } from './job-calls.js';
 import { JobLists } from './job-lists.js';
 import type { JobObserver, ObservedRun } from './job-observers.js';
-import { JobRuntime } from './job-runtime.js';
+import { JobRuntime, type JobRuntimePorts } from './job-runtime.js';
 import type { JobEnded, JobStatus } from './job-views.js';
 import { encodeJobsEntry } from './jobs-entry.js';
 import { listJobs } from './list-jobs.js';
@@ -209,7 +209,7 @@ export class GroupJobs {
     const reports = openReports?.(replica);
     const send = async (report: MemberReport): Promise<void> => {
       if (reports === undefined) throw replica.notLeader();
-      await reports.send(report);
+      if ((await reports.send(report)) === 'earlierLost') runtime.reporter.resend();
     };
     const probeOwner = async (owner: AttemptOwner, instance: string): Promise<OwnerState> => {
       const hasEnded = reports === undefined || (await probe.hasEnded(owner, instance));
@@ -225,7 +225,7 @@ export class GroupJobs {
     });
     const outbox = new RequestOutbox(replica, ledger, requests, (target) => this.callerOf(target));
     const rejections = new RejectionLog(ports.clock, warn);
-    const runtime = new JobRuntime({
+    const runtimePorts: JobRuntimePorts = {
       requests: requests.stored,
       rejected: (request, response) => {
         rejections.add(request, response);
@@ -260,7 +260,8 @@ export class GroupJobs {
         this.warn(`an attempt of ${describeJob(name)} on ${instance} was interrupted. ${why}`),
       warn,
       outcomeIgnored: (row, end) => this.warn(describeLateOutcome(row, end)),
-    });
+    };
+    const runtime = new JobRuntime(runtimePorts, this.started?.runtime);
     const offers = reports && new LeadershipOffers({ replica, ledger, declarations, isLeaderReluctant, send });
     // An observer has no `reports`. It never runs a job, so its schedules do not matter.
     const comparison = reports && new ScheduleComparison(ledger, declarations, warn);
@@ -272,6 +273,8 @@ export class GroupJobs {
     if (this.started === undefined) return;
     const { replica, reports, runtime } = this.started;
     const { status, termLed } = replica;
+    const hasCaughtUp = status !== undefined && replica.state.appliedIndex >= (replica.ports.engine.indexAtOpen ?? 0);
+    if (hasCaughtUp || termLed !== undefined) runtime.own.resume();
     runtime.own.ledgerChanged();
     this.started.requests.ledgerChanged?.();
     if (this.placement?.term !== termLed) {
@@ -339,9 +342,11 @@ export class GroupJobs {
     if (this.started === undefined) return;
     const { replica, reports, runtime } = this.started;
     const { clock } = replica.ports;
-    const isStored = (): boolean => reports?.isDurable === true && runtime.reporter.hasDeliveredAll;
+    // The replica and its reporter are replaced if the server loses writes during the wait.
+    const isStored = (): boolean =>
+      reports?.isDurable === true && this.started?.runtime.reporter.hasDeliveredAll === true;
     const canRecord = (): boolean =>
-      replica.status !== undefined && (reports !== undefined || this.placement !== undefined);
+      this.started?.replica.isOpen === true && (reports !== undefined || this.placement !== undefined);
     runtime.own.abandon();
     const deadline = clock.now() + replica.config.limits.deadlineMs;
     while (runtime.own.hasOpen && !isStored() && canRecord() && clock.now() < deadline) await sleep(clock, pollMs);
@@ -385,6 +390,16 @@ export class GroupJobs {
 
   /** Waits until this replica has every job change that a leader recorded before the call. Rejects if it cannot. */
   catchUp(timeoutMs = readTimeoutMs): Promise<void> {
+    const { replica } = this.running;
+    return this.catchUpReplica(timeoutMs).catch(async (error: unknown) => {
+      if (this.started?.replica === replica) throw error;
+      // The server has lost writes. The ledger is empty until the new replica has started and read the log.
+      await sleep(replica.ports.clock, pollMs);
+      await this.catchUpReplica(timeoutMs);
+    });
+  }
+
+  private catchUpReplica(timeoutMs: number): Promise<void> {
     const { replica, readEnd } = this.running;
     const { clock } = replica.ports;
     const deadline = clock.now() + timeoutMs;

@@ -28,13 +28,18 @@ export class JobRuntime {
   private current: JobScheduler | undefined;
   private feed: RequestFeed | undefined;
 
-  constructor(private readonly ports: JobRuntimePorts) {
+  /** @param previous - The runtime that this one replaces because the server has lost writes. */
+  constructor(
+    private readonly ports: JobRuntimePorts,
+    previous?: JobRuntime,
+  ) {
     const { bootId } = ports.owner;
     const changed = (name: string): void => {
       this.current?.review(name);
       this.reporter.report();
     };
-    this.own = new OwnAttempts({ ...ports, changed });
+    previous?.own.suspend({ ...ports, changed });
+    this.own = previous?.own ?? new OwnAttempts({ ...ports, changed });
     this.others = new OtherOwners({ ...ports, bootId, changed: (name) => this.current?.review(name) });
     this.reporter = new AttemptReporter({ ...ports, bootId }, this.own);
   }

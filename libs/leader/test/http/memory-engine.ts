@@ -4,16 +4,22 @@ import { type SharedLog, type SharedLogEngine, type Slot, genesis } from '../../
  * Creates an in-memory engine that several applications in one process can share. It stores no snapshots.
  *
  * @param queried - Called at the start of each read and append.
+ * @param stored - Receives the slots of each log, by name.
  */
-export function memoryEngine(queried: () => void = () => undefined): SharedLogEngine {
+export function memoryEngine(
+  queried: () => void = () => undefined,
+  stored = new Map<string, Slot[]>(),
+): SharedLogEngine {
   const logs = new Map<string, SharedLog>();
-  const open = (name: string): SharedLog =>
-    logs.get(name) ?? (logs.set(name, memoryLog(queried)).get(name) as SharedLog);
+  const open = (name: string): SharedLog => {
+    const slots = stored.get(name) ?? [{ ...genesis, record: new Uint8Array() }];
+    stored.set(name, slots);
+    return logs.get(name) ?? (logs.set(name, memoryLog(slots, queried)).get(name) as SharedLog);
+  };
   return { kind: 'sharedLog', server: 'memory', leaseMs: 30_000, open };
 }
 
-function memoryLog(queried: () => void): SharedLog {
-  const slots: Slot[] = [{ ...genesis, record: new Uint8Array() }];
+function memoryLog(slots: Slot[], queried: () => void): SharedLog {
   const followers = new Set<() => void>();
   return {
     append: async (slot, after, id, record) => {

@@ -58,6 +58,11 @@ export class ClaimWatch {
     return this.lastAppendSeenAt;
   }
 
+  /** Whether the leader's records name a database session that shows that it is alive. */
+  get watchesPresence(): boolean {
+    return this.leaderPresence !== undefined;
+  }
+
   /** The description of this member that is written into its records. */
   claimant(leaseMs: number): Claimant {
     const { self } = this.options;

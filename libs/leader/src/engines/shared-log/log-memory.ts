@@ -49,7 +49,7 @@ export class LogMemory {
   describeLoss({ slot, id }: { readonly slot: number; readonly id: SlotId }): string {
     return (
       `The server has lost acknowledged writes: slot ${slot} (${id}) does not follow slot ${this.tail.slot} (${this.tail.id}), which this member has read. ` +
-      'Probably a lagging standby was promoted, or the log was emptied or restored from a backup. This member stops. After a restart, it continues from the data that the server has.'
+      'Probably a lagging standby was promoted, or the log was emptied or restored from a backup. A member that restarts continues from the data that the server has.'
     );
   }
 

@@ -52,7 +52,9 @@ export class SharedLogMember {
   private readRequestedAt = 0;
   private readAt = 0;
   private wokenAt = -Infinity;
-  private checksTail = false;
+  /** Why the next read also fetches the last slot that this member knows, to verify that the server still has it. */
+  private tailCheck: 'failedClaim' | 'silence' | undefined;
+  private tailCheckedAt = -Infinity;
 
   private write: OutstandingWrite | undefined;
   private readonly queue: ProposalQueue;
@@ -219,9 +221,13 @@ export class SharedLogMember {
   // --- Following ---
 
   private read(now: number): void {
-    this.readFrom = this.checksTail ? this.log.tail.slot : this.log.tail.slot + 1;
+    // A log that was rolled back looks idle, and a member that never claims it would not notice the difference.
+    const silentMs = now - Math.max(this.watch.seenAt, this.tailCheckedAt);
+    if (silentMs > this.watch.leaseMs / 2) this.tailCheck ??= 'silence';
+    this.readFrom = this.tailCheck === undefined ? this.log.tail.slot + 1 : this.log.tail.slot;
     this.readRequestedAt = now;
-    const presence = this.watch.presenceToCheck(now, { isLeaderLive: this.isLeaderLive });
+    const presence =
+      this.tailCheck === 'silence' ? undefined : this.watch.presenceToCheck(now, { isLeaderLive: this.isLeaderLive });
     this.effects.calls.push({ kind: 'read', from: this.readFrom, ...(presence !== undefined && { presence }) });
   }
 
@@ -232,9 +238,14 @@ export class SharedLogMember {
     const [first] = read;
     // The database never removes or changes the log's last record, so a missing or different one means lost writes.
     const isTailThere = first !== undefined && (first.slot !== from || first.id === this.log.tail.id);
-    if (this.checksTail && !isTailThere) return this.brokenAt(first ?? { slot: this.log.tail.slot, id: 'nothing' });
-    this.checksTail = false;
+    const { tailCheck } = this;
+    if (tailCheck !== undefined && !isTailThere)
+      return this.brokenAt(first ?? { slot: this.log.tail.slot, id: 'nothing' });
+    if (tailCheck !== undefined) this.tailCheckedAt = now;
+    this.tailCheck = undefined;
     const unseen = read.filter(({ slot }) => slot > this.log.tail.slot);
+    // This read could not check the leader's session, so the regular poll is still due.
+    if (unseen.length === 0 && tailCheck === 'silence' && this.watch.watchesPresence) return;
     if (unseen.length === 0) return this.foundNothing(presence, now);
     if ((unseen[0] as Slot).slot !== this.log.tail.slot + 1) {
       // The next record that this member needs has been trimmed from the log, so load the snapshot that covers it.
@@ -297,6 +308,8 @@ export class SharedLogMember {
       this.readAt = now + this.watch.pollMs;
       return;
     }
+    const { index, slot, after } = snapshot.mark;
+    if (index < this.log.lastIndex) return this.brokenAt({ slot: slot - 1, id: after });
     this.restore(snapshot);
     this.sawNewSlots(now);
   }
@@ -361,7 +374,7 @@ export class SharedLogMember {
   private sawNothingOfClaim(now: number): void {
     this.write = undefined;
     this.role = 'follower';
-    this.checksTail = true;
+    this.tailCheck = 'failedClaim';
     this.readAt = now;
     this.changed();
   }

@@ -9,6 +9,8 @@ import type { GroupCensus } from './group-census.js';
 import { LeaderContact, type LeaderContactOptions } from './leader-contact.js';
 import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import { type Claimant, type LogRecord, decodeRecord } from './log-record.js';
+import { InconsistentLogError, findBreak } from './log-consistency.js';
+import { LostWritesError } from './lost-writes-error.js';
 import { rejectOtherSecret } from './other-secret.js';
 import { ServerHealth } from './server-health.js';
 import { ServerWatch } from './server-watch.js';
@@ -42,6 +44,8 @@ const promptMs = 1000;
 /** A replica that has no local log, and instead reads and writes the group's shared log on PostgreSQL or etcd. */
 export class SharedLogReplica implements GroupEngine {
   readonly SnapshotTaker = SharedSnapshotTaking;
+  indexAtOpen: number | undefined;
+  private verifiesAllSlots = false;
   private readonly log: SharedLog;
   private readonly watch: ServerWatch;
   private timer: Timer | undefined;
@@ -82,6 +86,11 @@ export class SharedLogReplica implements GroupEngine {
       });
       opening.finally(() => limit.cancel()).then(resolve, reject);
     });
+  }
+
+  /** Makes `open` verify the whole log first. A break in it would otherwise stop one replica after another. */
+  verifyAllSlots(): void {
+    this.verifiesAllSlots = true;
   }
 
   get serverProblem(): string | undefined {
@@ -145,6 +154,12 @@ export class SharedLogReplica implements GroupEngine {
   /** Queries the database for the last log index, which covers every write that was acknowledged before the call. */
   async readEnd(): Promise<number> {
     const last = await lastSlotOf(this.log, Math.max(this.end.slot, this.driver?.member.log.tail.slot ?? genesis.slot));
+    if (last === undefined && this.driver !== undefined) {
+      const { log } = this.driver.member;
+      const error = new LostWritesError(log.describeLoss({ slot: log.tail.slot, id: 'nothing' }));
+      if (this.host?.isStopped() === false) this.host.failed(error);
+      throw error;
+    }
     if (last !== undefined && last.slot > genesis.slot)
       this.end = { slot: last.slot, record: decodeRecord(last.record) };
     this.driver?.submit({ kind: 'woken' });
@@ -167,8 +182,12 @@ export class SharedLogReplica implements GroupEngine {
       await this.log.open();
       const snapshot = await this.log.loadSnapshot();
       this.end = { slot: Math.max(genesis.slot, (snapshot?.mark.slot ?? 0) - 1) };
-      await this.readEnd();
+      this.indexAtOpen = Math.max(await this.readEnd(), snapshot?.mark.index ?? 0);
       const { acceptedSecrets: accepted, engine } = settings;
+      const through = this.verifiesAllSlots ? this.end.slot : genesis.slot;
+      const brokenSlot = await findBreak(this.log, { mark: snapshot?.mark, through });
+      if (brokenSlot !== undefined)
+        throw new InconsistentLogError(brokenSlot, this.group, engine.tablesOf?.(this.group));
       if (accepted !== undefined && this.end.record !== undefined)
         rejectOtherSecret(this.end.record.by, accepted, { group: this.group, server: engine.server });
       health.responded('read', undefined, clock.now());

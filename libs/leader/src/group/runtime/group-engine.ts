@@ -55,6 +55,8 @@ export interface GroupEngine {
   readonly slowness?: ServerSlowness | undefined;
   /** How long a member that has just started may need to learn that a leader is alive, in ms. */
   readonly leaderSeenWithinMs?: number;
+  /** The last index of a log on a server at the time when this replica opened it. */
+  readonly indexAtOpen?: number | undefined;
   /** Releases the engine's resources. Call it after the driver has stopped. */
   close(): Promise<void>;
 }

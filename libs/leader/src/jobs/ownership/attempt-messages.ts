@@ -8,6 +8,11 @@ export function describeLateOutcome({ dueAt, attempt }: StoredRow, { name, outco
   return `attempt ${attempt} of ${describeJob(name)} for ${due} ended as ${outcome} after a leader had recorded it as interrupted. The record is unchanged`;
 }
 
+export function describeLostStart(name: string, { dueAt, attempt }: StoredRow, outcome: string): string {
+  const due = new Date(dueAt).toISOString();
+  return `attempt ${attempt} of ${describeJob(name)} for ${due} ended as ${outcome}, but the server has lost the record of its start. The history may not show this outcome`;
+}
+
 export function describeJob(name: string): string {
   const { job, id } = targetOf(name);
   return `job ${quoted(job)}${id === undefined ? '' : ` (id ${quoted(id)})`}`;

@@ -36,6 +36,11 @@ export class AttemptReporter {
     if (term === this.term) return;
     this.term = term;
     // Send all job outcomes again, because those that the previous leader received but did not record are lost.
+    this.resend();
+  }
+
+  /** Sends every outcome that is not recorded yet, even if it has been delivered before. */
+  resend(): void {
     this.delivered = new WeakSet();
     this.heartbeatAt = 0;
     this.report();
@@ -46,7 +51,7 @@ export class AttemptReporter {
     const { term, delivered } = this;
     const { clock, bootId } = this.ports;
     this.timer?.cancel();
-    if (this.isSending || term === undefined || !this.own.hasOpen) return;
+    if (this.isSending || term === undefined || !this.own.hasOpen || this.own.isSuspended) return;
     const ends = this.own.ends.filter((end) => !delivered.has(end)).slice(0, endsMax);
     if (ends.length === 0 && clock.now() < this.heartbeatAt) {
       this.timer = clock.setTimer(this.heartbeatAt, () => {

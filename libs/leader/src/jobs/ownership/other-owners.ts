@@ -47,6 +47,7 @@ interface Watched {
 
 /** What a leader knows about the job attempts that are still running in the processes of earlier leaders. */
 export class OtherOwners {
+  /** By owner and attempt. After the server has lost writes, two processes may have attempts with the same id. */
   private readonly ends = new Map<string, ReportedEnd>();
   private watched = new Map<string, Watched>();
   private term: number | undefined;
@@ -85,7 +86,7 @@ export class OtherOwners {
   received({ bootId, term, ends }: AttemptReport): void {
     const { ledger, clock } = this.ports;
     for (const [key, end] of this.ends) if (isClosed(end, ledger)) this.ends.delete(key);
-    for (const end of ends) if (!isClosed(end, ledger)) this.ends.set(keyOf(end), end);
+    for (const end of ends) if (!isClosed(end, ledger)) this.ends.set(`${bootId} ${keyOf(end)}`, end);
     const watched = this.watched.get(bootId);
     if (watched === undefined) return;
     watched.silentMs = 0;
@@ -100,7 +101,7 @@ export class OtherOwners {
     });
     // A leader on release 0.1.2 started the attempt, and that release does not report outcomes.
     if (ownership === undefined) return interrupted();
-    const ended = this.ends.get(keyOf({ name, start: ownership.start }));
+    const ended = this.ends.get(`${ownership.owner.bootId} ${keyOf({ name, start: ownership.start })}`);
     if (ended !== undefined) return { ended, runningAt: ended.outcome === 'notCalled' ? -Infinity : ended.endedAt };
     const { verdict, contactAt = -Infinity } = this.watched.get(ownership.owner.bootId) ?? {};
     return verdict === undefined ? { ended: undefined, runningAt: contactAt } : interrupted(verdict);
@@ -121,9 +122,9 @@ export class OtherOwners {
     });
   }
 
-  private giveUp({ attempts, instance }: Watched, why: string): void {
+  private giveUp({ owner, attempts, instance }: Watched, why: string): void {
     for (const attempt of attempts) {
-      const hasOutcome = this.ends.has(keyOf(attempt)) || isClosed(attempt, this.ports.ledger);
+      const hasOutcome = this.ends.has(`${owner.bootId} ${keyOf(attempt)}`) || isClosed(attempt, this.ports.ledger);
       if (!hasOutcome) this.ports.lost(attempt.name, instance, why);
       this.ports.changed(attempt.name);
     }

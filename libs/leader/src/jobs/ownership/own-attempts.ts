@@ -2,8 +2,12 @@ import type { Clock, Timer } from '../../primitives/clock.js';
 import type { DeclaredJob } from '../core/decide-job.js';
 import type { AttemptEnd } from '../core/job-draft.js';
 import type { JobLedger } from '../core/job-ledger.js';
-import type { EntryId, Ownership, StoredRow } from '../core/job-record.js';
+import { type AttemptOwner, type EntryId, type Ownership, type StoredRow, runningRowOf } from '../core/job-record.js';
+import { describeLostStart } from './attempt-messages.js';
 import { type AttemptId, type ReportedEnd, isClosed, keyOf, rowOf } from './attempt-report.js';
+
+/** How many recorded outcomes are remembered, to be reported again if the server loses them. */
+const closedMax = 1000;
 
 /** A job attempt whose start is committed to the replicated log. */
 export interface StartedAttempt {
@@ -32,6 +36,8 @@ export interface RunnableJob extends DeclaredJob {
 interface OwnAttemptsPorts {
   readonly clock: Clock;
   readonly ledger: JobLedger;
+  readonly owner: AttemptOwner;
+  warn(text: string): void;
   /** Called when a job attempt has ended, or when the job's method finally settles after a timeout. */
   changed(name: string): void;
   /** Called when an attempt has ended and a leader has recorded a different outcome for it, in either order. */
@@ -39,7 +45,10 @@ interface OwnAttemptsPorts {
 }
 
 interface Attempt extends AttemptId {
-  readonly row: StoredRow;
+  start: EntryId;
+  row: StoredRow;
+  /** Set while the scheduler may start the attempt's run again, which restores the record that the server lost. */
+  awaitsRecord?: boolean;
   end?: ReportedEnd;
   abort?: ((abort: AttemptAbort) => void) | undefined;
   timeout?: Timer;
@@ -52,8 +61,17 @@ export class OwnAttempts {
   private readonly busy = new Map<string, Attempt>();
   /** Job attempts whose outcome is not in the replicated job records yet. */
   private readonly open = new Map<string, Attempt>();
+  /** The latest attempts whose outcome was recorded, oldest first. */
+  private readonly closed = new Map<string, Attempt>();
+  /** Attempts whose start the server has lost, by name. */
+  private readonly orphans = new Map<string, Attempt>();
+  private suspended = false;
 
-  constructor(private readonly ports: OwnAttemptsPorts) {}
+  constructor(private ports: OwnAttemptsPorts) {}
+
+  get isSuspended(): boolean {
+    return this.suspended;
+  }
 
   get hasOpen(): boolean {
     return this.open.size > 0;
@@ -65,7 +83,7 @@ export class OwnAttempts {
   }
 
   isBusy(name: string): boolean {
-    return this.busy.has(name);
+    return this.busy.has(name) && this.busy.get(name)?.awaitsRecord !== true;
   }
 
   /** Whether a call of the method has timed out and has not settled. */
@@ -78,6 +96,7 @@ export class OwnAttempts {
   }
 
   start(job: RunnableJob, started: StartedAttempt): void {
+    if (this.startOrphan(started)) return;
     const { clock } = this.ports;
     const attempt = this.add(started.name, started.row);
     this.busy.set(attempt.name, attempt);
@@ -115,15 +134,82 @@ export class OwnAttempts {
       if (attempt.end === undefined) this.end(attempt, { outcome: 'interrupted', error });
   }
 
+  /** Ignores the ledger until `resume`, because the server has lost writes and a new replica reads the log again. */
+  suspend(ports: OwnAttemptsPorts): void {
+    this.ports = ports;
+    this.suspended = true;
+  }
+
+  /** Matches the attempts with what the server still has. Call it when the ledger has caught up with the log. */
+  resume(): void {
+    if (!this.suspended) return;
+    const { ledger, owner } = this.ports;
+    const unmatched = new Map(this.open);
+    this.open.clear();
+    for (const [name, { state }] of ledger.jobs) {
+      const row = runningRowOf(state);
+      if (row?.ownership?.owner.bootId !== owner.bootId) continue;
+      const key = keyOf({ name, start: row.ownership.start });
+      const known = unmatched.get(key) ?? this.closed.get(key);
+      unmatched.delete(key);
+      if (known !== undefined) this.open.set(key, known);
+      else if (!this.adopt(name, row))
+        this.end(this.add(name, row), { outcome: 'interrupted', error: 'The server has lost the outcome.' });
+    }
+    for (const attempt of unmatched.values()) {
+      if (attempt.end?.outcome === 'notCalled') continue;
+      attempt.awaitsRecord = true;
+      this.orphans.set(attempt.name, attempt);
+      if (attempt.end !== undefined) this.ports.warn(describeLostStart(attempt.name, attempt.row, attempt.end.outcome));
+    }
+    this.suspended = false;
+    for (const { name } of this.open.values()) this.ports.changed(name);
+  }
+
   ledgerChanged(): void {
-    const { ledger } = this.ports;
+    if (this.suspended) return;
+    const { ledger, owner } = this.ports;
+    for (const orphan of this.orphans.values()) {
+      const { bootId } = runningRowOf(ledger.jobs.get(orphan.name)?.state)?.ownership?.owner ?? owner;
+      if (bootId !== owner.bootId)
+        this.revoke(orphan, 'The server has lost the start of the attempt, and another process now runs the job.');
+    }
     for (const [key, attempt] of this.open) {
       if (isClosed(attempt, ledger)) {
-        this.open.delete(key);
+        this.close(key, attempt);
         if (attempt.end === undefined) this.revoke(attempt, 'A leader has recorded the attempt as interrupted.');
         else if (this.isOverruled(attempt)) this.ports.outcomeIgnored(attempt.row, attempt.end);
       } else if (rowOf(attempt, ledger)?.ownership?.isCancelled) this.revoke(attempt, 'The run was cancelled.');
     }
+  }
+
+  /** Handles a start for a job that has an orphan. Returns false if the method must be called as usual. */
+  private startOrphan({ name, row }: StartedAttempt): boolean {
+    const orphan = this.orphans.get(name);
+    if (orphan === undefined) return false;
+    if (this.adopt(name, row)) return true;
+    orphan.awaitsRecord = false;
+    if (!this.busy.has(name)) return false;
+    this.skip(name, row);
+    return true;
+  }
+
+  /** Makes `row` the record of the job's orphan if both belong to the same run, and returns whether they do. */
+  private adopt(name: string, row: StoredRow): boolean {
+    const orphan = this.orphans.get(name);
+    if (orphan?.row.dueAt !== row.dueAt || orphan.row.key !== row.key || orphan.row.attempt < row.attempt) return false;
+    const { start } = row.ownership as Ownership;
+    Object.assign(orphan, { row, start, awaitsRecord: false, end: orphan.end && { ...orphan.end, start } });
+    this.orphans.delete(name);
+    this.open.set(keyOf(orphan), orphan);
+    this.ports.changed(name);
+    return true;
+  }
+
+  private close(key: string, attempt: Attempt): void {
+    this.open.delete(key);
+    this.closed.set(key, attempt);
+    if (this.closed.size > closedMax) this.closed.delete(this.closed.keys().next().value as string);
   }
 
   private add(name: string, row: StoredRow): Attempt {
@@ -136,7 +222,9 @@ export class OwnAttempts {
     const { name, start, row } = attempt;
     attempt.timeout?.cancel();
     attempt.end = { ...end, name, start, endedAt: this.ports.clock.epochMs() };
-    if (!this.open.has(keyOf(attempt)) && end.outcome !== 'interrupted') this.ports.outcomeIgnored(row, attempt.end);
+    if (this.orphans.get(name) === attempt) this.ports.warn(describeLostStart(name, row, end.outcome));
+    else if (!this.open.has(keyOf(attempt)) && end.outcome !== 'interrupted')
+      this.ports.outcomeIgnored(row, attempt.end);
     this.ports.changed(name);
   }
 

@@ -8,8 +8,11 @@ export type MemberReport = AttemptReport | LeadershipOffer;
 export interface ReportChannel {
   /** Whether a message delivered to this channel also reaches a leader that is elected later. */
   readonly isDurable: boolean;
-  /** Sends a message to the leader. Rejects if it may not have been delivered. */
-  send(report: MemberReport): Promise<void>;
+  /**
+   * Sends a message to the leader. Rejects if it may not have been delivered. Resolves to `earlierLost` if the channel
+   * no longer has the previous message from this process.
+   */
+  send(report: MemberReport): Promise<'earlierLost' | void>;
   /** Starts or stops receiving. Only a channel that the leader must read has this method and the following ones. */
   setReceiving?(isReceiving: boolean): void;
   /** Resolves when this process has received every report that was delivered to the channel before the call. */

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { appendAtEnd, endOf } from '../../log-store/log-end.js';
-import { type Slot, genesis } from '../../log-store/shared-log.js';
+import { type Slot, type SlotPosition, genesis } from '../../log-store/shared-log.js';
 import { type MemberReport, type ReportChannel, parseMemberReport } from './report-channel.js';
 import { SideLog, type SideLogPlace } from '../side-log.js';
 
@@ -18,7 +18,8 @@ export class StoredReports implements ReportChannel {
   readonly isDurable = true;
   private readonly log: SideLog;
   private nextSync: Promise<void> | undefined;
-  private nextToRead = genesis.slot + 1;
+  private lastRead: SlotPosition = genesis;
+  private lastSent: SlotPosition | undefined;
   private isReceiving = false;
 
   constructor(
@@ -28,14 +29,19 @@ export class StoredReports implements ReportChannel {
     this.log = new SideLog(place, 'reports');
   }
 
-  send(report: MemberReport): Promise<void> {
+  send(report: MemberReport): Promise<'earlierLost' | void> {
     return this.log.use(async (log) => {
       const record = Buffer.from(JSON.stringify(report));
       for (let conflicts = 0; conflicts < conflictsMax; conflicts++) {
-        const slot = await appendAtEnd(log, await endOf(log), randomUUID(), record);
+        const end = await endOf(log);
+        const { lastSent = end } = this;
+        const isIntact = lastSent.id === end.id || (await log.read(lastSent.slot, 1))[0]?.id === lastSent.id;
+        const id = randomUUID();
+        const slot = await appendAtEnd(log, end, id, record);
         if (slot === 'refused') continue;
         if (slot > retainedSlots && slot % trimEverySlots === 0) await log.trim(slot - retainedSlots);
-        return;
+        this.lastSent = { slot, id };
+        return isIntact ? undefined : 'earlierLost';
       }
       throw new Error(`Appending a report conflicted with other instances ${conflictsMax} times in a row.`);
     });
@@ -51,10 +57,14 @@ export class StoredReports implements ReportChannel {
   sync(): Promise<void> {
     this.nextSync ??= this.log.use(
       async (log) => {
-        for (let count = slotsPerRead; count > 0;) {
-          const slots = await log.read(this.nextToRead, slotsPerRead);
-          for (const slot of slots) this.take(slot);
-          count = slots.length;
+        for (;;) {
+          const { lastRead } = this;
+          // The last report is read again, because the server may have lost it and reused its slot.
+          const slots = await log.read(lastRead.slot, slotsPerRead);
+          const unread = slots.filter(({ slot }) => slot > lastRead.slot);
+          if (lastRead !== genesis && slots[0]?.id !== lastRead.id) this.lastRead = genesis;
+          else if (unread.length === 0) return;
+          else for (const slot of unread) this.take(slot);
         }
       },
       () => (this.nextSync = undefined),
@@ -66,8 +76,8 @@ export class StoredReports implements ReportChannel {
     return this.log.close();
   }
 
-  private take({ slot, record }: Slot): void {
-    this.nextToRead = slot + 1;
+  private take({ slot, id, record }: Slot): void {
+    this.lastRead = { slot, id };
     const report = parseMemberReport(JSON.parse(Buffer.from(record).toString()));
     if (report !== undefined) this.received(report);
   }

@@ -18,6 +18,7 @@ import { notBegun } from '../../group/runtime/obstacle.js';
 import { reportRejection } from '../../group/runtime/replica-observer.js';
 import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
 import { GroupJobs, type GroupJobsOptions } from '../../jobs/group-jobs.js';
+import type { ReplicaWithJobs } from '../../jobs/replicated-jobs.js';
 import { type Clock, SystemClock } from '../../primitives/clock.js';
 import type { Obstacle } from '../../wire/calls/member-status.js';
 import type { PeerIdentities } from '../../wire/group-id/peer-identities.js';
@@ -53,7 +54,7 @@ export class HostedGroup {
   readonly membership: GroupMembership;
   /** @internal Applications use `LeaderJobs`. */
   readonly jobs: GroupJobs;
-  /** A random id that identifies this run of the member. It changes with every restart. */
+  /** A random id that identifies this run of the process. It changes with every restart. */
   bootId = randomUUID();
   readonly clock: Clock;
   /** @internal Whether the application has no HTTP server of its own. */
@@ -66,12 +67,13 @@ export class HostedGroup {
   peerIdentities: PeerIdentities | undefined;
   /** @internal Tracks the members whose URL is served by something else, such as an unrelated server. */
   readonly refusals: MemberRejections;
-  private parts: GroupParts;
+  private readonly parts: GroupParts;
   private readonly shutdown = new GroupShutdown(this);
   private declared: GroupDeclaration;
   private parsed: GroupConfig;
   private assembled: AssembledGroup | undefined;
   private restarting: Promise<void> | undefined;
+  private isStopped = false;
 
   /** @internal */
   constructor(options: GroupOptions & { readonly observer?: boolean }, jobOptions?: GroupJobsOptions) {
@@ -162,8 +164,8 @@ export class HostedGroup {
   }
 
   /** @internal */
-  get replica(): GroupReplica | undefined {
-    return this.assembled?.replica;
+  get replica(): ReplicaWithJobs | undefined {
+    return this.assembled?.replica as ReplicaWithJobs | undefined;
   }
 
   /**
@@ -180,7 +182,11 @@ export class HostedGroup {
     const group = await this.assemble(user);
     // Waiting would deadlock if it needs other members, or a test clock that is advanced only after startup.
     const canWait = !group.needsPeers && group.config.ports.clock === undefined;
-    if (this.isObserver || (this.isStandalone && canWait)) await catchUpAtStart(group.replica, this.log, group.server);
+    if (!this.isObserver && !(this.isStandalone && canWait)) return;
+    await catchUpAtStart(group.replica, this.log, group.server).catch((error: unknown) => {
+      // A restart has already logged why this replica could not catch up.
+      if (this.restarting === undefined) throw error;
+    });
   }
 
   private async assemble(user: ReplicaUser): Promise<AssembledGroup> {
@@ -194,6 +200,7 @@ export class HostedGroup {
       this.restarting = this.restart(group.replica, user).catch((cause: unknown) => user.onFatal(cause as Error));
     };
     const group = await assembleGroup(this.declared, this.parts, { ...user, reluctance, onFatal });
+    if (this.assembled !== undefined) group.server?.verifyAllSlots();
     this.assembled = group;
     this.parsed = group.config;
     this.http = group.http;
@@ -209,15 +216,13 @@ export class HostedGroup {
 
   /**
    * Replaces a replica whose server has lost writes. A group that only runs jobs has no state in the application, so
-   * the process need not exit. The new boot id keeps the attempts of the old replica from counting as the new one's.
+   * the process need not exit. Its running attempts continue, and need a replica for their outcomes even in a shutdown.
    */
   private async restart(failed: GroupReplica, user: ReplicaUser): Promise<void> {
     const ended = Promise.allSettled([failed.leadership.release(), failed.stop(), failed.extension.close?.()]);
-    if (this.shutdown.hasBegun) return void (await ended);
+    if (this.isStopped) return void (await ended);
     const hadStarted = failed.reluctance !== 'starting';
-    this.bootId = randomUUID();
-    this.parts = { ...this.parts, bootId: this.bootId };
-    await this.assemble({ ...user, reluctance: 'starting' });
+    await this.assemble({ ...user, reluctance: this.shutdown.hasBegun ? 'stopping' : 'starting' });
     await ended;
     if (hadStarted && !this.shutdown.hasBegun) this.replica?.allowServing();
     this.jobs.review();
@@ -260,6 +265,7 @@ export class HostedGroup {
 
   /** @internal */
   async stop(): Promise<void> {
+    this.isStopped = true;
     await this.restarting;
     await this.replica?.stop();
     await this.replica?.extension.close?.();

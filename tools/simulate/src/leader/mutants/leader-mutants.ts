@@ -4,6 +4,7 @@ import { directory } from './directory.js';
 import { disk } from './disk.js';
 import { fences } from './fences.js';
 import { leadership } from './leadership.js';
+import { lostWrites } from './lost-writes.js';
 import { peers } from './peers.js';
 import { recovery } from './recovery.js';
 import { replicatedState } from './replicated-state.js';
@@ -18,6 +19,7 @@ export const leaderMutants: readonly Mutant[] = [
   ...callers,
   ...leadership,
   ...slowness,
+  ...lostWrites,
   ...fences,
   ...peers,
   ...directory,
