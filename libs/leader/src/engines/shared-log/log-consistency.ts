@@ -15,7 +15,7 @@ export class InconsistentLogError extends Error {
     const repair =
       tables === undefined
         ? "delete the group's keys, and restore the backup again"
-        : `delete the rows of each group, and load the quorumkit_* tables from the backup again. Without the backup, the group starts with an empty state at term 1. To delete this group's rows, run: ${deletionOf(group, tables)}`;
+        : `and run: ${deletionOf(group, tables)} Do the same for any other group in the backup, and then load its quorumkit_* tables again. Without the backup, the group starts with an empty state at term 1`;
     super(
       `INCONSISTENT DATA: the stored log does not continue at slot ${slot}, probably because a backup was loaded over the data of another installation. ` +
         `Nothing was changed, and the group waits for a repair. Stop all instances, ${repair}`,
