@@ -5,7 +5,7 @@ import {
   UnknownJobError,
 } from '../primitives/errors/leader-errors.js';
 import type { Election } from '../group/election/election.js';
-import { atLeader } from '../group/observing/leader-calls.js';
+import { catchUpReplica } from './catch-up-replica.js';
 import { JobDeclarations } from './placement/job-declarations.js';
 import { JobPlacement } from './placement/job-placement.js';
 import { LeadershipOffers } from './placement/leadership-offer.js';
@@ -391,32 +391,13 @@ export class GroupJobs {
   /** Waits until this replica has every job change that a leader recorded before the call. Rejects if it cannot. */
   catchUp(timeoutMs = readTimeoutMs): Promise<void> {
     const { replica } = this.running;
-    return this.catchUpReplica(timeoutMs).catch(async (error: unknown) => {
+    const read = (): Promise<void> =>
+      catchUpReplica({ ...this.running, hasUnrecorded: () => this.hasUnrecorded }, timeoutMs);
+    return read().catch(async (error: unknown) => {
       if (this.started?.replica === replica) throw error;
       // The server has lost writes. The ledger is empty until the new replica has started and read the log.
       await sleep(replica.ports.clock, pollMs);
-      await this.catchUpReplica(timeoutMs);
-    });
-  }
-
-  private catchUpReplica(timeoutMs: number): Promise<void> {
-    const { replica, readEnd } = this.running;
-    const { clock } = replica.ports;
-    const deadline = clock.now() + timeoutMs;
-    // Just after startup, a leader must first add this process's jobs to the replicated job state (`hasUnrecorded`).
-    const needsLeader = readEnd === undefined || replica.status?.role === 'leader' || this.hasUnrecorded;
-    const index = needsLeader ? this.indexAtLeader(deadline) : readEnd();
-    return new Promise((resolve, reject) => {
-      const timer = clock.setTimer(deadline, () => {
-        const lacksLeader = needsLeader && replica.status?.leader === undefined;
-        reject(
-          lacksLeader ? replica.notLeader() : new Error(`reading its jobs is slow, and took more than ${timeoutMs} ms`),
-        );
-      });
-      void index
-        .then((end) => replica.applied(end, deadline))
-        .then(resolve, reject)
-        .finally(() => timer.cancel());
+      await read();
     });
   }
 
@@ -425,19 +406,6 @@ export class GroupJobs {
     // A group without jobs has no request log, and a query would create one.
     if (!this.isUsed) return 0;
     return this.started?.replica.isOpen === true ? this.started.waiting.count() : undefined;
-  }
-
-  private indexAtLeader(deadline: number): Promise<number> {
-    const { replica, requests } = this.running;
-    return atLeader(replica, deadline, {
-      send: async (leader, timeoutMs) => {
-        if (replica.status?.role !== 'leader') return requests.readIndex(leader, timeoutMs);
-        if (this.hasUnrecorded) throw replica.notLeader();
-        return (await replica.confirmLeadership(deadline)).index;
-      },
-      isRepeatable: true,
-      noResponseError: () => replica.notLeader(),
-    });
   }
 
   /**

@@ -68,7 +68,7 @@ export class SharedLogDriver extends SerialDriver<GroupInput | LogInput> impleme
   }
 
   entriesOf(from: number, to: number): readonly Entry[] {
-    return this.member.entriesOf(from, to);
+    return this.member.log.entriesOf(from, to);
   }
 
   progress(): readonly PeerProgress[] {

@@ -1,4 +1,4 @@
-import type { Entry, LogIndex, RaftStatus, ReplicaId, Term } from '@quorumkit/raft';
+import type { LogIndex, RaftStatus, ReplicaId, Term } from '@quorumkit/raft';
 import { type Proposal, type RejectedProposal, type Role, unreachable } from '@quorumkit/raft/internal';
 import { anyMember, ClaimWatch } from './claim-watch.js';
 import { Claimants } from './claimants.js';
@@ -9,6 +9,7 @@ import { type LogInput, type MemberEffects, noEffects } from './member-effects.j
 import type { SharedLogMemberOptions } from './member-options.js';
 import { OutstandingWrite } from './outstanding-write.js';
 import { ProposalQueue } from './proposal-queue.js';
+import { TailCheck } from './tail-check.js';
 import type { Presence, PresencePoll, Slot, SlotId, StoredSnapshot } from '../../log-store/shared-log.js';
 import type { GroupInput } from '../../group/runtime/group-driver.js';
 
@@ -52,9 +53,7 @@ export class SharedLogMember {
   private readRequestedAt = 0;
   private readAt = 0;
   private wokenAt = -Infinity;
-  /** Why the next read also fetches the last slot that this member knows, to verify that the server still has it. */
-  private tailCheck: 'failedClaim' | 'silence' | undefined;
-  private tailCheckedAt = -Infinity;
+  private readonly tailCheck = new TailCheck();
 
   private write: OutstandingWrite | undefined;
   private readonly queue: ProposalQueue;
@@ -90,11 +89,6 @@ export class SharedLogMember {
       pendingChange: undefined,
       recovering: false,
     };
-  }
-
-  /** Returns the entries in [from, to) that no snapshot covers. */
-  entriesOf(from: number, to: number): readonly Entry[] {
-    return this.log.entriesOf(from, to);
   }
 
   /**
@@ -221,13 +215,12 @@ export class SharedLogMember {
   // --- Following ---
 
   private read(now: number): void {
-    // A log that was rolled back looks idle, and a member that never claims it would not notice the difference.
-    const silentMs = now - Math.max(this.watch.seenAt, this.tailCheckedAt);
-    if (silentMs > this.watch.leaseMs / 2) this.tailCheck ??= 'silence';
-    this.readFrom = this.tailCheck === undefined ? this.log.tail.slot + 1 : this.log.tail.slot;
+    this.readFrom = this.tailCheck.beginRead(this.log.tail, this.watch, now);
     this.readRequestedAt = now;
     const presence =
-      this.tailCheck === 'silence' ? undefined : this.watch.presenceToCheck(now, { isLeaderLive: this.isLeaderLive });
+      this.tailCheck.reason === 'silence'
+        ? undefined
+        : this.watch.presenceToCheck(now, { isLeaderLive: this.isLeaderLive });
     this.effects.calls.push({ kind: 'read', from: this.readFrom, ...(presence !== undefined && { presence }) });
   }
 
@@ -235,18 +228,12 @@ export class SharedLogMember {
     const from = this.readFrom;
     this.readFrom = undefined;
     if (this.role === 'leader' || this.write !== undefined) return;
-    const [first] = read;
-    // The database never removes or changes the log's last record, so a missing or different one means lost writes.
-    const isTailThere = first !== undefined && (first.slot !== from || first.id === this.log.tail.id);
-    const { tailCheck } = this;
-    if (tailCheck !== undefined && !isTailThere)
-      return this.brokenAt(first ?? { slot: this.log.tail.slot, id: 'nothing' });
-    if (tailCheck !== undefined) this.tailCheckedAt = now;
-    this.tailCheck = undefined;
+    const skippedPresence = this.tailCheck.reason === 'silence' && this.watch.watchesPresence;
+    const replacement = this.tailCheck.endRead(this.log.tail, read, now);
+    if (replacement !== undefined) return this.brokenAt(replacement);
     const unseen = read.filter(({ slot }) => slot > this.log.tail.slot);
-    // This read could not check the leader's session, so the regular poll is still due.
-    if (unseen.length === 0 && tailCheck === 'silence' && this.watch.watchesPresence) return;
-    if (unseen.length === 0) return this.foundNothing(presence, now);
+    // If this read could not check the leader's session, the regular poll is still due.
+    if (unseen.length === 0) return skippedPresence ? undefined : this.foundNothing(presence, now);
     if ((unseen[0] as Slot).slot !== this.log.tail.slot + 1) {
       // The next record that this member needs has been trimmed from the log, so load the snapshot that covers it.
       this.readFrom = from;
@@ -374,7 +361,7 @@ export class SharedLogMember {
   private sawNothingOfClaim(now: number): void {
     this.write = undefined;
     this.role = 'follower';
-    this.tailCheck = 'failedClaim';
+    this.tailCheck.reason = 'failedClaim';
     this.readAt = now;
     this.changed();
   }

@@ -30,7 +30,7 @@ export const lostWrites = mutantsIn('libs/leader/src', { source, breaks: 'True A
     description: 'A process that never leads keeps the state from before a restore.',
     rule: 'After half a lease of silence, a follower verifies its last slot.',
     where: 'jobs/lost-writes.integration › notices a restore',
-    edits: [['engines/shared-log/shared-log-member.ts', 'silentMs > this.watch.leaseMs / 2', 'false']],
+    edits: [['engines/shared-log/tail-check.ts', 'silentMs > leaseMs / 2', 'false']],
   },
   {
     name: 'reused-report-slot-skipped',
