@@ -20,8 +20,19 @@ export function sendBatch(client: Client, statements: readonly Statement[]): Pro
       error ? reject(error) : resolve([results].flat()),
     );
     batch.submit = (connection) => submit(connection, statements);
-    client.query(batch);
+    client.query(withOwnMethods(batch));
   });
+}
+
+/** Instrumentation that adds SQL comments passes `{ ...query }` to `pg`, and that copy would lack inherited methods. */
+function withOwnMethods<Instance extends object>(instance: Instance): Instance {
+  for (
+    let from = Reflect.getPrototypeOf(instance);
+    from && Reflect.getPrototypeOf(from);
+    from = Reflect.getPrototypeOf(from)
+  )
+    for (const name of Object.getOwnPropertyNames(from)) Reflect.set(instance, name, Reflect.get(instance, name));
+  return instance;
 }
 
 function submit(connection: Connection, statements: readonly Statement[]): void {
