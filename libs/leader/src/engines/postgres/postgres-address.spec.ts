@@ -58,7 +58,7 @@ describe('a PostgreSQL address', () => {
     'postgres://db:http/shop',
     'postgres://db:0/shop',
     'postgres://::1/shop',
-    'postgres://db?sslmode=on',
+    'postgres://db?sslmode=maybe',
     'postgres://db?acceptLoss=yes',
   ])('is rejected at parse time if it is invalid: %s', (url) => {
     expect(() => parsePostgresAddress(url)).toThrow(TypeError);
@@ -84,6 +84,14 @@ describe('TLS for a PostgreSQL address', () => {
     ['sslmode=require&sslrootcert=system', [verified]],
     ['sslmode=verify-ca', [verified]],
     ['ssl=true', [verified]],
+    ['ssl=require', [verified]],
+    ['ssl=prefer', [unverified, false]],
+    ['ssl=prefer&sslrootcert=ROOT', [verified]],
+    ['ssl=allow', [false, unverified]],
+    ['ssl=disable', [false]],
+    ['sslmode=false', [false]],
+    ['sslmode=true', [verified]],
+    ['sslmode=Require', [unverified]],
     ['sslmode=no-verify', [unverified]],
   ])('is configured as in psql for the query string "?%s"', (query, candidates) => {
     const { tls } = parsePostgresAddress(`postgres://db/shop?${query.replace('ROOT', process.execPath)}`);

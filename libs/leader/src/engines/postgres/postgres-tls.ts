@@ -30,7 +30,7 @@ export function parsePostgresTls(
   const valueOf = (name: string): string | undefined => parameters[name] || environment[`PG${name.toUpperCase()}`];
   const root = valueOf('sslrootcert');
   return {
-    mode: modeOf(valueOf('sslmode') ?? modeOfSwitch(parameters['ssl']), root),
+    mode: modeOf(valueOf('sslmode') ?? modeOfSwitch(parameters['ssl'], root), root),
     rootCertificate: root === 'system' ? undefined : root,
     certificate: valueOf('sslcert'),
     key: valueOf('sslkey'),
@@ -73,17 +73,27 @@ function optionsOf({ mode, rootCertificate, certificate, key, passphrase }: Post
 function modeOf(given: string | undefined, root: string | undefined): SslMode {
   // A user who specifies a certificate authority expects the certificate to be verified.
   if (given === undefined) return root === undefined ? 'prefer' : 'verify-full';
-  const mode = oneOf('sslmode', given, modes);
+  const mode = oneOf('sslmode', libpqSpelling(given), modes);
   if (mode !== 'verify-ca' && (mode !== 'require' || root === undefined)) return mode;
   // Public authorities issue certificates to anyone, so their certificates are meaningful only if the host name is
   // verified too.
   return root === undefined || root === 'system' ? 'verify-full' : 'verify-ca';
 }
 
-/** Converts the parameter `ssl=…`, which JDBC and `pg` use, to an `sslmode`. */
-function modeOfSwitch(ssl: string | undefined): SslMode | undefined {
-  if (ssl === undefined || ssl === 'no-verify') return ssl;
-  return ssl === 'false' || ssl === '0' ? 'disable' : 'verify-full';
+/**
+ * Converts the parameter `ssl=…` of JDBC, `pg` and Postgres.js to an `sslmode`. The drivers disagree about values such
+ * as `require`, so the certificate is verified unless the address clearly asks for less.
+ */
+function modeOfSwitch(ssl: string | undefined, root: string | undefined): SslMode | undefined {
+  if (ssl === undefined) return undefined;
+  const mode = libpqSpelling(ssl);
+  if (mode === 'disable' || mode === 'no-verify') return mode;
+  return (mode === 'prefer' || mode === 'allow') && root === undefined ? mode : 'verify-full';
+}
+
+function libpqSpelling(mode: string): string {
+  if (/^(false|0|off|no|disabled)$/i.test(mode)) return 'disable';
+  return /^(true|1|on|yes)$/i.test(mode) ? 'verify-full' : mode.toLowerCase();
 }
 
 function oneOf<Value extends string>(name: string, given: string, values: readonly Value[]): Value {
