@@ -54,6 +54,24 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     });
   });
 
+  it.each(['ssl=prefer', 'ssl=false', 'sslmode=false'])(
+    'follows a server without TLS if the URL has %s',
+    async (query) => {
+      const { warm } = await bed.start({ url: `${bed.url}?${query}` });
+
+      expect(await warm('price')).toBe(10);
+    },
+  );
+
+  it("keeps a backup role's default read privileges, and logs what it has created", async () => {
+    await bed.sql('alter default privileges grant select on tables to writer');
+
+    await (await bed.start()).warm('price');
+
+    await bed.sql('select from quorumkit_cache.changes, quorumkit_cache.last_trim', 'writer');
+    expect(bed.logged(/Created the change log/)).toHaveLength(1);
+  });
+
   it('makes a response depend on all tables if its query names a table that exists in over 1,000 schemas', async () => {
     const each = `execute format('create schema s%s; create table s%s.toys ()', n, n)`;
     await bed.sql(

@@ -11,6 +11,7 @@ import pg, {
 } from 'pg';
 
 import { withoutTracing } from '../calls/background-call.js';
+import { urlsForPg } from './tls-spellings.js';
 import { ownClients } from './tracking/pg-driver.js';
 import { serverOf } from './tracking/server-identity.js';
 
@@ -30,6 +31,8 @@ export class Connection {
   /** The number of times that an idle connection has broken. That may be the only sign that the server has crashed. */
   losses = 0;
   private readonly pool: Pool;
+  /** If TLS is optional, the URL with it and the URL without it. */
+  private readonly urls: readonly (string | undefined)[];
   /** The clients that are connected or connecting, each with a promise that resolves when its connection ends. */
   private readonly clients = new Map<Client, Promise<void>>();
   private readonly responsive = new WeakSet<PoolClient>();
@@ -38,6 +41,7 @@ export class Connection {
 
   constructor(given: string | object) {
     const config: PoolConfig = typeof given === 'string' ? { connectionString: given } : given;
+    this.urls = config.connectionString ? urlsForPg(config.connectionString) : [];
     // Copy `ssl`, because `pg` makes `ssl.key` non-enumerable, which would hide it from an ORM that later copies the
     // same options.
     const ssl = config.ssl instanceof Object && {
@@ -48,6 +52,7 @@ export class Connection {
       application_name: 'quorumkit_cache',
       ...config,
       ...ssl,
+      connectionString: this.urls[0],
       // Replace 0 with the default too, because `pg` treats 0 as no timeout.
       connectionTimeoutMillis: config.connectionTimeoutMillis || keptMsMax,
       Client: this.registering(
@@ -81,7 +86,7 @@ export class Connection {
     let client: PoolClient | undefined;
     let isLate = false;
     const send = async (): Promise<unknown> => {
-      client = await this.pool.connect();
+      client = await this.connect();
       let isReusable = isLate;
       try {
         const results = isLate ? [] : await client.query(query);
@@ -107,6 +112,20 @@ export class Connection {
     await within<unknown>(closeTimeoutMs, Promise.all([this.pool.end(), ...this.clients.values()]), () => {
       for (const client of this.clients.keys()) destroy(client);
     });
+  }
+
+  private async connect(): Promise<PoolClient> {
+    const { pool } = this;
+    const [url, withoutTls] = this.urls;
+    if (withoutTls === undefined) return pool.connect();
+    pool.options.connectionString = url;
+    try {
+      return await pool.connect();
+    } catch (error) {
+      if (!messageOf(error).includes('does not support SSL')) throw error;
+      pool.options.connectionString = withoutTls;
+      return pool.connect();
+    }
   }
 
   /**

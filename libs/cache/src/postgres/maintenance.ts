@@ -48,6 +48,8 @@ export class Maintenance {
     const isLogInstalled =
       needsChangeLog(catalog) && (await this.attempt(task, `${lock} ${createChangeLog}`)) !== undefined;
     if (!facts.hasChangeLog && !isLogInstalled) return false;
+    if (!facts.hasChangeLog)
+      this.logger.log('Created the change log in the schema quorumkit_cache, and revoked no default privileges');
     const installed: string[] = [];
     // One transaction per table: holding locks on several tables could deadlock with the application.
     for (const table of withoutTrigger.filter(({ isOwned }) => isOwned)) {
