@@ -108,6 +108,8 @@ for (const [name, isInstalled, start, engineOf] of kinds) {
     await expect(fill()).rejects.toThrow(/storage is full.*disarm/);
 
     expect((await log.read(1, 1)).map(({ id }) => id)).toEqual(['s1']);
+    const last = (await log.last?.()) ?? { slot: 0, id: '' };
+    await expect(log.appendAtEnd?.(last, 'more', Buffer.alloc(1))).rejects.toMatchObject({ definite: true });
     await expect(etcd(server.url).open('full').open()).rejects.toThrow(SharedLogRefusedError);
     await log.close();
     await server.dispose();

@@ -29,7 +29,7 @@ import { until } from '../until.js';
     await admin.query('CREATE ROLE anon; CREATE ROLE app LOGIN');
   });
   beforeEach(async () => {
-    await admin.query(`DROP SCHEMA IF EXISTS quorumkit, public CASCADE; DROP OWNED BY anon;
+    await admin.query(`DROP SCHEMA IF EXISTS quorumkit, public, own CASCADE; DROP OWNED BY anon;
       CREATE SCHEMA public; GRANT USAGE, CREATE ON SCHEMA public TO app`);
   });
   afterEach(async () => {
@@ -96,6 +96,35 @@ import { until } from '../until.js';
         ).toEqual([false, false, false]);
       },
     );
+
+    it.each([
+      [undefined, true, /created quorumkit_log.* new schema "quorumkit".* of PUBLIC .*; anon may read/],
+      ['public', false, /revoked the default privileges of PUBLIC, anon/],
+      ['own', false, /revoked the default privileges of PUBLIC, anon/],
+    ])("keeps a backup role's read access only in a schema of its own (schema: %s)", async (schema, mayRead, line) => {
+      await admin.query(`CREATE SCHEMA own; CREATE TABLE own.toys (); GRANT USAGE ON SCHEMA own, public TO anon;
+        ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO anon, PUBLIC`);
+
+      const log = await opened('jobs', engineOf({ schema }));
+      await admin.query('ALTER DEFAULT PRIVILEGES REVOKE SELECT ON TABLES FROM PUBLIC');
+
+      expect(
+        await column(`SELECT DISTINCT has_table_privilege('anon', oid, 'SELECT') AND has_schema_privilege('anon', relnamespace, 'USAGE')
+          FROM pg_class WHERE relname LIKE 'quorumkit%' AND relkind = 'r'`),
+      ).toEqual([mayRead]);
+      expect(log).toHaveProperty('created', expect.stringMatching(line));
+    });
+
+    it('uses the only schema in which its role may create tables, and stays there when privileges grow', async () => {
+      await admin.query('REVOKE CREATE ON SCHEMA public FROM app; CREATE SCHEMA own AUTHORIZATION app');
+
+      await appendFirst(await opened('jobs', engineOf({}, 'app')));
+
+      expect(await (await opened()).read(1, 1)).toMatchObject([{ id: 's1' }]);
+      expect(await schemas()).toEqual(['own']);
+      await dropTables('own');
+      await expect(opened()).rejects.toThrow(/DATA LOSS.*"own"/);
+    });
 
     it('creates a single log when several instances start concurrently', async () => {
       // An `open` that waits more than a second for the others fails with a lock timeout. The test retries it, as a

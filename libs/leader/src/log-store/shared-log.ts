@@ -74,6 +74,8 @@ export interface SharedLog {
    * available after `open`.
    */
   readonly advice?: readonly string[];
+  /** @internal Describes what `open` has created on the server, if anything. */
+  readonly created?: string | undefined;
   /** Rechecks the database server for risks such as losing writes in a failover. Members call it periodically. */
   inspect?(): Promise<ServerFindings>;
   /**
@@ -170,6 +172,8 @@ export interface SharedLogEngine {
    * the server is slow.
    */
   readonly leaseMs: number;
+  /** @internal The schema of the application's own tables. Members that differ in it are probably unrelated. */
+  readonly applicationSchema?: string;
   /** @internal The limit up to which the lease grows while the server is slow. Without it, the lease is fixed. */
   readonly leaseMsMax?: number;
   /**

@@ -21,6 +21,8 @@ export interface EtcdErrorContext {
 /** A request to an etcd member failed. The message gives the cause, as far as it is known, and the remedy. */
 export class EtcdError extends Error {
   override readonly name = 'EtcdError';
+  /** Whether the cluster rejected the only copy of the request, so that none can take effect later. */
+  isFinal = false;
 
   constructor(
     readonly endpoint: EtcdEndpoint,

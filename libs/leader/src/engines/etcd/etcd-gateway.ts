@@ -113,6 +113,7 @@ export class EtcdGateway {
             }),
           (error: EtcdError) => {
             failures.push(error);
+            error.isFinal = error.isOfCluster && order.length === this.members.length - 1;
             if (error.isOfCluster) settle(() => reject(error));
             else if (failures.length === this.members.length) settle(() => reject(failureOfAll(failures)));
             else tryNext();

@@ -8,6 +8,7 @@ import {
   type SlotPosition,
   type StoredSnapshot,
 } from '../../log-store/shared-log.js';
+import { WriteRefusedError } from '../../log-store/write-refused-error.js';
 import { rejectTooLarge } from '../shared-log/snapshot-too-large-error.js';
 import { appendInTurn } from './append-in-turn.js';
 import { conditionOf } from './etcd-condition.js';
@@ -67,7 +68,7 @@ export class EtcdLog implements SharedLog {
   async append(slot: number, after: SlotId, id: SlotId, record: Uint8Array): Promise<'appended' | 'refused'> {
     const { keys } = this;
     const key = keys.keyOf(slot);
-    const response = await this.gateway.call<TxnResponse>('/v3/kv/txn', {
+    const writing = this.gateway.call<TxnResponse>('/v3/kv/txn', {
       compare: keys.isNext(slot, after),
       success: keys.store(slot, id, record),
       // These reads are part of the transaction. A separate read could be served by a lagging member, and a write that
@@ -77,6 +78,7 @@ export class EtcdLog implements SharedLog {
         { request_range: { key } },
       ],
     });
+    const response = await this.reportingRefusal(writing, slot - 1);
     if (response.succeeded === true) return 'appended';
     const [first, there] = (response.responses ?? []).map(({ response_range: range }) => range?.kvs?.[0]);
     if (first === undefined || slot < slotOf(first))
@@ -85,7 +87,8 @@ export class EtcdLog implements SharedLog {
   }
 
   appendAtEnd(after: SlotPosition, id: SlotId, record: Uint8Array): Promise<number | 'refused'> {
-    return appendInTurn({ gateway: this.gateway, keys: this.keys }, after, { id, record });
+    const writing = appendInTurn({ gateway: this.gateway, keys: this.keys }, after, { id, record });
+    return this.reportingRefusal(writing, after.slot);
   }
 
   async last(): Promise<Slot | undefined> {
@@ -143,6 +146,17 @@ export class EtcdLog implements SharedLog {
   async close(): Promise<void> {
     this.ending.abort();
     await this.gateway.close();
+  }
+
+  /** etcd may apply the write that exceeds its quota and still report an error, so the log's end is checked too. */
+  private async reportingRefusal<Result>(writing: Promise<Result>, previousSlot: number): Promise<Result> {
+    try {
+      return await writing;
+    } catch (error) {
+      if (!(error instanceof EtcdError && error.isFinal)) throw error;
+      const [last] = await Promise.allSettled([this.lastSlot()]);
+      throw last.status === 'fulfilled' && last.value === previousSlot ? new WriteRefusedError(error) : error;
+    }
   }
 
   private async lastSlot(): Promise<number> {

@@ -15,6 +15,8 @@ const receivingPollMs = 800;
 const idlePollMs = 30_000;
 /** For how long after a request or report a group's appends count as awaited, in ms. */
 const awaitedMs = 2000;
+/** How long a log that is being closed waits for its last announcement, in ms. */
+const closeMsMax = 1000;
 
 /** An open log, as seen by `AppendNotifications`. */
 export interface NotifiedLog {
@@ -49,7 +51,7 @@ export class AppendNotifications {
   /** Waits until the last request or report has been announced, because the leader rarely polls for those. */
   async delete(log: NotifiedLog): Promise<void> {
     this.logs.delete(log);
-    if (isSideLog(log)) await this.lastAnnouncement;
+    if (isSideLog(log)) await Promise.race([this.lastAnnouncement, sleep(closeMsMax, undefined, { ref: false })]);
   }
 
   close(): void {

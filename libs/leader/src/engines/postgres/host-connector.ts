@@ -5,6 +5,8 @@ import { type ClientOptions, ConnectionAttempt, destroyConnection, type Postgres
 /** How long a connection that waits at the host is kept. It is half of PgBouncer's default `query_wait_timeout`. */
 const keptMsMax = 60_000;
 const keepAliveMs = 5000;
+const backoffMsMin = 50;
+const backoffMsMax = 3000;
 
 /**
  * Opens the clients of one `PostgresConnection` to one host, without adding load while that host is slow. PgBouncer
@@ -16,6 +18,7 @@ export class HostConnector {
   /** The oldest attempt that no call has used yet. It continues after a timeout, and a later call takes its result. */
   private first: { readonly attempt: ConnectionAttempt; readonly expiry: NodeJS.Timeout } | undefined;
   private abandoned: { readonly client: PostgresClient; readonly since: number } | undefined;
+  private backoff: { readonly error: Error; readonly delayMs: number; readonly until: number } | undefined;
 
   constructor(
     readonly options: ClientOptions,
@@ -25,6 +28,7 @@ export class HostConnector {
   }
 
   async connect(): Promise<PostgresClient> {
+    if (this.backoff !== undefined && performance.now() < this.backoff.until) throw this.backoff.error;
     if (this.abandoned !== undefined)
       throw new Error(
         `it accepts connections but is slow: a query has been waiting for ${msSince(this.abandoned.since)} ms (a connection pooler may have no free connection to the server)`,
@@ -69,6 +73,17 @@ export class HostConnector {
     });
     stream.setKeepAlive?.(true, keepAliveMs);
     stream.end();
+  }
+
+  /** Throws `error`, and makes `connect` throw it too, for a time that doubles until `resetBackoff` is called. */
+  backOff(error: Error): never {
+    const delayMs = this.backoff === undefined ? backoffMsMin : Math.min(2 * this.backoff.delayMs, backoffMsMax);
+    this.backoff = { error, delayMs, until: performance.now() + delayMs };
+    throw error;
+  }
+
+  resetBackoff(): void {
+    this.backoff = undefined;
   }
 
   close(): void {

@@ -1,6 +1,7 @@
 import { unreachable } from '@quorumkit/raft/internal';
 import { genesis } from '../../log-store/shared-log.js';
 import { isSideLog } from './append-notifications.js';
+import { withFallbackSchema } from './fallback-schema.js';
 import { isDatabaseError } from './installed-pg.js';
 import type { LogConnection } from './log-connections.js';
 import type { PostgresAddress } from './postgres-address.js';
@@ -18,13 +19,19 @@ export interface OpeningOptions {
   readonly address: PostgresAddress;
   /**
    * The configured schema. If undefined, the engine looks for existing tables in `quorumkit` and `public`, or creates
-   * them in one of the two.
+   * them in one of the two, or else in a schema of the role.
    */
   readonly schema: string | undefined;
   readonly group: string;
   readonly acceptLoss: boolean;
   /** Whether the group only runs jobs, so that it may use a server that could lose acknowledged writes. */
   readonly onlyJobs: boolean;
+}
+
+interface Opened {
+  readonly schema: string;
+  /** Describes the tables that were created, if any. */
+  readonly created?: string | undefined;
 }
 
 interface Located {
@@ -42,18 +49,19 @@ const splitLog =
   'earlier releases default to public';
 
 /**
- * Finds the schema of a log, and creates the log and its tables if the group is new. Returns the schema.
+ * Finds the schema of a log, and creates the log and its tables if the group is new.
  *
  * @param schemaInUse - The schema in which this process already has the group open. Missing tables then count as data
  * loss, even if no trace of them remains.
  * @throws SharedLogRefusedError if the group has two logs, or if it is new and a failover could lose its writes.
  */
-export async function openLog(writer: LogConnection, options: OpeningOptions, schemaInUse?: string): Promise<string> {
-  if (schemaInUse !== undefined && (await openSideLog(writer, options.group, schemaInUse))) return schemaInUse;
+export async function openLog(writer: LogConnection, options: OpeningOptions, schemaInUse?: string): Promise<Opened> {
+  if (schemaInUse !== undefined && (await openSideLog(writer, options.group, schemaInUse)))
+    return { schema: schemaInUse };
   const found = await locate(writer, options, schemaInUse);
   if (!found.isNew && !lacksObjects(found.place, found.surveys)) {
     await register(found.place, options.group, (statements) => writer.write(...statements));
-    return found.place.schema;
+    return { schema: found.place.schema };
   }
   return writer.transaction(async (queries) => {
     await queries.query(`SELECT pg_advisory_xact_lock(${creationLock})`);
@@ -64,21 +72,21 @@ export async function openLog(writer: LogConnection, options: OpeningOptions, sc
     const mustBeSafe = isNew && schemaInUse === undefined && !options.acceptLoss && !options.onlyJobs;
     const risk = mustBeSafe ? lossRiskOf(await stateOf(queries)) : undefined;
     if (risk !== undefined) throw rejection(options.address, risk);
-    await createObjects(queries, place, surveys);
+    const created = await createObjects(queries, place, surveys, { isDefault: options.schema === undefined });
     await register(place, options.group, async (statements) => {
       for (const { text, values = [] } of statements) await queries.query(text, [...values]);
     });
-    return place.schema;
+    return { schema: place.schema, created };
   });
 }
 
 /** Returns recommendations for the operator about the tables in `schema`, as one sentence each. */
 export async function adviceOn(queries: Queries, options: OpeningOptions, schema: string): Promise<readonly string[]> {
   const advice: string[] = [];
-  if (options.schema === undefined && schema === publicSchema)
+  if (options.schema === undefined && schema !== ownSchema)
     advice.push(
-      `the group's tables are in the schema public, where a migration tool may drop them. Move them to the schema ${ownSchema}, ` +
-        `or exclude quorumkit_* from migrations and set schema: 'public' to silence this warning`,
+      `the group's tables are in the schema ${schema}, where a migration tool may drop them. Move them to the schema ${ownSchema}, ` +
+        `or exclude quorumkit_* from migrations and set schema: '${schema}' to silence this warning`,
     );
   const exposure = await exposureOf(queries, schema);
   return exposure === undefined ? advice : [...advice, exposure];
@@ -108,7 +116,9 @@ async function openSideLog(writer: LogConnection, name: string, schema: string):
 async function locate(queries: Queries, options: OpeningOptions, schemaInUse: string | undefined): Promise<Located> {
   const schema = schemaInUse ?? options.schema;
   const surveys = await surveySchemas(queries, schema === undefined ? defaultSchemas : [schema], options.group);
-  const choice = chooseSchema(surveys);
+  const wanted = { group: options.group, applicationSchema: options.address.applicationSchema };
+  const first = chooseSchema(surveys);
+  const choice = schema === undefined ? await withFallbackSchema(queries, first, wanted) : first;
   switch (choice.kind) {
     case 'existing':
       return { isNew: false, place: choice.place, surveys };

@@ -30,6 +30,8 @@ export interface PostgresAddress {
    * this parameter.
    */
   readonly acceptLoss: boolean;
+  /** The schema that the address selects for the application's own tables, as Prisma's `?schema=` does. */
+  readonly applicationSchema: string;
   /** The hosts and the database, without the user and the password. */
   readonly name: string;
 }
@@ -87,8 +89,15 @@ export function parsePostgresAddress(
       ...(fallback_application_name && { fallback_application_name }),
     },
     acceptLoss: acceptLoss === 'true',
+    applicationSchema: applicationSchemaOf(parameters),
     name: `${found.map(({ name }) => name).join(',')}${database === undefined ? '' : `/${database}`}`,
   };
+}
+
+function applicationSchemaOf(parameters: Readonly<Partial<Record<string, string>>>): string {
+  const { schema, currentSchema, search_path, options = '' } = parameters;
+  const path = currentSchema || search_path || /search_path=(\S+)/.exec(options)?.[1];
+  return schema || path?.split(',')[0] || 'public';
 }
 
 interface Parts {

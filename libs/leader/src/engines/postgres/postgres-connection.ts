@@ -1,6 +1,7 @@
 import { SharedLogRefusedError } from '../../log-store/shared-log.js';
 import { CallTimeouts } from './call-timeouts.js';
 import { HostConnector } from './host-connector.js';
+import { isDatabaseError } from './installed-pg.js';
 import type { ClientOptions } from './postgres-client.js';
 import { connectToPrimary, type PrimarySession } from './primary-session.js';
 import { SharedTrips } from './shared-trips.js';
@@ -31,6 +32,17 @@ export interface ConnectionSettings extends ClientOptions {
  * are more frequent than this, so its connection needs no such messages.
  */
 const idleMsMax = 7000;
+
+class NoPrimaryError extends Error {}
+
+/** Whether a transaction that failed with this error was never sent, or was rolled back before its commit. */
+export function hadNoEffect(error: unknown): boolean {
+  if (!isDatabaseError(error)) return error instanceof NoPrimaryError || error instanceof SharedLogRefusedError;
+  const { code = '', severity } = error;
+  // The classes are transaction state (25), privileges and missing objects (42), and resources (53). A full disk can
+  // also stop the server during a commit, which has a higher severity.
+  return /^(25|42)/.test(code) || (code.startsWith('53') && severity === 'ERROR');
+}
 
 /** One connection to the host that is currently the primary. It is opened on demand, and reopened after a failure. */
 export class PostgresConnection {
@@ -132,6 +144,6 @@ export class PostgresConnection {
       }
     }
     if (this.closed) throw new Error('The log was closed.');
-    throw new Error(`No PostgreSQL primary responds at ${address.name} (${failures.join('; ')}).`);
+    throw new NoPrimaryError(`No PostgreSQL primary responds at ${address.name} (${failures.join('; ')}).`);
   }
 }

@@ -11,6 +11,7 @@ import type {
   SlotPosition,
   StoredSnapshot,
 } from '../../log-store/shared-log.js';
+import { WriteRefusedError } from '../../log-store/write-refused-error.js';
 import { pooledJobsTimes } from '../engine-options.js';
 import { rejectTooLarge } from '../shared-log/snapshot-too-large-error.js';
 import { appendAtEndStatements } from './append-at-end.js';
@@ -20,6 +21,7 @@ import { passBarrier } from './barriers.js';
 import { DurableSlots } from './durable-slots.js';
 import { LogConnections } from './log-connections.js';
 import { adviceOn, type OpeningOptions, openLog, splitLogOf } from './log-opening.js';
+import { hadNoEffect } from './postgres-connection.js';
 import { holdPresence, pollPresence } from './postgres-presence.js';
 import { PostgresSlots } from './postgres-slots.js';
 import { PostgresSnapshots } from './postgres-snapshots.js';
@@ -37,12 +39,13 @@ export interface PostgresLogOptions extends OpeningOptions {
 
 /** The minimum interval between searches for a second log of the group, in ms. Each costs several queries. */
 const splitCheckMs = 60_000;
-/** How long an error waits for its explanation behind a pooler, whose queue would otherwise delay the retry, in ms. */
+/** How long an error waits for its explanation where that would delay a retry (a pooler) or a shutdown (jobs), in ms. */
 const explanationMs = 500;
 
 /** Stores a group's log in three PostgreSQL tables, using the connections that all logs of the engine share. */
 export class PostgresLog implements SharedLog {
   advice: readonly string[] = [];
+  created: string | undefined;
   /** Notifications are lost only if their sender dies, because a new connection wakes all followers. */
   readonly pollMs = 10_000;
   private readonly connections: LogConnections;
@@ -75,7 +78,9 @@ export class PostgresLog implements SharedLog {
 
   async open(): Promise<void> {
     const { options, schemasInUse, connections } = this;
-    this.tables.schema = await openLog(connections.writer, options, schemasInUse.of(options.group));
+    const { schema, created } = await openLog(connections.writer, options, schemasInUse.of(options.group));
+    this.tables.schema = schema;
+    this.created ??= created;
     if (!connections.isClosed) schemasInUse.add(this, options.group, this.tables.schema);
     // The group's own log has already reported the advice.
     if (isSideLog(this.notified) && this.shared.primary.isPooled) return;
@@ -196,7 +201,7 @@ export class PostgresLog implements SharedLog {
     this.connections.close();
     // Other logs may keep the connection open. If the release fails, followers wait for the lease to expire.
     if (this.releasePresence !== undefined && !shared.isClosed)
-      await Promise.allSettled([shared.writer.use(this.releasePresence)]);
+      void Promise.allSettled([shared.writer.use(this.releasePresence)]);
   }
 
   /**
@@ -223,7 +228,10 @@ export class PostgresLog implements SharedLog {
         return rows;
       });
     });
-    return writing.catch((error: unknown) => this.explain(error));
+    return writing.catch(async (error: unknown) => {
+      if (!(await committing.then(() => false, hadNoEffect))) return this.explain(error);
+      throw new WriteRefusedError(explainMissingTable(error, this.tables.schema) as Error);
+    });
   }
 
   private appended(slot: number): void {
@@ -241,7 +249,8 @@ export class PostgresLog implements SharedLog {
    */
   private async explain(error: unknown): Promise<never> {
     const finding = awaitedStandby(this.connections.reader).catch(() => undefined);
-    const limit = this.shared.primary.isPooled ? [sleep(explanationMs, undefined, { ref: false })] : [];
+    const limit =
+      this.shared.primary.isPooled || this.options.onlyJobs ? [sleep(explanationMs, undefined, { ref: false })] : [];
     const why = await Promise.race([finding, ...limit]);
     if (why === undefined) throw explainMissingTable(error, this.tables.schema);
     throw new Error(`${why}: ${(error as Error).message}`, { cause: error });

@@ -20,14 +20,17 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
   /**
    * The schema of the engine's tables, which are created at the first start. By default, the engine looks for existing
    * tables in `quorumkit` and `public`. It creates new tables in `quorumkit`, or in `public` if the role may not create
-   * that schema.
+   * that schema. If the role may not create tables there either, the engine uses a schema in which it may.
    *
    * The tables are `quorumkit_log`, `quorumkit_snapshots` and `quorumkit_barriers`. If the role may not create or use
    * them, the error contains the statements that an administrator has to run.
    *
    * On new tables, the engine revokes the access that default privileges grant, for example to Supabase's `anon` role.
-   * It does not change the privileges on existing tables, but logs a warning if `PUBLIC` or such a role may write to
-   * them.
+   * A named role that may only read, such as a backup role, keeps its access and may use a schema that the engine
+   * creates. That exception does not apply in `public`, or in a configured schema that has other tables.
+   *
+   * The engine does not change the privileges on existing tables, but logs a warning if `PUBLIC` or such a role may
+   * write to them.
    */
   readonly schema?: string;
   /**
@@ -60,6 +63,8 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
  * - With `sslmode=require`, it is always encrypted. The certificate is verified only if `sslrootcert` is set.
  * - With `sslmode=verify-full`, or with `sslrootcert` alone, the certificate and the host name are verified. The engine
  *   trusts the authorities in `sslrootcert`, or otherwise those of Node.js.
+ * - `sslmode=false` means `disable`, and `sslmode=true` means `verify-full`. The parameter `ssl` accepts the same values,
+ *   but `ssl=require` verifies the certificate and the host name.
  *
  * The URL may lead to PgBouncer, in session or transaction mode. The engine leaves nothing behind in sessions that the
  * application also uses. Through a pooler, instances poll instead of receiving notifications.
@@ -73,15 +78,15 @@ export interface PostgresOptions extends EngineTimes, SnapshotLimit {
  * - At a group's first start without `acceptLoss`, the server has standbys but no `synchronous_standby_names`, or a
  *   tool such as `pg_receivewal` could be the only one to confirm a commit.
  *
- * In the last two cases, a group that only runs jobs (see `leaseMs`) starts and logs a warning. On Neon and Aurora, the
- * engine does not check `fsync`, `full_page_writes` or standbys.
+ * A group that only runs jobs (see `leaseMs`) starts and logs a warning. In the first two cases, its jobs wait for the
+ * repair. On Neon and Aurora, the engine does not check `fsync`, `full_page_writes` or standbys.
  *
  * All groups and fence stores that use the returned engine share its connections. It keeps two open, or one through a
  * pooler. It opens one more to transfer a large snapshot or to trim a log, but does not depend on that one.
  *
  * @param connection - A URL such as `postgres://user:password@host:5432/database`, or the connection options of `pg`.
  * If the URL lists several hosts, the engine uses the primary. The URL may contain `?acceptLoss=true`. Prisma's
- * `?schema=` parameter is ignored.
+ * `?schema=` parameter does not separate groups, so an instance warns if its leader has another value.
  * @param options - The schema, timeouts, snapshot limit and handling of asynchronous standbys.
  * @throws `TypeError` if the URL or the connection options are missing or invalid, or if the installed version of `pg`
  * is too old.
@@ -117,6 +122,7 @@ export function postgres(
   const engine: SharedLogEngine = {
     kind: 'sharedLog',
     server: `PostgreSQL at ${address.name}`,
+    applicationSchema: address.applicationSchema,
     leaseMs,
     leaseMsMax: leaseLimitOf(options),
     tablesOf: (group) => ({ database: address.database, schema: schemasInUse.of(group) ?? schema ?? ownSchema }),

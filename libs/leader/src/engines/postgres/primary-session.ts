@@ -35,13 +35,8 @@ export async function connectToPrimary(connector: HostConnector, timeouts: CallT
   try {
     const state = await stateOf(session);
     if (state.recovering) await rejectStandby(session, state, address);
-    // Operators make an old primary read-only to send clients to the new one, so try the next host.
-    if (state.read_only === 'on' && address.hosts.length > 1) throw new Error('default_transaction_read_only is on');
-    if (state.read_only === 'on')
-      throw rejection(
-        address,
-        'it is a standby or read-only: use the address of the primary, or set default_transaction_read_only = off',
-      );
+    if (state.read_only === 'on') connector.backOff(readOnlyError(address));
+    connector.resetBackoff();
     const isPooled = isBehindPooler(session.client, state, host);
     if (isPooled) return { session, isPooled, state };
     if (await isBehindPgpool(session, state, host))
@@ -59,6 +54,15 @@ export async function connectToPrimary(connector: HostConnector, timeouts: CallT
 
 export function rejection({ name }: PostgresAddress, ...problems: readonly string[]): SharedLogRefusedError {
   return new SharedLogRefusedError(`PostgreSQL at ${name}`, problems);
+}
+
+function readOnlyError(address: PostgresAddress): Error {
+  // Operators make an old primary read-only to send clients to the new one, so the next host is tried.
+  if (address.hosts.length > 1) return new Error('default_transaction_read_only is on');
+  return rejection(
+    address,
+    'it is a standby or read-only: use the address of the primary, or set default_transaction_read_only = off',
+  );
 }
 
 /**

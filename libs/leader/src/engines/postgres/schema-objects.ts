@@ -1,6 +1,6 @@
 import type { Queries } from './server-settings.js';
 import { qualified, quoted, type TableName, tableNames } from './postgres-tables.js';
-import { guardName, markerName, ownSchema, publicSchema, type SchemaSurvey } from './schema-survey.js';
+import { fallbackName, guardName, markerName, ownSchema, publicSchema, type SchemaSurvey } from './schema-survey.js';
 import { revokeFromOthers, withRemedy } from './table-privileges.js';
 
 const columns: Readonly<Record<TableName, string>> = {
@@ -26,15 +26,24 @@ export function lacksObjects(place: SchemaSurvey, surveys: readonly SchemaSurvey
   return missingTables(place).length > 0 || missingDomains(place, surveys).length > 0;
 }
 
-/** Creates only the missing tables and types, so the role needs no privilege for those an administrator created. */
+/**
+ * Creates only the missing tables and types, so the role needs no privilege for those an administrator created. Returns
+ * a line for the log if it has created tables.
+ */
 export async function createObjects(
   queries: Queries,
   place: SchemaSurvey,
   surveys: readonly SchemaSurvey[],
-): Promise<void> {
-  if (missingTables(place).length > 0) await createTables(queries, place);
+  { isDefault }: { readonly isDefault: boolean },
+): Promise<string | undefined> {
+  const { schema, exists } = place;
+  const tables = missingTables(place);
+  if (tables.length > 0) await createTables(queries, place);
   for (const { name, comment } of missingDomains(place, surveys))
     await queries.query(`CREATE DOMAIN ${name} AS boolean; COMMENT ON DOMAIN ${name} IS '${comment}'`);
+  if (tables.length === 0) return undefined;
+  const revoked = await revokeFromOthers(queries, { schema, isSchemaNew: !exists, isDefault, tables });
+  return `created ${tables.join(', ')} in the ${exists ? '' : 'new '}schema ${quoted(schema)}, and ${revoked}`;
 }
 
 async function createTables(queries: Queries, place: SchemaSurvey): Promise<void> {
@@ -48,8 +57,7 @@ async function createTables(queries: Queries, place: SchemaSurvey): Promise<void
   // With `schema: 'public'`, a dummy type may occupy the log table's name, to keep earlier releases from creating the
   // table there (see `guardName`). Drop it first.
   if (place.domains.includes(guardName)) await queries.query(`DROP DOMAIN ${qualified(place.schema, guardName)}`);
-  const tables = missingTables(place);
-  for (const table of tables) {
+  for (const table of missingTables(place)) {
     const name = qualified(place.schema, table);
     await withRemedy(
       queries.query(`CREATE TABLE ${name} (${columns[table]})`),
@@ -58,7 +66,6 @@ async function createTables(queries: Queries, place: SchemaSurvey): Promise<void
     );
     if (tuning[table] !== undefined) await queries.query(`ALTER TABLE ${name} ${tuning[table]}`);
   }
-  await revokeFromOthers(queries, { schema: place.schema, isSchemaNew: !place.exists, tables });
 }
 
 function missingTables({ tables }: SchemaSurvey): readonly TableName[] {
@@ -75,6 +82,11 @@ function missingDomains(place: SchemaSurvey, surveys: readonly SchemaSurvey[]): 
     missing.push({
       name: qualified(place.schema, markerName),
       comment: 'Lets @quorumkit/leader detect that its tables in this schema were dropped.',
+    });
+  if (place.isFallback === true && !place.domains.includes(fallbackName))
+    missing.push({
+      name: qualified(place.schema, fallbackName),
+      comment: 'Lets @quorumkit/leader find its tables in this schema without the schema option.',
     });
   const other = place.schema === ownSchema ? surveys.find(({ schema }) => schema === publicSchema) : undefined;
   if (other?.exists && other.mayCreate && other.tables.length === 0 && !other.domains.includes(guardName))

@@ -17,12 +17,16 @@ export const markerName = 'quorumkit_marker';
  * prevents that by taking the name of their log table.
  */
 export const guardName = 'quorumkit_log';
+/** The name of a domain that marks a schema which the engine chose because the role could use no default schema. */
+export const fallbackName = 'quorumkit_fallback';
 
 /** What one schema contains, and what the current role may do there. */
 export interface SchemaSurvey {
   readonly schema: string;
   readonly role: string;
   readonly exists: boolean;
+  /** Set if a new group uses this schema instead of the default ones. */
+  readonly isFallback?: true;
   /** Whether the role may create tables in the schema, or the schema itself if it is missing. */
   readonly mayCreate: boolean;
   readonly tables: readonly TableName[];
@@ -53,7 +57,11 @@ export async function surveySchemas(
   schemas: readonly string[],
   log: string,
 ): Promise<readonly SchemaSurvey[]> {
-  const { rows } = await queries.query<CatalogRow>(catalogQuery, [schemas, tableNames, [markerName, guardName]]);
+  const { rows } = await queries.query<CatalogRow>(catalogQuery, [
+    schemas,
+    tableNames,
+    [markerName, guardName, fallbackName],
+  ]);
   rows.sort((left, right) => schemas.indexOf(left.schema) - schemas.indexOf(right.schema));
   const surveys: SchemaSurvey[] = [];
   for (const { mayRead, ...row } of rows) {

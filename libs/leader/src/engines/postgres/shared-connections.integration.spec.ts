@@ -95,6 +95,8 @@ const record = Buffer.from('x');
     expect(await other.pollPresence?.(presence, 1)).toBe('held');
 
     await leader.close();
+    // Opening uses the same connection as the release, so it waits for that.
+    await other.open();
 
     expect(await other.pollPresence?.(presence, 1)).toBe('ended');
   });

@@ -1,6 +1,7 @@
 import type { Queries } from './server-settings.js';
 import { isDatabaseError } from './installed-pg.js';
 import { qualified, quoted, type TableName, tableNames } from './postgres-tables.js';
+import { publicSchema } from './schema-survey.js';
 
 const insufficientPrivilege = '42501';
 /** The grantee of an `aclexplode` row as `REVOKE` expects it. */
@@ -9,22 +10,48 @@ const granteeName = `CASE access.grantee WHEN 0 THEN 'PUBLIC' ELSE access.grante
 interface Created {
   readonly schema: string;
   readonly isSchemaNew: boolean;
+  /** Whether the engine chose the schema, because the `schema` option is not set. */
+  readonly isDefault: boolean;
   readonly tables: readonly TableName[];
 }
 
-/** Revokes what default privileges have granted on objects that this transaction has created. */
-export async function revokeFromOthers(queries: Queries, { schema, isSchemaNew, tables }: Created): Promise<void> {
-  const { rows } = await queries.query<{ readonly grantee: string }>(
-    `SELECT ${granteeName} AS grantee FROM pg_namespace AS place, aclexplode(nspacl) AS access
-        WHERE nspname = $1 AND $3 AND access.grantee <> nspowner
-      UNION SELECT ${granteeName} FROM pg_class JOIN pg_namespace AS place ON place.oid = relnamespace, aclexplode(relacl) AS access
-        WHERE nspname = $1 AND relname = ANY ($2) AND access.grantee <> relowner`,
+/**
+ * Revokes what default privileges have granted on objects that this transaction has created, and describes the changes.
+ * A named role that may only read keeps its access, because `pg_dump` fails on a table that it cannot read.
+ */
+export async function revokeFromOthers(queries: Queries, created: Created): Promise<string> {
+  const { schema, isSchemaNew, tables } = created;
+  const { rows } = await queries.query<{ readonly grantee: string; readonly onlyReads: boolean | null }>(
+    `SELECT ${granteeName} AS grantee, access.grantee <> 0 AND bool_and(reads) AS "onlyReads" FROM (
+        SELECT grantee, NULL::boolean AS reads FROM pg_namespace, aclexplode(nspacl)
+          WHERE nspname = $1 AND $3 AND grantee <> nspowner
+        UNION SELECT grantee, privilege_type = 'SELECT' FROM pg_class JOIN pg_namespace AS place ON place.oid = relnamespace, aclexplode(relacl)
+          WHERE nspname = $1 AND relname = ANY ($2) AND grantee <> relowner
+      ) AS access GROUP BY access.grantee ORDER BY 1`,
     [schema, tables, isSchemaNew],
   );
-  if (rows.length === 0) return;
-  const grantees = rows.map(({ grantee }) => grantee).join(', ');
-  await queries.query(`REVOKE ALL ON ${listOf(schema, tables)} FROM ${grantees}`);
-  if (isSchemaNew) await queries.query(`REVOKE ALL ON SCHEMA ${quoted(schema)} FROM ${grantees}`);
+  if (rows.length === 0) return 'revoked nothing';
+  const namesOf = (roles: typeof rows): string => roles.map(({ grantee }) => grantee).join(', ');
+  const kept = (await mayBePublished(queries, created)) ? [] : rows.filter(({ onlyReads }) => onlyReads);
+  const [readers, others] = [namesOf(kept), namesOf(rows.filter((row) => !kept.includes(row)))];
+  if (others) await queries.query(`REVOKE ALL ON ${listOf(schema, tables)} FROM ${others}`);
+  if (isSchemaNew) await queries.query(`REVOKE ALL ON SCHEMA ${quoted(schema)} FROM ${namesOf(rows)}`);
+  if (isSchemaNew && readers) await queries.query(`GRANT USAGE ON SCHEMA ${quoted(schema)} TO ${readers}`);
+  const revoked = others
+    ? `the default privileges of ${others} (a role that runs pg_dump needs USAGE and SELECT)`
+    : 'nothing';
+  return `revoked ${revoked}${readers && `; ${readers} may read them`}`;
+}
+
+/** Whether a role that may read in the schema could be the anonymous role of an API such as PostgREST. */
+async function mayBePublished(queries: Queries, { schema, isDefault }: Created): Promise<boolean> {
+  if (schema === publicSchema) return true;
+  if (isDefault) return false;
+  const { rows } = await queries.query(
+    `SELECT FROM pg_class WHERE relnamespace = $1::regnamespace AND relkind IN ('r', 'p', 'v', 'm') AND relname <> ALL ($2) LIMIT 1`,
+    [quoted(schema), tableNames],
+  );
+  return rows.length > 0;
 }
 
 /**

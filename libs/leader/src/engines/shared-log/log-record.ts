@@ -20,6 +20,8 @@ export interface Claimant {
   readonly presence?: Presence;
   /** A public identifier of the secret that signs the member's calls. See `CallAuthenticator.fingerprints`. */
   readonly fingerprint?: string | undefined;
+  /** The member's `SharedLogEngine.applicationSchema`. Records of earlier releases do not have it. */
+  readonly schema?: string | undefined;
   /** Set if the member cannot serve, and leads only because no other process claimed leadership. */
   readonly isReluctant?: true;
   /** Always written, because release 0.3.0 stores job requests in the database only for a leader that sets it. */

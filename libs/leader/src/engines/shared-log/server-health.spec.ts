@@ -40,6 +40,14 @@ describe('ServerHealth, which tracks failed calls to the PostgreSQL or etcd serv
     expect(reported).toEqual(['full', undefined]);
   });
 
+  it('does not repeat a problem in which only a duration has changed', () => {
+    const { server, told: reported } = health();
+
+    for (const now of [2000, 30_000]) server.responded('read', `waiting for ${now} ms`, now);
+
+    expect(reported).toEqual(['waiting for 2000 ms']);
+  });
+
   it('rate-limits reports: a different problem is reported only some time after the previous report', () => {
     const { server, told: reported } = health();
 

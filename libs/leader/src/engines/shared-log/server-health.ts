@@ -25,7 +25,7 @@ export class ServerHealth {
     if (problem === undefined) this.problems.delete(call);
     else this.problems.set(call, problem);
     const current = this.problem;
-    if (current === this.reported) return;
+    if (withoutDurations(current) === withoutDurations(this.reported)) return;
     const isOtherProblem = current !== undefined && this.reported !== undefined;
     if (isOtherProblem && now - this.reportedAt < reportAgainMs) return;
     this.reported = current;
@@ -39,4 +39,8 @@ export class ServerHealth {
     this.newestSlot = slot;
     this.responded('write', undefined, now);
   }
+}
+
+function withoutDurations(problem: string | undefined): string | undefined {
+  return problem?.replace(/\d+ ms/g, 'ms');
 }

@@ -1,6 +1,7 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { appendAtEnd, appendNext, endOf } from '../../log-store/log-end.js';
 import { type SharedLog, type SharedLogEngine, type Slot, genesis } from '../../log-store/shared-log.js';
+import { WriteRefusedError } from '../../log-store/write-refused-error.js';
 import {
   IndeterminateError,
   InvalidOptionsError,
@@ -59,6 +60,7 @@ export class RequestLog implements RequestChannel, RequestSource {
   private readonly clock: Clock;
   private readonly log: SideLog;
   private isFailing = false;
+  private isClosed = false;
   private isSlow = false;
 
   constructor(
@@ -167,6 +169,7 @@ export class RequestLog implements RequestChannel, RequestSource {
   }
 
   close(): Promise<void> {
+    this.isClosed = true;
     return this.log.close();
   }
 
@@ -197,6 +200,7 @@ export class RequestLog implements RequestChannel, RequestSource {
         if (slot !== 'refused') return { log: logId, slot, id, requests, storedAt };
         if (cause === undefined || !mayMove) return undefined;
       } catch (error) {
+        if (cause === undefined && error instanceof WriteRefusedError) throw error;
         cause = error;
       }
       if (this.ledger.resultsOf(id) !== undefined)
@@ -246,7 +250,7 @@ export class RequestLog implements RequestChannel, RequestSource {
         callback(result);
       },
       (error: unknown) => {
-        if (!this.isFailing)
+        if (!this.isFailing && !this.isClosed)
           this.warn(
             `the stored job requests cannot be read, and no job starts before the leader has read them: ${(error as Error).message}`,
           );

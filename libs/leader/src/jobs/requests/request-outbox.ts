@@ -13,7 +13,9 @@ import { type JobTarget, recordName } from '../core/record-name.js';
 import { type Delivery, batchLength } from './request-batch.js';
 import type { RequestChannel } from './request-channel.js';
 
-const tryAgainMs = 50;
+const retryMsMin = 50;
+/** The delay before a retry grows to this fraction of the time for which a batch has been failing. */
+const backoffFraction = 1 / 20;
 
 interface Call {
   request: JobRequest;
@@ -99,7 +101,7 @@ export class RequestOutbox {
     const deadline = began + config.limits.deadlineMs;
     let open = await this.attempt(batch, deadline);
     while (open.length > 0 && clock.now() < deadline) {
-      await sleep(clock, tryAgainMs, deadline);
+      await sleep(clock, Math.max(retryMsMin, Math.round((clock.now() - began) * backoffFraction)), deadline);
       if (clock.now() < deadline) open = await this.attempt(open, deadline);
     }
     if (open.length === 0) return;
