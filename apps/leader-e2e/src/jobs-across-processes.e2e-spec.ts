@@ -223,8 +223,11 @@ for (const [engine, isInstalled, startServer] of engines) {
       const staging = { LEADER_SECRET: 'the-secret-of-staging' };
 
       for (const env of [staging, { LEADER_SECRET: '' }]) {
-        const { isUp, events } = await fleet.start('b', { env });
-        expect([isUp, events.join('')]).toEqual([false, expect.stringContaining('This process has not joined')]);
+        const other = await fleet.start('b', { env });
+        await fleet.until('it logs why', () => other.events.join('').includes('This process has not joined'));
+        expect(await other.call<ElectionState>('state')).toMatchObject({ term: 0 });
+        other.signal('SIGTERM');
+        await other.exited;
       }
       production.signal('SIGTERM');
       await production.exited;

@@ -11,6 +11,7 @@ import { InvalidOptionsError } from '../../primitives/errors/leader-errors.js';
 import { type Claimant, type LogRecord, decodeRecord } from './log-record.js';
 import { InconsistentLogError, findBreak } from './log-consistency.js';
 import { LostWritesError } from './lost-writes-error.js';
+import { otherSchemaCheck } from './other-schema.js';
 import { rejectOtherSecret } from './other-secret.js';
 import { ServerHealth } from './server-health.js';
 import { ServerWatch } from './server-watch.js';
@@ -27,11 +28,15 @@ export interface SharedLogMemberSettings {
   readonly isObserver?: boolean;
   /** Whether the application works with the state as soon as startup ends, so that `open` must wait for a slow server. */
   readonly needsStateAtStart?: boolean;
+  /** Whether the group only runs jobs, so that an unsuitable server is retried like an unreachable one. */
+  readonly onlyJobs?: boolean;
   readonly census?: GroupCensus | undefined;
   readonly sighted?: LeaderContactOptions['sighted'];
 }
 
 const openAgainMs = 1000;
+/** The limit of the backoff for an unsuitable server, which usually needs an operator. */
+const openAgainMsMax = 5000;
 /** How long a slow server may delay the application's startup. */
 const openWaitMs = 10_000;
 /**
@@ -49,6 +54,7 @@ export class SharedLogReplica implements GroupEngine {
   private readonly log: SharedLog;
   private readonly watch: ServerWatch;
   private timer: Timer | undefined;
+  private retryMs = openAgainMs;
   private contact: LeaderContact | undefined;
   private driver: SharedLogDriver | undefined;
   private host: EngineHost | undefined;
@@ -70,7 +76,7 @@ export class SharedLogReplica implements GroupEngine {
 
   /**
    * Opens the log. If the server is unreachable or slow, this method continues in the background. It throws if the
-   * server could lose acknowledged writes.
+   * server could lose acknowledged writes, unless the group only runs jobs.
    */
   async open(host: EngineHost): Promise<void> {
     this.host = host;
@@ -170,7 +176,7 @@ export class SharedLogReplica implements GroupEngine {
   private async beginOrRetry(host: EngineHost): Promise<void> {
     if ((await this.begin(host)) || host.isStopped()) return;
     const { clock } = this.settings;
-    this.timer = clock.setTimer(clock.now() + openAgainMs, () => {
+    this.timer = clock.setTimer(clock.now() + this.retryMs, () => {
       this.beginOrRetry(host).catch((error: unknown) => host.failed(error));
     });
   }
@@ -191,11 +197,15 @@ export class SharedLogReplica implements GroupEngine {
       if (accepted !== undefined && this.end.record !== undefined)
         rejectOtherSecret(this.end.record.by, accepted, { group: this.group, server: engine.server });
       health.responded('read', undefined, clock.now());
+      if (this.log.created !== undefined) host.observer.tablesCreated?.(this.log.created);
       for (const message of this.log.advice ?? []) host.observer.serverAdvice?.(message);
       if (!host.isStopped()) this.takePart(host, snapshot);
       return true;
     } catch (error) {
-      if (error instanceof SharedLogRefusedError || error instanceof InvalidOptionsError) {
+      if (host.isStopped()) return false;
+      const isUnsuitable = error instanceof SharedLogRefusedError || error instanceof InvalidOptionsError;
+      this.retryMs = isUnsuitable ? Math.min(2 * this.retryMs, openAgainMsMax) : openAgainMs;
+      if (isUnsuitable && settings.onlyJobs !== true) {
         await this.log.close();
         throw error;
       }
@@ -218,9 +228,12 @@ export class SharedLogReplica implements GroupEngine {
     const fingerprint = auth === 'none' ? undefined : auth.fingerprints?.[0];
     const times = engine.holdsPresence === true ? this.log.withoutPresence : undefined;
     const { id, url, priority } = self;
+    const { applicationSchema: schema } = engine;
+    const checkSchema = otherSchemaCheck(schema, (message) => host.observer.serverAdvice?.(message));
+    checkSchema(this.end.record?.by);
     const driver = new SharedLogDriver(
       {
-        self: { id, url, priority, bootId, fingerprint, readsRequests: true, pollMs: times?.pollMs },
+        self: { id, url, priority, bootId, fingerprint, schema, readsRequests: true, pollMs: times?.pollMs },
         leaseMs: times?.leaseMs ?? engine.leaseMs,
         leaseMsMax: engine.leaseMsMax,
         startWaitMs: members.filter(({ priority }) => priority > self.priority).length * (raft.priorityWaitMs ?? 0),
@@ -234,7 +247,12 @@ export class SharedLogReplica implements GroupEngine {
         clock,
         log: this.log,
         health: this.health,
-        contact,
+        contact: {
+          follow: (leader) => {
+            checkSchema(leader);
+            contact.follow(leader);
+          },
+        },
         holdsPresence: engine.holdsPresence,
         advise: (message) => host.observer.serverAdvice?.(message),
       },

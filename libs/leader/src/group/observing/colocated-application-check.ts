@@ -52,7 +52,8 @@ export class ColocatedApplicationCheck implements FitnessCheck {
     const anyone = { ...self, id: anyMember };
     if (!(await this.calls.responds(anyone, requestTimeoutMs))) return false;
     const deadline = replica.ports.clock.now() + Math.max(leaderKnownMs, replica.ports.engine.leaderSeenWithinMs ?? 0);
-    await Promise.allSettled([replica.changes.until(() => replica.leaderRef() !== undefined, deadline, 'a leader')]);
+    const isDecided = (): boolean => replica.leaderRef() !== undefined || !replica.isOpen;
+    await Promise.allSettled([replica.changes.until(isDecided, deadline, 'a leader')]);
     const leader = replica.leaderRef();
     if (leader === undefined) return false;
     // If this process's URL has no route prefix, use that of the leader, which runs the same application.

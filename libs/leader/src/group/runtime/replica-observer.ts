@@ -43,6 +43,8 @@ export interface ReplicaObserver {
    * advice is reported once.
    */
   serverAdvice?(message: string): void;
+  /** @internal This member has created tables on the server that stores the log. */
+  tablesCreated?(message: string): void;
   /** The group has received its permanent id. */
   groupFounded?(groupId: string): void;
   /** A caller's proposal has been settled. */

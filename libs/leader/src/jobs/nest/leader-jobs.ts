@@ -244,6 +244,7 @@ export class LeaderJobs {
     const problem = jobRequestProblem(request);
     if (problem !== undefined) throw new InvalidJobRequestError(problem);
     const groups = this.groupsCalled(groupName);
+    await started(groups);
     const key = JSON.stringify([groupName, request.job]);
     if (!this.lookups.has(key) && !isKnown(request.job, groups))
       this.lookups.set(
@@ -273,7 +274,12 @@ export class LeaderJobs {
   }
 }
 
+function started(groups: readonly HostedGroup[]): Promise<unknown> {
+  return Promise.all(groups.map(({ backgroundStart }) => backgroundStart));
+}
+
 async function catchUp(groups: readonly HostedGroup[]): Promise<void> {
+  await started(groups);
   await Promise.allSettled(groups.map(({ jobs }) => jobs.catchUp()));
 }
 

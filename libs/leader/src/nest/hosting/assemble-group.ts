@@ -149,6 +149,7 @@ function onServer(
       acceptedSecrets,
       isObserver,
       needsStateAtStart,
+      onlyJobs: declared.onlyJobs !== undefined,
       census,
       sighted: (...found) => probe.sighted(...found),
     },
@@ -180,7 +181,7 @@ function onServer(
     configuration: () => null,
     start: async () => {
       await replica.start();
-      if (mayBeScript) await applicationCheck.run();
+      if (mayBeScript && replica.isOpen) await applicationCheck.run();
     },
   };
 }

@@ -23,9 +23,10 @@ export async function catchUpAtStart(
   const deadline = clock.now() + replica.config.limits.deadlineMs;
   while (replica.status !== undefined && replica.leaderRef() === undefined && clock.now() < deadline)
     await sleep(clock, pollMs);
+  if (!replica.isOpen) return;
   const applied = (index: number): Promise<void> => replica.applied(index, clock.now() + catchUpMs);
   // If a database stores the log, read the last index from it, so that this process need not reach the leader.
   const caughtUp =
     server?.readEnd().then(applied) ?? log.read(() => undefined, { consistency: 'linearizable', deadline });
-  await caughtUp.catch(() => applied(log.commitIndex));
+  await caughtUp.catch(() => (replica.isOpen ? applied(log.commitIndex) : undefined));
 }

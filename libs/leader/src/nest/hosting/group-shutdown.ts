@@ -1,5 +1,6 @@
 import type { Election } from '../../group/election/election.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
+import { waitUnlessServerFails } from './server-waits.js';
 
 interface StoppingGroup {
   readonly replica: GroupReplica | undefined;
@@ -16,7 +17,10 @@ export class GroupShutdown {
   readonly after: (() => Promise<void>)[] = [];
   private handedOver: Promise<void> | undefined;
 
-  constructor(private readonly group: StoppingGroup) {}
+  constructor(
+    private readonly group: StoppingGroup,
+    private readonly isServerOptional: () => boolean,
+  ) {}
 
   get hasBegun(): boolean {
     return this.handedOver !== undefined;
@@ -34,14 +38,16 @@ export class GroupShutdown {
     const { replica } = this.group;
     if (replica?.isOpen !== true) return;
     const term = replica.status?.term;
+    const wait = (step = Promise.resolve()): Promise<void> =>
+      this.isServerOptional() ? waitUnlessServerFails(step, this.group.replica ?? replica) : step;
     replica.stopServing();
-    await this.passOn(replica, report);
+    await wait(this.passOn(replica, report));
     await Promise.all(this.after.map((finished) => finished()));
-    await replica.extension.finish?.();
+    await wait(replica.extension.finish?.());
     // The replica has been replaced if the server has lost writes in the meantime.
     const current = this.group.replica ?? replica;
     // While its jobs finished, this process may have been re-elected because no member took over. Hand over again.
-    if (current !== replica || current.status?.term !== term) await this.passOn(current, report);
+    if (current !== replica || current.status?.term !== term) await wait(this.passOn(current, report));
     current.quiesce();
     await current.idle(replica.ports.clock.now() + replica.config.limits.handoverGraceMs);
   }

@@ -40,6 +40,7 @@ import { GroupShutdown } from './group-shutdown.js';
 import { MemberQueries } from './member-queries.js';
 import type { ReplicaFitness, ReplicaStatus } from './replica-status.js';
 import { withRestoreAdvice } from './restore-advice.js';
+import { isServerOptional, waitForStart } from './server-waits.js';
 
 /**
  * One group as hosted by this process. It is created, started and stopped together with the application. Get it from
@@ -67,8 +68,10 @@ export class HostedGroup {
   peerIdentities: PeerIdentities | undefined;
   /** @internal Tracks the members whose URL is served by something else, such as an unrelated server. */
   readonly refusals: MemberRejections;
+  /** @internal Resolves when the part of `start` that the application did not wait for has ended. */
+  backgroundStart: Promise<unknown> = Promise.resolve();
   private readonly parts: GroupParts;
-  private readonly shutdown = new GroupShutdown(this);
+  private readonly shutdown = new GroupShutdown(this, () => isServerOptional(this.declared));
   private declared: GroupDeclaration;
   private parsed: GroupConfig;
   private assembled: AssembledGroup | undefined;
@@ -179,6 +182,13 @@ export class HostedGroup {
   /** @internal Assembles the group from what the application declares, and starts it. */
   async start(user: ReplicaUser, declared: Partial<GroupDeclaration> = {}): Promise<void> {
     this.declare(declared);
+    const starting = this.assembleAndCatchUp(user);
+    if (!isServerOptional(this.declared)) return starting;
+    await waitForStart(starting, this.clock, (error) => this.shutdown.hasBegun || user.onFatal(error));
+    this.backgroundStart = Promise.allSettled([starting]);
+  }
+
+  private async assembleAndCatchUp(user: ReplicaUser): Promise<void> {
     const group = await this.assemble(user);
     // Waiting would deadlock if it needs other members, or a test clock that is advanced only after startup.
     const canWait = !group.needsPeers && group.config.ports.clock === undefined;

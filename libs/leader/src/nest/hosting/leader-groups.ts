@@ -288,6 +288,11 @@ export class LeaderGroups
       basePath: this.basePath,
       onlyJobs: needsLeader || this.memberStreams.hasAdded(group) ? undefined : { hasJobs },
     });
+    void group.backgroundStart.then(() => group.replica?.isOpen === true && this.logStart(group));
+  }
+
+  private logStart(group: HostedGroup): void {
+    const { name } = group.config;
     const tables = group.traits.server?.tablesOf?.(name);
     const ormWarning = tables && mikroOrmWarning(this.discovery, tables);
     if (ormWarning !== undefined) this.logger.warn(`[${name}] ${ormWarning}`);
@@ -359,10 +364,11 @@ export class LeaderGroups
         if (problem === undefined) this.logger.log(`[${name}] ${server} is available to this group again`);
         else
           this.logger.warn(
-            `[${name}] ${server} does not take part (${problem}); until it does, the group has no stable leader`,
+            `[${name}] ${server} does not take part (${problem}); until it does, the group has no stable leader${group.jobs.isUsed ? ', and jobs do not run' : ''}`,
           );
       },
       serverAdvice: (message) => this.logger.warn(`[${name}] ${server}: ${message}`),
+      tablesCreated: (message) => this.logger.log(`[${name}] ${server}: ${message}`),
       groupFounded: (groupId) => this.logger.log(`[${name}] the group's id is ${groupId}`),
       problem: (what, error) => this.logger.error(`[${name}] ${what}: ${messageOf(error)}`),
     };

@@ -107,7 +107,7 @@ export class NoLeaderError extends LeaderError {
     const problem =
       reason === ''
         ? `No leader of group ${group} was found within ${Math.round(waitedMs)} ms`
-        : `Group ${group} could not be reached within ${Math.round(waitedMs)} ms: ${reason.replace(/\.$/, '')}`;
+        : `Group ${group} could not be reached within ${Math.round(waitedMs)} ms: ${reason.replace(/\. Nothing was written\.|\.$/g, '')}`;
     super(`${problem}. Nothing was written; try again later.`, options);
   }
 }
