@@ -14,6 +14,7 @@ function script({ isFit = true, leader = 'web', leaseMs = 1000, heartbeatAt = 0 
     config: { self: { id: 'command', url: 'http://here:3000', priority: 1 } },
     ports: { clock, engine: { leaderSeenWithinMs: leaseMs / 2 } },
     changes: new StatusWatch(clock),
+    isOpen: true,
     leaderRef: () => (clock.now() < seenAt ? undefined : { id: 'web', url: 'http://there:3000/api' }),
   } as unknown as GroupReplica;
   clock.setTimer(seenAt, () => replica.changes.announce());
