@@ -52,6 +52,11 @@ function withoutLeader(kind: ServiceKind, { services }: StatusReport): Finding {
     return {
       ordersUnknown: `no leader was found, but ${unknown} of ${members.length} ${name}${members.length === 1 ? '' : 's'} could not be queried`,
     };
+  const emptyCount = members.filter(({ role, lastLogIndex }) => role === 'learner' && lastLogIndex === 0).length;
+  if (2 * emptyCount > members.length)
+    return {
+      ordersRefused: `no ${name} can be elected, because ${emptyCount} of ${members.length} have no data. Keep all data folders, and restore the store (docs/store/deploy.md#restore)`,
+    };
   const respondingCount = members.filter(({ term }) => term !== null).length;
   return {
     ordersRefused: `no ${name} is the leader, and ${respondingCount} of ${members.length} ${respondingCount === 1 ? 'responds' : 'respond'}`,
