@@ -37,6 +37,8 @@ export interface SharedLogMemberSettings {
 const openAgainMs = 1000;
 /** The limit of the backoff for an unsuitable server, which usually needs an operator. */
 const openAgainMsMax = 5000;
+/** The delay after stored data has stopped a replica. Each attempt may read the whole log, and logs its failure. */
+const unusableRetryMs = 30_000;
 /** How long a slow server may delay the application's startup. */
 const openWaitMs = 10_000;
 /**
@@ -50,7 +52,7 @@ const promptMs = 1000;
 export class SharedLogReplica implements GroupEngine {
   readonly SnapshotTaker = SharedSnapshotTaking;
   indexAtOpen: number | undefined;
-  private verifiesAllSlots = false;
+  private earlierFailure: Error | undefined;
   private readonly log: SharedLog;
   private readonly watch: ServerWatch;
   private timer: Timer | undefined;
@@ -82,6 +84,10 @@ export class SharedLogReplica implements GroupEngine {
     this.host = host;
     host.opened();
     const { clock, needsStateAtStart } = this.settings;
+    if (this.earlierFailure !== undefined && !(this.earlierFailure instanceof LostWritesError)) {
+      this.health.responded('read', `the group's stored data is unusable: ${this.earlierFailure.message}`, clock.now());
+      return this.retryAfter(host, unusableRetryMs);
+    }
     const opening = this.beginOrRetry(host);
     if (needsStateAtStart === true) return opening;
     await new Promise<void>((resolve, reject) => {
@@ -94,9 +100,12 @@ export class SharedLogReplica implements GroupEngine {
     });
   }
 
-  /** Makes `open` verify the whole log first. A break in it would otherwise stop one replica after another. */
-  verifyAllSlots(): void {
-    this.verifiesAllSlots = true;
+  /**
+   * Declares that this replica replaces one that has failed. `open` then verifies the whole log first, and waits if the
+   * data was unusable. The same data would otherwise stop one replica after another.
+   */
+  replaces(failure: Error): void {
+    this.earlierFailure = failure;
   }
 
   get serverProblem(): string | undefined {
@@ -175,8 +184,12 @@ export class SharedLogReplica implements GroupEngine {
 
   private async beginOrRetry(host: EngineHost): Promise<void> {
     if ((await this.begin(host)) || host.isStopped()) return;
+    this.retryAfter(host, this.retryMs);
+  }
+
+  private retryAfter(host: EngineHost, delayMs: number): void {
     const { clock } = this.settings;
-    this.timer = clock.setTimer(clock.now() + this.retryMs, () => {
+    this.timer = clock.setTimer(clock.now() + delayMs, () => {
       this.beginOrRetry(host).catch((error: unknown) => host.failed(error));
     });
   }
@@ -190,7 +203,7 @@ export class SharedLogReplica implements GroupEngine {
       this.end = { slot: Math.max(genesis.slot, (snapshot?.mark.slot ?? 0) - 1) };
       this.indexAtOpen = Math.max(await this.readEnd(), snapshot?.mark.index ?? 0);
       const { acceptedSecrets: accepted, engine } = settings;
-      const through = this.verifiesAllSlots ? this.end.slot : genesis.slot;
+      const through = this.earlierFailure ? this.end.slot : genesis.slot;
       const brokenSlot = await findBreak(this.log, { mark: snapshot?.mark, through });
       if (brokenSlot !== undefined)
         throw new InconsistentLogError(brokenSlot, this.group, engine.tablesOf?.(this.group));

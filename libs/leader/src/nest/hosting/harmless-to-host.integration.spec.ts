@@ -118,7 +118,7 @@ async function behaviourOf({ app, url, close }: Awaited<ReturnType<typeof start>
     server = await startPostgres();
     const client = new pg.Client(server.url);
     await client.connect();
-    for (const name of ['shop_healthy', 'shop_frozen', 'shop_full', 'shop_denied']) {
+    for (const name of ['shop_healthy', 'shop_frozen', 'shop_full', 'shop_denied', 'shop_damaged']) {
       await client.query(`CREATE ROLE ${name} LOGIN PASSWORD 'test'`);
       await client.query(`CREATE DATABASE ${name} ${name === 'shop_denied' ? '' : `OWNER ${name}`}`);
     }
@@ -138,12 +138,28 @@ async function behaviourOf({ app, url, close }: Awaited<ReturnType<typeof start>
     },
   );
 
+  it('stays alive if a record of the log is damaged', async () => {
+    const first = await start('Express', urlOf('shop_damaged'));
+    await until('a run', () => first.app.get(Notes).runs > 0);
+    await first.close();
+    const client = new pg.Client(urlOf('shop_damaged'));
+    await client.connect();
+    await client.query("UPDATE quorumkit.quorumkit_log SET record = 'x' WHERE name = 'main' AND slot = 2");
+    await client.end();
+
+    const running = await start('Express', urlOf('shop_damaged'));
+    await until('the cause in the log', () => running.lines.some((line) => line.includes('jobs do not run')));
+
+    expect(running.app.get(LeaderHealthIndicator).isAlive()).toBe(true);
+    expect(await behaviourOf(running)).toEqual(await behaviourOf(await start('Express')));
+  });
+
   describe.each(['Express', 'Fastify'] as const)('on %s', (adapter) => {
     it.each([
       ['absent', 'shop_absent', /ECONNREFUSED/],
       ['read-only', 'shop_frozen', /read-only/],
       ['full of connections', 'shop_full', /too many connections/],
-      ['without privileges', 'shop_denied', /permission denied|may not create/],
+      ['without privileges', 'shop_denied', /GRANT/],
     ])('behaves the same if the database is %s, and gives the cause only in its log', async (state, name, cause) => {
       const database = new URL(urlOf(name));
       if (state === 'absent') database.port = String(await freePort());

@@ -199,18 +199,21 @@ export class HostedGroup {
     });
   }
 
-  private async assemble(user: ReplicaUser): Promise<AssembledGroup> {
+  private async assemble(user: ReplicaUser, earlierFailure?: Error): Promise<AssembledGroup> {
     const reluctance = this.declared.options.lead === false ? 'configured' : user.reluctance;
     const onFatal = (error: Error): void => {
-      if (!(error instanceof LostWritesError) || this.declared.onlyJobs === undefined) return user.onFatal(error);
-      user.observer.problem?.(
-        'this member restarts within the process, and may repeat a job or a fencing token',
-        error,
+      if (this.traits.server === undefined || this.declared.onlyJobs === undefined) return user.onFatal(error);
+      if (error instanceof LostWritesError)
+        user.observer.problem?.(
+          'this member restarts within the process, and may repeat a job or a fencing token',
+          error,
+        );
+      this.restarting = this.restart(group.replica, user, error).catch((cause: unknown) =>
+        user.onFatal(cause as Error),
       );
-      this.restarting = this.restart(group.replica, user).catch((cause: unknown) => user.onFatal(cause as Error));
     };
     const group = await assembleGroup(this.declared, this.parts, { ...user, reluctance, onFatal });
-    if (this.assembled !== undefined) group.server?.verifyAllSlots();
+    if (earlierFailure !== undefined) group.server?.replaces(earlierFailure);
     this.assembled = group;
     this.parsed = group.config;
     this.http = group.http;
@@ -225,14 +228,15 @@ export class HostedGroup {
   }
 
   /**
-   * Replaces a replica whose server has lost writes. A group that only runs jobs has no state in the application, so
-   * the process need not exit. Its running attempts continue, and need a replica for their outcomes even in a shutdown.
+   * Replaces a replica whose server has lost or damaged its data. A group that only runs jobs has no state in the
+   * application, so the process need not exit. Its running attempts continue, and need a replica for their outcomes
+   * even in a shutdown.
    */
-  private async restart(failed: GroupReplica, user: ReplicaUser): Promise<void> {
+  private async restart(failed: GroupReplica, user: ReplicaUser, failure: Error): Promise<void> {
     const ended = Promise.allSettled([failed.leadership.release(), failed.stop(), failed.extension.close?.()]);
     if (this.isStopped) return void (await ended);
     const hadStarted = failed.reluctance !== 'starting';
-    await this.assemble({ ...user, reluctance: this.shutdown.hasBegun ? 'stopping' : 'starting' });
+    await this.assemble({ ...user, reluctance: this.shutdown.hasBegun ? 'stopping' : 'starting' }, failure);
     await ended;
     if (hadStarted && !this.shutdown.hasBegun) this.replica?.allowServing();
     this.jobs.review();
