@@ -130,4 +130,20 @@ export const scheduleMutants = mutantsIn('libs/leader/dist/jobs', shared, [
     breaks: 'No Crash',
     edits: [['core/record-problem.js', 'calendarOf(schedule, 0);', '']],
   },
+  {
+    name: 'burst-keeps-its-turn',
+    likelySeed: 10,
+    description: 'A run waits until all due schedules of another handler are recorded.',
+    rule: 'Jobs and handlers take turns in the queue of the leader.',
+    breaks: 'In Time',
+    edits: [['scheduling/round-robin-queue.js', 'this.jobs.delete(current);', '']],
+  },
+  {
+    name: 'queue-time-counts-as-late',
+    likelySeed: 10,
+    description: 'The last of many schedules that are due together are missed as too late.',
+    rule: 'Time in the queue of the leader does not make a run late.',
+    breaks: 'Progress',
+    edits: [['core/decide-job.js', 'if (queuedMs > 0)', 'if (false)']],
+  },
 ]);

@@ -101,6 +101,8 @@ export interface JobInputs {
   readonly hasSlot: boolean;
   /** True if the group has fewer schedules than its limit, so another one may be added. */
   readonly hasRoom: boolean;
+  /** Since when this decision has waited behind those for other records, or Infinity if it has not. */
+  readonly queuedSince: number;
   readonly requests: readonly TimedRequest[];
 }
 
@@ -140,6 +142,7 @@ export function decideJob(leader: DecidingLeader, inputs: JobInputs): JobDecisio
   if (id === undefined) takeOver(draft, leader, inputs);
   else if (draft.state.problem === undefined) endReplacedRuns(draft);
   if (declared !== undefined) adoptPolicy(draft, declared.policy);
+  discountQueueTime(draft, leader, inputs);
   if (requests[0]?.storedAt === undefined) settleDueTimes(draft, leader, inputs);
 
   const context = {
@@ -260,6 +263,22 @@ function adoptPolicy(draft: JobDraft, { retries, retryDelayMs, retryDelayMaxMs, 
   if (isSame && state.absentSince === undefined) return;
   draft.set({ ...policy, absentSince: undefined });
   draft.endWaiting(({ attempt }) => attempt > retries, 'cancelled');
+}
+
+/** Keeps the time that a due run has spent in the leader's own queue from counting towards its lateness. */
+function discountQueueTime(
+  draft: JobDraft,
+  { knownThrough }: DecidingLeader,
+  { declared, queuedSince }: JobInputs,
+): void {
+  const { now, nextDueAt: first, state } = draft;
+  if (queuedSince >= now || declared?.servedMs === undefined || draft.isPaused || state.problem !== undefined) return;
+  const expiring = declared.handler?.alwaysRunsOnce ? undefined : state.open.find(isUnstartedDueTime);
+  const dueAt = first <= knownThrough ? lastDueTime(draft.calendar, { first, through: knownThrough }) : expiring?.dueAt;
+  if (dueAt === undefined) return;
+  const lateFrom = draft.lateFrom(dueAt);
+  const queuedMs = Math.min(now - Math.max(queuedSince, lateFrom), Math.round(declared.servedMs));
+  if (queuedMs > 0) draft.set({ lateFrom: lateFrom + queuedMs });
 }
 
 /** Accounts for the due times that have passed. At most the newest one runs, and the others are recorded as missed. */

@@ -75,9 +75,9 @@ export class JobDraft {
     return (this.state.schedule as Schedule | null)?.kind === 'once';
   }
 
-  /** Returns the time from which a run counts as late: its due time, or the end of a pause that kept it waiting. */
+  /** Returns the time from which a run counts as late: its due time, unless a pause or the leader's queue held it. */
   lateFrom(dueAt: number): number {
-    return Math.max(dueAt, this.state.heldUntil ?? 0, this.handler?.heldUntil ?? 0);
+    return Math.max(dueAt, this.state.lateFrom ?? 0, this.state.heldUntil ?? 0, this.handler?.heldUntil ?? 0);
   }
 
   /** Whether the history records the due time `at` as missed, and no run exists for it. */
@@ -128,7 +128,7 @@ export class JobDraft {
 
   /** Makes the job due once at the given time, even if that time has passed. */
   followOnce(at: number): void {
-    this.set({ schedule: { kind: 'once', at }, ran: undefined });
+    this.set({ schedule: { kind: 'once', at }, ran: undefined, lateFrom: undefined });
     this.settle(Math.min(this.now, at - 1));
     if (this.isPaused) this.miss(this.now, 'paused');
   }
@@ -141,6 +141,7 @@ export class JobDraft {
     const { now } = this;
     this.withdrawAfter = now;
     this.settle(now);
+    this.set({ lateFrom: undefined });
     if ((this.state.lastSuccessAt ?? now) > now) this.set({ lastSuccessAt: now });
   }
 

@@ -103,6 +103,8 @@ export interface JobState {
   readonly ranUnrecorded?: true | undefined;
   /** The ranges of due times that have already run. They are never started again, even if the clock is set back. */
   readonly ran?: readonly Span[] | undefined;
+  /** The time from which the newest due run counts as late, if it has waited in a leader's queue. */
+  readonly lateFrom?: number | undefined;
   /** Set if the job exists in the leader's code, but is disabled or stopped there. */
   readonly isStopped?: true | undefined;
   /** Set on the record of a `@LeaderJob` handler, which has no due times of its own. */

@@ -28,6 +28,8 @@ export class HandlerSlots {
   readonly queue = new Map<string, number>();
   /** The schedules with a due run that is blocked by their own timed-out call, and since when. Oldest first. */
   readonly blocked = new Map<string, number>();
+  /** Orders the handlers by when each last started a run from its `queue`. */
+  lastTurn = 0;
 
   /** The schedule that has waited longest. */
   get next(): string | undefined {

@@ -2,6 +2,7 @@ import { type JobDecision, nextDecisionAt } from '../core/decide-job.js';
 import { type JobState, runningRowOf } from '../core/job-record.js';
 import { targetOf } from '../core/record-name.js';
 import { HandlerSlots } from './handler-slots.js';
+import { RoundRobinQueue } from './round-robin-queue.js';
 import { WakeTimes } from './wake-times.js';
 
 /** Whether this process is running a job's method at the time `now`, and whether that call has timed out. */
@@ -22,8 +23,10 @@ export class JobAgenda {
    * The jobs with a new request (such as run or cancel) or an attempt that has ended. `next` alternates between this
    * queue and `due`, so that neither starves the other.
    */
-  private readonly urgent = new Set<string>();
-  private readonly due = new Set<string>();
+  private readonly urgent = new RoundRobinQueue();
+  private readonly due = new RoundRobinQueue();
+  /** Since when every round of decisions has left records in the queues. Infinity if the last round emptied them. */
+  private behindSince = Infinity;
   private isUrgentTurn = false;
   private readonly wakeTimes = new WakeTimes();
   private readonly slots = new Map<string, HandlerSlots>();
@@ -35,7 +38,7 @@ export class JobAgenda {
   constructor(private readonly schedulesMax: number) {}
 
   get isEmpty(): boolean {
-    return this.urgent.size + this.due.size === 0;
+    return this.urgent.isEmpty && this.due.isEmpty;
   }
 
   get wakeAt(): number {
@@ -51,22 +54,31 @@ export class JobAgenda {
     return this.retired.size > this.schedulesMax ? this.retired.values().next().value : undefined;
   }
 
-  add(names: Iterable<string>): void {
-    for (const name of names) this.due.add(name);
+  add(names: Iterable<string>, now: number): void {
+    for (const name of names) this.due.add(name, now);
   }
 
-  addUrgent(name: string): void {
-    this.urgent.add(name);
+  addUrgent(name: string, now: number): void {
+    this.urgent.add(name, now);
   }
 
   addDue(now: number): void {
-    this.add(this.wakeTimes.takeDue(now));
+    for (const [at, name] of this.wakeTimes.takeDue(now)) this.due.add(name, at);
+  }
+
+  /** Returns since when a record has waited behind others, or Infinity if it has not. */
+  queuedSince(name: string): number {
+    return Math.max(this.behindSince, Math.min(this.due.addedAt(name), this.urgent.addedAt(name)));
+  }
+
+  roundEnded(now: number): void {
+    this.behindSince = this.isEmpty ? Infinity : Math.min(this.behindSince, now);
   }
 
   next(): string | undefined {
     this.isUrgentTurn = !this.isUrgentTurn;
-    const from = this.due.size === 0 || (this.isUrgentTurn && this.urgent.size > 0) ? this.urgent : this.due;
-    return from.values().next().value;
+    const from = this.due.isEmpty || (this.isUrgentTurn && !this.urgent.isEmpty) ? this.urgent : this.due;
+    return from.next();
   }
 
   slotsOf(handler: string): HandlerSlots {

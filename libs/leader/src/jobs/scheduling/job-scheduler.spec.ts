@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { VirtualClock } from '@quorumkit/raft/internal/testing';
 import type { Clock } from '../../primitives/clock.js';
 import { type Schedule, neverDue } from '../calendar/schedule.js';
+import type { HandlerPolicy } from '../core/decide-job.js';
 import { JobLedger } from '../core/job-ledger.js';
 import type { JobState } from '../core/job-record.js';
 import type { JobResponse, JobRequest } from '../core/job-request.js';
@@ -23,8 +24,13 @@ const policy = {
   historyMax: 50,
 };
 
-/** A group of one member whose entries are applied immediately. Each call of `lead` begins a term. */
-function group(stored?: object) {
+interface GroupOptions {
+  readonly commitMs?: number;
+  readonly limits?: Partial<HandlerPolicy>;
+}
+
+/** A group of one member with the handlers `mail` and `other`. Each call of `lead` begins a term. */
+function group(stored?: object, { commitMs = 0, limits }: GroupOptions = {}) {
   const time = new VirtualClock();
   const clock: Clock = {
     now: () => time.now,
@@ -52,12 +58,15 @@ function group(stored?: object) {
   let term = 0;
 
   const lead = (role: 'serving' | 'notServing' | 'withoutHandler'): void => {
+    const electedAt = time.now;
     const method: RunnableJob = {
       schedule: neverDue,
       policy,
-      handler: { concurrency: 8, alwaysRunsOnce: true },
+      handler: { concurrency: 8, alwaysRunsOnce: true, ...limits },
       isStopped: false,
-      servedMs: role === 'serving' ? 0 : undefined,
+      get servedMs() {
+        return role === 'serving' ? time.now - electedAt : undefined;
+      },
       call: ({ data }, settled) => {
         calls.push(data);
         settled({ outcome: 'done' });
@@ -73,7 +82,7 @@ function group(stored?: object) {
       owner: { bootId: 'A', url: 'A' },
       clock,
       ledger,
-      schedulesMax: 10,
+      schedulesMax: 30_000,
       unrecorded: new Set(),
       send: unused,
       probeOwner: unused,
@@ -81,11 +90,11 @@ function group(stored?: object) {
       lost: unused,
       outcomeIgnored: unused,
       holdsLease: () => true,
-      jobs: new Map(role === 'withoutHandler' ? [] : [['mail', method]]),
+      jobs: new Map(role === 'withoutHandler' ? [] : ['mail', 'other'].map((job) => [job, method])),
       warn: (text) => void warnings.push(text),
       append: (entry, settled) => {
         ledger.apply(entry.term, entry);
-        clock.defer(settled);
+        time.after(commitMs, settled);
       },
     });
     runtime.lead(++term);
@@ -191,4 +200,63 @@ describe('the job scheduler of a leader that is elected but not serving yet', ()
       expect(calls).toHaveLength(1);
     },
   );
+});
+
+describe('many schedules that are due together', () => {
+  const daily: Schedule = { kind: 'cron', expression: '50 59 1 * * *', zone: 0 };
+
+  /** Creates the schedules, and advances to 1 s before they are due. */
+  function burst(count: number, options: GroupOptions, schedule: Schedule = daily) {
+    const member = group(undefined, options);
+    member.lead('serving');
+    for (let id = 0; id < count; id++) member.request({ kind: 'schedule', job: 'mail', id: String(id), schedule });
+    member.advance(3_599_000 - count);
+    return member;
+  }
+
+  it('delay the run of another handler by at most two log entries', () => {
+    const { advance, request, calls } = burst(20_000, { commitMs: 400 });
+    request({ kind: 'schedule', job: 'other', id: 'a', schedule: once(3_601_000), data: '1' });
+
+    advance(2000 + 2 * 400);
+
+    expect(calls).toContain('1');
+  });
+
+  it.each([
+    ['without catchUpMs', { alwaysRunsOnce: true }],
+    ['with catchUpMs', { alwaysRunsOnce: false, concurrency: 1000 }],
+  ])('all run although recording them takes more than a minute (%s)', (_, limits) => {
+    const { advance, calls } = burst(1000, { commitMs: 10_000, limits });
+
+    advance(3_000_000);
+
+    expect(calls.length).toBe(1000);
+  });
+
+  it.each([
+    [59_000, 1000],
+    [61_000, 0],
+  ])('are caught up according to when the leader began to serve (%i ms late: %i runs)', (lateMs, count) => {
+    const { advance, lead, calls } = burst(1000, { commitMs: 1000 });
+    lead('notServing');
+    advance(1000 + lateMs);
+
+    lead('serving');
+    advance(300_000);
+
+    expect(calls.length).toBe(count);
+  });
+
+  it('all run after a pause with hold, although starting them takes longer than catchUpMs', () => {
+    const limits = { alwaysRunsOnce: false, concurrency: 1000 };
+    const { advance, request, calls } = burst(1000, { commitMs: 10_000, limits }, once(3_600_000));
+    request({ kind: 'pause', job: 'mail', hold: true });
+    advance(300_000);
+
+    request({ kind: 'resume', job: 'mail' });
+    advance(300_000);
+
+    expect(calls.length).toBe(1000);
+  });
 });

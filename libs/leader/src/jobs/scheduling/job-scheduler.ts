@@ -122,6 +122,7 @@ export class JobScheduler {
   /** The jobs whose `initialPause` (see the `pauseJobs` option) must be set or cleared before other scheduling. */
   private awaitingInitialPause: readonly string[] = [];
   private sequence = 0;
+  private slotTurns = 0;
   private reviewAt = 0;
   private lastNow = -Infinity;
   private timer: Timer | undefined;
@@ -149,16 +150,15 @@ export class JobScheduler {
 
   /** Re-examines all jobs. Call it when this leader begins to serve, and when a job was declared. */
   reviewAll(): void {
-    const { jobs, ledger } = this.ports;
-    this.agenda.add(jobs.keys());
-    this.agenda.add(this.inDueOrder(''));
+    const { clock, jobs, ledger } = this.ports;
+    this.agenda.add([...jobs.keys(), ...this.inDueOrder('')], clock.epochMs());
     this.awaitingInitialPause = this.initialPause.pendingOf([...jobs.keys(), ...ledger.jobs.keys()], ledger, jobs);
     this.wake();
   }
 
   /** Re-examines one job. Call it when there is new information about the job's attempt, such as its end. */
   review(name: string): void {
-    this.agenda.addUrgent(name);
+    this.agenda.addUrgent(name, this.ports.clock.epochMs());
     this.wake();
   }
 
@@ -284,12 +284,12 @@ export class JobScheduler {
 
   private fillAgenda(now: number, knownThrough: number): void {
     const { clock, jobs, ledger } = this.ports;
-    if (now < this.lastNow - reviewEveryMs) this.agenda.add(ledger.jobs.keys());
+    if (now < this.lastNow - reviewEveryMs) this.agenda.add(ledger.jobs.keys(), now);
     this.lastNow = now;
     this.agenda.addDue(knownThrough);
     if (clock.now() < this.reviewAt) return;
     this.reviewAt = clock.now() + reviewEveryMs;
-    this.agenda.add(jobs.keys());
+    this.agenda.add(jobs.keys(), now);
     this.warnings.review();
     for (const [job, { handler }] of jobs)
       if (handler) this.warnings.reviewSlots(job, handler, this.agenda.slotsOf(job));
@@ -327,15 +327,19 @@ export class JobScheduler {
       if (name === undefined) break;
       this.decide(round, name);
     }
-    // Start the runs that wait for a free concurrency slot. They may fill this log entry to twice its usual size
-    // limits, so that slots do not stay idle when other due jobs have already filled the entry.
-    for (const { job, handler } of handlers) {
-      const slots = agenda.slotsOf(job);
-      for (let name = slots.next; name !== undefined && isBelow(2) && !held.has(job); name = slots.next) {
-        if (!slots.mayStart(name, handler) || round.decided.some((each) => each.name === name)) break;
-        this.decide(round, name);
-      }
+    // Start the runs that wait for a free concurrency slot, one handler after the other. They may fill this log entry to
+    // twice its usual size limits, so that slots do not stay idle when other due jobs have already filled the entry.
+    const turns = handlers.map((each) => ({ ...each, slots: agenda.slotsOf(each.job) }));
+    turns.sort((one, other) => one.slots.lastTurn - other.slots.lastTurn);
+    for (const { job, handler, slots } of turns) {
+      const name = slots.next;
+      const mayStart = name !== undefined && isBelow(2) && !held.has(job) && slots.mayStart(name, handler);
+      if (!mayStart || round.decided.some((each) => each.name === name)) continue;
+      this.decide(round, name);
+      slots.lastTurn = ++this.slotTurns;
+      turns.push({ job, handler, slots });
     }
+    agenda.roundEnded(leader.now);
     return round.decided;
   }
 
@@ -381,6 +385,7 @@ export class JobScheduler {
       name,
       isUnrecorded: unrecorded.has(name),
       isUncalled: this.calls.isWaiting(name),
+      queuedSince: this.agenda.queuedSince(name),
       hasRoom: this.agenda.hasRoom,
       ...this.updateOfAttempt(name, runningRowOf(ledger.jobs.get(name)?.state), round.leader.now),
       isBusy: this.own.isBusy(name) || declared?.isFired === true,
@@ -453,7 +458,7 @@ export class JobScheduler {
 
   private reviewSchedulesOf(job: string): void {
     if (targetOf(job).id !== undefined) return;
-    this.agenda.add(this.inDueOrder(recordName({ job, id: '' })));
+    this.agenda.add(this.inDueOrder(recordName({ job, id: '' })), this.ports.clock.epochMs());
   }
 
   /**

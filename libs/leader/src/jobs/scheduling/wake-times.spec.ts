@@ -13,6 +13,6 @@ it('WakeTimes returns each due job name once, ordered by the wake time that was 
   const [early, late] = [[...times.takeDue(5000)], [...times.takeDue(10_007)]];
 
   const sorted = [...expected].filter(([, at]) => at < Infinity).sort((one, other) => one[1] - other[1]);
-  expect([...early, ...late]).toEqual(sorted.map(([name]) => name));
+  expect([...early, ...late]).toEqual(sorted.map(([name, at]) => [at, name]));
   expect(early).toHaveLength(sorted.filter(([, at]) => at <= 5000).length);
 });

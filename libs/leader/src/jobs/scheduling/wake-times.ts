@@ -20,13 +20,13 @@ export class WakeTimes {
       this.heap = Array.from(this.times, ([each, time]): Item => [time, each]).sort((one, other) => one[0] - other[0]);
   }
 
-  /** Removes and yields the job names whose wake-up time is at or before `now`, earliest first. */
-  *takeDue(now: number): Generator<string> {
+  /** Removes and yields the wake-up times at or before `now` with their job names, earliest first. */
+  *takeDue(now: number): Generator<Item> {
     while (this.first <= now) {
       const [at, name] = this.pop();
       if (this.times.get(name) !== at) continue;
       this.times.delete(name);
-      yield name;
+      yield [at, name];
     }
   }
 

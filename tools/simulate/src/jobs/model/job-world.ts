@@ -9,6 +9,7 @@ import { VirtualClock } from '@quorumkit/raft/internal/testing';
 import { unreachable } from '@quorumkit/raft/internal';
 import type { Outcome } from '../../campaign/campaign.js';
 import type { Prng } from '../../world/prng.js';
+import { runBurst } from './burst-world.js';
 import { GuaranteeViolation } from './guarantee-violation.js';
 import { JobChecks } from './job-checks.js';
 import { type Fault, type JobPlan, faultsEndMs, origin } from './job-plan.js';
@@ -18,6 +19,7 @@ import { SimulatedProcess, type SimulatedEnvironment } from './simulated-process
 import { SimulatedTerm } from './simulated-term.js';
 
 const leaseMs = 500;
+const burstEverySeeds = 10;
 const handOverMsMax = 2000;
 
 /** Observes the simulation without affecting it. */
@@ -34,6 +36,7 @@ export function runJobPlan(plan: JobPlan, random: Prng, witness?: Witness): Pick
     const world = new JobWorld(plan, random, time, witness);
     const counts = world.run();
     if (plan.reports === 'stored') new RequestWorld(random, witness?.trace).run();
+    if (plan.seed % burstEverySeeds === 0) runBurst(random);
     return { breach: undefined, counts };
   } catch (error) {
     // Count a RangeError as a crash: `Intl` throws one for an unknown time zone, which would end a real process.
