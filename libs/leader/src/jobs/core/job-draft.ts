@@ -13,6 +13,8 @@ const missedRowsMax = 10;
  * finds years of missed times.
  */
 const countedMax = 1000;
+/** How many one-off runs a schedule remembers apart from its history. Every change of the schedule repeats them. */
+const ranOnceMax = 8;
 
 export interface AttemptEnd {
   /**
@@ -262,6 +264,8 @@ export class JobDraft {
   private finish(row: StoredRow, reason: MissedReason): void {
     if (reason === 'paused') this.dropped++;
     this.set({ open: this.state.open.filter((each) => each !== row) });
+    if (row.attempt > 0 && row.key === undefined && (this.isOneOff || row.origin?.isOneOff))
+      this.set({ ranOnceAt: [...(this.state.ranOnceAt ?? []), row.dueAt].slice(-ranOnceMax) });
     const missed = row.attempt === 0 && ({ outcome: 'missed', reason } as const);
     this.rows.push({
       ...row,
@@ -300,6 +304,7 @@ export class JobDraft {
     for (const rows of [this.recorded.history, this.rows, this.state.open])
       for (const { dueAt, outcome, key } of rows)
         if (dueAt >= instant && dueAt < first[0] && outcome !== 'missed' && key === undefined) first = [dueAt, dueAt];
+    for (const at of this.state.ranOnceAt ?? []) if (at >= instant && at < first[0]) first = [at, at];
     return first;
   }
 }

@@ -103,6 +103,8 @@ export interface JobState {
   readonly ranUnrecorded?: true | undefined;
   /** The ranges of due times that have already run. They are never started again, even if the clock is set back. */
   readonly ran?: readonly Span[] | undefined;
+  /** The due times of a schedule's latest one-off runs, which must not run again after they have left the history. */
+  readonly ranOnceAt?: readonly number[] | undefined;
   /** The time from which the newest due run counts as late, if it has waited in a leader's queue. */
   readonly lateFrom?: number | undefined;
   /** Set if the job exists in the leader's code, but is disabled or stopped there. */

@@ -202,6 +202,22 @@ describe('the job scheduler of a leader that is elected but not serving yet', ()
   );
 });
 
+it.each<JobRequest>([
+  { kind: 'unschedule', ...target },
+  { kind: 'schedule', ...target, schedule: once(900_000) },
+])('a one-off run that has left the history is not repeated when its time is restored after $kind', (change) => {
+  const { advance, lead, request, calls } = group({ schedule: once(1000) });
+  lead('serving');
+  advance(2000);
+  for (let key = 0; key < policy.historyMax; key++) request({ kind: 'run', ...target, key: String(key) });
+
+  request(change);
+  request({ kind: 'schedule', ...target, schedule: once(1000) });
+  advance(2000);
+
+  expect(calls.length).toBe(1 + policy.historyMax);
+});
+
 describe('many schedules that are due together', () => {
   const daily: Schedule = { kind: 'cron', expression: '50 59 1 * * *', zone: 0 };
 
