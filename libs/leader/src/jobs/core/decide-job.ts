@@ -103,6 +103,8 @@ export interface JobInputs {
   readonly hasRoom: boolean;
   /** Since when this decision has waited behind those for other records, or Infinity if it has not. */
   readonly queuedSince: number;
+  /** The latest `lateFrom` that earlier leaders recorded for a schedule of the same handler, or 0. */
+  readonly inheritedLateFrom: number;
   readonly requests: readonly TimedRequest[];
 }
 
@@ -269,10 +271,14 @@ function adoptPolicy(draft: JobDraft, { retries, retryDelayMs, retryDelayMaxMs, 
 function discountQueueTime(
   draft: JobDraft,
   { knownThrough }: DecidingLeader,
-  { declared, queuedSince }: JobInputs,
+  { declared, queuedSince, inheritedLateFrom }: JobInputs,
 ): void {
   const { now, nextDueAt: first, state } = draft;
-  if (queuedSince >= now || declared?.servedMs === undefined || draft.isPaused || state.problem !== undefined) return;
+  if (declared?.servedMs === undefined || draft.isPaused || state.problem !== undefined) return;
+  // A handler's queue is in due order. A run that an earlier leader left in it is therefore no later than the last run
+  // that the leader took from it.
+  if (draft.lateFrom(first) < inheritedLateFrom && state.open.length === 0) draft.set({ lateFrom: inheritedLateFrom });
+  if (queuedSince >= now) return;
   const expiring = declared.handler?.alwaysRunsOnce ? undefined : state.open.find(isUnstartedDueTime);
   const dueAt = first <= knownThrough ? lastDueTime(draft.calendar, { first, through: knownThrough }) : expiring?.dueAt;
   if (dueAt === undefined) return;

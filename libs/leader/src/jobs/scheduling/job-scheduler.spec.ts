@@ -105,7 +105,14 @@ function group(stored?: object, { commitMs = 0, limits }: GroupOptions = {}) {
     advance(1);
     return response;
   };
-  return { advance, lead, request, calls, warnings, record: () => ledger.jobs.get(name) };
+  return {
+    advance,
+    lead,
+    request,
+    calls,
+    warnings,
+    record: (id = target.id) => ledger.jobs.get(recordName({ ...target, id })),
+  };
 }
 
 describe('a stored job schedule that the leader cannot interpret', () => {
@@ -262,6 +269,22 @@ describe('many schedules that are due together', () => {
     advance(300_000);
 
     expect(calls.length).toBe(count);
+  });
+
+  it.each([
+    [5000, false],
+    [61_000, true],
+  ])('count only the time without a leader if they are still queued at a failover (%i ms)', (gapMs, isAnyMissed) => {
+    const { advance, lead, record } = burst(1000, { commitMs: 10_000 });
+    advance(75_000);
+    lead('notServing');
+    advance(gapMs);
+
+    lead('serving');
+    advance(3_000_000);
+
+    const outcomes = Array.from({ length: 1000 }, (_, id) => record(String(id))?.history[0]?.outcome);
+    expect(outcomes.includes('missed')).toBe(isAnyMissed);
   });
 
   it('all run after a pause with hold, although starting them takes longer than catchUpMs', () => {

@@ -114,6 +114,8 @@ export class JobScheduler {
   private readonly agenda: JobAgenda;
   private readonly warnings: SchedulerWarnings;
   private readonly pendingRequests = new Map<string, PendingRequest[]>();
+  /** See `JobInputs.inheritedLateFrom`. */
+  private readonly inheritedLateFrom = new Map<string, number>();
   private readonly flushCallbacks: (() => void)[] = [];
   private pending:
     { readonly entry: JobsEntry; readonly decided: readonly Decided[]; readonly applied: () => void } | undefined;
@@ -143,8 +145,12 @@ export class JobScheduler {
     const byAge = [...ports.ledger.jobs].sort(
       ([, one], [, other]) => (one.state.retiredAt ?? 0) - (other.state.retiredAt ?? 0),
     );
-    for (const [name, { state }] of byAge)
+    for (const [name, { state }] of byAge) {
       this.agenda.decided(name, state, { needsSlot: false }, this.callOf(name, { now, knownThrough: now }));
+      const { job } = targetOf(name);
+      const lateFrom = Math.min(now, state.lateFrom ?? 0);
+      if (lateFrom > (this.inheritedLateFrom.get(job) ?? 0)) this.inheritedLateFrom.set(job, lateFrom);
+    }
     this.reviewAll();
   }
 
@@ -386,6 +392,7 @@ export class JobScheduler {
       isUnrecorded: unrecorded.has(name),
       isUncalled: this.calls.isWaiting(name),
       queuedSince: this.agenda.queuedSince(name),
+      inheritedLateFrom: this.inheritedLateFrom.get(job) ?? 0,
       hasRoom: this.agenda.hasRoom,
       ...this.updateOfAttempt(name, runningRowOf(ledger.jobs.get(name)?.state), round.leader.now),
       isBusy: this.own.isBusy(name) || declared?.isFired === true,
