@@ -4,6 +4,7 @@ import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { invalidationOutcomes, invalidationSources } from '../serving/invalidation-tally.js';
 import { instanceStates, type OtherInstances } from '../serving/other-instances.js';
 import { MetricGroup } from './metric-group.js';
+import { warnOfDefaultRegistry } from './metrics-registry.js';
 
 const requestResults = {
   hit: 'hits',
@@ -70,6 +71,7 @@ function leaseState(lease: Lease, now: number): (typeof leaseStates)[number] {
 export class CacheMetrics extends MetricGroup {
   constructor({ config, counters, invalidations, state, scheduler, instances }: CacheRuntime) {
     super(config.metrics, { cache: config.name });
+    warnOfDefaultRegistry(config.metrics, 'CoherentCacheModule');
     const read = (names: Readonly<Record<string, keyof CacheCounters>>): Record<string, number> =>
       Object.fromEntries(Object.entries(names).map(([label, counter]) => [label, counters[counter]]));
 

@@ -1,6 +1,7 @@
 import { Histogram, register as defaultRegistry, type Registry } from 'prom-client';
 
 import { MetricGroup } from '../metrics/metric-group.js';
+import { warnOfDefaultRegistry } from '../metrics/metrics-registry.js';
 
 export interface PublisherCounters {
   acknowledged: number;
@@ -55,6 +56,7 @@ type Readings = () => { readonly subscribers: number; readonly mutationsWaiting:
 export class PublisherMetrics extends MetricGroup {
   constructor(metrics: Registry | false | undefined, counters: PublisherCounters, readings: Readings) {
     super(metrics);
+    warnOfDefaultRegistry(metrics, 'CachePublisherModule');
     this.add(
       'cache_publisher_acknowledged_total',
       'Invalidations that subscribers acknowledged',

@@ -1,5 +1,4 @@
-import type { Registry } from 'prom-client';
-
+import type { MetricsRegistry } from '../metrics/metrics-registry.js';
 import type { CallAuthentication } from '../calls/call-authenticator.js';
 import type { HttpCaller } from '../calls/http-caller.js';
 
@@ -81,6 +80,7 @@ export interface CachePublisherOptions {
   /**
    * The registry for the publisher's metrics. The default is prom-client's default registry. `false` disables the
    * metrics.
+   * With `@prometheus-io/client`, pass its `register`.
    *
    * - `cache_publisher_ack_wait_seconds`: a histogram of the times that writes waited for acknowledgements.
    * - `cache_publisher_ack_wait_seconds_max`: the longest wait since startup.
@@ -96,11 +96,11 @@ export interface CachePublisherOptions {
    * A stall is a period in which the process was stopped, blocked or not given a processor. Excluding stalls, a wait
    * takes at most `leaseMs + renewGuardMs`, plus 50 ms for timers.
    */
-  readonly metrics?: Registry | false;
+  readonly metrics?: MetricsRegistry | false;
 }
 
 /** The publisher's options after validation, with all defaults applied. The object is frozen. */
 export interface PublisherConfig extends Required<Omit<CachePublisherOptions, 'openCaller' | 'metrics'>> {
   readonly openCaller: CachePublisherOptions['openCaller'];
-  readonly metrics: Registry | false | undefined;
+  readonly metrics: MetricsRegistry | false | undefined;
 }

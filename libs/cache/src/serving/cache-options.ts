@@ -1,5 +1,4 @@
-import type { Registry } from 'prom-client';
-
+import type { MetricsRegistry } from '../metrics/metrics-registry.js';
 import type { CallAuthentication } from '../calls/call-authenticator.js';
 import type { ServiceAddress } from '../calls/moving-caller.js';
 import type { EvictionPolicyName } from '../core/slots/eviction.js';
@@ -136,6 +135,7 @@ export interface KeepingOptions {
   readonly fastPath?: boolean;
   /**
    * The registry for the cache's metrics, or `false` to turn them off. Default: prom-client's default registry.
+   * With `@prometheus-io/client`, pass its `register`.
    *
    * The label `cache` contains the name of the cache. These are the counters:
    *
@@ -187,7 +187,7 @@ export interface KeepingOptions {
    * - `cache_changes_total{outcome}`: calls of `mutate`. The outcome is `acknowledged`, `refused` or `unacknowledged`.
    * - `cache_instance_peers`: the number of instances that this one notifies directly.
    */
-  readonly metrics?: Registry | false;
+  readonly metrics?: MetricsRegistry | false;
 }
 
 /**
@@ -291,7 +291,7 @@ export interface CacheConfig {
   readonly groupsHeader: boolean;
   readonly logDecisions: boolean;
   readonly fastPath: boolean;
-  readonly metrics: Registry | false | undefined;
+  readonly metrics: MetricsRegistry | false | undefined;
   /** Undefined if the application owns the data itself. */
   readonly subscription: SubscriptionConfig | undefined;
   readonly instances?: AcrossInstances | undefined;

@@ -1,7 +1,7 @@
 import type { DynamicModule, InjectionToken, LoggerService, OptionalFactoryDependency } from '@nestjs/common';
-import type { Registry } from 'prom-client';
 import type { GroupSettings } from '../group/options/group-settings.js';
 import type { JobSettings } from '../jobs/nest/job-settings.js';
+import type { MetricsRegistry } from './monitoring/metrics-registry.js';
 
 /**
  * The options of `LeaderModule`: a list of groups, and the options that apply to the whole process. An application with
@@ -23,10 +23,11 @@ export interface SoleGroupOptions extends ProcessOptions, Omit<GroupSettings, 'n
 export interface ProcessOptions {
   /**
    * The registry in which metrics are registered, or `false` to disable them. Default: prom-client's default registry.
+   * With `@prometheus-io/client`, pass its `register`.
    *
    * The metrics are listed in `docs/leader/deploy.md`.
    */
-  readonly metrics?: Registry | false;
+  readonly metrics?: MetricsRegistry | false;
   /** The logger that the package writes to. Default: the NestJS logger. */
   readonly logger?: LoggerService;
   /**
