@@ -20,6 +20,7 @@ import { pathBeforeRoutes } from '../http/path-of-routes.js';
 import type { LeaderModuleOptions } from '../leader-module-options.js';
 import { jobSpans } from '../../jobs/monitoring/job-spans.js';
 import { LeaderMetrics } from '../monitoring/leader-metrics.js';
+import { warnOfDefaultRegistry } from '../monitoring/metrics-registry.js';
 import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
 import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
 import { jobSettingsProblems } from '../../jobs/nest/job-settings.js';
@@ -88,6 +89,7 @@ export class LeaderGroups
     this.groups = new Map(completed.map((group) => [group.name, this.host(group)]));
     this.logger = options.logger ?? new Logger('LeaderModule');
     this.metrics = options.metrics === false ? undefined : new LeaderMetrics(options.metrics);
+    warnOfDefaultRegistry(options.metrics, this.logger);
   }
 
   /** All groups of this process, in the order of their configuration. */
