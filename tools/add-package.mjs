@@ -2,7 +2,8 @@
 //
 //   node PATH/TO/CHECKOUT/tools/add-package.mjs leader cache
 //
-// The tarballs are saved in the project's `vendor` folder, so that its `npm ci` also works on other machines.
+// The tarballs are saved in the project's `vendor` folder, so that it can also be installed on other machines. They are
+// installed with npm, pnpm or Yarn, according to the `packageManager` field or lockfile of the project or its workspace.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
@@ -14,13 +15,23 @@ import {
   readFileSync,
   realpathSync,
   rmSync,
+  writeFileSync,
 } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 
 const checkout = join(import.meta.dirname, '..');
 const project = process.cwd();
 /** For each package name, the libraries of this repository to install: its dependencies and the package itself. */
 const folders = { leader: ['raft', 'leader'], cache: ['cache'], raft: ['raft'] };
+const managerFiles = {
+  'pnpm-lock.yaml': 'pnpm',
+  'yarn.lock': 'yarn',
+  'package-lock.json': 'npm',
+  'npm-shrinkwrap.json': 'npm',
+  'pnpm-workspace.yaml': 'pnpm',
+  '.yarnrc.yml': 'yarn',
+};
+const unchanged = 'Your project was not changed.';
 
 const names = process.argv.slice(2).map((name) => name.replace('@quorumkit/', ''));
 if (names.length === 0 || !names.every((name) => Object.hasOwn(folders, name)))
@@ -28,36 +39,134 @@ if (names.length === 0 || !names.every((name) => Object.hasOwn(folders, name)))
 if (!existsSync(join(project, 'package.json')) || realpathSync(project) === realpathSync(checkout))
   fail("Run this command in the folder that has your application's package.json. Nothing was changed.");
 
-if (!existsSync(join(checkout, 'node_modules'))) npm(checkout, 'ci', 'Your project was not changed.');
+const roots = [project, ...workspaceRootsAbove(project)];
+const manager = roots.map(managerOf).find(Boolean) ?? 'npm';
+const libraries = [...new Set(names.flatMap((name) => folders[name]))];
+if (manager !== 'npm') {
+  roots.forEach(rejectOverrides);
+  console.log(`This project uses ${manager}.`);
+  run(project, `${manager} --version`, `Check that ${manager} is installed. ${unchanged}`);
+}
+
+if (!existsSync(join(checkout, 'node_modules'))) run(checkout, 'npm ci', unchanged);
 const packed = mkdtempSync(join(checkout, 'node_modules/.packed-'));
 process.on('exit', () => rmSync(packed, { recursive: true, force: true }));
-const workspaces = [...new Set(names.flatMap((name) => folders[name]))].map((name) => `--workspace=libs/${name}`);
+const workspaces = libraries.map((name) => `--workspace=libs/${name}`).join(' ');
 console.log('Building and packing. The first time, this takes about a minute.');
-const destination = `node_modules/${basename(packed)}`;
-npm(
-  checkout,
-  `pack --loglevel=error --pack-destination=${destination} ${workspaces.join(' ')}`,
-  'Your project was not changed.',
-);
+run(checkout, `npm pack --loglevel=error --pack-destination=node_modules/${basename(packed)} ${workspaces}`, unchanged);
+if (manager !== 'npm' && libraries.includes('leader')) makeRaftPeer(tarballOf('leader'));
 
-mkdirSync(join(project, 'vendor'), { recursive: true });
-const tarballs = readdirSync(packed).map((file) => {
-  // npm does not read a tarball again if its name is already in the lockfile, so the name depends on the content.
+const tarballs = new Map(libraries.map((name) => [`@quorumkit/${name}`, copyToVendor(tarballOf(name))]));
+if (manager === 'npm') {
+  run(
+    project,
+    `npm install --prefer-offline ${[...tarballs.values()].join(' ')}`,
+    'The tarballs are in the vendor folder.',
+  );
+} else {
+  addDependencies(tarballs);
+  installDependencies();
+}
+console.log('Installed. package.json now refers to the tarballs in the vendor folder, so keep that folder with it.');
+
+function workspaceRootsAbove(folder) {
+  const parent = dirname(folder);
+  if (parent === folder) return [];
+  const isRoot = existsSync(join(parent, 'pnpm-workspace.yaml')) || manifestOf(parent).workspaces !== undefined;
+  return [...(isRoot ? [parent] : []), ...workspaceRootsAbove(parent)];
+}
+
+function managerOf(folder) {
+  const declared = /^(npm|pnpm|yarn)@/.exec(manifestOf(folder).packageManager ?? '')?.[1];
+  return declared ?? Object.entries(managerFiles).find(([file]) => existsSync(join(folder, file)))?.[1];
+}
+
+/** An override would silently keep an older tarball in place of the new one. */
+function rejectOverrides(folder) {
+  const { resolutions, pnpm } = manifestOf(folder);
+  const overridden = Object.keys({ ...resolutions, ...pnpm?.overrides });
+  const yaml = /^overrides:.*(\r?\n([ #].*)?)*/m.exec(textOf(join(folder, 'pnpm-workspace.yaml')))?.[0] ?? '';
+  for (const name of libraries.map((library) => `@quorumkit/${library}`))
+    if (overridden.some((key) => key.endsWith(name)) || yaml.includes(name))
+      fail(
+        `The "overrides" or "resolutions" in ${folder} would replace the new ${name}. Remove that entry, which is not needed, and repeat this command. ${unchanged}`,
+      );
+}
+
+function tarballOf(library) {
+  return readdirSync(packed).find((file) => file.startsWith(`quorumkit-${library}-`));
+}
+
+/**
+ * Repacks the leader package with the Raft package as an optional peer dependency, which the project provides. pnpm and
+ * Yarn would request an ordinary dependency from the registry, even if the project has its tarball.
+ */
+function makeRaftPeer(file) {
+  const raft = '@quorumkit/raft';
+  run(packed, `tar -xzf ${file}`, unchanged);
+  editManifest(join(packed, 'package'), (manifest) => {
+    manifest.peerDependencies[raft] = manifest.dependencies[raft];
+    manifest.peerDependenciesMeta[raft] = { optional: true };
+    delete manifest.dependencies[raft];
+  });
+  run(join(packed, 'package'), 'npm pack --loglevel=error --ignore-scripts --pack-destination=..', unchanged);
+}
+
+function copyToVendor(file) {
+  // A tarball is not read again if its name is already in the lockfile, so the name depends on the content.
   const digest = createHash('sha256')
     .update(readFileSync(join(packed, file)))
     .digest('hex')
     .slice(0, 8);
   const target = `./vendor/${file.replace(/\.tgz$/, `-${digest}.tgz`)}`;
+  mkdirSync(join(project, 'vendor'), { recursive: true });
   copyFileSync(join(packed, file), join(project, target));
   return target;
-});
-npm(project, `install --prefer-offline ${tarballs.join(' ')}`, 'The tarballs are in the vendor folder.');
-console.log('Installed. package.json now refers to the tarballs in the vendor folder, so keep that folder with it.');
+}
 
-/** Runs npm through a shell. Callers pass only fixed words in `commandLine`, so it needs no quoting. */
-function npm(cwd, commandLine, outcome) {
-  const { status } = spawnSync(`npm ${commandLine}`, { cwd, shell: true, stdio: 'inherit' });
-  if (status !== 0) fail(`"npm ${commandLine}" failed in ${cwd}. ${outcome}`);
+function addDependencies(paths) {
+  editManifest(project, (manifest) => {
+    for (const [name, path] of paths) {
+      const section =
+        ['dependencies', 'optionalDependencies', 'devDependencies'].find((each) => manifest[each]?.[name]) ??
+        'dependencies';
+      manifest[section] = { ...manifest[section], [name]: `file:${path}` };
+    }
+  });
+}
+
+function installDependencies() {
+  const outcome = 'package.json already refers to the tarballs in the vendor folder.';
+  const lockfile = manager === 'pnpm' ? 'pnpm-lock.yaml' : 'yarn.lock';
+  // Yarn 1 finds the tarballs of a workspace's project only if it runs in the root of the workspace.
+  const root = roots.find((folder) => existsSync(join(folder, lockfile))) ?? roots.at(-1);
+  // In CI, pnpm and Yarn do not update the lockfile by default. A variable suits all versions of Yarn, unlike a flag.
+  process.env.YARN_ENABLE_IMMUTABLE_INSTALLS = 'false';
+  run(root, manager === 'pnpm' ? 'pnpm install --no-frozen-lockfile' : 'yarn install', outcome);
+  const locked = roots.map((folder) => textOf(join(folder, lockfile))).join('');
+  if (locked !== '' && ![...tarballs.values()].every((path) => locked.includes(basename(path))))
+    fail(`${manager} did not install this project. Add it to the workspace above it, and install again. ${outcome}`);
+}
+
+function editManifest(folder, edit) {
+  const file = join(folder, 'package.json');
+  const manifest = manifestOf(folder);
+  edit(manifest);
+  writeFileSync(file, `${JSON.stringify(manifest, undefined, /^[ \t]+/m.exec(textOf(file))?.[0] ?? 2)}\n`);
+}
+
+function manifestOf(folder) {
+  return JSON.parse(textOf(join(folder, 'package.json')).trim() || '{}');
+}
+
+function textOf(file) {
+  return existsSync(file) ? readFileSync(file, 'utf8') : '';
+}
+
+/** Runs a command through a shell. Callers pass only fixed words in `commandLine`, so it needs no quoting. */
+function run(cwd, commandLine, outcome) {
+  const { status } = spawnSync(commandLine, { cwd, shell: true, stdio: 'inherit' });
+  if (status !== 0) fail(`"${commandLine}" failed in ${cwd}. ${outcome}`);
 }
 
 function fail(message) {
