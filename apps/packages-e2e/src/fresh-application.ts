@@ -55,7 +55,7 @@ export async function compile(application: string, options: Readonly<Record<stri
 }
 
 export function copyFixtures(
-  name: 'blog' | 'both' | 'bundled' | 'generated' | 'nest10' | 'nest11' | 'nest12' | 'transactions',
+  name: 'blog' | 'both' | 'bundled' | 'generated' | 'metrics' | 'nest10' | 'nest11' | 'nest12' | 'transactions',
   folder: string,
 ): void {
   cpSync(join(checkout, 'apps/packages-e2e/fixtures', name), folder, { recursive: true });
