@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { Gauge, Registry } from 'prom-client';
-import type { KeepingOptions } from '../serving/cache-options.js';
+import type { KeepingOptions } from './cache-options.js';
 
 it('the type of the metrics option can be read as a registry of prom-client', async () => {
   const { metrics }: KeepingOptions = { metrics: new Registry() };
