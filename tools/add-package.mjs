@@ -41,6 +41,8 @@ if (!existsSync(join(project, 'package.json')) || realpathSync(project) === real
 
 const roots = [project, ...workspaceRootsAbove(project)];
 const manager = roots.map(managerOf).find(Boolean) ?? 'npm';
+// A cache package that was added without the leader package lacks its peer dependency (see `removeLeaderPeer`).
+if (manager === 'pnpm' && names.includes('leader') && sectionOf('@quorumkit/cache')) names.push('cache');
 const libraries = [...new Set(names.flatMap((name) => folders[name]))];
 if (manager !== 'npm') {
   roots.forEach(rejectOverrides);
@@ -54,7 +56,9 @@ process.on('exit', () => rmSync(packed, { recursive: true, force: true }));
 const workspaces = libraries.map((name) => `--workspace=libs/${name}`).join(' ');
 console.log('Building and packing. The first time, this takes about a minute.');
 run(checkout, `npm pack --loglevel=error --pack-destination=node_modules/${basename(packed)} ${workspaces}`, unchanged);
-if (manager !== 'npm' && libraries.includes('leader')) makeRaftPeer(tarballOf('leader'));
+if (manager !== 'npm' && libraries.includes('leader')) repack('leader', makeRaftPeer);
+const hasLeader = libraries.includes('leader') || sectionOf('@quorumkit/leader') !== undefined;
+if (manager === 'pnpm' && libraries.includes('cache') && !hasLeader) repack('cache', removeLeaderPeer);
 
 const tarballs = new Map(libraries.map((name) => [`@quorumkit/${name}`, copyToVendor(tarballOf(name))]));
 if (manager === 'npm') {
@@ -97,19 +101,31 @@ function tarballOf(library) {
   return readdirSync(packed).find((file) => file.startsWith(`quorumkit-${library}-`));
 }
 
-/**
- * Repacks the leader package with the Raft package as an optional peer dependency, which the project provides. pnpm and
- * Yarn would request an ordinary dependency from the registry, even if the project has its tarball.
- */
-function makeRaftPeer(file) {
+function repack(library, edit) {
+  const unpacked = join(packed, 'package');
+  run(packed, `tar -xzf ${tarballOf(library)}`, unchanged);
+  editManifest(unpacked, edit);
+  run(unpacked, 'npm pack --loglevel=error --ignore-scripts --pack-destination=..', unchanged);
+  rmSync(unpacked, { recursive: true });
+}
+
+/** pnpm and Yarn request an ordinary dependency from the registry, even if the project has its tarball. */
+function makeRaftPeer(manifest) {
   const raft = '@quorumkit/raft';
-  run(packed, `tar -xzf ${file}`, unchanged);
-  editManifest(join(packed, 'package'), (manifest) => {
-    manifest.peerDependencies[raft] = manifest.dependencies[raft];
-    manifest.peerDependenciesMeta[raft] = { optional: true };
-    delete manifest.dependencies[raft];
-  });
-  run(join(packed, 'package'), 'npm pack --loglevel=error --ignore-scripts --pack-destination=..', unchanged);
+  manifest.peerDependencies[raft] = manifest.dependencies[raft];
+  manifest.peerDependenciesMeta[raft] = { optional: true };
+  delete manifest.dependencies[raft];
+}
+
+/** pnpm requests a missing optional peer from the registry if another project of the workspace has that package. */
+function removeLeaderPeer(manifest) {
+  delete manifest.peerDependencies['@quorumkit/leader'];
+  delete manifest.peerDependenciesMeta['@quorumkit/leader'];
+}
+
+/** Returns the section of the project's package.json that lists a package, if any does. */
+function sectionOf(name) {
+  return ['dependencies', 'optionalDependencies', 'devDependencies'].find((each) => manifestOf(project)[each]?.[name]);
 }
 
 function copyToVendor(file) {
@@ -127,9 +143,7 @@ function copyToVendor(file) {
 function addDependencies(paths) {
   editManifest(project, (manifest) => {
     for (const [name, path] of paths) {
-      const section =
-        ['dependencies', 'optionalDependencies', 'devDependencies'].find((each) => manifest[each]?.[name]) ??
-        'dependencies';
+      const section = sectionOf(name) ?? 'dependencies';
       manifest[section] = { ...manifest[section], [name]: `file:${path}` };
     }
   });

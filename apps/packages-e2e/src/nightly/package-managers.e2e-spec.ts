@@ -9,7 +9,8 @@ import { checkout } from '../readme-programs.js';
 import { run } from '../run.js';
 
 const dependencies = { '@nestjs/common': '11', '@nestjs/core': '11', 'reflect-metadata': '0.2', rxjs: '7' };
-const addPackages = [process.execPath, join(checkout, 'tools/add-package.mjs'), 'leader', 'cache'];
+const addPackage = [process.execPath, join(checkout, 'tools/add-package.mjs')];
+const addPackages = [...addPackage, 'leader', 'cache'];
 const loadPackages = ['node', '--eval', "require('@quorumkit/leader'); require('@quorumkit/cache')"];
 /** No package manager can use this registry, so a request for one of the packages fails the installation. */
 const noRegistry = 'unsupported://127.0.0.1/';
@@ -65,6 +66,21 @@ describe('add-package.mjs', () => {
     await shell(project, ...exec.split(' '), ...loadPackages);
     expect(readText(root, spec.includes('pnpm') ? 'pnpm-lock.yaml' : 'yarn.lock')).toContain('quorumkit-leader-');
     expect([root, project].filter((each) => existsSync(join(each, 'package-lock.json')))).toEqual([]);
+  });
+
+  it('adds only the cache to a pnpm project whose sibling has the leader package', async () => {
+    const root = join(folder, 'siblings');
+    const shell = await useManager('pnpm@10', root);
+    await write(root, {
+      'pnpm-workspace.yaml': 'packages: [api, worker]\n',
+      'api/package.json': { dependencies },
+      'worker/package.json': { dependencies },
+    });
+    await shell(join(root, 'worker'), ...addPackage, 'leader');
+
+    await shell(join(root, 'api'), ...addPackage, 'cache');
+
+    await expect(shell(join(root, 'api'), 'node', '--eval', "require('@quorumkit/cache')")).resolves.toBe('');
   });
 
   it.each([
