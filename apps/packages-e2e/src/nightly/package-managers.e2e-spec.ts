@@ -83,7 +83,7 @@ describe('add-package.mjs', () => {
     await expect(shell(join(root, 'api'), 'node', '--eval', "require('@quorumkit/cache')")).resolves.toBe('');
   });
 
-  it.each([
+  it.each<Record<string, string | object>>([
     { 'package.json': { packageManager: 'yarn@1.22.22', resolutions: { '@quorumkit/raft': 'file:old.tgz' } } },
     { 'package.json': {}, 'pnpm-workspace.yaml': "overrides:\n  '@quorumkit/raft': file:old.tgz\n" },
   ])('rejects an override that would keep an old tarball (%#)', async (files) => {
