@@ -36,7 +36,7 @@ import { type OwnRequests, RequestOutbox } from './requests/request-outbox.js';
 import { showRow } from './show-job.js';
 import { InitialPause } from './scheduling/initial-pause.js';
 import { WaitingRequests } from './waiting-requests.js';
-import { type Timer, sleep } from '../primitives/clock.js';
+import { type Timer, sleep, checkIntervalOn } from '../primitives/clock.js';
 
 const defaultSchedulesMax = 20_000;
 const pollMs = 10;
@@ -305,7 +305,7 @@ export class GroupJobs {
     if (this.started?.replica.isOpen !== true || this.declarations.isEmpty) return;
     const { replica, comparison } = this.started;
     const { clock } = replica.ports;
-    this.refreshTimer ??= clock.setTimer(clock.now() + refreshEveryMs, () => {
+    this.refreshTimer ??= clock.setTimer(clock.now() + checkIntervalOn(clock, refreshEveryMs), () => {
       this.refreshTimer = undefined;
       const { status } = replica;
       if (this.declarations.refresh()) this.review();

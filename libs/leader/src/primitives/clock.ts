@@ -27,6 +27,8 @@ export interface Clock {
    * event loop turn into one batch.
    */
   defer(run: () => void): void;
+  /** @internal The shortest interval of periodic checks, in ms. See `checkIntervalOn`. */
+  readonly checkIntervalMsMin?: number;
 }
 
 /** A timer that was set on a `Clock`. */
@@ -79,15 +81,33 @@ export class SystemClock implements Clock {
   }
 
   defer(run: () => void): void {
-    // The fake timers of Jest, Vitest and Sinon have this property. They await only promises before they advance further.
-    if (Object.hasOwn(setTimeout, 'clock')) void Promise.resolve(run).then(outsideTrace);
+    // Fake timers await only promises before they advance further.
+    if (hasFakeTimers()) void Promise.resolve(run).then(outsideTrace);
     else realTimers.setImmediate(outsideTrace, run);
+  }
+
+  /** @internal */
+  get checkIntervalMsMin(): number {
+    return hasFakeTimers() ? 60_000 : 0;
   }
 
   /** @internal Sets real timers from now on, because a test does not advance fake ones while it awaits a shutdown. */
   ignoreFakeTimers(): void {
     this.timers = realTimers;
   }
+}
+
+/** Recognizes the fake timers of Jest, Vitest and Sinon. */
+function hasFakeTimers(): boolean {
+  return Object.hasOwn(setTimeout, 'clock');
+}
+
+/**
+ * Returns the interval of a periodic check that no job waits for. It is longer with fake timers, or a test that advances
+ * them by a day would run a million checks.
+ */
+export function checkIntervalOn(clock: Clock, usualMs: number): number {
+  return Math.max(usualMs, clock.checkIntervalMsMin ?? 0);
 }
 
 /** Waits on `clock` for `ms`, or until `deadline` if that is earlier. */

@@ -195,7 +195,11 @@ export class ReplicaDriver extends SerialDriver<Input> implements GroupDriver {
   }
 
   protected nextTickAt(): number {
-    return this.isQuiet ? Infinity : nextDeadline(this.raft);
+    if (this.isQuiet) return Infinity;
+    const { checkIntervalMsMin = 0 } = this.ports.clock;
+    // The heartbeat of a leader without other members is only a periodic check.
+    const isAlone = checkIntervalMsMin > 0 && this.status().role === 'leader' && this.status().members.length === 1;
+    return nextDeadline(this.raft) + (isAlone ? checkIntervalMsMin : 0);
   }
 
   protected onTimer(): void {

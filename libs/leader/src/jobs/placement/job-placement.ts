@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Timer } from '../../primitives/clock.js';
+import { type Timer, checkIntervalOn } from '../../primitives/clock.js';
 import type { JobLedger } from '../core/job-ledger.js';
 import type { JobCoverage } from '../core/job-record.js';
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
@@ -63,7 +63,7 @@ export class JobPlacement {
     if (this.published?.has.some((name) => !jobs.has(name))) this.cancelCheck();
     if (!isKnown) this.ports.publish((this.published = coverage));
     if (this.offers.size + ledger.jobs.size + deleted.length > 0)
-      this.timer ??= clock.setTimer(clock.now() + offerEveryMs, () => this.check());
+      this.timer ??= clock.setTimer(clock.now() + checkIntervalOn(clock, offerEveryMs), () => this.check());
   }
 
   received({ term, instance, jobs: offered, canLead }: LeadershipOffer): void {

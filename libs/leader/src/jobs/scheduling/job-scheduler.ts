@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../primitives/clock.js';
+import { type Clock, type Timer, checkIntervalOn } from '../../primitives/clock.js';
 import {
   type DecidingLeader,
   type DeclaredJob,
@@ -294,7 +294,7 @@ export class JobScheduler {
     this.lastNow = now;
     this.agenda.addDue(knownThrough);
     if (clock.now() < this.reviewAt) return;
-    this.reviewAt = clock.now() + reviewEveryMs;
+    this.reviewAt = clock.now() + checkIntervalOn(clock, reviewEveryMs);
     this.agenda.add(jobs.keys(), now);
     this.warnings.review();
     for (const [job, { handler }] of jobs)

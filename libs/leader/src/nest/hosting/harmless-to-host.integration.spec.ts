@@ -159,7 +159,7 @@ async function behaviourOf({ app, url, close }: Awaited<ReturnType<typeof start>
       ['absent', 'shop_absent', /ECONNREFUSED/],
       ['read-only', 'shop_frozen', /read-only/],
       ['full of connections', 'shop_full', /too many connections/],
-      ['without privileges', 'shop_denied', /GRANT/],
+      ['without privileges', 'shop_denied', /denied permission/],
     ])('behaves the same if the database is %s, and gives the cause only in its log', async (state, name, cause) => {
       const database = new URL(urlOf(name));
       if (state === 'absent') database.port = String(await freePort());
