@@ -12,7 +12,7 @@ import { createObjects, lacksObjects } from './schema-objects.js';
 import { ownSchema, publicSchema, type SchemaSurvey, surveySchemas } from './schema-survey.js';
 import { lossRiskOf, type Queries, stateOf } from './server-settings.js';
 import type { Statement } from './statement-batch.js';
-import { tablesLost } from './table-loss.js';
+import { restoreUnfinished, tablesLost } from './table-loss.js';
 import { accessDenied, exposureOf, lacksPrivilege } from './table-privileges.js';
 
 export interface OpeningOptions {
@@ -119,6 +119,7 @@ async function locate(queries: Queries, options: OpeningOptions, schemaInUse: st
   const wanted = { group: options.group, applicationSchema: options.address.applicationSchema };
   const first = chooseSchema(surveys);
   const choice = schema === undefined ? await withFallbackSchema(queries, first, wanted) : first;
+  if ('place' in choice && choice.place.lacksKey) throw restoreUnfinished(choice.place.schema);
   switch (choice.kind) {
     case 'existing':
       return { isNew: false, place: choice.place, surveys };

@@ -49,6 +49,19 @@ import { postgres } from './index.js';
       expect(rows).toEqual([{ attname: 'name' }, { attname: 'slot' }]);
     });
 
+    it('writes nothing to tables that a restore has created but not completed', async () => {
+      await admin.query('CREATE SCHEMA restored AUTHORIZATION app');
+      await opened('restored');
+      const table = 'restored.quorumkit_log';
+      await admin.query(`TRUNCATE ${table}; ALTER TABLE ${table} DROP CONSTRAINT quorumkit_log_pkey`);
+
+      expect(await opened('restored')).toMatch('a restore is running or has failed');
+      expect((await admin.query(`TABLE ${table}`)).rows).toEqual([]);
+      await admin.query(`ALTER TABLE ${table} ADD PRIMARY KEY (name, slot)`);
+
+      expect(await opened('restored')).toBe('appended');
+    });
+
     it('uses tables that another role created', async () => {
       const log = postgres(server.url, { schema: 'shared' }).open('jobs');
       await log.open();

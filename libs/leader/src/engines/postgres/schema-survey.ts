@@ -30,6 +30,8 @@ export interface SchemaSurvey {
   /** Whether the role may create tables in the schema, or the schema itself if it is missing. */
   readonly mayCreate: boolean;
   readonly tables: readonly TableName[];
+  /** Whether a table lacks its primary key, which a restore creates only after it has loaded the rows. */
+  readonly lacksKey?: boolean;
   readonly domains: readonly string[];
   /**
    * Whether the schema contains rows of the requested log. `group` means that the log is an auxiliary log (`SideLog`)
@@ -46,6 +48,8 @@ const catalogQuery = `SELECT wanted.name AS schema, current_user::text AS role, 
     coalesce(has_schema_privilege(place.oid, 'CREATE') AND has_schema_privilege(place.oid, 'USAGE'),
       has_database_privilege(current_database(), 'CREATE')) AS "mayCreate",
     array(SELECT relname::text FROM pg_class WHERE relnamespace = place.oid AND relname = ANY ($2)) AS tables,
+    EXISTS (SELECT FROM pg_class WHERE relnamespace = place.oid AND relname = ANY ($2) AND relkind = 'r'
+      AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = pg_class.oid AND indisunique)) AS "lacksKey",
     array(SELECT typname::text FROM pg_type WHERE typnamespace = place.oid AND typname = ANY ($3) AND typtype = 'd') AS domains,
     EXISTS (SELECT FROM pg_class WHERE relnamespace = place.oid AND relname = 'quorumkit_log'
       AND has_schema_privilege(place.oid, 'USAGE') AND has_table_privilege(pg_class.oid, 'SELECT')) AS "mayRead"

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { Body, Controller, Get, HttpException, Post } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
@@ -137,6 +137,24 @@ async function behaviourOf({ app, url, close }: Awaited<ReturnType<typeof start>
       expect(await behaviourOf(running)).toEqual(await behaviourOf(await start(adapter)));
     },
   );
+
+  it('starts and closes without HTTP in a test that never advances its fake timers', async () => {
+    // These are Vitest's defaults. Database and HTTP clients do not work with fake microtasks.
+    jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrotask'] });
+    afterTest(() => void jest.useRealTimers());
+    const members = `a=http://127.0.0.1:${await freePort()}`;
+    const imports = [
+      LeaderModule.forRoot({ name: 'faked', engine: postgres(urlOf('shop_healthy')), members, metrics: false }),
+    ];
+
+    const app = await NestFactory.createApplicationContext(
+      { module: class AppModule {}, imports, providers: [Notes] },
+      { logger: false },
+    );
+    await app.close();
+
+    expect(app.get(Notes).hooks).toEqual(['bootstrap', 'destroy', 'before shutdown', 'shutdown']);
+  });
 
   it('stays alive if a record of the log is damaged', async () => {
     const first = await start('Express', urlOf('shop_damaged'));

@@ -184,7 +184,7 @@ export class HostedGroup {
     this.declare(declared);
     const starting = this.assembleAndCatchUp(user);
     if (!isServerOptional(this.declared)) return starting;
-    await waitForStart(starting, this.clock, (error) => this.shutdown.hasBegun || user.onFatal(error));
+    await waitForStart(starting, (error) => this.shutdown.hasBegun || user.onFatal(error));
     this.backgroundStart = Promise.allSettled([starting]);
   }
 

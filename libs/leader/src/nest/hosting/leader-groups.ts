@@ -317,7 +317,8 @@ export class LeaderGroups
       trace: (event) => {
         counted.trace?.(event);
         const { level, text } = describeTrace(event);
-        this.logger[level]?.(`[${name}] ${text}`);
+        // The election of the only process is a formality.
+        if (!group.config.isSingleProcess) this.logger[level]?.(`[${name}] ${text}`);
       },
       storage: (condition) => {
         if (condition === 'full')

@@ -1,5 +1,5 @@
 import type { GroupReplica } from '../../group/runtime/group-replica.js';
-import type { Clock, Timer } from '../../primitives/clock.js';
+import { type Clock, SystemClock, type Timer } from '../../primitives/clock.js';
 import type { GroupDeclaration } from './group-declaration.js';
 
 /** How long a group that only runs jobs delays its application's startup, or a shutdown step if the server fails. */
@@ -14,7 +14,10 @@ export function isServerOptional({ options, onlyJobs, isStandalone }: GroupDecla
 }
 
 /** Waits briefly for a group's start. The start then continues in the background, and reports an error to `failed`. */
-export async function waitForStart(start: Promise<void>, clock: Clock, failed: (error: Error) => void): Promise<void> {
+export async function waitForStart(start: Promise<void>, failed: (error: Error) => void): Promise<void> {
+  // A test does not advance its timers while it awaits the startup.
+  const clock = new SystemClock();
+  clock.ignoreFakeTimers();
   await waitFor(start, clock, () => true);
   start.catch(failed);
 }
