@@ -1,6 +1,6 @@
 // Packs a built checkout as an earlier release for the upgrade tests, without the files that no process loads:
 // `node apps/store-e2e/src/earlier-release/pack.mjs 4 [checkout]` writes `fixtures/release-4.tar.gz`.
-// The default is this checkout. Release 1 is ee1dd80, 2 is 5c0d30e, 3 is 0bb942a, 4 is f488cf2, and 5 is aecdfe7.
+// The default is this checkout. Releases 1 to 6 are ee1dd80, 5c0d30e, 0bb942a, f488cf2, aecdfe7 and 90fe840.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
