@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 import pg from 'pg';
 import { until } from '../store-under-test.js';
 import { psql } from '../stored-postgres.js';
-import { EarlierRelease, previousRelease, releaseF488cf2 } from './earlier-release.js';
+import { EarlierRelease, previousRelease, releaseAecdfe7, releaseF488cf2 } from './earlier-release.js';
 
 type Build = typeof cache & typeof postgres;
 /** Reads the price through an instance's cache. */
@@ -26,18 +26,16 @@ const run = promisify(execFile);
 const untrackedQuery = Reflect.get(pg.Client.prototype, 'query');
 
 (hasPostgres ? describe : describe.skip)(
-  'the cache’s change log in PostgreSQL, shared with instances of f488cf2 or of the previous release',
+  'the cache’s change log in PostgreSQL, shared with instances of earlier releases',
   () => {
     const apps: INestApplicationContext[] = [];
     const releases: EarlierRelease[] = [];
     let earlier: Build;
-    let previous: Build;
     let server: TestServer;
     let pool: pg.Pool;
 
     beforeAll(async () => {
       earlier = await buildOf(releaseF488cf2);
-      previous = await buildOf(previousRelease);
       server = await startPostgres({ settings: ['fsync=off'] });
       pool = new pg.Pool({ connectionString: server.url });
     }, 60_000);
@@ -100,25 +98,33 @@ const untrackedQuery = Reflect.get(pg.Client.prototype, 'query');
       return (results[1]?.rows[0] as { readonly count: string }).count === '1';
     };
 
-    it('is upgraded from the previous release in an open migration without blocking a writer or an instance', async () => {
-      const readers = [await start(previous), await start(current, { install: false })];
-      const migration = Object.assign(new pg.Client(server.url), { query: untrackedQuery });
-      await migration.connect();
-      try {
-        await migration.query(`begin; ${current.installSql({ tables: 'all' })}`);
+    it.each([
+      ['aecdfe7', releaseAecdfe7],
+      ['the previous release', previousRelease],
+    ])(
+      'is upgraded from %s in an open migration without blocking a writer or an instance',
+      async (_name, release) => {
+        const previous = await buildOf(release);
+        const readers = [await start(previous), await start(current, { install: false })];
+        const migration = Object.assign(new pg.Client(server.url), { query: untrackedQuery });
+        await migration.connect();
+        try {
+          await migration.query(`begin; ${current.installSql({ tables: 'all' })}`);
 
-        await pool.query(`set local statement_timeout = '10s'; update toys set price = 2`);
+          await pool.query(`set local statement_timeout = '10s'; update toys set price = 2`);
 
-        await expectToFollow(readers, 3);
-        await migration.query('commit');
-      } finally {
-        await migration.end();
-      }
-      const upgraded = await valueOf(definitions);
-      readers.push(await start(previous), await start(current));
-      await expectToFollow(readers, 4);
-      expect(await valueOf(definitions)).toEqual(upgraded);
-    }, 60_000);
+          await expectToFollow(readers, 3);
+          await migration.query('commit');
+        } finally {
+          await migration.end();
+        }
+        const upgraded = await valueOf(definitions);
+        readers.push(await start(previous), await start(current));
+        await expectToFollow(readers, 4);
+        expect(await valueOf(definitions)).toEqual(upgraded);
+      },
+      60_000,
+    );
 
     it('gets the current schema only when a current instance starts with install: true, and keeps reporting writes to both releases', async () => {
       const readers = [await start(earlier), await start(current, { install: false })];
