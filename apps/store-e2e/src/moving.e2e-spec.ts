@@ -1,10 +1,10 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { UndiciTransport } from '@toystore/contracts';
-import { type LocalStore, startStore } from '@toystore/lab';
+import { type LocalStore, startStore, type VerifyReport } from '@toystore/lab';
 import { hasEtcd, hasPostgres, startEtcd, startPostgres, type TestServer } from '@quorumkit/leader/internal/testing';
 import { StallTolerantClient } from './stall-tolerant-client.js';
 import { Shoppers } from './shoppers.js';
@@ -63,6 +63,26 @@ describe('a store that is exported and imported', () => {
       });
     }
   }, 600_000);
+
+  it('has the orders, idempotency keys and stock of the data folder that release 90fe840 exported', async () => {
+    const dataDir = await mkdtemp(join(tmpdir(), 'toystore-moving-'));
+    ending.push(() => rm(dataDir, { recursive: true, force: true }));
+    const importFrom = fileURLToPath(new URL('../fixtures/export-2.toystore', import.meta.url));
+    const report = await readFile(new URL('../fixtures/data-11.json', import.meta.url), 'utf8');
+    const { orders, products, replicas } = JSON.parse(report) as VerifyReport;
+
+    const store = await startStore({ port: 'free', dataDir, importFrom, env: { RESTOCK_INTERVAL_MS: '3600000' } });
+    ending.push(() => store.stop());
+
+    expect(await store.verify()).toMatchObject({
+      ok: true,
+      orders,
+      products,
+      replicas: replicas.map(({ hash }) => ({ hash })),
+    });
+    expect(await placeOrder(store, 'stored-0')).toMatchObject({ orderNumber: 0, replayed: true, cost: 25.99 });
+    expect(await placeOrder(store, 'next')).toMatchObject({ orderNumber: orders, replayed: false });
+  }, 240_000);
 
   it('is backed up under load without a failed request, and the backup has every order acknowledged before it', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'toystore-backup-'));

@@ -42,6 +42,7 @@ const formats = [
   { format: 8, about: 'orders have costs, in the snapshot and in the log', key: 'fixture-0' },
   { format: 9, about: 'written by release f488cf2', key: 'stored-0' },
   { format: 10, about: 'written by release aecdfe7', key: 'stored-0' },
+  { format: 11, about: 'written by release 90fe840', key: 'stored-0' },
 ];
 
 describe('a data folder that an earlier release has written', () => {

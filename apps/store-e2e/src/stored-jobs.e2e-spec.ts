@@ -12,7 +12,7 @@ import {
   type Election,
   electionToken,
   type Fence,
-  type GroupOptions,
+  type GroupSettings,
   type JobRun,
   LeaderCron,
   LeaderJob,
@@ -25,7 +25,7 @@ import { hasPostgres, startPostgres, type TestServer } from '@quorumkit/leader/i
 import { postgres } from '@quorumkit/leader/postgres';
 import { freePort } from '@quorumkit/leader/testing';
 import { until } from './store-under-test.js';
-import { restoreReleasedDatabase } from './stored-postgres.js';
+import { type DumpedRelease, restoreReleasedDatabase } from './stored-postgres.js';
 
 @Injectable()
 class Jobs {
@@ -56,6 +56,16 @@ class Mails {
   }
 }
 
+@Injectable()
+class RetriedMails {
+  readonly calls: Pick<JobRun, 'data' | 'attempt'>[] = [];
+
+  @LeaderJob('mail', { retries: 5, retryDelayMs: 8000, retryDelayMaxMs: 60_000 })
+  send(_fence: Fence, _signal: AbortSignal, { data, attempt }: JobRun): void {
+    this.calls.push({ data, attempt });
+  }
+}
+
 @Module({})
 class JobsModule {}
 
@@ -76,7 +86,7 @@ class ClockAfterStoring extends SystemClock {
   }
 }
 
-type Storage = Pick<GroupOptions, 'name' | 'auth' | 'dataDir' | 'engine' | 'clock'>;
+type Storage = Pick<GroupSettings, 'name' | 'auth' | 'dataDir' | 'engine' | 'clock'>;
 
 let dataDir: string | undefined;
 let server: TestServer | undefined;
@@ -97,12 +107,13 @@ async function folderFrom(fixture: string): Promise<Storage> {
   return { name: 'main', dataDir, auth: 'none' };
 }
 
-async function releasedDatabase(release: 'f488cf2' | 'aecdfe7'): Promise<Storage> {
+async function releasedDatabase(release: DumpedRelease): Promise<Storage> {
   server = await startPostgres();
   restoreReleasedDatabase(server, release);
   dataDir = await mkdtemp(join(tmpdir(), 'toystore-jobs-'));
   const name = release === 'f488cf2' ? 'jobs' : 'main';
-  return { name, dataDir, engine: postgres(server.url), auth: sharedSecret('x'.repeat(40)) };
+  const storage: Storage = { name, dataDir, engine: postgres(server.url) };
+  return release === '90fe840' ? storage : { ...storage, auth: sharedSecret('x'.repeat(40)) };
 }
 
 async function lead(storage: Storage, provider: Type): Promise<INestApplication> {
@@ -186,6 +197,32 @@ for (const [place, isInstalled, open, unread] of laterStorages) {
       await until('the held run has run', () => Promise.resolve(sent.length > unread.length));
 
       expect(sent).toEqual([...unread, { to: 'held' }]);
+    }, 120_000);
+  });
+}
+
+const storagesWithRetry = [
+  ['in a folder', true, () => folderFrom('jobs-4.tar.gz'), []],
+  ['on PostgreSQL', hasPostgres, () => releasedDatabase('90fe840'), [{ data: { to: 'stored' }, attempt: 1 }]],
+] as const;
+
+for (const [place, isInstalled, open, unread] of storagesWithRetry) {
+  (isInstalled ? describe : describe.skip)(`job schedules that the earlier release 90fe840 has stored ${place}`, () => {
+    it('retry the run that was waiting for its backoff, but not the one that had failed permanently', async () => {
+      const clock = new ClockAfterStoring('2026-12-30T22:35:00Z');
+      const application = await lead({ ...(await open()), clock }, RetriedMails);
+      const { calls } = application.get(RetriedMails);
+      const outcomes = async (): Promise<readonly string[]> =>
+        (await application.get(LeaderJobs).history('mail')).map(({ outcome }) => outcome);
+      const expected = [{ data: { to: 'flaky' }, attempt: 2 }, ...unread];
+
+      await until(
+        'the waiting runs are done',
+        async () => (await outcomes()).filter((outcome) => outcome === 'done').length >= expected.length,
+      );
+
+      expect(new Set(calls)).toEqual(new Set(expected));
+      expect(await outcomes()).toContain('failed');
     }, 120_000);
   });
 }
