@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { Injectable } from '@nestjs/common';
+import { Injectable, Logger } from '@nestjs/common';
 import { OnElected } from '../../nest/decorators/leadership-hooks.decorator.js';
+import { InvalidJobRequestError } from '../../primitives/errors/leader-errors.js';
 import { onEachEngine } from '../../../test/jobs/job-instances.js';
 import { until } from '../../../test/until.js';
 import { LeaderCron } from './leader-cron.decorator.js';
@@ -22,7 +23,9 @@ class Work {
 
 class Users {
   all() {
-    return Promise.resolve(Array.from({ length: 5000 }, (_, id) => ({ id, timeZone: 'Europe/Berlin' })));
+    return Promise.resolve(
+      Array.from({ length: 5001 }, (_, id) => ({ id, timeZone: id === 5 ? 'Mars/Olympus' : 'Europe/Berlin' })),
+    );
   }
 }
 
@@ -40,15 +43,18 @@ class DigestSchedules {
   async createAll() {
     if (this.isComplete) return;
     const users = await this.users.all();
-    for (let from = 0; from < users.length; from += 200) {
-      const batch = users.slice(from, from + 200);
-      await Promise.all(
-        batch.map(({ id, timeZone }) =>
-          this.jobs.schedule('digest', { id: `user-${id}`, cron: '0 8 * * *', timeZone, data: { userId: id } }),
-        ),
-      );
-    }
+    for (let from = 0; from < users.length; from += 200)
+      await Promise.all(users.slice(from, from + 200).map(({ id, timeZone }) => this.create(id, timeZone)));
     this.isComplete = true;
+  }
+
+  private async create(userId: number, timeZone: string) {
+    try {
+      await this.jobs.schedule('digest', { id: `user-${userId}`, cron: '0 8 * * *', timeZone, data: { userId } });
+    } catch (error) {
+      if (!(error instanceof InvalidJobRequestError)) throw error;
+      Logger.warn(`User ${userId} gets no digest: ${error.message}`);
+    }
   }
 }
 // end
