@@ -8,13 +8,34 @@ export default [
     ['module', 'cache-manager', 'publishing', 'leader', 'postgres'], // what an application imports: to cache, or as the owner of the data
     ['fast-path'], // hits from ready bytes, in front of Nest
     ['interceptor', 'invalidation', 'lease', 'metrics'], // all other requests; the owner's DELETEs; heartbeats
-    ['instances'], // leases and changes among equal instances
+    ['modes', 'instances'], // the four ways to learn of writes; leases and changes among equal instances
     ['serving'], // `CoherentCache`: runs loads and holds what they bring
+    ['serving/cache-runtime'], // a store with its mode
+    ['serving/cache-options'],
+    ['serving/followed-database', 'serving/other-instances'], // what `postgres` and `instances` give their modes
+    ['serving/cache-store'], // what a mode is built on
+    ['serving/awaited-sets', 'serving/cache-advice', 'serving/invalidation-tally', 'serving/inspected-application'],
+    ['serving/cache-mode'], // what a mode provides
+    ['serving/read-request', 'serving/difference', 'serving/cache-report', 'serving/cache-settings'],
+    ['serving/look-up-terms', 'serving/past-requests', 'serving/group-keys', 'serving/response', 'serving/miss-causes'],
+    ['serving/served-as', 'serving/loaded', 'serving/cache-errors', 'serving/cache-counters'],
+    ['serving/metrics-registry'],
     ['calls'], // signed HTTP calls, timers, checks of options
     ['problem'], // errors as problem details
     ['protocol'], // messages between a cache and the owner
     ['core'], // the pure rules
   ]),
+  {
+    // Architecture invariant: the code that serves requests never asks which mode the cache has.
+    files: ['src/{serving,interceptor,fast-path}/**/*.ts'],
+    ignores: ['src/serving/parse-cache-options.ts', '**/*.spec.ts'],
+    rules: {
+      'no-restricted-properties': [
+        'error',
+        ...['database', 'instances', 'subscription'].map((property) => ({ property, message: 'Use CacheMode.' })),
+      ],
+    },
+  },
   {
     // Architecture invariant: the package works without @quorumkit/leader, which only `@quorumkit/cache/leader` loads,
     // and without pg, which only `@quorumkit/cache/postgres` loads.

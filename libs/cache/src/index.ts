@@ -23,12 +23,8 @@ export {
 } from './publishing/publisher-errors.js';
 export type { CachePublisherOptions, AcknowledgementMode } from './publishing/publisher-options.js';
 export { CacheInterceptor } from './interceptor/cache.interceptor.js';
-export type {
-  CacheMismatch,
-  CoherentCacheOptions,
-  KeepingOptions,
-  OwnDataCacheOptions,
-} from './serving/cache-options.js';
+export type { CacheMismatch } from './serving/cache-settings.js';
+export type { CoherentCacheOptions, KeepingOptions, OwnDataCacheOptions } from './serving/cache-options.js';
 export type { CacheExplanation, CacheStats } from './serving/cache-report.js';
 export { FastPathRefusedError, UnknownFastRouteError } from './fast-path/fast-path-errors.js';
 export { formatMinimumVersion } from './interceptor/minimum-version.js';

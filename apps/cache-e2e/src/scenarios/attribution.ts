@@ -161,7 +161,7 @@ export const attributionScenarios: readonly Scenario[] = [
       await instance.get('price');
       await expectFreshAfter(instance, 'me', () => bed.sql(`update users set name = 'Bo'`), ['Bo', 10]);
     },
-    bugs: [['serving/read-through.js', 'database.readEntry(served.entry, tick)', 'void 0']],
+    bugs: [['modes/database-reads.js', 'database.readEntry(served.entry, tick)', 'void 0']],
   },
   {
     title: "wrap uses a row that its request has read before, as an ORM's identity map does",
@@ -228,7 +228,7 @@ export const attributionScenarios: readonly Scenario[] = [
 
       deepStrictEqual([beforeRelease, await waiting], [10, 10]);
     },
-    bugs: [['serving/read-through.js', 'database?.isInTransaction === true', 'false']],
+    bugs: [['modes/database-mode.js', 'database.isInTransaction', 'false']],
   },
   {
     title: 'wrap is called inside a transaction that has written',

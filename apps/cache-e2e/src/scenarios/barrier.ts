@@ -27,7 +27,7 @@ export const barrierScenarios: readonly Scenario[] = [
         await expectFreshAfter(instance, 'price', () => bed.read(`update toys set price = ${-value}`), -value);
       }
     },
-    bugs: [['serving/read-through.js', 'database.barrier(given.since, given.how.maxStalenessMs)', 'true']],
+    bugs: [['modes/database-reads.js', 'database.barrier(given.since, given.how.maxStalenessMs)', 'true']],
   },
   {
     title: "a write precedes a hit on Fastify's fast path",
@@ -38,7 +38,13 @@ export const barrierScenarios: readonly Scenario[] = [
       for (const value of prices)
         await expectFreshAfter(instance, 'pric%65', () => bed.read(`update toys set price = ${value}`), value);
     },
-    bugs: [['fast-path/fastify-fast-path.js', 'database.barrier(since, route.options.maxStalenessMs)', 'true']],
+    bugs: [
+      [
+        'fast-path/fastify-fast-path.js',
+        'runtime.mode.confirm(nodeRequestOf(request), route.options.maxStalenessMs)',
+        'true',
+      ],
+    ],
   },
   {
     title: 'get is called, which cannot wait for a poll',
@@ -47,7 +53,7 @@ export const barrierScenarios: readonly Scenario[] = [
       await cache.wrap('toys/1', () => bed.read(price));
       deepStrictEqual([cache.explain('toys/1').held, cache.get('toys/1')], ['value', undefined]);
     },
-    bugs: [['serving/coherent-cache.service.js', 'this.runtime.database?.follows(entry) === true', 'false']],
+    bugs: [['serving/coherent-cache.service.js', 'this.runtime.mode.needsConfirmation(entry)', 'false']],
   },
   {
     title: 'a transaction commits after one with a higher id',
@@ -174,7 +180,7 @@ export const barrierScenarios: readonly Scenario[] = [
       deepStrictEqual(bed.logged(/Cannot follow/).length, 1);
     },
     bugs: [
-      ['serving/read-through.js', 'isUnconfirmed: !isConfirmed', 'isUnconfirmed: false'],
+      ['modes/database-reads.js', 'isUnconfirmed: !isConfirmed', 'isUnconfirmed: false'],
       ['serving/read-through.js', '(how.keep?.staleIfErrorMs ?? 0) > 0', 'true'],
     ],
   },

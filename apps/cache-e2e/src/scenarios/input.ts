@@ -159,7 +159,7 @@ export const inputScenarios: readonly Scenario[] = [
     bugs: [
       ['postgres/followed-routes.js', 'now >= origin.checkAt', 'false'],
       ['postgres/followed-routes.js', '|| isOnProbation(origin)', ''],
-      ['fast-path/hit.js', 'runtime.database?.isCheckDue(entry, now) === true', 'false'],
+      ['fast-path/hit.js', 'runtime.mode.isCheckDue(entry, now)', 'false'],
     ],
   },
   {

@@ -72,11 +72,13 @@ export class CoherentKeyvStore {
    * @throws UnversionedValueError if another service owns the data and the value has no version.
    */
   async set(key: string, envelope: KeyvEnvelope, ttlMs?: number): Promise<boolean> {
-    const { state, scheduler, counters, config, advice } = this.cache.runtime;
+    const { state, scheduler, counters, advice } = this.cache.runtime;
     if (!isEntryKeyText(key)) throw new UnusableCacheKeyError(key, true);
     if (this.isInWrite) return this.delete(key).then(() => false);
     try {
-      const result = toResult(config, key, loadedFrom(envelope.value), { keep: { ttlMs, scope: this.options.scope } });
+      const result = toResult(this.cache.runtime, key, loadedFrom(envelope.value), {
+        keep: { ttlMs, scope: this.options.scope },
+      });
       const store = () => offer(state, key, result, scheduler.now()) === 'stored';
       return this.loads === undefined ? store() : await this.loads.set(key, result.groups ?? [], store);
     } catch (error) {

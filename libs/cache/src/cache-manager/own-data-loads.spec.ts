@@ -3,9 +3,10 @@ import { AsyncResource } from 'node:async_hooks';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { createCache } from 'cache-manager';
 
+import { chooseMode } from '../module/choose-mode.js';
 import { createRuntime } from '../serving/cache-runtime.js';
+import { createStore } from '../serving/cache-store.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
-import { leaseToItself } from '../serving/own-data.js';
 import { parseCacheOptions } from '../serving/parse-cache-options.js';
 import { createGate } from '../testing/gate.js';
 import { createInstanceInMemory, type InstanceInMemory } from '../testing/instance-in-memory.js';
@@ -22,8 +23,8 @@ const request = <T>(handle: () => Promise<T>): Promise<T> =>
   outside.runInAsyncScope(() => Promise.resolve().then(handle));
 
 function inOneProcess(time: ManualScheduler) {
-  const runtime = createRuntime(parseCacheOptions({ metrics: false }), time);
-  leaseToItself(runtime);
+  const cacheStore = createStore(parseCacheOptions({ metrics: false }), time);
+  const runtime = createRuntime(cacheStore, chooseMode(cacheStore));
   const cache = new CoherentCache(runtime);
   return { reader: cache, writer: cache };
 }

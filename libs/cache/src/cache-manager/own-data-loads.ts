@@ -1,6 +1,6 @@
 import type { CacheKey } from '../core/cache-key.js';
 import { forget } from '../core/coherent-cache.js';
-import { AwaitedSets } from '../serving/awaited-sets.js';
+import type { AwaitedSets } from '../serving/awaited-sets.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { latestRead, rememberRead } from './reads-in-context.js';
 
@@ -12,12 +12,12 @@ export class OwnDataLoads {
   private readonly sets: AwaitedSets;
 
   constructor(private readonly cache: CoherentCache) {
-    this.sets = cache.runtime.awaitedSets ??= new AwaitedSets(cache.runtime);
+    this.sets = cache.runtime.awaitedSets;
   }
 
   /** Must be called synchronously from `get`, so that the miss becomes part of the caller's async context. */
   missed(key: CacheKey): void {
-    const read = this.sets.begin(key);
+    const read = this.sets.begin(key, this.cache.runtime.mode);
     rememberRead({ of: this.sets, read, kind: 'miss' });
     if (this.cache.runtime.instances !== undefined) this.sets.missed(read);
   }
@@ -32,7 +32,7 @@ export class OwnDataLoads {
     get: () => Promise<Entry | undefined>,
   ): Promise<Entry | undefined> {
     const { sets } = this;
-    const read = sets.begin(key);
+    const read = sets.begin(key, this.cache.runtime.mode);
     const entry = await get();
     if (entry === undefined) return undefined;
     const { value } = entry;
@@ -52,7 +52,7 @@ export class OwnDataLoads {
    */
   removed(key: CacheKey): void {
     if (latestRead(this.sets, key) !== undefined)
-      rememberRead({ of: this.sets, read: this.sets.begin(key), kind: 'removal' });
+      rememberRead({ of: this.sets, read: this.sets.begin(key, this.cache.runtime.mode), kind: 'removal' });
   }
 
   /** Calls `store` unless the value may predate a write. Resolves with whether the value was stored. */

@@ -2,7 +2,6 @@ import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 
 import type { CachedOptions } from '../interceptor/cached.decorator.js';
-import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { jsonContentType } from '../serving/response/representation.js';
 
 /** The parts of an Express response that determine how it serializes an object. */
@@ -18,17 +17,16 @@ interface ExpressResponse {
  */
 @Injectable()
 export class ExpressFastPath implements OnModuleInit {
-  constructor(
-    private readonly cache: CoherentCache,
-    private readonly adapterHost: HttpAdapterHost,
-  ) {}
+  private isExpress = false;
+
+  constructor(private readonly adapterHost: HttpAdapterHost) {}
 
   onModuleInit(): void {
-    const { runtime } = this.cache;
-    if (!runtime.config.fastPath || this.adapterHost.httpAdapter?.getType() !== 'express') return;
-    runtime.acceptsJson = (route, response) =>
-      (route as CachedOptions).fastPath !== false && serializesPlainly(response as ExpressResponse);
+    this.isExpress = this.adapterHost.httpAdapter?.getType() === 'express';
   }
+
+  readonly acceptsJson = (route: object, response: unknown): boolean =>
+    this.isExpress && (route as CachedOptions).fastPath !== false && serializesPlainly(response as ExpressResponse);
 }
 
 function serializesPlainly(response: ExpressResponse): boolean {

@@ -4,7 +4,6 @@ import { HttpAdapterHost } from '@nestjs/core';
 import { cachedRouteConfigKey, type CachedOptions } from '../interceptor/cached.decorator.js';
 import { nodeRequestOf } from '../interceptor/node-request.js';
 import { findKey, isStillKey, type FoundKey } from '../interceptor/request-key.js';
-import { arrivalOf, arrive } from '../serving/arrival.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { isForJson } from './declared-response.js';
@@ -12,6 +11,7 @@ import { FastPathRefusedError } from './fast-path-errors.js';
 import { sendHit, type FastifyHook, type FastifyReplyLike, type FastifyRequestLike } from './fastify-hit.js';
 import { FastifyRoutes, type EarlyStage } from './fastify-routes.js';
 import { findHit } from './hit.js';
+import { ResponseExposure } from './response-exposure.js';
 import { admit, type GuardedRoute } from './route-guards.js';
 import { RouteSurvey, sentByDecorator, type CachedRoute } from './route-survey.js';
 
@@ -29,6 +29,7 @@ import { RouteSurvey, sentByDecorator, type CachedRoute } from './route-survey.j
 export class FastifyFastPath implements OnModuleInit {
   constructor(
     private readonly cache: CoherentCache,
+    private readonly exposure: ResponseExposure,
     private readonly adapterHost: HttpAdapterHost,
     private readonly survey: RouteSurvey,
     private readonly fastifyRoutes: FastifyRoutes,
@@ -66,7 +67,7 @@ export class FastifyFastPath implements OnModuleInit {
     // `guards` is undefined here only for a request-scoped route with `fastPath: true`, and `onModuleInit` has checked
     // that such a route has no guards.
     const servedRoutes = new Map(forJson.map((route) => [route.options, { ...route, guards: route.guards ?? [] }]));
-    const hook = hookFor(this.cache.runtime, servedRoutes);
+    const hook = hookFor(this.cache.runtime, this.exposure, servedRoutes);
     this.fastifyRoutes.addHook(stage, hook);
     this.fastifyRoutes.whenReady(() => {
       for (const { name, options } of routes) {
@@ -95,7 +96,11 @@ interface HookCall {
  * run twice, first in the hook and then in Nest, in two cases: when a guard denies the request or throws, so that
  * Nest's exception filters respond, and when the hit has become unusable while the guards were running.
  */
-function hookFor(runtime: CacheRuntime, routes: Map<CachedOptions, ServedRoute>): FastifyHook {
+function hookFor(
+  runtime: CacheRuntime,
+  exposure: ResponseExposure,
+  routes: Map<CachedOptions, ServedRoute>,
+): FastifyHook {
   function beforeGuards(call: HookCall): void {
     const { request, reply, done, route, found } = call;
     const hit = findHit(runtime, request, found.key);
@@ -110,7 +115,7 @@ function hookFor(runtime: CacheRuntime, routes: Map<CachedOptions, ServedRoute>)
   }
 
   function afterGuards({ request, reply, done, route, found }: HookCall): void {
-    if (!isPlainReply(runtime, route, reply)) {
+    if (!isPlainReply(exposure, route, reply)) {
       // Leave the route's later hits to the interceptor too, so that they do not run the guards twice.
       routes.delete(route.options);
       return done();
@@ -125,20 +130,15 @@ function hookFor(runtime: CacheRuntime, routes: Map<CachedOptions, ServedRoute>)
     const route = options === undefined ? undefined : routes.get(options);
     if (route === undefined || request.method !== 'GET') return done();
     const found = findKey(runtime, route.options, request);
-    if (found.kind === 'bypass' || !isPlainReply(runtime, route, reply)) return done();
+    if (found.kind === 'bypass' || !isPlainReply(exposure, route, reply)) return done();
     const call: HookCall = { request, reply, done, route, found };
-    const { database } = runtime;
-    if (database === undefined) return beforeGuards(call);
-
-    const since = arrivalOf(runtime, nodeRequestOf(request)) ?? arrive(runtime);
-    const proceed = (isConfirmed: boolean): void => (isConfirmed ? beforeGuards(call) : done());
-    const barrier = database.barrier(since, route.options.maxStalenessMs);
-    if (typeof barrier === 'boolean') proceed(barrier);
-    else barrier.then(proceed).catch(done);
+    const confirmed = runtime.mode.confirm(nodeRequestOf(request), route.options.maxStalenessMs);
+    if (typeof confirmed === 'boolean') return confirmed ? beforeGuards(call) : done();
+    confirmed.then((isConfirmed) => (isConfirmed ? beforeGuards(call) : done())).catch(done);
   };
 }
 
 /** Whether Fastify would send the entry's bytes. A content type from a hook or a guard may select another format. */
-function isPlainReply(runtime: CacheRuntime, { options }: ServedRoute, reply: FastifyReplyLike): boolean {
-  return runtime.exposureOf(options, reply) === 'nothing' && reply.getHeader('content-type') === undefined;
+function isPlainReply(exposure: ResponseExposure, { options }: ServedRoute, reply: FastifyReplyLike): boolean {
+  return exposure.exposureOf(options, reply) === 'nothing' && reply.getHeader('content-type') === undefined;
 }

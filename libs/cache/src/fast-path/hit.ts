@@ -83,7 +83,7 @@ export function findHit(
   const now = scheduler.now();
   const minimum = parseMinimumVersion(headers[config.minimumVersionHeader]);
   if (entry.kind === 'absence' || !isHit(state, entry, now, minimum)) return undefined;
-  if (runtime.database?.isCheckDue(entry, now) === true) return undefined;
+  if (runtime.mode.isCheckDue(entry, now)) return undefined;
   const { text, etag } = representationOf(key, entry);
   if (text === undefined || etag === undefined || isSampled(runtime, nodeRequest)) return undefined;
   return { key, entry, text, etag, now, ifNoneMatch: headers['if-none-match'], minimum };
@@ -96,7 +96,7 @@ export function writeHit(runtime: CacheRuntime, response: RawResponse, hit: Hit,
   slotsOf(runtime.state, entry).touch(key);
   logDecision(runtime, key, minimum);
   runtime.counters.hits += 1;
-  runtime.database?.hit(entry);
+  runtime.mode.hit(entry);
   runtime.past.note(key, 'fresh', now);
   const cached = entry.value.response;
   const ownCacheControl = cached?.headers.has('cache-control') === true ? representation.cacheControl : undefined;

@@ -62,7 +62,7 @@ export function createRawFastPath(
   const { prefix, key: keyOf, answered } = route;
   const routes = route.before === 'unchecked' ? [] : unguardedRoutes(route.before, prefix);
   const { runtime } = cache;
-  if (runtime.database !== undefined) return () => false;
+  if (runtime.mode.learnsOfWritesLate) return () => false;
   // The route's `vary` must reach the client, which only the framework ensures, so such a route's entries are not found.
   const options = routes.length === 1 ? routes[0]?.options : undefined;
   const headerKey = headerKeyOf(runtime, options !== undefined && options.vary === undefined ? options : {});

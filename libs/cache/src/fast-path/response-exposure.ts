@@ -2,7 +2,6 @@ import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { ApplicationConfig, HttpAdapterHost } from '@nestjs/core';
 
 import { declaredHeaders } from '../interceptor/declared-headers.js';
-import { CoherentCache } from '../serving/coherent-cache.service.js';
 import type { Exposure } from '../serving/response/representation.js';
 import { expressExposure } from './express-exposure.js';
 import { fastifyExposure } from './fastify-exposure.js';
@@ -14,8 +13,11 @@ import { RouteSurvey, sentByDecorator, type CachedRoute } from './route-survey.j
  */
 @Injectable()
 export class ResponseExposure implements OnModuleInit {
+  private readonly routes = new Map<object, Exposure>();
+  private inFramework: (response: never) => Exposure = () => 'value';
+  private globalCount = 0;
+
   constructor(
-    private readonly cache: CoherentCache,
     private readonly adapterHost: HttpAdapterHost,
     private readonly survey: RouteSurvey,
     private readonly application: ApplicationConfig,
@@ -25,24 +27,24 @@ export class ResponseExposure implements OnModuleInit {
     const inFramework = this.frameworkExposure();
     if (inFramework === undefined) return;
     const all = this.survey.cachedRoutes();
-    const routes = new Map<object, Exposure>(
-      all.map((route) => [route.options, declaresEtag(route) ? 'bytes' : 'nothing']),
-    );
+    const { routes } = this;
+    for (const route of all) routes.set(route.options, declaresEtag(route) ? 'bytes' : 'nothing');
     // Controllers that inherit a handler share its `@Cached` options object, so the most exposed one decides.
     for (const route of all)
       if (!this.survey.isCacheOutermost(route) || sentByDecorator(route.handler).length > 0)
         routes.delete(route.options);
-    if (routes.size === 0) return;
-    const globalCount = this.application.getGlobalInterceptors().length;
-    this.cache.runtime.exposureOf = (route, response) => {
-      const ofRoute = routes.get(route);
-      // A request-scoped controller also runs the global interceptors that were added after startup.
-      if (ofRoute === undefined || this.application.getGlobalInterceptors().length !== globalCount) return 'value';
-      const found = inFramework(response as never);
-      if (found !== 'nothing') return found;
-      return (response as { getHeader(name: string): unknown }).getHeader('etag') === undefined ? ofRoute : 'bytes';
-    };
+    this.inFramework = inFramework;
+    this.globalCount = this.application.getGlobalInterceptors().length;
   }
+
+  readonly exposureOf = (route: object, response: unknown): Exposure => {
+    const ofRoute = this.routes.get(route);
+    // A request-scoped controller also runs the global interceptors that were added after startup.
+    if (ofRoute === undefined || this.application.getGlobalInterceptors().length !== this.globalCount) return 'value';
+    const found = this.inFramework(response as never);
+    if (found !== 'nothing') return found;
+    return (response as { getHeader(name: string): unknown }).getHeader('etag') === undefined ? ofRoute : 'bytes';
+  };
 
   private frameworkExposure(): ((response: never) => Exposure) | undefined {
     const { httpAdapter } = this.adapterHost;

@@ -4,7 +4,7 @@ import type { Scheduler } from '../calls/scheduler.js';
 import type { CacheKey } from '../core/cache-key.js';
 import { leaseInForce } from '../core/lease.js';
 import { noteChange } from '../core/recent-changes.js';
-import type { CacheRuntime } from '../serving/cache-runtime.js';
+import type { CacheStore } from '../serving/cache-store.js';
 import type { ChangeCounts, InstanceStatus, OtherInstances } from '../serving/other-instances.js';
 import { ChangeReports } from './change-reports.js';
 import { Changes } from './changes.js';
@@ -40,28 +40,28 @@ export class CacheInstance implements OtherInstances {
 
   /**
    * @param leaderScheduler - Times the leases that this instance grants as leader. Its clock must never run fast, or
-   * they would end early. The clock of `runtime`, which times the lease that this instance holds, must never run slow.
+   * they would end early. The clock of `store`, which times the lease that this instance holds, must never run slow.
    */
   constructor(
-    private readonly runtime: CacheRuntime,
+    private readonly store: CacheStore,
     private readonly group: InstanceGroup,
     private readonly config: InstanceConfig,
     private readonly leaderScheduler: Scheduler,
     private readonly logger?: LoggerService,
   ) {
     let lastId = 0;
-    const nextId = (): string => `${runtime.instance}.${(lastId += 1)}`;
-    this.holdOffs = new HoldOffs(leaderScheduler, (key) => noteChange(runtime.state.changes, key));
-    this.leader = new LeaderCalls(group, runtime.scheduler, (term, call) => this.handleCall(term, call));
+    const nextId = (): string => `${store.instance}.${(lastId += 1)}`;
+    this.holdOffs = new HoldOffs(leaderScheduler, (key) => noteChange(store.state.changes, key));
+    this.leader = new LeaderCalls(group, store.scheduler, (term, call) => this.handleCall(term, call));
     // Writers send invalidations directly to each instance that publishes a URL. The leader publishes none, because
     // every write calls the leader anyway.
     const url = () => (group.leader()?.isSelf === true ? undefined : group.url?.());
-    this.holder = new LeaseHolder(runtime, this.holdOffs, this.leader, config.serve, url);
-    this.reports = new ChangeReports(runtime, this.leader, config);
-    this.intents = new WriteIntents(runtime.scheduler, nextId, config.overlap);
-    this.peers = new Peers(group, runtime.scheduler);
-    this.overlaps = new Overlaps(runtime.scheduler, this.reports, this.intents, this.peers);
-    this.changes = new Changes(runtime, this.reports, this.overlaps, this.intents, nextId);
+    this.holder = new LeaseHolder(store, this.holdOffs, this.leader, config.serve, url);
+    this.reports = new ChangeReports(store, this.leader, config);
+    this.intents = new WriteIntents(store.scheduler, nextId, config.overlap);
+    this.peers = new Peers(group, store.scheduler);
+    this.overlaps = new Overlaps(store.scheduler, this.reports, this.intents, this.peers);
+    this.changes = new Changes(store, this.reports, this.overlaps, this.intents, nextId);
   }
 
   get counts(): ChangeCounts {
@@ -86,7 +86,7 @@ export class CacheInstance implements OtherInstances {
 
   status(): InstanceStatus {
     const { outage } = this.leader;
-    if (leaseInForce(this.runtime.state.lease, this.runtime.scheduler.now()))
+    if (leaseInForce(this.store.state.lease, this.store.scheduler.now()))
       return { state: 'serving', because: 'This instance holds a lease from the leader' };
     if (!this.isRunning) return { state: 'stopped', because: 'The application has not started, or has shut down' };
     if (this.group.leader() === undefined)
@@ -121,7 +121,7 @@ export class CacheInstance implements OtherInstances {
     const leader = this.group.leader();
     if (leader?.isSelf !== true || leader.term !== term) return Promise.resolve({ kind: 'not-leader' });
     if (this.authority?.term !== term) {
-      const proof = new LeadershipProof(this.group, term, () => this.runtime.scheduler.now());
+      const proof = new LeadershipProof(this.group, term, () => this.store.scheduler.now());
       this.authority = new LeaseAuthority(term, proof, this.leaderScheduler, this.config.changeMs);
     }
     return this.authority.handle(call);
@@ -136,7 +136,7 @@ export class CacheInstance implements OtherInstances {
    * invalidations.
    */
   async leave(): Promise<void> {
-    const { scheduler } = this.runtime;
+    const { scheduler } = this.store;
     const deadline = scheduler.now() + this.config.waitMs;
     const awaited = new Set(this.changes.open.map(({ id }) => id));
     this.intents.isEnabled = false;
@@ -163,13 +163,13 @@ export class CacheInstance implements OtherInstances {
    */
   private sendPendingWithin(timeoutMs: number): Promise<void> {
     return new Promise((resolve) => {
-      const cancel = this.runtime.scheduler.after(timeoutMs, resolve);
+      const cancel = this.store.scheduler.after(timeoutMs, resolve);
       void this.reports.sendPending().then(cancel).then(resolve);
     });
   }
 
   private async beatUntilStopped(): Promise<void> {
-    const { scheduler, counters } = this.runtime;
+    const { scheduler, counters } = this.store;
     while (this.isRunning) {
       const sentAt = scheduler.now();
       const updates = this.overlaps.updates(this.changes.open);
@@ -218,7 +218,7 @@ export class CacheInstance implements OtherInstances {
    */
   private logOutage(): void {
     const { outage } = this.leader;
-    const isLong = outage !== undefined && this.runtime.scheduler.now() - outage.since >= leaseMs;
+    const isLong = outage !== undefined && this.store.scheduler.now() - outage.since >= leaseMs;
     if (isLong && !this.hasWarned) {
       const changes = this.reports.tolerates(outage.cause)
         ? 'continue, but their invalidations are sent later'

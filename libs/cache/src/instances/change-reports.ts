@@ -1,6 +1,6 @@
 import type { CacheKey } from '../core/cache-key.js';
 import { sessionOf } from '../core/lease.js';
-import type { CacheRuntime } from '../serving/cache-runtime.js';
+import type { CacheStore } from '../serving/cache-store.js';
 import { LeaderTakesNoPartError } from './instance-group.js';
 import type { InstanceConfig } from './instance-options.js';
 import { retryPauseMs, type LeaderCalls } from './leader-calls.js';
@@ -19,7 +19,7 @@ export class ChangeReports {
   private next: Promise<Failure> | undefined;
 
   constructor(
-    private readonly runtime: CacheRuntime,
+    private readonly store: CacheStore,
     private readonly leader: LeaderCalls,
     private readonly config: InstanceConfig,
   ) {}
@@ -38,7 +38,7 @@ export class ChangeReports {
    * except for `peers`, which the caller notifies directly.
    */
   async sendAhead(change: OpenChange, ms: number | undefined, peers: readonly string[]): Promise<boolean> {
-    const session = sessionOf(this.runtime.state.lease);
+    const session = sessionOf(this.store.state.lease);
     const call: Call = ms === undefined ? { kind: 'note', change } : { kind: 'hold-off', change, ms, session, peers };
     return (await this.leader.send(call, this.config.waitMs)).kind === 'done';
   }
@@ -56,7 +56,7 @@ export class ChangeReports {
     ended: readonly string[],
     peers: readonly string[] = [],
   ): Promise<Failure> {
-    const session = sessionOf(this.runtime.state.lease);
+    const session = sessionOf(this.store.state.lease);
     const failure = await this.sendWithRetries({ kind: 'tell', keys, ended, session, peers });
     if (failure !== undefined) this.addPending(keys);
     return failure;
@@ -96,7 +96,7 @@ export class ChangeReports {
    * proceed, because a leader that this instance cannot reach may still be granting leases.
    */
   private async sendWithRetries(call: Call): Promise<Failure> {
-    const { scheduler } = this.runtime;
+    const { scheduler } = this.store;
     const { outage } = this.leader;
     // With `withoutLeader: 'proceed'`, `waitMs` counts from the start of the outage, so that later writes in the same
     // outage do not wait again.

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 import type { CacheKey } from '../core/cache-key.js';
-import type { CacheRuntime } from '../serving/cache-runtime.js';
+import type { CacheStore } from '../serving/cache-store.js';
 import type { ChangeCounts } from '../serving/other-instances.js';
 import { ChangeRefusedError, ChangeUnacknowledgedError } from './change-errors.js';
 import type { ChangeReports, Failure } from './change-reports.js';
@@ -34,7 +34,7 @@ export class Changes {
   private openKeys = 0;
 
   constructor(
-    private readonly runtime: CacheRuntime,
+    private readonly store: CacheStore,
     private readonly reports: ChangeReports,
     private readonly overlaps: Overlaps,
     private readonly intents: WriteIntents,
@@ -109,7 +109,7 @@ export class Changes {
   }
 
   private async run<T>(change: Change, write: () => T | Promise<T>): Promise<T> {
-    const { scheduler } = this.runtime;
+    const { scheduler } = this.store;
     const { keys } = change;
     const beganAt = scheduler.now();
     let result: T;
@@ -128,7 +128,7 @@ export class Changes {
 
   private async end(change: Change, ended: readonly string[]): Promise<Failure> {
     change.isRunning = false;
-    for (const key of change.keys) dropKey(this.runtime, key, 'manual');
+    for (const key of change.keys) dropKey(this.store, key, 'manual');
     const outer = running(change.outer);
     if (outer !== undefined) {
       // The enclosing write may be a transaction that commits later, so the keys are invalidated when it ends.

@@ -1,20 +1,20 @@
 import type { CacheKey } from '../core/cache-key.js';
 import { flush } from '../core/cache-session.js';
 import { forget } from '../core/coherent-cache.js';
-import type { CacheRuntime } from '../serving/cache-runtime.js';
+import type { CacheStore } from '../serving/cache-store.js';
+import { everything } from '../serving/group-keys.js';
 import type { InvalidationSource } from '../serving/invalidation-tally.js';
-import { everything } from '../serving/other-instances.js';
 
 /**
  * Invalidates a key on this instance. Values from a database have no version that could prove them newer than the
  * write, so entries and loads in flight are always discarded.
  */
-export function dropKey(runtime: CacheRuntime, key: CacheKey, source: InvalidationSource): void {
-  runtime.awaitedSets?.overtake(key);
+export function dropKey(store: CacheStore, key: CacheKey, source: InvalidationSource): void {
+  store.awaitedSets.overtake(key);
   if (key === everything) {
-    flush(runtime.state);
-    runtime.counters.flushesByHand += 1;
+    flush(store.state);
+    store.counters.flushesByHand += 1;
   } else {
-    runtime.invalidations.add(source, forget(runtime.state, key) ? 'dropped' : 'unchanged');
+    store.invalidations.add(source, forget(store.state, key) ? 'dropped' : 'unchanged');
   }
 }

@@ -14,7 +14,7 @@ import {
   takeReleased,
   unsubscribe,
 } from '../core/subscriber-ledger.js';
-import { everything } from '../serving/other-instances.js';
+import { everything } from '../serving/group-keys.js';
 import { HoldOffs } from './hold-offs.js';
 import { quietMs, type LeadershipProof } from './leadership-proof.js';
 import {

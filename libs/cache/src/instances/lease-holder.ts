@@ -6,9 +6,9 @@ import {
   type PendingInvalidation,
 } from '../core/cache-session.js';
 import { formatSession } from '../core/session.js';
-import type { CacheRuntime } from '../serving/cache-runtime.js';
+import { ownVersion } from '../modes/own-data.js';
+import type { CacheStore } from '../serving/cache-store.js';
 import { sourceOf } from '../serving/invalidation-tally.js';
-import { ownVersion } from '../serving/own-data.js';
 import { dropKey } from './drop-key.js';
 import type { HoldOffs } from './hold-offs.js';
 import { retryPauseMs, type LeaderCalls, type Outcome } from './leader-calls.js';
@@ -20,7 +20,7 @@ export class LeaseHolder {
   private registration: Registration | undefined;
 
   constructor(
-    private readonly runtime: CacheRuntime,
+    private readonly store: CacheStore,
     private readonly holdOffs: HoldOffs,
     private readonly leader: LeaderCalls,
     public wantsLease: boolean,
@@ -29,7 +29,7 @@ export class LeaseHolder {
 
   /** Sends the leader one heartbeat, or a request to register this instance as a lease holder. */
   async renew(updates: NoteUpdates): Promise<Outcome> {
-    const { state, scheduler } = this.runtime;
+    const { state, scheduler } = this.store;
     const holder = this.registration;
     // Register for a lease only while the leader is responding, because each attempt empties this instance's cache.
     if (holder === undefined && this.wantsLease && this.leader.outage === undefined) return this.register();
@@ -40,7 +40,7 @@ export class LeaseHolder {
     if (holder === undefined) return outcome;
     if (outcome.kind === 'void') this.lose(holder);
     if (outcome.kind !== 'known') return outcome;
-    for (const { key } of outcome.invalidations) dropKey(this.runtime, key, 'heartbeat');
+    for (const { key } of outcome.invalidations) dropKey(this.store, key, 'heartbeat');
     // This instance received no invalidations before its first lease, and a write from that time may still commit. The
     // leader therefore sends the keys of such writes with the first lease, and they must not be cached yet.
     if (state.lease.kind !== 'held') this.holdOff(outcome.holdOffs);
@@ -54,9 +54,9 @@ export class LeaseHolder {
    * such as an earlier one that listened at the same address.
    */
   dropForPeer({ session, keys, ms }: PeerCall): boolean {
-    if (!session.startsWith(this.runtime.instance)) return false;
+    if (!session.startsWith(this.store.instance)) return false;
     for (const key of keys) {
-      dropKey(this.runtime, key, sourceOf(key));
+      dropKey(this.store, key, sourceOf(key));
       if (ms !== undefined) this.holdOffs.add({ key, ms });
     }
     return true;
@@ -67,12 +67,12 @@ export class LeaseHolder {
     const holder = this.registration;
     this.wantsLease = false;
     this.registration = undefined;
-    endSession(this.runtime.state);
+    endSession(this.store.state);
     if (holder !== undefined) await this.leader.send({ kind: 'leave', session: holder.session }, heartbeatMs);
   }
 
   private async register(): Promise<Outcome> {
-    const { state, instance, counters } = this.runtime;
+    const { state, instance, counters } = this.store;
     this.ordinal += 1;
     const session = formatSession({ instance, ordinal: this.ordinal });
     beginSession(state, session);
@@ -93,7 +93,7 @@ export class LeaseHolder {
       const outcome = await this.leader.send({ kind: 'poll', session: holder.session, acknowledged });
       if (outcome.kind === 'known') {
         acknowledged = outcome.invalidations;
-        for (const { key } of acknowledged) dropKey(this.runtime, key, sourceOf(key));
+        for (const { key } of acknowledged) dropKey(this.store, key, sourceOf(key));
         this.holdOff(outcome.holdOffs);
       } else if (outcome.kind === 'void') this.lose(holder);
       else await this.leader.pause(retryPauseMs);
@@ -107,6 +107,6 @@ export class LeaseHolder {
   private lose(holder: Registration): void {
     if (this.registration !== holder) return;
     this.registration = undefined;
-    this.runtime.counters.sessionVoids += 1;
+    this.store.counters.sessionVoids += 1;
   }
 }

@@ -2,7 +2,7 @@ import { isCacheKey, type CacheKey } from '../core/cache-key.js';
 import type { PendingInvalidation } from '../core/cache-session.js';
 import { parseSession } from '../core/session.js';
 import { isVersionPart } from '../core/version.js';
-import { everything } from '../serving/other-instances.js';
+import { everything } from '../serving/group-keys.js';
 
 /**
  * The duration of a lease. It is not configurable, because a new leader must wait out the leases of its predecessor,

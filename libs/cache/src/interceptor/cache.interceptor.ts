@@ -1,8 +1,16 @@
-import { Injectable, type CallHandler, type ExecutionContext, type NestInterceptor } from '@nestjs/common';
+import {
+  Inject,
+  Injectable,
+  Optional,
+  type CallHandler,
+  type ExecutionContext,
+  type NestInterceptor,
+} from '@nestjs/common';
 import { HttpAdapterHost, Reflector } from '@nestjs/core';
 import { from, of, type Observable } from 'rxjs';
 
 import { CoherentCache } from '../serving/coherent-cache.service.js';
+import { INSPECTED_APPLICATION, type InspectedApplication } from '../serving/inspected-application.js';
 import { cachedMetadata, type CachedOptions } from './cached.decorator.js';
 import { RouteRequest } from './route-request.js';
 
@@ -69,6 +77,9 @@ export class CacheInterceptor implements NestInterceptor {
    */
   onlyRoutes?: ReadonlySet<object>;
 
+  /** Differs from the cache's own only if a test has replaced the module's cache with one that it created itself. */
+  @Optional() @Inject(INSPECTED_APPLICATION) private readonly inspectedApplication?: InspectedApplication;
+
   /** @internal */
   constructor(
     readonly cache: CoherentCache,
@@ -81,7 +92,9 @@ export class CacheInterceptor implements NestInterceptor {
     if (options === undefined || context.getType() !== 'http') return next.handle();
     if (this.onlyRoutes?.has(options) === false) return next.handle();
     if (this.cache.runtime.routesOfOtherCaches.get(options)?.includes(context.getClass())) return next.handle();
-    const request = new RouteRequest(this.cache, this.adapterHost.httpAdapter, { context, next, options });
+    const { runtime } = this.cache;
+    const application = this.inspectedApplication ?? runtime;
+    const request = new RouteRequest(runtime, application, this.adapterHost.httpAdapter, { context, next, options });
     if (request.isPassedOn) return request.passOn();
 
     const found = request.findKey();

@@ -4,7 +4,7 @@ import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import { OptionChecks } from '../calls/option-checks.js';
 import { CacheOptionsError } from '../calls/options-error.js';
 import type { CacheKey } from '../core/cache-key.js';
-import type { DatabaseTerms } from '../serving/followed-database.js';
+import type { DatabaseTerms } from '../serving/look-up-terms.js';
 import { rememberHandler } from './path-key.js';
 import { unwrappingHandler } from './unwrapped-handler.js';
 

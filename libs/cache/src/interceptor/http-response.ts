@@ -2,7 +2,8 @@ import type { HttpServer } from '@nestjs/common';
 
 import type { CacheKey } from '../core/cache-key.js';
 import type { Entry } from '../core/cache-state.js';
-import type { CacheRuntime } from '../serving/cache-runtime.js';
+import type { CacheStore } from '../serving/cache-store.js';
+import type { InspectedApplication } from '../serving/inspected-application.js';
 import type { Served } from '../serving/read-through.js';
 import type { HeaderValue } from '../serving/response/cached-response.js';
 import { mergedVary } from '../serving/response/merged-vary.js';
@@ -31,7 +32,8 @@ interface AnyResponse {
 /** Writes the cache's own headers, and its 304, to the response of one request. */
 export class HttpResponse {
   constructor(
-    private readonly runtime: CacheRuntime,
+    private readonly store: Pick<CacheStore, 'config' | 'scheduler'>,
+    private readonly application: InspectedApplication,
     private readonly adapter: HttpServer,
     private readonly exchange: Pick<Exchange, 'request' | 'response' | 'options'>,
   ) {}
@@ -52,7 +54,7 @@ export class HttpResponse {
 
   /** Sets the headers for an entry, which may be a "not found" result. */
   describe({ entry, as }: Served): void {
-    const { config, scheduler } = this.runtime;
+    const { config, scheduler } = this.store;
     this.setRouteHeaders();
     this.setHeader('cache-status', cacheStatus(config.name, as));
     // Only a response from a stored entry carries `Age` (RFC 9111 §4 and §5.1).
@@ -62,7 +64,7 @@ export class HttpResponse {
 
   describeBypass(because: BypassReason | UnshareableReason): void {
     this.setRouteHeaders();
-    this.setHeader('cache-status', cacheStatus(this.runtime.config.name, { kind: 'bypass', because }));
+    this.setHeader('cache-status', cacheStatus(this.store.config.name, { kind: 'bypass', because }));
   }
 
   /** Sets the headers for a response that is meant for one client. */
@@ -76,12 +78,12 @@ export class HttpResponse {
    * validate them, so the `ETag` and the 304 are left to the framework if anything can still change the body.
    */
   bodyOf(key: CacheKey, entry: Entry<Payload> & { readonly kind: 'value' }, exposure: Exposure): unknown {
-    const { config, acceptsJson } = this.runtime;
+    const { config } = this.store;
     const { options, response } = this.exchange;
     const groups = config.groupsHeader ? representationOf(key, entry).groups : undefined;
     if (groups !== undefined) this.setHeader('cache-groups', groups);
     if (exposure === 'nothing' && this.validate(representationOf(key, entry).etag)) return undefined;
-    const isJson = exposure !== 'value' && acceptsJson?.(options, response) === true;
+    const isJson = exposure !== 'value' && config.fastPath && this.application.acceptsJson(options, response);
     const text = isJson ? representationOf(key, entry).text : undefined;
     if (text === undefined) return entry.value.value;
     this.setHeader('content-type', jsonContentType);

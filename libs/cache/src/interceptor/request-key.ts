@@ -72,7 +72,7 @@ export function findKey(runtime: CacheRuntime, options: CachedOptions, request: 
   const credential = isPrivate ? undefined : credentialIn(request.headers, options);
   if (credential !== undefined) return { kind: 'bypass', because: credential };
   if (isForUser(request, options)) return { kind: 'bypass', because: 'authenticated' };
-  if (runtime.database?.isPaused(options) === true) return { kind: 'bypass', because: 'paused' };
+  if (runtime.mode.isPaused(options)) return { kind: 'bypass', because: 'paused' };
   const base = sharedKey(options, request);
   if (base === undefined) return { kind: 'bypass', because: 'name' };
   const headers = headerKeyOf(runtime, options).variantOf(request);

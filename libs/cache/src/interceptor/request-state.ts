@@ -1,6 +1,6 @@
 import { types } from 'node:util';
 
-import type { CacheRuntime } from '../serving/cache-runtime.js';
+import type { InspectedApplication } from '../serving/inspected-application.js';
 import { jsonOf, type Exposure } from '../serving/response/representation.js';
 import { nodeRequestOf } from './node-request.js';
 
@@ -20,7 +20,7 @@ export class RequestState {
   private readonly locals: ReadonlyMap<string, unknown> | undefined;
 
   constructor(
-    private readonly runtime: Pick<CacheRuntime, 'contextsOf'>,
+    private readonly application: InspectedApplication,
     { request, response }: { readonly request: object; readonly response: unknown },
     exposure: Exposure,
   ) {
@@ -59,7 +59,7 @@ export class RequestState {
     for (const [name, value] of Object.entries(this.request))
       if (!internalProperty.test(name)) found.set(`request.${name}`, value);
     const locals = ['res.locals', (Object(this.response) as Properties)['locals']] as const;
-    for (const [place, context] of [locals, ...(this.runtime.contextsOf?.(this.request) ?? [])])
+    for (const [place, context] of [locals, ...this.application.contextsOf(this.request)])
       for (const [name, value] of entriesOf(context)) {
         found.set(`${place}.${name}`, value);
         if (isPlainData(value))

@@ -7,7 +7,7 @@ import type { RetentionOptions } from '../core/coherent-cache.js';
 import { arrivalOf } from '../serving/arrival.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { currentScope } from '../serving/call-context.js';
-import type { CoherentCache } from '../serving/coherent-cache.service.js';
+import type { InspectedApplication } from '../serving/inspected-application.js';
 import type { LoadedResponse } from '../serving/load-result.js';
 import { Absent, Versioned } from '../serving/loaded.js';
 import type { LookUp, Served } from '../serving/read-through.js';
@@ -48,14 +48,14 @@ export class RouteRequest implements Exchange {
   readonly response: unknown;
   readonly options: CachedOptions;
   hasResponded = false;
-  private readonly runtime: CacheRuntime;
   private readonly output: HttpResponse;
   private recorded: ResponseRecord | undefined;
   private snapshot: RequestState | undefined;
   private exposure: Exposure = 'value';
 
   constructor(
-    cache: CoherentCache,
+    private readonly runtime: CacheRuntime,
+    private readonly application: InspectedApplication,
     adapter: HttpServer,
     private readonly call: InterceptedCall,
   ) {
@@ -63,8 +63,7 @@ export class RouteRequest implements Exchange {
     this.request = http.getRequest<IncomingRequest>();
     this.response = http.getResponse<unknown>();
     this.options = call.options;
-    this.runtime = cache.runtime;
-    this.output = new HttpResponse(this.runtime, adapter, this);
+    this.output = new HttpResponse(runtime, application, adapter, this);
   }
 
   /** Created on first use, because a bypass and most hits do not need it. */
@@ -73,7 +72,7 @@ export class RouteRequest implements Exchange {
   }
 
   get state(): RequestState {
-    return (this.snapshot ??= new RequestState(this.runtime, this, this.exposure));
+    return (this.snapshot ??= new RequestState(this.application, this, this.exposure));
   }
 
   get declaredCacheControl(): string | undefined {
@@ -98,7 +97,7 @@ export class RouteRequest implements Exchange {
     const minimum = parseMinimumVersion(request.headers[runtime.config.minimumVersionHeader]);
     runtime.advice.unknownRoutes.delete(options);
     logDecision(runtime, key, minimum);
-    this.exposure = runtime.exposureOf(options, this.response);
+    this.exposure = this.application.exposureOf(options, this.response);
     return {
       minimum,
       keep: retentionOf(options),
@@ -112,7 +111,7 @@ export class RouteRequest implements Exchange {
       tables: options.tables,
       ignoreTables: options.ignoreTables,
       maxStalenessMs: options.maxStalenessMs,
-      route: runtime.database && `${context.getClass().name}.${context.getHandler().name}`,
+      route: runtime.mode.routeName(context),
       routeOptions: options,
     };
   }

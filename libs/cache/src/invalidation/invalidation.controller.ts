@@ -3,10 +3,11 @@ import { HttpAdapterHost } from '@nestjs/core';
 
 import { CallAuthGuard, type IncomingRequest } from '../calls/call-auth.guard.js';
 import { isEntryKey } from '../core/cache-key.js';
+import { sessionOf } from '../core/lease.js';
 import { CacheProblem, CacheProblemFilter, invalidMessage } from '../problem/problem.js';
 import type { CacheExplanation } from '../serving/cache-report.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
-import { applyInvalidation, hasValidCapability } from './apply-invalidation.js';
+import { hasValidCapability } from './capability.js';
 import { invalidationHeaders, parseInvalidation } from './invalidation-request.js';
 
 export const INVALIDATED_CACHE = Symbol.for('@quorumkit/cache:invalidated-cache');
@@ -61,11 +62,14 @@ export class InvalidationController {
     this.checkCapability(request);
     const parsed = parseInvalidation(request);
     if (!parsed.ok) throw invalidMessage(parsed.problems);
-    const { applied, session } = applyInvalidation(this.cache, parsed.value);
+    const { key, version } = parsed.value;
+    const applied = this.cache.invalidate(key, version);
+    // The sender counts the acknowledgement for this session only.
+    const session = sessionOf(this.cache.runtime.state.lease) ?? 'none';
     const { httpAdapter } = this.adapterHost;
     httpAdapter.setHeader(response, invalidationHeaders.applied, applied);
     httpAdapter.setHeader(response, invalidationHeaders.session, session);
-    return this.cache.runtime.instances?.acknowledged();
+    return this.cache.runtime.mode.acknowledged();
   }
 
   private checkCapability({ headers }: IncomingRequest): void {

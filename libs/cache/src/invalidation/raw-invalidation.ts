@@ -1,8 +1,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import type { CallAuthenticator } from '../calls/call-authenticator.js';
+import { sessionOf } from '../core/lease.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
-import { applyInvalidation, hasValidCapability } from './apply-invalidation.js';
+import { hasValidCapability } from './capability.js';
 import { invalidationHeaders, parseInvalidation, type InvalidationRequest } from './invalidation-request.js';
 
 /** The options of `createRawInvalidation`. */
@@ -51,7 +52,8 @@ export function createRawInvalidation(
     if (verify === 'none' && capability === undefined) return false;
     if (!hasValidCapability(cache.runtime, capability)) return false;
     if (verify !== 'none' && !isAuthorized(verify, request)) return false;
-    const { applied, session } = applyInvalidation(cache, invalidation);
+    const applied = cache.invalidate(invalidation.key, invalidation.version);
+    const session = sessionOf(cache.runtime.state.lease) ?? 'none';
     response.writeHead(204, [invalidationHeaders.applied, applied, invalidationHeaders.session, session]);
     response.end();
     answered?.(request, response, { status: 204 });

@@ -39,5 +39,5 @@ import { GroupMember } from './group-member.js';
  */
 export function acrossInstances(options: InstanceOptions = {}): AcrossInstances {
   const config = parseInstanceOptions(options);
-  return { join: (runtime, application) => new GroupMember(runtime, application, config, options.group) };
+  return { join: (store, application) => new GroupMember(store, application, config, options.group) };
 }

@@ -13,31 +13,30 @@ import { CacheInstance } from '../instances/cache-instance.js';
 import type { InstanceGroup, PeerConnection } from '../instances/instance-group.js';
 import type { InstanceConfig } from '../instances/instance-options.js';
 import type { CallResponse, Call } from '../instances/messages.js';
-import type { CacheRuntime } from '../serving/cache-runtime.js';
+import type { CacheStore } from '../serving/cache-store.js';
 import { findGroup } from './find-group.js';
 import { InstanceStreams } from './instance-streams.js';
 
 /** Connects a `CacheInstance` to a group of `LeaderModule`, and runs it from application startup until shutdown. */
 export class GroupMember implements InstanceGroup, OnModuleInit, OnApplicationShutdown {
-  private readonly instance: CacheInstance;
+  readonly instance: CacheInstance;
   private joined: { readonly group: HostedGroup; readonly streams: InstanceStreams; state: ElectionState } | undefined;
   private following: Subscription | undefined;
 
   constructor(
-    private readonly runtime: CacheRuntime,
+    private readonly store: CacheStore,
     private readonly application: ModuleRef,
     config: InstanceConfig,
     private readonly groupName: string | undefined,
   ) {
-    this.instance = new CacheInstance(runtime, this, config, systemScheduler, new Logger('CoherentCache'));
-    runtime.instances = this.instance;
+    this.instance = new CacheInstance(store, this, config, systemScheduler, new Logger('CoherentCache'));
   }
 
   onModuleInit(): void {
     const { instance } = this;
     const { groups, group } = findGroup(this.application, this.groupName);
     this.rejectHttp2();
-    const streams = new InstanceStreams(groups, group, this.runtime.config.name);
+    const streams = new InstanceStreams(groups, group, this.store.config.name);
     const service = streams.service(instance);
     groups.memberStreams.add(group, streams.path, service);
     // The cache must finish its writes and release its lease before leadership is transferred. No Nest hook is early

@@ -20,8 +20,8 @@ import {
   type HeartbeatRequest,
   type SubscribeRequest,
 } from '../protocol/subscriber-messages.js';
-import type { SubscriptionConfig } from '../serving/cache-options.js';
-import type { CacheRuntime } from '../serving/cache-runtime.js';
+import type { SubscriptionConfig } from '../serving/cache-settings.js';
+import type { CacheStore } from '../serving/cache-store.js';
 
 /**
  * A response that does not follow the protocol. The message describes the response, which helps to diagnose a wrong
@@ -64,15 +64,15 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
 
   /** @internal */
   constructor(
-    private readonly runtime: CacheRuntime,
+    private readonly store: CacheStore,
     private readonly owner: HttpCaller,
   ) {
-    const { subscription } = runtime.config;
+    const { subscription } = store.config;
     invariant(subscription !== undefined, "a cache of the application's own data needs no lease");
     this.subscription = subscription;
     this.heartbeatMs = subscription.heartbeatMs;
     this.callTimeoutMs = this.heartbeatMs * 2;
-    runtime.onEpochAhead = () => this.renewNow();
+    store.epochAhead.subscribe(() => this.renewNow());
   }
 
   onApplicationBootstrap(): void {
@@ -99,7 +99,7 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     if (this.stopping) return;
     this.stopping = true;
     this.wake();
-    endSession(this.runtime.state);
+    endSession(this.store.state);
     await this.loop;
     await this.releaseLease();
     await this.owner.close();
@@ -114,14 +114,14 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
 
   /** Sends the data owner one registration request or heartbeat. Returns the delay before the next one, in ms. */
   private async turn(): Promise<number> {
-    this.lastTurnAt = this.runtime.scheduler.now();
+    this.lastTurnAt = this.store.scheduler.now();
     try {
       const pauseMs = this.registered === undefined ? await this.register() : await this.beat(this.registered);
       if (this.failing) this.logger.log(`${this.subscription.origin.url} is reachable again; the cache is in use.`);
       this.failing = false;
       return pauseMs;
     } catch (error) {
-      this.runtime.counters.heartbeatsFailed += 1;
+      this.store.counters.heartbeatsFailed += 1;
       if (!this.failing && !this.stopping) {
         this.logger.warn(
           `No lease from ${this.subscription.origin.url}: ${error instanceof Error ? error.message : String(error)} ` +
@@ -138,11 +138,11 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
    * short pause in between.
    */
   private untilNext(sentAt: number): number {
-    return Math.max(Math.min(20, this.heartbeatMs), this.heartbeatMs - (this.runtime.scheduler.now() - sentAt));
+    return Math.max(Math.min(20, this.heartbeatMs), this.heartbeatMs - (this.store.scheduler.now() - sentAt));
   }
 
   private async register(): Promise<number> {
-    const { state, counters, instance, capability } = this.runtime;
+    const { state, counters, instance, capability } = this.store;
     const { subscriberId, callbackUrl, heartbeatMs } = this.subscription;
     this.ordinal += 1;
     const session = formatSession({ instance, ordinal: this.ordinal });
@@ -179,7 +179,7 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
   }
 
   private async beat({ session, grant }: { readonly session: string; readonly grant: Grant }): Promise<number> {
-    const { state, scheduler } = this.runtime;
+    const { state, scheduler } = this.store;
     const { epoch, number } = grant;
     const body: HeartbeatRequest = { session, epoch, grant: number, acknowledged: this.acknowledge };
     const sentAt = scheduler.now();
@@ -192,7 +192,7 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     const outcome = applyLeaseResponse(state, { session, sentAt, receivedAt: scheduler.now(), ...renewal });
     if (this.stopping) return 0;
     if (outcome.kind !== 'applied') return this.loseSession(sentAt);
-    for (const applied of outcome.applied) this.runtime.invalidations.add('heartbeat', applied);
+    for (const applied of outcome.applied) this.store.invalidations.add('heartbeat', applied);
     this.acknowledge = outcome.acknowledge;
     // If the response carried an invalidation that no DELETE request has delivered, a write may be waiting for the
     // acknowledgement, so send the next heartbeat early.
@@ -204,11 +204,11 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
    * cache before it subscribes again.
    */
   private loseSession(sentAt: number): number {
-    this.runtime.counters.sessionVoids += 1;
+    this.store.counters.sessionVoids += 1;
     this.registered = undefined;
     // Subscribe again immediately only if the lost subscription had obtained a lease. Without this condition, a cache
     // whose subscriptions keep failing would call the data owner in a busy loop.
-    return this.runtime.state.lease.kind === 'held' ? 0 : this.untilNext(sentAt);
+    return this.store.state.lease.kind === 'held' ? 0 : this.untilNext(sentAt);
   }
 
   /**
@@ -216,7 +216,7 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
    * regardless of the traffic.
    */
   private renewNow(): void {
-    if (this.runtime.scheduler.now() - this.lastTurnAt >= 50) this.wake();
+    if (this.store.scheduler.now() - this.lastTurnAt >= 50) this.wake();
   }
 
   private async releaseLease(): Promise<void> {
@@ -234,7 +234,7 @@ export class LeaseRenewer implements OnApplicationBootstrap, OnApplicationShutdo
     let cancel: Cancel = () => undefined;
     await new Promise<void>((resolve) => {
       this.wake = resolve;
-      cancel = this.runtime.scheduler.after(pauseMs, resolve);
+      cancel = this.store.scheduler.after(pauseMs, resolve);
     });
     this.wake = () => undefined;
     cancel();

@@ -1,9 +1,12 @@
+import type { Provider } from '@nestjs/common';
+
 import { ExpressFastPath } from '../fast-path/express-fast-path.js';
 import { FastifyFastPath } from '../fast-path/fastify-fast-path.js';
 import { FastifyRoutes } from '../fast-path/fastify-routes.js';
 import { ResponseExposure } from '../fast-path/response-exposure.js';
 import { RouteSurvey } from '../fast-path/route-survey.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
+import { INSPECTED_APPLICATION, type InspectedApplication } from '../serving/inspected-application.js';
 import { RequestArrivals } from './request-arrivals.js';
 import { RequestContexts } from './request-contexts.js';
 import { RouteAdvice } from './route-advice.js';
@@ -13,7 +16,7 @@ import { RouteCheck } from './route-check.js';
  * The providers that serve requests from a `CoherentCache` in the same module: the interceptor, the fast path and their
  * helpers.
  */
-export const cacheServing = [
+export const cacheServing: readonly Provider[] = [
   CacheInterceptor,
   RouteSurvey,
   RouteCheck,
@@ -24,4 +27,13 @@ export const cacheServing = [
   ExpressFastPath,
   FastifyRoutes,
   FastifyFastPath,
-] as const;
+  {
+    provide: INSPECTED_APPLICATION,
+    inject: [ResponseExposure, RequestContexts, ExpressFastPath],
+    useFactory: (
+      { exposureOf }: ResponseExposure,
+      { contextsOf }: RequestContexts,
+      { acceptsJson }: ExpressFastPath,
+    ): InspectedApplication => ({ exposureOf, contextsOf, acceptsJson }),
+  },
+];

@@ -17,11 +17,13 @@ import { LeaseRenewer } from '../lease/lease-renewer.js';
 import { CacheMetrics } from '../metrics/cache-metrics.js';
 import type { CoherentCacheOptions, OwnDataCacheOptions } from '../serving/cache-options.js';
 import { createRuntime, type CacheRuntime } from '../serving/cache-runtime.js';
+import { createStore } from '../serving/cache-store.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
-import { leaseToItself } from '../serving/own-data.js';
+import { INSPECTED_APPLICATION, type InspectedApplication } from '../serving/inspected-application.js';
 import { parseCacheOptions } from '../serving/parse-cache-options.js';
 import { AutomaticBinding } from './automatic-binding.js';
 import { cacheServing } from './cache-serving.js';
+import { chooseMode } from './choose-mode.js';
 import { rejectSecondCache } from './one-cache.js';
 
 type GivenOptions = CoherentCacheOptions | OwnDataCacheOptions;
@@ -36,7 +38,7 @@ export interface CoherentCacheAsyncOptions extends Pick<ModuleMetadata, 'imports
 
 const OPTIONS = Symbol.for('@quorumkit/cache:options');
 const RUNTIME = Symbol.for('@quorumkit/cache:runtime');
-const INSTANCE = Symbol.for('@quorumkit/cache:instance');
+const LIFECYCLE = Symbol.for('@quorumkit/cache:instance');
 
 const defaultOptions: OwnDataCacheOptions = Object.freeze({});
 
@@ -99,12 +101,15 @@ export class CoherentCacheModule implements NestModule {
           inject: options.inject ?? [],
           useFactory: options.useFactory as FactoryProvider['useFactory'],
         },
-        { provide: RUNTIME, inject: [OPTIONS, ModulesContainer], useFactory: createCacheRuntime },
-        { provide: INSTANCE, inject: [RUNTIME, ModuleRef], useFactory: connectSource },
-        // Injecting `INSTANCE` delays the creation of `CoherentCache` until it can notify the other instances.
+        {
+          provide: RUNTIME,
+          inject: [OPTIONS, ModulesContainer, ModuleRef, INSPECTED_APPLICATION],
+          useFactory: assembleRuntime,
+        },
+        { provide: LIFECYCLE, inject: [RUNTIME], useFactory: ({ lifecycle }: CacheRuntime) => lifecycle ?? null },
         {
           provide: CoherentCache,
-          inject: [RUNTIME, INSTANCE],
+          inject: [RUNTIME],
           useFactory: (runtime: CacheRuntime) => new CoherentCache(runtime),
         },
         { provide: LeaseRenewer, inject: [CoherentCache], useFactory: createLeaseRenewer },
@@ -116,24 +121,21 @@ export class CoherentCacheModule implements NestModule {
         AutomaticBinding,
         ...cacheServing,
       ],
-      exports: [CoherentCache, CacheInterceptor, LeaseRenewer],
+      exports: [CoherentCache, CacheInterceptor, LeaseRenewer, INSPECTED_APPLICATION],
     };
   }
 }
 
-function createCacheRuntime(given: GivenOptions, application: ModulesContainer): CacheRuntime {
+function assembleRuntime(
+  given: GivenOptions,
+  container: ModulesContainer,
+  moduleRef: ModuleRef,
+  application: InspectedApplication,
+): CacheRuntime {
   const config = parseCacheOptions(given);
-  rejectSecondCache(application, config);
-  const runtime = createRuntime(config, leaseholderScheduler);
-  if (config.subscription === undefined && config.instances === undefined) leaseToItself(runtime);
-  return runtime;
-}
-
-/** Connects the cache to its database or to the other instances. Nest calls the result's lifecycle hooks. */
-function connectSource(runtime: CacheRuntime, application: ModuleRef): object | null {
-  const { database, instances } = runtime.config;
-  if (database !== undefined) return (runtime.database = database.follow(runtime));
-  return instances?.join(runtime, application) ?? null;
+  rejectSecondCache(container, config);
+  const store = createStore(config, leaseholderScheduler);
+  return createRuntime(store, chooseMode(store, moduleRef), application);
 }
 
 /** Creates the lease renewer if another service owns the data. Otherwise, no owner exists to grant a lease. */

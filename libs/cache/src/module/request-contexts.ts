@@ -4,7 +4,7 @@ import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { ContextIdFactory, ModulesContainer, REQUEST, type DiscoveryService } from '@nestjs/core';
 
 import { inspectProvider } from '../fast-path/inspect-provider.js';
-import { CoherentCache } from '../serving/coherent-cache.service.js';
+import type { InspectedApplication } from '../serving/inspected-application.js';
 
 type Wrapper = ReturnType<DiscoveryService['getProviders']>[number];
 type ContextReader = (request: object) => unknown;
@@ -15,13 +15,12 @@ type ContextReader = (request: object) => unknown;
  */
 @Injectable()
 export class RequestContexts implements OnModuleInit {
-  constructor(
-    private readonly cache: CoherentCache,
-    private readonly modules: ModulesContainer,
-  ) {}
+  private readonly readers = new Map<Wrapper, ContextReader>();
+
+  constructor(private readonly modules: ModulesContainer) {}
 
   onModuleInit(): void {
-    const readers = new Map<Wrapper, ContextReader>();
+    const { readers } = this;
     for (const provider of [...this.modules.values()].flatMap(({ providers }) => [...providers.values()])) {
       const reader = inspectProvider(() => storeReaderOf(provider), undefined);
       if (reader !== undefined) readers.set(provider, reader);
@@ -31,9 +30,10 @@ export class RequestContexts implements OnModuleInit {
         provider,
         (request) => provider.getInstanceByContextId(ContextIdFactory.getByRequest(request)).instance,
       );
-    this.cache.runtime.contextsOf = (request) =>
-      [...readers].map(([{ name }, read]) => [String(name), inspectProvider(() => read(request), undefined)]);
   }
+
+  readonly contextsOf: InspectedApplication['contextsOf'] = (request) =>
+    [...this.readers].map(([{ name }, read]) => [String(name), inspectProvider(() => read(request), undefined)]);
 }
 
 function storeReaderOf({ name, instance }: Wrapper): ContextReader | undefined {

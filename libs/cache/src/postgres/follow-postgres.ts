@@ -78,7 +78,7 @@ export function followPostgres(
   options: FollowPostgresOptions,
 ): DatabaseSource {
   const settings = parseFollowOptions(connection, options);
-  return { ignoreHeaders: settings.ignoreHeaders, follow: (runtime) => new FollowedPostgres(runtime, settings) };
+  return { ignoreHeaders: settings.ignoreHeaders, follow: (store) => new FollowedPostgres(store, settings) };
 }
 
 /**

@@ -5,11 +5,13 @@ import { flush } from '../core/cache-session.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
 import { forget } from '../core/coherent-cache.js';
 import { groupChangedSince, keyChangedSince, nextTick } from '../core/recent-changes.js';
+import type { TrackedLoad } from '../serving/cache-mode.js';
 import type { DatabaseExplanation } from '../serving/cache-report.js';
-import type { CacheRuntime } from '../serving/cache-runtime.js';
+import type { CacheStore } from '../serving/cache-store.js';
 import type { Comparison } from '../serving/difference.js';
-import type { FollowedDatabase, RouteOptions, TrackedLoad, TrackedTerms } from '../serving/followed-database.js';
-import { everything } from '../serving/other-instances.js';
+import type { FollowedDatabase, TrackedTerms } from '../serving/followed-database.js';
+import { everything } from '../serving/group-keys.js';
+import type { RouteOptions } from '../serving/look-up-terms.js';
 import type { CachingBlocker } from './catalog.js';
 import { anyTable, dependenciesOf, lateStatementBlocker } from './dependencies.js';
 import type { FollowSettings } from './follow-options.js';
@@ -40,23 +42,23 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
   private readonly driver: PgDriver;
   private readonly follower: LogFollower;
   private readonly removeMetrics: () => void;
-  private readonly tick = (): number => nextTick(this.runtime.state.changes);
+  private readonly tick = (): number => nextTick(this.store.state.changes);
 
   constructor(
-    private readonly runtime: CacheRuntime,
+    private readonly store: CacheStore,
     private readonly settings: FollowSettings,
   ) {
-    const { scheduler, state, counters } = runtime;
+    const { scheduler, state, counters } = store;
     const listener = {
       changed: (tables: readonly string[]): void => this.invalidate(tables),
       changedEverything: (reason: keyof typeof flushCounters): void => {
         flush(state);
-        runtime.awaitedSets?.overtake(everything);
+        store.awaitedSets.overtake(everything);
         counters[flushCounters[reason]] += 1;
       },
     };
     this.tracker = new ReadTracker(state.changes);
-    this.routes = new FollowedRoutes(runtime);
+    this.routes = new FollowedRoutes(store);
     this.follower = new LogFollower(settings, listener, { ...scheduler, tick: this.tick });
     const { feed } = this.follower;
     this.driver = new PgDriver(this.tracker, {
@@ -66,7 +68,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       afterDdl: () => feed.expireCheck(),
     });
     this.driver.attach();
-    this.removeMetrics = registerPostgresMetrics(runtime.config, this.follower, this.reports);
+    this.removeMetrics = registerPostgresMetrics(store.config, this.follower, this.reports);
   }
 
   /** Starts polling the database for writes. By now, ORMs have loaded their drivers and created their tables. */
@@ -102,7 +104,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
 
   isPaused(route: RouteOptions | CacheKey): boolean {
     const found = this.routes.find(typeof route === 'string' ? collectionOf(route) : route);
-    return found?.hitRate.isPaused(this.runtime.scheduler.now()) === true;
+    return found?.hitRate.isPaused(this.store.scheduler.now()) === true;
   }
 
   isSuspended(route: RouteOptions | CacheKey): boolean {
@@ -120,7 +122,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     const isRoute = terms.request !== undefined;
     const request = (terms.request as ScopedRequest | undefined)?.[this.scopeKey];
     const route = routes.findOrAdd(terms.routeOptions ?? collectionOf(key));
-    const isPaused = route.hitRate.isPaused(this.runtime.scheduler.now());
+    const isPaused = route.hitRate.isPaused(this.store.scheduler.now());
     const isReported = follower.barrier.isUp && !isPaused && (isRoute || !this.isInWrite);
     const observed = await observeLoad(this.tracker, { terms, request, startedAt, isFirst: !route.hasStored, load });
 
@@ -177,7 +179,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     since: number,
     compare: () => Promise<Comparison>,
   ): Promise<boolean> {
-    const { state, scheduler, counters } = this.runtime;
+    const { state, scheduler, counters } = this.store;
     const origin = this.routes.originOf(entry) as Origin;
     const { probation, hitRate } = origin.route;
     const isOnProbation = probation.isRunning;
@@ -215,7 +217,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
 
   explain(key: CacheKey, held: Entry<unknown> | undefined): DatabaseExplanation {
     const { barrier, feed } = this.follower;
-    const explained = this.reports.explain(key, this.runtime.scheduler.now());
+    const explained = this.reports.explain(key, this.store.scheduler.now());
     const found = { ...explained, ...(held && { tables: this.tablesIn(held.groups).sort() }) };
     if (barrier.isUp) return found;
     return {
@@ -237,7 +239,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       readonly blocker: CachingBlocker | undefined;
     },
   ): void {
-    const { scheduler, state, advice } = this.runtime;
+    const { scheduler, state, advice } = this.store;
     route.hasStored ||= load.blocker === undefined;
     for (const table of load.ownTables) {
       if (route.tables.has(table)) continue;
@@ -264,7 +266,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       const because = `${changed}. If it depends on the clock, another service or a cache of the application, set ttlMs on the route or in wrap to the staleness that you accept. If it reads through another driver than pg, declare the tables`;
       return this.stop({ route, report }, { reason: 'mismatch', because });
     }
-    route.probation.start(this.runtime.scheduler.now());
+    route.probation.start(this.store.scheduler.now());
     this.routes.removeEntries(route);
     this.reports.onProbation(report, route.probation, changed);
   }
@@ -279,7 +281,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
   }
 
   private invalidate(tables: readonly string[]): void {
-    const { state } = this.runtime;
+    const { state } = this.store;
     for (const table of tables) {
       for (const group of [this.groupOf(table), this.groupOf(anyTable)]) {
         for (const key of state.members.get(group) ?? []) {

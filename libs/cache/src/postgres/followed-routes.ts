@@ -2,7 +2,7 @@ import type { CacheKey } from '../core/cache-key.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
 import { remove } from '../core/held-entries.js';
 import { nextTick } from '../core/recent-changes.js';
-import type { CacheRuntime } from '../serving/cache-runtime.js';
+import type { CacheStore } from '../serving/cache-store.js';
 import type { CachingBlocker } from './catalog.js';
 import { HitRate } from './hit-rate.js';
 import { Probation } from './probation.js';
@@ -47,7 +47,7 @@ export class FollowedRoutes {
   /** The route that loaded each entry, keyed by the `groups` array that the entry shares with its load's result. */
   private readonly origins = new WeakMap<readonly CacheKey[], Origin>();
 
-  constructor(private readonly runtime: CacheRuntime) {}
+  constructor(private readonly store: CacheStore) {}
 
   find(id: object | string): FollowedRoute | undefined {
     return this.routes.get(this.limited(id));
@@ -75,12 +75,12 @@ export class FollowedRoutes {
     groups: readonly CacheKey[],
     { route, report, hasTtl }: Pick<Origin, 'route' | 'report'> & { readonly hasTtl: boolean },
   ): void {
-    const checkAt = hasTtl ? Infinity : this.runtime.scheduler.now() + checkAfterMs;
+    const checkAt = hasTtl ? Infinity : this.store.scheduler.now() + checkAfterMs;
     route.keys.add(key);
     this.origins.set(groups, {
       route,
       report,
-      endedAt: nextTick(this.runtime.state.changes),
+      endedAt: nextTick(this.store.state.changes),
       checkAt,
       hitsUntilCheck: 0,
     });
@@ -117,7 +117,7 @@ export class FollowedRoutes {
     route: FollowedRoute,
     isAffected: (entry: Entry<unknown>, origin: Origin) => boolean = () => true,
   ): void {
-    const { state } = this.runtime;
+    const { state } = this.store;
     for (const key of route.keys) {
       const entry = heldUnder(state, key);
       const origin = this.originOf(entry);
@@ -130,7 +130,7 @@ export class FollowedRoutes {
   private countEntries(route: FollowedRoute, now: number): number {
     let count = 0;
     for (const key of route.keys) {
-      const entry = heldUnder(this.runtime.state, key);
+      const entry = heldUnder(this.store.state, key);
       if (entry === undefined || this.originOf(entry)?.route !== route) route.keys.delete(key);
       else if (now < entry.revalidatedUntil) count += 1;
     }

@@ -1,11 +1,11 @@
 import { MetricGroup } from '../metrics/metric-group.js';
-import type { CacheConfig } from '../serving/cache-options.js';
+import type { CacheSettings } from '../serving/cache-settings.js';
 import type { LogFollower } from './log-follower.js';
 import type { RouteReport, RouteReports } from './route-reports.js';
 
 /** Registers the metrics of a cache that follows PostgreSQL, and returns a function that removes them. */
 export function registerPostgresMetrics(
-  { metrics, name: cache }: CacheConfig,
+  { metrics, name: cache }: CacheSettings,
   { feed, barrier }: LogFollower,
   { routes }: RouteReports,
 ): () => void {

@@ -1,5 +1,6 @@
 import { nextTick } from '../core/recent-changes.js';
 import type { CacheRuntime } from './cache-runtime.js';
+import type { CacheStore } from './cache-store.js';
 
 /**
  * The request property that records its logical arrival time. Every request gets one, and a property is cheaper than a
@@ -8,7 +9,7 @@ import type { CacheRuntime } from './cache-runtime.js';
 const stamp = Symbol('arrival');
 
 interface Stamp {
-  readonly runtime: CacheRuntime;
+  readonly store: CacheStore;
   readonly tick: number;
   readonly other: Stamp | undefined;
 }
@@ -17,9 +18,7 @@ type Stamped = { [stamp]?: Stamp };
 
 /** Advances the logical clock that orders loads and invalidations, and returns the start time for a new load. */
 export function arrive(runtime: CacheRuntime): number {
-  // First remove expired hold-offs (periods in which a key must not be cached). Removing one counts as a write to its
-  // key, so doing it after the clock advances would make the new load look outdated.
-  runtime.instances?.holdOffs.prune();
+  runtime.mode.beforeArrival();
   return nextTick(runtime.state.changes);
 }
 
@@ -29,11 +28,11 @@ export function arrive(runtime: CacheRuntime): number {
  */
 export function noteArrival(runtime: CacheRuntime, request: object): void {
   if (arrivalOf(runtime, request) !== undefined) return;
-  (request as Stamped)[stamp] = { runtime, tick: arrive(runtime), other: (request as Stamped)[stamp] };
+  (request as Stamped)[stamp] = { store: runtime, tick: arrive(runtime), other: (request as Stamped)[stamp] };
 }
 
-export function arrivalOf(runtime: CacheRuntime, request: object): number | undefined {
+export function arrivalOf(store: CacheStore, request: object): number | undefined {
   let found = (request as Stamped)[stamp];
-  while (found !== undefined && found.runtime !== runtime) found = found.other;
+  while (found !== undefined && found.store !== store) found = found.other;
   return found?.tick;
 }

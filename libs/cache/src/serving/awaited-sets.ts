@@ -1,7 +1,9 @@
+import type { Scheduler } from '../calls/scheduler.js';
 import { baseOf, collectionOf, wholeCollection, type CacheKey } from '../core/cache-key.js';
-import { leaseInForce, sessionOf } from '../core/lease.js';
-import type { CacheRuntime } from './cache-runtime.js';
-import { everything } from './other-instances.js';
+import { leaseInForce, sessionOf, type Lease } from '../core/lease.js';
+import type { CacheMode } from './cache-mode.js';
+import type { CacheSettings } from './cache-settings.js';
+import { everything } from './group-keys.js';
 
 const keysMax = 10_000;
 /**
@@ -54,20 +56,29 @@ export class AwaitedSets {
   private floor = 0;
   private position = 0;
   private isUnsureUntil = -Infinity;
+  /** Invalidations before the first read cannot affect a `set`, so a cache without cache-manager records none. */
+  private hasReads = false;
 
-  constructor(private readonly runtime: CacheRuntime) {}
+  constructor(
+    private readonly store: {
+      readonly config: Pick<CacheSettings, 'fillsInFlightMax' | 'fillTimeoutMs'>;
+      readonly scheduler: Scheduler;
+      readonly state: { readonly lease: Lease };
+    },
+  ) {}
 
-  begin(key: CacheKey): Read {
-    const { state, scheduler, instances } = this.runtime;
+  begin(key: CacheKey, mode?: Pick<CacheMode, 'isHeldOff'>): Read {
+    this.hasReads = true;
+    const { state, scheduler } = this.store;
     const since = scheduler.now();
-    const mayKeep = leaseInForce(state.lease, since) && instances?.holdOffs.covers(key) !== true;
+    const mayKeep = leaseInForce(state.lease, since) && mode?.isHeldOff(key) !== true;
     return { key, since, position: this.position, session: mayKeep ? sessionOf(state.lease) : undefined };
   }
 
   /** Records a miss, so that `evaluate` can match a later `set` with it. */
   missed(read: Read): void {
     const { late, recent } = this.take(read.key);
-    if (recent.length < this.runtime.config.fillsInFlightMax) recent.push(read);
+    if (recent.length < this.store.config.fillsInFlightMax) recent.push(read);
     this.misses.set(read.key, [...late.slice(-lateMissesMax), ...recent]);
     if (this.misses.size <= keysMax) return;
     const forgotten = this.take(this.misses.keys().next().value as CacheKey);
@@ -75,6 +86,7 @@ export class AwaitedSets {
   }
 
   overtake(key: CacheKey): void {
+    if (!this.hasReads) return;
     this.position += 1;
     this.invalidatedAt.delete(key);
     this.invalidatedAt.set(key, this.position);
@@ -89,7 +101,7 @@ export class AwaitedSets {
    * and neither the key, its collection nor any of the value's tags (`groups`) has been invalidated since.
    */
   isCurrent({ key, position, session }: Read, groups: readonly CacheKey[]): boolean {
-    if (session === undefined || session !== sessionOf(this.runtime.state.lease) || position < this.floor) return false;
+    if (session === undefined || session !== sessionOf(this.store.state.lease) || position < this.floor) return false;
     const covering = [everything, key, baseOf(key), wholeCollection(collectionOf(key)), ...groups];
     return covering.every((name) => (this.invalidatedAt.get(name) ?? 0) <= position);
   }
@@ -107,7 +119,7 @@ export class AwaitedSets {
     const followed = own ?? all.at(-1);
     const others = all.filter((read) => read !== followed);
     if (others.length > 0) this.misses.set(key, others);
-    if (followed === undefined) return this.runtime.scheduler.now() < this.isUnsureUntil ? 'late' : 'unasked';
+    if (followed === undefined) return this.store.scheduler.now() < this.isUnsureUntil ? 'late' : 'unasked';
     if (!this.isRecent(followed)) return 'late';
     return [followed, ...recent].every((read) => this.isCurrent(read, groups)) ? 'fresh' : 'overtaken';
   }
@@ -119,6 +131,6 @@ export class AwaitedSets {
   }
 
   private isRecent({ since }: Read): boolean {
-    return since >= this.runtime.scheduler.now() - this.runtime.config.fillTimeoutMs;
+    return since >= this.store.scheduler.now() - this.store.config.fillTimeoutMs;
   }
 }

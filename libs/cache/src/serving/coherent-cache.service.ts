@@ -7,16 +7,15 @@ import { forget, invalidate, type InvalidateOutcome } from '../core/coherent-cac
 import { leaseInForce, remainingMs, sessionOf } from '../core/lease.js';
 import type { Version } from '../core/version.js';
 import { UnusableCacheKeyError } from '../protocol/unusable-key-error.js';
-import { ForeignDataError } from './cache-errors.js';
 import type { CacheExplanation, CacheStats } from './cache-report.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, currentWrite, runWrite } from './call-context.js';
 import { explain } from './explain.js';
+import { everything } from './group-keys.js';
 import { sourceOf } from './invalidation-tally.js';
 import { UnshareableResponse } from './response/unshareable-response.js';
 import type { Payload } from './response/payload.js';
 import { loadedFrom, type Unwrapped } from './loaded.js';
-import { everything } from './other-instances.js';
 import { ReadThrough, type Load, type LookUp, type Served } from './read-through.js';
 
 /**
@@ -155,8 +154,7 @@ export class CoherentCache {
    * ```
    */
   async mutate<T>(keys: string | readonly string[], change: () => T | Promise<T>): Promise<T> {
-    const { subscription } = this.runtime.config;
-    if (subscription !== undefined) throw new ForeignDataError(subscription.origin.receiver);
+    this.runtime.mode.assertWritable();
     const changed = (typeof keys === 'string' ? [keys] : [...keys]).map(usableKey);
     const { runtime } = this;
     for (const key of changed) runtime.advice.written(key);
@@ -164,12 +162,13 @@ export class CoherentCache {
     const write = (): Promise<T> => runWrite({ runtime, keys: invalidated }, change);
     runtime.writesInFlight += 1;
     try {
-      return await (runtime.instances === undefined ? write() : runtime.instances.mutate(changed, write));
+      return await runtime.mode.mutate(changed, write, () => {
+        for (const key of invalidated)
+          if (key === everything) this.clear();
+          else this.invalidate(key);
+      });
     } finally {
       runtime.writesInFlight -= 1;
-      for (const key of runtime.instances === undefined ? invalidated : [])
-        if (key === everything) this.clear();
-        else this.invalidate(key);
     }
   }
 
@@ -204,7 +203,7 @@ export class CoherentCache {
     if (forecast(state, key, scheduler.now(), load?.minimumFor(this.runtime, undefined)).wouldServe !== 'hit')
       return undefined;
     const entry = heldUnder(state, key);
-    if (entry === undefined || this.runtime.database?.follows(entry) === true) return undefined;
+    if (entry === undefined || this.runtime.mode.needsConfirmation(entry)) return undefined;
     load?.read(this.runtime, entry);
     return valueOf<T>(entry);
   }
@@ -225,18 +224,19 @@ export class CoherentCache {
    * @throws {@link UnusableCacheKeyError} if the key is invalid.
    */
   invalidate(given: string, version?: Version): InvalidateOutcome['applied'] {
-    const { state, invalidations, config } = this.runtime;
+    const { state, invalidations, mode } = this.runtime;
     const key = usableKey(given);
     // The enclosing write may be a transaction that commits later, so the key is invalidated again then.
     currentWrite(this.runtime)?.keys.add(key);
-    if (version === undefined || config.subscription === undefined) {
+    const changedAt = mode.comparable(version);
+    if (changedAt === undefined) {
       const applied = forget(state, key) ? 'dropped' : 'unchanged';
       invalidations.add('manual', applied);
-      this.runtime.awaitedSets?.overtake(key);
-      this.runtime.instances?.dropped(key);
+      this.runtime.awaitedSets.overtake(key);
+      mode.dropped(key);
       return applied;
     }
-    const { applied } = invalidate(state, key, version);
+    const { applied } = invalidate(state, key, changedAt);
     invalidations.add(sourceOf(key), applied);
     return applied;
   }
@@ -246,8 +246,8 @@ export class CoherentCache {
     flush(this.runtime.state);
     currentWrite(this.runtime)?.keys.add(everything);
     this.runtime.counters.flushesByHand += 1;
-    this.runtime.awaitedSets?.overtake(everything);
-    this.runtime.instances?.dropped(everything);
+    this.runtime.awaitedSets.overtake(everything);
+    this.runtime.mode.dropped(everything);
   }
 
   /**
@@ -257,7 +257,7 @@ export class CoherentCache {
    * @throws `ChangeUnacknowledgedError` if the leader did not confirm the invalidations in time.
    */
   async acknowledged(): Promise<void> {
-    await this.runtime.instances?.acknowledged();
+    await this.runtime.mode.acknowledged();
   }
 
   /** Returns the cache's counters, the keys of its shared entries, and the state of its lease. */

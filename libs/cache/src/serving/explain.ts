@@ -3,21 +3,17 @@ import { forecast, type Forecast } from '../core/cache-session.js';
 import { heldUnder, type CoherentCacheState, type Entry } from '../core/cache-state.js';
 import { remainingMs } from '../core/lease.js';
 import { formatVersion, type Version } from '../core/version.js';
+import type { Prospect } from './cache-mode.js';
 import type { CacheExplanation } from './cache-report.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import type { Payload } from './response/payload.js';
-
-const heldOff = {
-  wouldServe: 'pass',
-  because: 'Another instance is writing to this key, so every request bypasses the cache for a few milliseconds.',
-} as const;
 
 /**
  * Explains how a request for the key would be served now. If only variants of the key are cached, such as one per URL
  * or language, the explanation describes one of those variants.
  */
 export function explain(
-  { state, scheduler, past, instances, database }: CacheRuntime,
+  { state, scheduler, past, mode }: CacheRuntime,
   key: CacheKey,
   minimum?: Version,
 ): CacheExplanation {
@@ -25,9 +21,7 @@ export function explain(
   const about = heldUnder(state, key) === undefined ? (cachedVariantOf(state, key) ?? key) : key;
   const held = heldUnder(state, about);
   const prediction = forecast(state, about, now, minimum);
-  const isHeldOff = instances?.holdOffs.covers(key) === true;
-  const tables = database?.explain(key, held);
-  return {
+  const explanation: Prospect = {
     key,
     held: held?.kind ?? 'nothing',
     version: held?.version,
@@ -37,15 +31,9 @@ export function explain(
     freshForMs: held === undefined ? undefined : Math.max(0, held.freshUntil - now),
     leaseRemainingMs: remainingMs(state.lease, now),
     ...prediction,
-    because:
-      instances !== undefined && prediction.wouldServe === 'pass'
-        ? `${instances.status().because}, so every request bypasses the cache.`
-        : reason(state, { key, held, prediction, minimum }),
-    ...(isHeldOff && heldOff),
-    ...(tables && { database: tables }),
-    ...(tables?.notCachedBecause && { because: `It is not cached, because ${tables.notCachedBecause}.` }),
-    pastRequests: past.of(key, now),
+    because: reason(state, { key, held, prediction, minimum }),
   };
+  return { ...mode.explain(explanation, held), pastRequests: past.of(key, now) };
 }
 
 /**

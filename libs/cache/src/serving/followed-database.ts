@@ -1,28 +1,11 @@
 import type { CacheKey } from '../core/cache-key.js';
 import type { Entry } from '../core/cache-state.js';
 import type { RetentionOptions } from '../core/coherent-cache.js';
+import type { TrackedLoad } from './cache-mode.js';
 import type { DatabaseExplanation } from './cache-report.js';
-import type { CacheRuntime } from './cache-runtime.js';
+import type { CacheStore } from './cache-store.js';
 import type { Comparison } from './difference.js';
-
-/** Options of a route or of `wrap` that apply when database writes invalidate the cache (`followPostgres`). */
-export interface DatabaseTerms {
-  /**
-   * Tables that the load reads in a way that the cache cannot detect, such as through a driver other than `pg` or
-   * inside an SQL function. The tables that the cache does detect still count. For `wrap`, this list also replaces the
-   * tables that the rest of the request has read.
-   */
-  readonly tables?: readonly string[] | undefined;
-  /** Tables that the value does not depend on although the request accesses them, such as a session table. */
-  readonly ignoreTables?: readonly string[] | undefined;
-  /** Overrides the `maxStalenessMs` option of `followPostgres`. It ranges from 0 to 60,000 ms. */
-  readonly maxStalenessMs?: number | undefined;
-}
-
-/** The `@Cached` options object of a route, which also identifies the route. */
-export interface RouteOptions {
-  readonly ignoreHeaders?: readonly string[] | undefined;
-}
+import type { DatabaseTerms, RouteOptions } from './look-up-terms.js';
 
 export interface TrackedTerms extends DatabaseTerms {
   readonly keep?: RetentionOptions | undefined;
@@ -30,18 +13,6 @@ export interface TrackedTerms extends DatabaseTerms {
   readonly request?: object | undefined;
   readonly since?: number | undefined;
   readonly route?: string | undefined;
-}
-
-export interface TrackedLoad<T> {
-  readonly loaded: T;
-  /** Maps the cache tag of each table that the load depends on to the logical time at which it was first read. */
-  readonly readAt: ReadonlyMap<CacheKey, number>;
-  /** The result must be neither stored nor given to another caller. */
-  readonly isUncacheable: boolean;
-  /** The result must not be stored, because a low hit rate has paused caching. Concurrent callers may share it. */
-  readonly isPaused: boolean;
-  /** Call this with the result's `groups` array (its tags), which links the stored entry to its route. */
-  storedAs(groups: readonly CacheKey[]): void;
 }
 
 /** The cache's interface to a database whose writes invalidate it. */
@@ -99,5 +70,5 @@ export interface DatabaseSource {
    *
    * @internal
    */
-  follow(runtime: CacheRuntime): FollowedDatabase;
+  follow(store: CacheStore): FollowedDatabase;
 }

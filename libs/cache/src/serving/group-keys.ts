@@ -1,6 +1,12 @@
 import { cacheGroup, type CacheKey } from '../core/cache-key.js';
 import { UnusableGroupsError } from './cache-errors.js';
 
+/**
+ * The key that means "all entries" in messages between instances. It cannot collide with an application's key, because
+ * keys of the form `groups/<name>` (invalidation tags) never have an empty name.
+ */
+export const everything: CacheKey = 'groups/';
+
 /** The maximum number of invalidation groups of one entry. A value with more groups is served but not stored. */
 export const groupsPerEntryMax = 1000;
 

@@ -2,15 +2,16 @@ import { describe, expect, it, jest } from '@jest/globals';
 
 import { variantOf } from '../core/cache-key.js';
 import { systemScheduler } from '../calls/scheduler.js';
+import { chooseMode } from '../module/choose-mode.js';
 import { createRuntime } from './cache-runtime.js';
+import { createStore } from './cache-store.js';
 import { CoherentCache } from './coherent-cache.service.js';
-import { leaseToItself } from './own-data.js';
 import { parseCacheOptions } from './parse-cache-options.js';
 
 /** Fills a cache of capacity 4 until only `toys/8` and `toys/9` remain, each in two languages. */
 async function fullCache() {
-  const runtime = createRuntime(parseCacheOptions({ metrics: false, capacity: 4 }), systemScheduler);
-  leaseToItself(runtime);
+  const cacheStore = createStore(parseCacheOptions({ metrics: false, capacity: 4 }), systemScheduler);
+  const runtime = createRuntime(cacheStore, chooseMode(cacheStore));
   const cache = new CoherentCache(runtime);
   for (let toy = 0; toy < 10; toy += 1)
     for (const language of ['de', 'en']) await cache.wrap(variantOf(`toys/${toy}`, language), () => toy);

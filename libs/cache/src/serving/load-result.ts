@@ -1,13 +1,10 @@
 import type { CacheKey } from '../core/cache-key.js';
 import type { LoadResult } from '../core/coherent-cache.js';
-import { isVersionPart, type Version } from '../core/version.js';
-import { UnversionedValueError } from './cache-errors.js';
-import type { CacheConfig } from './cache-options.js';
+import type { CacheRuntime } from './cache-runtime.js';
 import { groupKeys, groupsPerEntryMax } from './group-keys.js';
 import type { CachedResponse } from './response/cached-response.js';
 import { Payload } from './response/payload.js';
 import type { Loaded } from './loaded.js';
-import { ownVersion } from './own-data.js';
 import type { LookUp } from './look-up-terms.js';
 
 /** The result of running a handler: the body, and the status and headers that the handler set. */
@@ -26,12 +23,12 @@ const groupBytes = 150;
  * @throws UnversionedValueError, UnusableGroupsError or UncopyableError if the result cannot be stored.
  */
 export function toResult(
-  config: CacheConfig,
+  { config, mode }: Pick<CacheRuntime, 'config' | 'mode'>,
   key: CacheKey,
   loaded: LoadedResponse,
   how: Pick<LookUp, 'keep' | 'groups' | 'mayKeepJson'>,
 ): LoadResult<Payload> {
-  const version = config.subscription === undefined ? ownVersion : versionOf(key, loaded);
+  const version = mode.versionOf(key, loaded);
   if (typeof loaded !== 'object' || loaded === null || !('value' in loaded || loaded.absent === true))
     throw new TypeError(
       `The loader for ${key} returned neither { value } nor { absent: true }. Return one of these, or use wrap, which takes the plain value. Nothing was stored.`,
@@ -56,10 +53,4 @@ export function toResult(
     groups,
     keep: { ...others, ttlMs, staleWhileRevalidateMs: mayServeStale ? staleWhileRevalidateMs : 0 },
   };
-}
-
-function versionOf(key: CacheKey, loaded: Loaded<unknown>): Version {
-  const { epoch, sequence } = Object(loaded) as Partial<Version>;
-  if (isVersionPart(epoch) && isVersionPart(sequence)) return { epoch, sequence };
-  throw new UnversionedValueError(key);
 }

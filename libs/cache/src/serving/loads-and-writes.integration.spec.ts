@@ -6,19 +6,22 @@ import { coherenceRules, type CoherenceRules } from '../core/coherence-rules.js'
 import { noLease } from '../core/lease.js';
 import { HoldOffs } from '../instances/hold-offs.js';
 import { noteChange } from '../core/recent-changes.js';
+import { instancesMode } from '../modes/instances-mode.js';
+import { leaseToItself } from '../modes/own-data.js';
+import { chooseMode } from '../module/choose-mode.js';
 import { createGate } from '../testing/gate.js';
 import { Prng } from '../testing/simulation/prng.js';
 import { arrive } from './arrival.js';
 import type { OwnDataCacheOptions } from './cache-options.js';
 import { createRuntime } from './cache-runtime.js';
+import { createStore } from './cache-store.js';
 import { CoherentCache } from './coherent-cache.service.js';
 import type { OtherInstances } from './other-instances.js';
-import { leaseToItself } from './own-data.js';
 import { parseCacheOptions } from './parse-cache-options.js';
 
 function ownCache(options: OwnDataCacheOptions = {}): CoherentCache {
-  const runtime = createRuntime(parseCacheOptions({ metrics: false, ...options }), systemScheduler);
-  leaseToItself(runtime);
+  const cacheStore = createStore(parseCacheOptions({ metrics: false, ...options }), systemScheduler);
+  const runtime = createRuntime(cacheStore, chooseMode(cacheStore));
   for (const advice of ['written', 'uncopyable'] as const) jest.spyOn(runtime.advice, advice).mockReturnValue();
   return new CoherentCache(runtime);
 }
@@ -96,11 +99,12 @@ describe('a load started by wrap()', () => {
   });
 
   it('is not cached if its request arrived during another instance’s write of the key, even if that write has since ended', async () => {
-    const cache = ownCache();
-    const { runtime } = cache;
+    const store = createStore(parseCacheOptions({ metrics: false }), systemScheduler);
+    leaseToItself(store);
     const clock = { time: 0, now: () => clock.time };
-    const holdOffs = new HoldOffs(clock, (key) => noteChange(runtime.state.changes, key));
-    runtime.instances = { holdOffs } as unknown as OtherInstances;
+    const holdOffs = new HoldOffs(clock, (key) => noteChange(store.state.changes, key));
+    const runtime = createRuntime(store, { mode: instancesMode({ holdOffs } as unknown as OtherInstances) });
+    const cache = new CoherentCache(runtime);
     holdOffs.add({ key: 'toys/tux', ms: 5 });
     const during = arrive(runtime);
     clock.time = 6;

@@ -1,7 +1,25 @@
 import type { RetentionOptions } from '../core/coherent-cache.js';
 import type { Miss } from '../core/look-up.js';
 import type { Version } from '../core/version.js';
-import type { DatabaseTerms, RouteOptions } from './followed-database.js';
+
+/** Options of a route or of `wrap` that apply when database writes invalidate the cache (`followPostgres`). */
+export interface DatabaseTerms {
+  /**
+   * Tables that the load reads in a way that the cache cannot detect, such as through a driver other than `pg` or
+   * inside an SQL function. The tables that the cache does detect still count. For `wrap`, this list also replaces the
+   * tables that the rest of the request has read.
+   */
+  readonly tables?: readonly string[] | undefined;
+  /** Tables that the value does not depend on although the request accesses them, such as a session table. */
+  readonly ignoreTables?: readonly string[] | undefined;
+  /** Overrides the `maxStalenessMs` option of `followPostgres`. It ranges from 0 to 60,000 ms. */
+  readonly maxStalenessMs?: number | undefined;
+}
+
+/** The `@Cached` options object of a route, which also identifies the route. */
+export interface RouteOptions {
+  readonly ignoreHeaders?: readonly string[] | undefined;
+}
 
 /** The options of one read from the cache. */
 export interface LookUp extends DatabaseTerms {

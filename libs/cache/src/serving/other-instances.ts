@@ -1,13 +1,7 @@
 import type { ModuleRef } from '@nestjs/core';
 
 import type { CacheKey } from '../core/cache-key.js';
-import type { CacheRuntime } from './cache-runtime.js';
-
-/**
- * The key that means "all entries" in messages between instances. It cannot collide with an application's key, because
- * keys of the form `groups/<name>` (invalidation tags) never have an empty name.
- */
-export const everything: CacheKey = 'groups/';
+import type { CacheStore } from './cache-store.js';
 
 export const instanceStates = [
   'serving',
@@ -46,10 +40,9 @@ export interface OtherInstances {
 /** The result of `acrossInstances()` from `@quorumkit/cache/leader`. */
 export interface AcrossInstances {
   /**
-   * Sets `runtime.instances`, and returns a provider with lifecycle hooks. `CoherentCacheModule` calls this method, and
-   * applications should not.
+   * Returns a provider with lifecycle hooks. `CoherentCacheModule` calls this method, and applications should not.
    *
    * @internal
    */
-  join(runtime: CacheRuntime, application: ModuleRef): object;
+  join(store: CacheStore, application: ModuleRef): { readonly instance: OtherInstances };
 }

@@ -3,7 +3,8 @@ import type { ServiceAddress } from '../calls/moving-caller.js';
 import { OptionChecks } from '../calls/option-checks.js';
 import { CacheOptionsError } from '../calls/options-error.js';
 import { evictionPolicies, type EvictionPolicyName } from '../core/slots/eviction.js';
-import type { CacheConfig, CoherentCacheOptions, OwnDataCacheOptions, SubscriptionConfig } from './cache-options.js';
+import type { CacheConfig, CoherentCacheOptions, OwnDataCacheOptions } from './cache-options.js';
+import type { SubscriptionConfig } from './cache-settings.js';
 
 const policyNames = Object.keys(evictionPolicies) as EvictionPolicyName[];
 const dayMs = 86_400_000;

@@ -30,15 +30,16 @@ export async function performLoad(
   { key, load, how, knownGroups }: RequestedLoad,
   signal: AbortSignal,
 ): Promise<PerformedLoad> {
-  const { config, advice, state, database } = runtime;
+  const { advice, state, mode } = runtime;
   const floor = state.rules.floorOf(state.floors, key, knownGroups ?? []);
-  const scope = new LoadScope(runtime, config.subscription && newerOf(floor, how.minimum ?? beforeAnyVersion));
+  const scope = new LoadScope(runtime, mode.comparable(newerOf(floor, how.minimum ?? beforeAnyVersion)));
   const run = (): Promise<Loaded<unknown>> => runLoad(scope, () => load(signal));
-  const tracked = database && (await database.track(key, how, run));
+  const tracking = mode.track(key, how, run);
+  const tracked = tracking && (await tracking);
   const loaded = tracked === undefined ? await run() : tracked.loaded;
   const groups = [...(how.groups ?? []), ...scope.groups, ...[...(tracked?.readAt.keys() ?? [])].map(nameOf)];
   try {
-    const result = toResult(config, key, loaded, { ...how, groups });
+    const result = toResult(runtime, key, loaded, { ...how, groups });
     if (tracked === undefined) return { ...result, version: scope.versionOf(result.version) };
     const { readAt, isUncacheable, isPaused } = tracked;
     // Copy `groups`, because the array's identity is used to find the entry's route, and an empty array may be shared.

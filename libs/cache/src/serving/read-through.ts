@@ -1,7 +1,7 @@
 import { AsyncResource } from 'node:async_hooks';
 
 import type { CacheKey } from '../core/cache-key.js';
-import { heldUnder, type Entry } from '../core/cache-state.js';
+import type { Entry } from '../core/cache-state.js';
 import type { StoreVerdict } from '../core/coherence-rules.js';
 import {
   fill,
@@ -17,50 +17,26 @@ import {
   type ServeDecision,
 } from '../core/coherent-cache.js';
 import type { FillTicket } from '../core/fill-ticket.js';
-import { remove } from '../core/held-entries.js';
 import { invariant, unreachable } from '../core/invariant.js';
 import { leaseInForce } from '../core/lease.js';
 import { arrive } from './arrival.js';
 import { CacheOverloadedError, FillTimeoutError } from './cache-errors.js';
+import type { Reader } from './cache-mode.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, currentWrite, type LoadScope } from './call-context.js';
-import { compareResults, compareWithError, inconclusive } from './difference.js';
-import type { FollowedDatabase } from './followed-database.js';
+import type { Comparison } from './difference.js';
 import { groupKeys } from './group-keys.js';
+import { type ReadRequest, type HitDecision, type Served, type Load, countHit } from './read-request.js';
 import { UnshareableResponse } from './response/unshareable-response.js';
 import type { Payload } from './response/payload.js';
 import { loadInTime } from './load-in-time.js';
-import type { Loaded } from './loaded.js';
 import type { LookUp } from './look-up-terms.js';
 import { reasonOf, type OutcomeReason } from './past-requests.js';
-import { performLoad, type PerformedLoad } from './perform-load.js';
-import type { ServedAs } from './served-as.js';
+import type { PerformedLoad } from './perform-load.js';
+import { counterOf, type ForwardDetail } from './served-as.js';
 import { compareWithLoad, isSampled, verify } from './verification.js';
 
-export type { LookUp };
-
-/**
- * The function that {@link CoherentCache.fetch} calls on a miss. Its signal is aborted after `fillTimeoutMs`.
- *
- * It resolves with `{ value }`, or with `{ absent: true }` if the resource does not exist. The result may also list the
- * entry's `groups`. If another service owns the data, the result must include the `epoch` and `sequence` of the
- * {@link Version} at which the value was read.
- *
- * @example
- * ```ts
- * const load: Load<Toy> = async (signal) => {
- *   const toy = await toys.find('tux', signal);
- *   return toy === undefined ? { absent: true } : { value: toy };
- * };
- * ```
- */
-export type Load<T> = (signal: AbortSignal) => Promise<Loaded<T>>;
-
-/** The entry that a request receives, which may or may not have been stored, and how the request was served. */
-export interface Served {
-  readonly entry: Entry<Payload>;
-  readonly as: ServedAs;
-}
+export type { Load, LookUp, Served };
 
 /** The result that all callers who wait for the same load receive. */
 interface LoadOutcome {
@@ -87,24 +63,6 @@ interface LoadOutcome {
   readonly isUncacheable: boolean;
 }
 
-interface ReadRequest {
-  readonly key: CacheKey;
-  readonly load: Load<unknown>;
-  readonly how: LookUp;
-  readonly round: 1 | 2;
-  readonly since: number;
-  /** How many times this request has waited for a load whose result turned out to be too old for it. */
-  readonly staleJoins: number;
-  /** If the load is a retry, the invalidation groups that its previous attempt reported. */
-  readonly knownGroups?: readonly CacheKey[] | undefined;
-  /** True if no poll of the database for recent writes has confirmed that the cache is up to date. */
-  readonly isUnconfirmed?: boolean;
-  /** The key's collection has had so few hits that its results are not stored. */
-  readonly isPaused?: boolean;
-  /** True if the request has waited for a load whose result could be neither stored nor shared. */
-  readonly isUncacheable?: boolean;
-}
-
 /** A request whose load may start later, and the async context in which it has to run, for example for nestjs-cls. */
 interface QueuedRequest {
   readonly request: ReadRequest;
@@ -119,7 +77,7 @@ interface Forwarding {
   readonly collapsed: boolean;
   /** If the caller shares another caller's load, the logical time at which that load started. */
   readonly joinedSince?: number | undefined;
-  readonly detail?: Extract<ServedAs, { kind: 'forward' }>['detail'];
+  readonly detail?: ForwardDetail;
 }
 
 /**
@@ -135,13 +93,11 @@ const staleJoinsMax = 2;
  * Carries out the decisions of the state machine in `core/`. It runs loads, lets concurrent callers share them, and
  * repeats those that were invalidated while loading.
  */
-export class ReadThrough {
+export class ReadThrough implements Reader {
   private readonly outcomes = new Map<number, Promise<LoadOutcome>>();
   private readonly starters = new Map<number, () => void>();
   /** For each queued load, by ticket id, the request that arrived last. That request's load function will run. */
   private readonly latest = new Map<number, QueuedRequest>();
-  /** The keys of paused collections for which a load is running that has not waited for a poll. */
-  private readonly unpolledLoads = new Set<CacheKey>();
 
   constructor(private readonly runtime: CacheRuntime) {}
 
@@ -155,38 +111,11 @@ export class ReadThrough {
     const outer = currentLoad();
     const terms = outer === undefined ? how : { ...how, minimum: outer.minimumFor(runtime, how.minimum) };
     const request: ReadRequest = { key, load, how: terms, round: 1, since, staleJoins: 0 };
-    const served =
-      runtime.database === undefined ? this.respond(request) : this.afterBarrier(runtime.database, request);
+    const served = runtime.mode.read(request, this);
     if (served instanceof Promise) return this.recordOutcomeOf(key, served, outer);
     this.note(key, reasonOf(served.as));
     outer?.read(runtime, served.entry);
     return served;
-  }
-
-  /**
-   * Serves the request once a poll of the database has invalidated the entries of all earlier commits. Misses wait for
-   * the poll too, because otherwise the next poll would report an earlier write and remove the new entry.
-   */
-  private afterBarrier(database: FollowedDatabase, given: ReadRequest): Served | Promise<Served> {
-    const isRoute = given.how.request !== undefined;
-    // Caching may be paused because of a low hit rate. For a route, the interceptor has already checked that.
-    const isPaused = !isRoute && database.isPaused(given.key);
-    // A paused call saves the poll, unless its key is already loading. Concurrent calls need it to share a load safely.
-    const skipsPoll = isPaused && !this.unpolledLoads.has(given.key);
-    if (skipsPoll) this.unpolledLoads.add(given.key);
-    const barrier = !skipsPoll && (database.isInWrite || database.barrier(given.since, given.how.maxStalenessMs));
-    // For a route, the poll for database writes starts when the request arrives, so it has usually completed by now.
-    if (isRoute && barrier === true) return this.respond(given);
-    return Promise.resolve(barrier).then(async (isConfirmed) => {
-      const tick = arrive(this.runtime);
-      try {
-        const served = await this.respond({ ...given, isUnconfirmed: !isConfirmed, isPaused });
-        if (!isRoute) database.readEntry(served.entry, tick);
-        return served;
-      } finally {
-        if (skipsPoll) this.unpolledLoads.delete(given.key);
-      }
-    });
   }
 
   private async recordOutcomeOf(
@@ -209,29 +138,19 @@ export class ReadThrough {
     this.runtime.past.note(key, reason, this.runtime.scheduler.now());
   }
 
-  private respond(request: ReadRequest): Served | Promise<Served> {
+  respond(request: ReadRequest): Served | Promise<Served> {
     const { key, how } = request;
-    const { state, scheduler, counters, config, advice, database } = this.runtime;
+    const { state, scheduler, counters, config, advice, mode } = this.runtime;
     const now = scheduler.now();
     const { decision, detail } = this.decide(request, now);
     if (decision.kind !== 'hit') advice.cached(key);
     if ('because' in decision && decision.because === 'request') counters.belowMinimum += 1;
     switch (decision.kind) {
       case 'hit':
-      case 'stale-hit': {
-        const { entry } = decision;
-        const negative = entry.kind === 'absence';
+      case 'stale-hit':
         if (decision.kind === 'stale-hit' && decision.revalidation !== undefined)
           this.revalidate(decision.revalidation, request);
-        const isDue = database?.isCheckDue(entry, now) === true;
-        if (isDue && database.isOnProbation(entry)) return this.replaced(entry, request, database);
-        counters[decision.kind === 'stale-hit' ? 'staleHits' : negative ? 'negativeHits' : 'hits'] += 1;
-        const served: Served = { entry, as: { kind: 'hit', negative, ttlMs: entry.freshUntil - now } };
-        const isCheckDue = isDue && decision.kind === 'hit';
-        if (!isCheckDue) database?.hit(entry);
-        if (!isCheckDue && (decision.kind !== 'hit' || !isSampled(this.runtime, how.request))) return served;
-        return this.verified(served, request, isCheckDue ? database : undefined);
-      }
+        return mode.checkHit(decision, request, now, this) ?? this.hit(decision, request, now);
       case 'join':
         counters.collapsed += 1;
         return this.joined(decision.ticket, decision.because, request);
@@ -245,7 +164,7 @@ export class ReadThrough {
         );
       case 'pass': {
         const { ticket, role, because } = decision;
-        counters[detail === 'lease' ? 'passes' : detail === 'write' ? 'bypasses' : 'misses'] += 1;
+        counters[counterOf(detail)] += 1;
         if (role === 'joins') counters.collapsed += 1;
         if (request.since > (this.latest.get(ticket.id)?.request.since ?? Infinity)) this.markLatest(ticket, request);
         const outcome =
@@ -259,8 +178,7 @@ export class ReadThrough {
       case 'bypass':
         return this.bypassed(request, detail);
       case 'refuse':
-        // Without the suspension, the request might have been a hit.
-        if (database?.isSuspended(how.routeOptions ?? key) === true) return this.bypassed(request, undefined);
+        if (mode.isExemptFromLimit(how.routeOptions ?? key)) return this.bypassed(request, undefined);
         counters.refused += 1;
         return this.forwarded(
           Promise.reject(new CacheOverloadedError(key, config.fillsInFlightMax, state.fillsAbandoned)),
@@ -272,43 +190,23 @@ export class ReadThrough {
     }
   }
 
-  /**
-   * Compares a cache hit with a fresh load. If `database` is given, this is the periodic check of entries read from SQL
-   * tables, and a mismatch makes the request load again. Without `database`, it implements the `verify` option.
-   */
-  private async verified(
-    served: Served,
-    request: ReadRequest,
-    database: FollowedDatabase | undefined,
-  ): Promise<Served> {
-    const { runtime } = this;
-    const load = (): Promise<PerformedLoad> =>
-      performLoad(runtime, request, AbortSignal.timeout(runtime.config.fillTimeoutMs));
-    const hit = { key: request.key, entry: served.entry, how: request.how, load };
-    if (database === undefined) return verify(runtime, hit).then(() => served);
-    const isValid = await database.check(hit.key, hit.entry, request.since, () => compareWithLoad(runtime, hit));
-    if (isValid) return served;
-    if (heldUnder(runtime.state, hit.key) === hit.entry) remove(runtime.state, hit.key);
-    return this.respond(request);
+  compare(entry: Entry<Payload>, request: ReadRequest): Promise<Comparison> {
+    return compareWithLoad(this.runtime, entry, request);
   }
 
-  /** Serves a request during a probation. It is an ordinary miss, whose result is compared with the previous one. */
-  private async replaced(previous: Entry<Payload>, request: ReadRequest, database: FollowedDatabase): Promise<Served> {
-    const { key, how, since } = request;
-    remove(this.runtime.state, key);
-    const pending = Promise.resolve(this.respond(request));
-    // A result that was not stored may have been read before a write that the previous one reflects.
-    const compare = ({ entry, as }: Served) =>
-      as.kind === 'forward' && as.verdict === 'stored' ? compareResults(previous, entry, how) : inconclusive;
-    await database.check(key, previous, since, () => pending.then(compare, compareWithError));
-    return pending;
+  private hit(decision: HitDecision, request: ReadRequest, now: number): Served | Promise<Served> {
+    const { runtime } = this;
+    const served = countHit(runtime.counters, decision, now);
+    runtime.mode.hit(served.entry);
+    if (decision.kind !== 'hit' || !isSampled(runtime, request.how.request)) return served;
+    return verify(runtime, served.entry, request).then(() => served);
   }
 
   /** Runs the request's own load as it would run without the cache, except that `fillTimeoutMs` applies. */
-  private bypassed(request: ReadRequest, detail: Forwarding['detail']): Promise<Served> {
+  private bypassed(request: ReadRequest, detail: ForwardDetail): Promise<Served> {
     const { counters, scheduler } = this.runtime;
     const { since, how } = request;
-    counters[detail === 'database' ? 'passes' : detail === 'paused' ? 'bypasses' : 'misses'] += 1;
+    counters[counterOf(detail)] += 1;
     const now = scheduler.now();
     const outcome = loadInTime(this.runtime, undefined, request).then(
       ({ groups = [], isUncacheable = false, ...result }): LoadOutcome => ({
@@ -334,21 +232,18 @@ export class ReadThrough {
   }
 
   /** Decides how to serve the request. If it bypasses the cache (`pass` or `bypass`), `detail` gives the reason. */
-  private decide(request: ReadRequest, now: number): { decision: Decision; detail: Forwarding['detail'] } {
+  private decide(request: ReadRequest, now: number): { decision: Decision; detail: ForwardDetail } {
     const { key, how, since } = request;
-    const { state, instances, database } = this.runtime;
-    if (currentWrite(this.runtime) !== undefined || database?.isInWrite === true)
+    const { state, mode } = this.runtime;
+    if (currentWrite(this.runtime) !== undefined || mode.isInWrite())
       return { decision: loadAlone(state, key, now, 'miss'), detail: 'write' };
-    if (request.isUnconfirmed === true)
-      return { decision: { kind: 'bypass' }, detail: request.isPaused === true ? 'paused' : 'database' };
+    if (request.isUnconfirmed === true) return { decision: { kind: 'bypass' }, detail: request.detail };
     if (request.isUncacheable === true) return { decision: { kind: 'bypass' }, detail: 'uncacheable' };
-    // The caller holds a database connection, and the load in flight may be waiting for one. Joining it could deadlock.
-    if (database?.isInTransaction === true && state.flights.has(key))
+    if (!mode.mayJoinLoads() && state.flights.has(key))
       return { decision: loadAlone(state, key, now, 'miss'), detail: undefined };
     if (request.staleJoins >= staleJoinsMax)
       return { decision: loadAlone(state, key, now, 'miss'), detail: 'overtaken' };
-    if (instances?.holdOffs.covers(key) === true)
-      return { decision: passThrough(state, key, now, 'miss'), detail: 'changing' };
+    if (mode.isHeldOff(key)) return { decision: passThrough(state, key, now, 'miss'), detail: 'changing' };
     const arrival = { since, groups: () => groupKeys(key, how.groups) };
     const decision = serve(state, key, now, how.minimum, how.miss, arrival);
     return { decision, detail: decision.kind === 'pass' && leaseInForce(state.lease, now) ? 'overtaken' : 'lease' };
@@ -395,25 +290,25 @@ export class ReadThrough {
       const isLate = load.isInChangedGroup && anyGroupAt > load.firstReadAt && rules.lateJoinerAsksAgain();
       if (load.since < since && (isLate || load.isStaleAfterRetry))
         return await this.respond({ ...request, staleJoins: request.staleJoins + 1 });
-      if (forwarding.collapsed && verdict === 'stored') this.runtime.database?.hit(entry);
+      if (forwarding.collapsed && verdict === 'stored') this.runtime.mode.hit(entry);
       const isUncacheable = load.isUncacheable && forwarding.detail !== 'write' && request.isUnconfirmed !== true;
       const detail = isUncacheable
         ? 'uncacheable'
-        : (forwarding.detail ?? (request.isPaused === true ? 'paused' : overtaken ? 'overtaken' : undefined));
+        : (forwarding.detail ?? request.detail ?? (overtaken ? 'overtaken' : undefined));
       return {
         entry,
         as: { kind: 'forward', because: forwarding.because, verdict, collapsed: forwarding.collapsed, detail },
       };
     } catch (error) {
-      const { state, scheduler, counters, database } = this.runtime;
+      const { state, scheduler, counters, mode } = this.runtime;
       // The error of a shared load, such as a 404, may predate a write that this caller must see. The invalidation
       // groups (tags) of a failed load are unknown, so assume that an invalidation of any group affects it.
       const mayBeStale =
-        forwarding.joinedSince !== undefined && (database !== undefined || anyGroupAt > forwarding.joinedSince);
+        forwarding.joinedSince !== undefined && (mode.learnsOfWritesLate || anyGroupAt > forwarding.joinedSince);
       if (mayBeStale && !(error instanceof UnshareableResponse || error instanceof FillTimeoutError))
         return await this.respond({ ...request, staleJoins: staleJoinsMax });
       const now = scheduler.now();
-      // Without a successful database poll, even an unexpired entry may be stale, so it needs `staleIfErrorMs`.
+      // Without the mode's confirmation, even an unexpired entry may be stale, so it needs `staleIfErrorMs`.
       const isAllowed = request.isUnconfirmed !== true || (how.keep?.staleIfErrorMs ?? 0) > 0;
       const held = isAllowed && how.mayHide?.(error) === true ? serveOnError(state, key, now, how.minimum) : undefined;
       if (held === undefined) throw error;

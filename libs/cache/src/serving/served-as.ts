@@ -1,6 +1,10 @@
 import type { StoreVerdict } from '../core/coherence-rules.js';
 import type { MissReason } from '../core/coherent-cache.js';
 
+/** Why a load was not an ordinary miss. */
+export type ForwardDetail =
+  'lease' | 'changing' | 'overtaken' | 'write' | 'database' | 'uncacheable' | 'paused' | undefined;
+
 export type ServedAs =
   /**
    * A cached entry was served. `ttlMs` is negative if the entry has expired and is being reloaded in the background.
@@ -11,7 +15,12 @@ export type ServedAs =
       readonly because: MissReason;
       readonly verdict: StoreVerdict | undefined;
       readonly collapsed: boolean;
-      readonly detail: 'lease' | 'changing' | 'overtaken' | 'write' | 'database' | 'uncacheable' | 'paused' | undefined;
+      readonly detail: ForwardDetail;
     }
   /** The load failed, so an expired entry was served. */
   | { readonly kind: 'stale-on-error'; readonly ttlMs: number };
+
+export function counterOf(detail: ForwardDetail): 'passes' | 'bypasses' | 'misses' {
+  if (detail === 'lease' || detail === 'database') return 'passes';
+  return detail === 'write' || detail === 'paused' ? 'bypasses' : 'misses';
+}

@@ -1,6 +1,6 @@
 import { Logger } from '@nestjs/common';
 
-import { baseOf, type CacheKey } from '../core/cache-key.js';
+import { baseOf } from '../core/cache-key.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
 import type { LoadResult } from '../core/coherent-cache.js';
 import { remove } from '../core/held-entries.js';
@@ -8,7 +8,8 @@ import { leaseInForce } from '../core/lease.js';
 import { groupChangedSince } from '../core/recent-changes.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { compareResults, compareWithError, inconclusive, statusOf, type Comparison } from './difference.js';
-import type { LookUp } from './look-up-terms.js';
+import { performLoad } from './perform-load.js';
+import type { ReadRequest } from './read-request.js';
 import type { Payload } from './response/payload.js';
 import { destroyBody } from './response/streamed-body.js';
 import { UnshareableResponse } from './response/unshareable-response.js';
@@ -21,13 +22,6 @@ const invalidationMsMax = 3000;
 
 const logger = new Logger('CoherentCache');
 const samples = new WeakMap<object, boolean>();
-
-interface Hit {
-  readonly key: CacheKey;
-  readonly entry: Entry<Payload>;
-  readonly how: LookUp;
-  readonly load: () => Promise<LoadResult<Payload>>;
-}
 
 /**
  * Decides at random whether to compare a cache hit with a fresh load (the `verify` option).
@@ -42,13 +36,18 @@ export function isSampled({ config }: CacheRuntime, request: object | undefined)
 }
 
 /** Reloads the value of a cache hit, and compares the two. */
-export async function compareWithLoad(runtime: CacheRuntime, { key, entry, how, load }: Hit): Promise<Comparison> {
+export async function compareWithLoad(
+  runtime: CacheRuntime,
+  entry: Entry<Payload>,
+  request: ReadRequest,
+): Promise<Comparison> {
+  const { key, how } = request;
   const { changes } = runtime.state;
   // Skip the comparison if the reload read a table, for example in a guard, before that table's latest write. The
   // reloaded value is then older than the cached entry.
   const isOutdated = ({ groupsReadAt }: LoadResult<Payload>): boolean =>
     [...(groupsReadAt ?? [])].some(([group, tick]) => groupChangedSince(changes, tick, [group]));
-  const comparison = await load().then(
+  const comparison = await performLoad(runtime, request, AbortSignal.timeout(runtime.config.fillTimeoutMs)).then(
     (fresh) => (isOutdated(fresh) ? inconclusive : compareResults(entry, fresh, how)),
     (error: unknown) => {
       if (error instanceof UnshareableResponse) destroyBody(error.result);
@@ -70,10 +69,10 @@ export async function compareWithLoad(runtime: CacheRuntime, { key, entry, how, 
  * Loads the value of a hit again, and reports a difference that no invalidation explains. It rejects only if
  * `onMismatch` throws.
  */
-export async function verify(runtime: CacheRuntime, hit: Hit): Promise<void> {
+export async function verify(runtime: CacheRuntime, entry: Entry<Payload>, request: ReadRequest): Promise<void> {
   const { config, state, counters, scheduler } = runtime;
-  const { key, entry } = hit;
-  const comparison = await compareWithLoad(runtime, hit);
+  const { key } = request;
+  const comparison = await compareWithLoad(runtime, entry, request);
   if (comparison.kind !== 'different') return;
   const { path } = comparison;
   const report = (): void => {
@@ -86,8 +85,7 @@ export async function verify(runtime: CacheRuntime, hit: Hit): Promise<void> {
     );
     config.onMismatch?.({ key: baseOf(key), path });
   };
-  const isAlone = [config.subscription, config.instances, config.database].every((source) => source === undefined);
-  if (isAlone && runtime.writesInFlight === 0) return report();
+  if (!runtime.mode.hasOtherWriters && runtime.writesInFlight === 0) return report();
   const reportLater = (): void => {
     try {
       report();

@@ -3,10 +3,11 @@ import type { HttpAdapterHost } from '@nestjs/core';
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import type { HttpResponse, HttpCall, HttpCaller } from '../calls/http-caller.js';
 import type { Scheduler } from '../calls/scheduler.js';
-import type { CoherenceRules } from '../core/coherence-rules.js';
+import { type CoherenceRules, coherenceRules } from '../core/coherence-rules.js';
 import { ownerRules, type OwnerRules } from '../core/owner-rules.js';
 import { InvalidationController } from '../invalidation/invalidation.controller.js';
 import { LeaseRenewer } from '../lease/lease-renewer.js';
+import { chooseMode } from '../module/choose-mode.js';
 import { CacheProblem } from '../problem/problem.js';
 import { CachePublisher } from '../publishing/cache-publisher.js';
 import { parsePublisherOptions } from '../publishing/parse-publisher-options.js';
@@ -16,6 +17,7 @@ import { SubscriberCalls } from '../publishing/subscriber-calls.js';
 import { SubscribersController } from '../publishing/subscribers.controller.js';
 import type { CoherentCacheOptions } from '../serving/cache-options.js';
 import { createRuntime } from '../serving/cache-runtime.js';
+import { createStore } from '../serving/cache-store.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { parseCacheOptions } from '../serving/parse-cache-options.js';
 
@@ -84,9 +86,8 @@ export function createSubscriberInMemory(
 ): { readonly cache: CoherentCache; readonly lease: LeaseRenewer } & Reachable {
   const addresses = { origin: { url: 'http://127.0.0.1:9', receiver: 'owner' }, callbackUrl: 'http://127.0.0.1:9' };
   const config = parseCacheOptions({ ...options, ...addresses, auth: 'none', metrics: false });
-  const runtime = createRuntime(config, ports.scheduler);
-  const state = { ...runtime.state, rules: { ...runtime.state.rules, ...ports.rules } };
-  const cache = new CoherentCache({ ...runtime, state });
+  const store = createStore(config, ports.scheduler, { ...coherenceRules, ...ports.rules });
+  const cache = new CoherentCache(createRuntime(store, chooseMode(store)));
   const endpoint: Endpoint = (call) => {
     const headers: Record<string, string> = {};
     const adapter = {

@@ -4,9 +4,12 @@ import { DiscoveryModule } from '@nestjs/core';
 import { systemScheduler, type Scheduler } from '../calls/scheduler.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { cacheServing } from '../module/cache-serving.js';
+import { chooseMode } from '../module/choose-mode.js';
 import type { CoherentCacheOptions } from '../serving/cache-options.js';
 import { createRuntime } from '../serving/cache-runtime.js';
+import { createStore } from '../serving/cache-store.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
+import { INSPECTED_APPLICATION, type InspectedApplication } from '../serving/inspected-application.js';
 import { parseCacheOptions } from '../serving/parse-cache-options.js';
 import { holdLease } from './hold-lease.js';
 
@@ -29,6 +32,10 @@ export interface TestingCacheOptions extends Partial<CoherentCacheOptions> {
  * {@link holdLease}.
  */
 export function createTestingCache(options: TestingCacheOptions = {}): CoherentCache {
+  return assembleCache(options);
+}
+
+function assembleCache(options: TestingCacheOptions, application?: InspectedApplication): CoherentCache {
   const { scheduler = systemScheduler, epoch = 1, leaseMs = Number.MAX_SAFE_INTEGER, isGlobal: _, ...given } = options;
   const config = parseCacheOptions({
     subscriberId: 'test',
@@ -38,7 +45,8 @@ export function createTestingCache(options: TestingCacheOptions = {}): CoherentC
     metrics: false,
     ...given,
   });
-  const cache = new CoherentCache(createRuntime(config, scheduler));
+  const store = createStore(config, scheduler);
+  const cache = new CoherentCache(createRuntime(store, chooseMode(store), application));
   holdLease(cache, { epoch, leaseMs });
   return cache;
 }
@@ -63,8 +71,15 @@ export class CoherentCacheTestingModule {
       module: CoherentCacheTestingModule,
       global: options.isGlobal ?? false,
       imports: [DiscoveryModule],
-      providers: [{ provide: CoherentCache, useFactory: () => createTestingCache(options) }, ...cacheServing],
-      exports: [CoherentCache, CacheInterceptor],
+      providers: [
+        {
+          provide: CoherentCache,
+          inject: [INSPECTED_APPLICATION],
+          useFactory: (application: InspectedApplication) => assembleCache(options, application),
+        },
+        ...cacheServing,
+      ],
+      exports: [CoherentCache, CacheInterceptor, INSPECTED_APPLICATION],
     };
   }
 }

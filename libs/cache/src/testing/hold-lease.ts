@@ -1,5 +1,5 @@
+import { leaseToItself } from '../modes/own-data.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
-import { leaseToItself } from '../serving/own-data.js';
 
 /**
  * Gives a cache a lease without contacting the service that owns the data, for tests of code that uses the cache. This

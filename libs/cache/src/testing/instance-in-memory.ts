@@ -2,7 +2,9 @@ import type { Scheduler } from '../calls/scheduler.js';
 import { CacheInstance } from '../instances/cache-instance.js';
 import type { InstanceGroup } from '../instances/instance-group.js';
 import { parseInstanceOptions, type InstanceOptions } from '../instances/instance-options.js';
+import { instancesMode } from '../modes/instances-mode.js';
 import { createRuntime } from '../serving/cache-runtime.js';
+import { createStore } from '../serving/cache-store.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { parseCacheOptions } from '../serving/parse-cache-options.js';
 
@@ -25,9 +27,9 @@ export function createInstanceInMemory(
   scheduler: Scheduler,
   options: InstanceOptions = {},
 ): InstanceInMemory {
-  const runtime = createRuntime(parseCacheOptions({ metrics: false }), scheduler);
-  const instance = new CacheInstance(runtime, group, parseInstanceOptions(options), scheduler);
-  runtime.instances = instance;
+  const store = createStore(parseCacheOptions({ metrics: false }), scheduler);
+  const instance = new CacheInstance(store, group, parseInstanceOptions(options), scheduler);
+  const runtime = createRuntime(store, { mode: instancesMode(instance), instances: instance });
   instance.start();
   const aliases = { answer: instance.handleCall.bind(instance), answerPeer: instance.handlePeerCall.bind(instance) };
   return { cache: new CoherentCache(runtime), instance: Object.assign(instance, aliases) };

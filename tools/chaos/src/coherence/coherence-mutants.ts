@@ -9,7 +9,9 @@ export const coherenceMutants = mutantsIn(
       name: 'apply-delete',
       description: 'A DELETE is acknowledged and not applied.',
       rule: 'A cache removes the entry before it acknowledges a DELETE.',
-      edits: [['cache/dist/invalidation/apply-invalidation.js', 'cache.invalidate(key, version);', "'unchanged';"]],
+      edits: [
+        ['cache/dist/invalidation/invalidation.controller.js', 'this.cache.invalidate(key, version);', "'unchanged';"],
+      ],
     },
     {
       name: 'lease',

@@ -67,7 +67,7 @@ export const instanceMutants = mutantsIn(
       where: 'interleaved',
       description: 'An invalidation removes the entry, but loads in flight still store their values.',
       rule: 'An invalidation voids the loads in flight, regardless of their versions.',
-      edits: [['drop-key.js', 'forget(runtime.state, key)', 'forget({ ...runtime.state, flights: new Map() }, key)']],
+      edits: [['drop-key.js', 'forget(store.state, key)', 'forget({ ...store.state, flights: new Map() }, key)']],
     },
     {
       name: 'keeps-entries',
@@ -80,7 +80,7 @@ export const instanceMutants = mutantsIn(
       name: 'writer-keeps-entry',
       description: 'An instance notifies the other instances but keeps its own entry.',
       rule: 'An instance removes its own entries before it notifies the other instances.',
-      edits: [['changes.js', "dropKey(this.runtime, key, 'manual');", ';']],
+      edits: [['changes.js', "dropKey(this.store, key, 'manual');", ';']],
     },
     {
       name: 'notes-nothing',
@@ -349,7 +349,7 @@ export const instanceMutants = mutantsIn(
       where: 'shared address',
       description: 'Any process at the address of a peer can respond for that peer.',
       rule: 'Only the process that owns a session responds for that session.',
-      edits: [['lease-holder.js', '!session.startsWith(this.runtime.instance)', 'false']],
+      edits: [['lease-holder.js', '!session.startsWith(this.store.instance)', 'false']],
     },
     {
       name: 'note-ends-before-peers',

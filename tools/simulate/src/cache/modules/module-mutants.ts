@@ -54,9 +54,9 @@ const wiring = mutantsIn(
       rule: 'A cache applies an invalidation before it acknowledges the invalidation.',
       edits: [
         [
-          'invalidation/apply-invalidation.js',
-          'const applied = cache.invalidate(key, version);',
-          "cache.runtime.scheduler.after(1, () => cache.invalidate(key, version)); const applied = 'raised';",
+          'invalidation/invalidation.controller.js',
+          'const applied = this.cache.invalidate(key, version);',
+          "this.cache.runtime.scheduler.after(1, () => this.cache.invalidate(key, version)); const applied = 'raised';",
         ],
       ],
     },

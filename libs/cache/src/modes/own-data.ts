@@ -1,7 +1,7 @@
 import { beginSession, takeGrant, applyLeaseResponse } from '../core/cache-session.js';
 import { formatSession } from '../core/session.js';
 import type { Version } from '../core/version.js';
-import type { CacheRuntime } from './cache-runtime.js';
+import type { CacheStore } from '../serving/cache-store.js';
 
 /**
  * The constant version of all data that the application owns itself. Versions are not needed to detect old values here,
@@ -14,7 +14,7 @@ export const ownVersion: Version = Object.freeze({ epoch: 1, sequence: 0 });
  * the lease never expires, because the process learns of every write and can always serve.
  */
 export function leaseToItself(
-  { state, scheduler, instance }: CacheRuntime,
+  { state, scheduler, instance }: CacheStore,
   { epoch = ownVersion.epoch, leaseMs = Number.MAX_SAFE_INTEGER } = {},
 ): void {
   const session = formatSession({ instance, ordinal: 1 });

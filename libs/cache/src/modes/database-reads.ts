@@ -1,0 +1,76 @@
+import type { CacheKey } from '../core/cache-key.js';
+import { type Entry, heldUnder } from '../core/cache-state.js';
+import { remove } from '../core/held-entries.js';
+import { nextTick } from '../core/recent-changes.js';
+import type { Reader } from '../serving/cache-mode.js';
+import type { CacheStore } from '../serving/cache-store.js';
+import { compareResults, compareWithError, inconclusive } from '../serving/difference.js';
+import type { FollowedDatabase } from '../serving/followed-database.js';
+import { type ReadRequest, type HitDecision, type Served, countHit } from '../serving/read-request.js';
+import type { Payload } from '../serving/response/payload.js';
+
+/** The steps that a followed database adds to a read: the poll, pausing, the periodic check and probation. */
+export class DatabaseReads {
+  /** The keys of paused collections for which a load is running that has not waited for a poll. */
+  private readonly unpolledLoads = new Set<CacheKey>();
+
+  constructor(
+    private readonly store: Pick<CacheStore, 'state' | 'counters'>,
+    private readonly database: FollowedDatabase,
+  ) {}
+
+  /**
+   * Serves the request once a poll of the database has invalidated the entries of all earlier commits. Misses wait for
+   * the poll too, because otherwise the next poll would report an earlier write and remove the new entry.
+   */
+  afterBarrier(given: ReadRequest, reader: Reader): Served | Promise<Served> {
+    const { database } = this;
+    const isRoute = given.how.request !== undefined;
+    // Caching may be paused because of a low hit rate. For a route, the interceptor has already checked that.
+    const isPaused = !isRoute && database.isPaused(given.key);
+    // A paused call saves the poll, unless its key is already loading. Concurrent calls need it to share a load safely.
+    const skipsPoll = isPaused && !this.unpolledLoads.has(given.key);
+    if (skipsPoll) this.unpolledLoads.add(given.key);
+    const barrier = !skipsPoll && (database.isInWrite || database.barrier(given.since, given.how.maxStalenessMs));
+    // For a route, the poll for database writes starts when the request arrives, so it has usually completed by now.
+    if (isRoute && barrier === true) return reader.respond(given);
+    return Promise.resolve(barrier).then(async (isConfirmed) => {
+      const tick = nextTick(this.store.state.changes);
+      const detail = isPaused ? 'paused' : isConfirmed ? undefined : 'database';
+      try {
+        const served = await reader.respond({ ...given, isUnconfirmed: !isConfirmed, detail });
+        if (!isRoute) database.readEntry(served.entry, tick);
+        return served;
+      } finally {
+        if (skipsPoll) this.unpolledLoads.delete(given.key);
+      }
+    });
+  }
+
+  checkHit(hit: HitDecision, request: ReadRequest, now: number, reader: Reader): Promise<Served> | undefined {
+    if (!this.database.isCheckDue(hit.entry, now)) return undefined;
+    if (this.database.isOnProbation(hit.entry)) return this.replaced(hit.entry, request, reader);
+    return hit.kind === 'hit' ? this.verified(countHit(this.store.counters, hit, now), request, reader) : undefined;
+  }
+
+  /** Compares a hit with a fresh load. After a mismatch, the request loads again. */
+  private async verified(served: Served, request: ReadRequest, reader: Reader): Promise<Served> {
+    const { key, since } = request;
+    const { entry } = served;
+    if (await this.database.check(key, entry, since, () => reader.compare(entry, request))) return served;
+    if (heldUnder(this.store.state, key) === entry) remove(this.store.state, key);
+    return reader.respond(request);
+  }
+
+  /** Serves a request during a probation. It is an ordinary miss, whose result is compared with the previous one. */
+  private async replaced(previous: Entry<Payload>, request: ReadRequest, reader: Reader): Promise<Served> {
+    const { key, how, since } = request;
+    remove(this.store.state, key);
+    const pending = Promise.resolve(reader.respond(request));
+    // A result that was not stored may have been read before a write that the previous one reflects.
+    const compare = ({ entry, as }: Served) =>
+      as.kind === 'forward' && as.verdict === 'stored' ? compareResults(previous, entry, how) : inconclusive;
+    await this.database.check(key, previous, since, () => pending.then(compare, compareWithError));
+    return pending;
+  }
+}

@@ -1,0 +1,38 @@
+import type { CacheMode } from '../serving/cache-mode.js';
+import { ownVersion } from './own-data.js';
+
+/** A single process that makes every write itself. Each other mode is defined by how it differs from this one. */
+export const localMode: CacheMode = {
+  learnsOfWritesLate: false,
+  beforeArrival: () => undefined,
+  read: (request, reader) => reader.respond(request),
+  confirm: () => true,
+  needsConfirmation: () => false,
+  isPaused: () => false,
+  isHeldOff: () => false,
+  isCheckDue: () => false,
+  checkHit: () => undefined,
+  hit: () => undefined,
+
+  isInWrite: () => false,
+  mayJoinLoads: () => true,
+  isExemptFromLimit: () => false,
+  routeName: () => undefined,
+  track: () => undefined,
+  versionOf: () => ownVersion,
+  comparable: () => undefined,
+
+  hasOtherWriters: false,
+  assertWritable: () => undefined,
+  async mutate(_keys, write, invalidateHere) {
+    try {
+      return await write();
+    } finally {
+      invalidateHere();
+    }
+  },
+  dropped: () => undefined,
+  acknowledged: () => undefined,
+
+  explain: (prospect) => prospect,
+};

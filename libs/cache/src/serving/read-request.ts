@@ -1,0 +1,60 @@
+import type { CacheKey } from '../core/cache-key.js';
+import type { Entry } from '../core/cache-state.js';
+import type { CacheCounters } from './cache-counters.js';
+import type { Loaded } from './loaded.js';
+import type { LookUp } from './look-up-terms.js';
+import type { Payload } from './response/payload.js';
+import type { ServedAs, ForwardDetail } from './served-as.js';
+
+/**
+ * The function that {@link CoherentCache.fetch} calls on a miss. Its signal is aborted after `fillTimeoutMs`.
+ *
+ * It resolves with `{ value }`, or with `{ absent: true }` if the resource does not exist. The result may also list the
+ * entry's `groups`. If another service owns the data, the result must include the `epoch` and `sequence` of the
+ * {@link Version} at which the value was read.
+ *
+ * @example
+ * ```ts
+ * const load: Load<Toy> = async (signal) => {
+ *   const toy = await toys.find('tux', signal);
+ *   return toy === undefined ? { absent: true } : { value: toy };
+ * };
+ * ```
+ */
+export type Load<T> = (signal: AbortSignal) => Promise<Loaded<T>>;
+
+/** The entry that a request receives, which may or may not have been stored, and how the request was served. */
+export interface Served {
+  readonly entry: Entry<Payload>;
+  readonly as: ServedAs;
+}
+
+export interface ReadRequest {
+  readonly key: CacheKey;
+  readonly load: Load<unknown>;
+  readonly how: LookUp;
+  readonly round: 1 | 2;
+  readonly since: number;
+  /** How many times this request has waited for a load whose result turned out to be too old for it. */
+  readonly staleJoins: number;
+  /** If the load is a retry, the invalidation groups that its previous attempt reported. */
+  readonly knownGroups?: readonly CacheKey[] | undefined;
+  /** True if the mode has not confirmed that the cache is up to date, so that the request must bypass it. */
+  readonly isUnconfirmed?: boolean;
+  /** The mode's reason why the result will not be stored. */
+  readonly detail?: ForwardDetail;
+  /** True if the request has waited for a load whose result could be neither stored nor shared. */
+  readonly isUncacheable?: boolean;
+}
+
+export interface HitDecision {
+  readonly kind: 'hit' | 'stale-hit';
+  readonly entry: Entry<Payload>;
+}
+
+/** Counts a hit, and returns what its request receives. */
+export function countHit(counters: CacheCounters, { kind, entry }: HitDecision, now: number): Served {
+  const negative = entry.kind === 'absence';
+  counters[kind === 'stale-hit' ? 'staleHits' : negative ? 'negativeHits' : 'hits'] += 1;
+  return { entry, as: { kind: 'hit', negative, ttlMs: entry.freshUntil - now } };
+}
