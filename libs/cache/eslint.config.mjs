@@ -8,7 +8,8 @@ export default [
     ['module', 'cache-manager', 'publishing', 'leader', 'postgres'], // what an application imports: to cache, or as the owner of the data
     ['fast-path'], // hits from ready bytes, in front of Nest
     ['interceptor', 'invalidation', 'lease', 'metrics'], // all other requests; the owner's DELETEs; heartbeats
-    ['modes', 'instances'], // the four ways to learn of writes; leases and changes among equal instances
+    ['instances'], // leases and changes among equal instances
+    ['modes'], // the four ways to learn of writes
     ['serving'], // `CoherentCache`: runs loads and holds what they bring
     ['serving/cache-runtime'], // a store with its mode
     ['serving/cache-options'],

@@ -2,7 +2,7 @@ import { HOST_METADATA, PATH_METADATA, VERSION_METADATA } from '@nestjs/common/c
 
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import { cacheKey, variantOf, type CacheKey } from '../core/cache-key.js';
-import type { CachedOptions } from './cached.decorator.js';
+import type { RouteOptions } from '../serving/look-up-terms.js';
 
 /** The second segment of the cache key for a path with only one segment: `/toys` has the key `toys/index`. */
 const indexName = 'index';
@@ -27,17 +27,17 @@ interface Handler {
   place?: DeclaredRoute | 'unusable';
 }
 
-const handlers = new WeakMap<CachedOptions, Handler>();
+const handlers = new WeakMap<RouteOptions, Handler>();
 
 /**
  * Records the handler of a `@Cached` route. The route's path is read later, because a `@Get` above `@Cached` has not
  * been applied yet.
  */
-export function rememberHandler(options: CachedOptions, handler: Omit<Handler, 'place'>): void {
+export function rememberHandler(options: RouteOptions, handler: Omit<Handler, 'place'>): void {
   handlers.set(options, handler);
 }
 
-export function handlerOf(options: CachedOptions): Omit<Handler, 'place'> | undefined {
+export function handlerOf(options: RouteOptions): Omit<Handler, 'place'> | undefined {
   return handlers.get(options);
 }
 
@@ -45,7 +45,7 @@ export function handlerOf(options: CachedOptions): Omit<Handler, 'place'> | unde
  * Whether the route's path can be used as its key. It cannot if it contains anything but literal segments and whole
  * parameters, if it starts with a parameter, or if the controller inherits the handler.
  */
-export function hasPathKey(options: CachedOptions, controller: object): boolean {
+export function hasPathKey(options: RouteOptions, controller: object): boolean {
   return handlers.get(options)?.controller === controller && placeOf(options) !== undefined;
 }
 
@@ -57,7 +57,7 @@ export function hasPathKey(options: CachedOptions, controller: object): boolean 
  * route share one with a service that caches a value under the same key, possibly while handling the same request.
  */
 export function pathKey(
-  options: CachedOptions,
+  options: RouteOptions,
   { params, headers, originalUrl, url }: Pick<IncomingRequest, 'params' | 'headers' | 'originalUrl' | 'url'>,
 ): CacheKey | undefined {
   const place = placeOf(options);
@@ -76,12 +76,12 @@ function textOf(part: Part, params: IncomingRequest['params']): string {
 }
 
 /** Returns the collection (the first key segment) of a route without the `key` option. */
-export function pathCollection(options: CachedOptions): string | undefined {
+export function pathCollection(options: RouteOptions): string | undefined {
   const parts = placeOf(options)?.parts;
   return parts && (parts[0] !== undefined && 'text' in parts[0] ? parts[0].text : indexName);
 }
 
-function placeOf(options: CachedOptions): DeclaredRoute | undefined {
+function placeOf(options: RouteOptions): DeclaredRoute | undefined {
   const found = handlers.get(options);
   if (found === undefined) return undefined;
   found.place ??= readPlace(found) ?? 'unusable';

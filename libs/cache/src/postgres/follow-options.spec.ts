@@ -31,7 +31,11 @@ describe('the options of followPostgres', () => {
     ],
     [
       'both the instances and the database option',
-      () => parseCacheOptions({ database: followPostgres(url, { tables: 'all' }), instances: { join: () => ({}) } }),
+      () =>
+        parseCacheOptions({
+          database: followPostgres(url, { tables: 'all' }),
+          instances: { join: () => ({}) as never },
+        }),
       /cannot be combined/,
     ],
   ])('are rejected when invalid, with an error that does not reveal the database password: %s', (_, use, message) => {

@@ -1,7 +1,19 @@
 import type { CachingBlocker } from '../catalog.js';
 import type { Statement } from '../sql/statement.js';
 import type { ServerIdentity } from './server-identity.js';
-import type { Transaction, Writes } from './transactions.js';
+
+/** Whether a transaction has written. `possible` means that it ran a function or statement with unknown effects. */
+export type Writes = 'none' | 'possible' | 'certain';
+
+export interface Transaction {
+  readonly startedAt: number;
+  /** The requests and cache loads that have run statements in this transaction. */
+  readonly scopes: Set<ReadScope>;
+  writes: Writes;
+  isReadOnly: boolean;
+  isCommitted: boolean;
+  hasDdl: boolean;
+}
 
 /**
  * An SQL statement or a `cache.wrap()` result that a cached value may have been built from. `startedAt` and `endedAt`

@@ -1,18 +1,5 @@
 import type { Statement } from '../sql/statement.js';
-import type { ReadScope } from './read-scope.js';
-
-/** Whether a transaction has written. `possible` means that it ran a function or statement with unknown effects. */
-export type Writes = 'none' | 'possible' | 'certain';
-
-export interface Transaction {
-  readonly startedAt: number;
-  /** The requests and cache loads that have run statements in this transaction. */
-  readonly scopes: Set<ReadScope>;
-  writes: Writes;
-  isReadOnly: boolean;
-  isCommitted: boolean;
-  hasDdl: boolean;
-}
+import type { ReadScope, Transaction } from './read-scope.js';
 
 interface Client {
   once(event: 'end', listener: () => void): unknown;

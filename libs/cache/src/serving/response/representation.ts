@@ -4,7 +4,6 @@ import { nameOf, variantIn, type CacheKey } from '../../core/cache-key.js';
 import type { Entry, EntryScope } from '../../core/cache-state.js';
 import { formatVersion, type Version } from '../../core/version.js';
 import type { CachedResponse } from './cached-response.js';
-import type { Payload } from './payload.js';
 import { BufferedStream } from './streamed-body.js';
 
 /** The serialized body and the headers of a cached response. */
@@ -47,14 +46,24 @@ const groupsInHeaderMax = 32;
 
 export const jsonContentType = 'application/json; charset=utf-8';
 
+/** The parts of a `Payload` that its representation is computed from and stored in. */
+interface Represented {
+  readonly held: unknown;
+  readonly response?: CachedResponse | undefined;
+  representation?: Representation;
+}
+
 /** Returns the serialized body and headers of a cache entry. They are computed on first use and then reused. */
-export function representationOf(key: CacheKey, entry: Entry<Payload> & { readonly kind: 'value' }): Representation {
+export function representationOf(
+  key: CacheKey,
+  entry: Entry<Represented> & { readonly kind: 'value' },
+): Representation {
   return (entry.value.representation ??= represent(key, entry));
 }
 
 function represent(
   key: CacheKey,
-  { value: payload, version, scope, groups }: Entry<Payload> & { readonly kind: 'value' },
+  { value: payload, version, scope, groups }: Entry<Represented> & { readonly kind: 'value' },
 ): Representation {
   const { held, response } = payload;
   const json = isSentAsJson(held) ? jsonOf(held) : undefined;
