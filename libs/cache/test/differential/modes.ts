@@ -1,8 +1,12 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 
 import type { DynamicModule, INestApplication } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { freePort, LeaderTestingModule } from '@quorumkit/leader/testing';
+import { LeaderModule } from '@quorumkit/leader';
+import { freePort } from '@quorumkit/leader/testing';
 import pg from 'pg';
 
 import {
@@ -51,11 +55,24 @@ function mutating(imports: DynamicModule[]): Source {
 export const modes: Readonly<Record<string, OpenSource>> = {
   default: async (options) => mutating([CoherentCacheModule.forRoot({ ...common, ...options })]),
 
-  acrossInstances: async (options) =>
-    mutating([
+  acrossInstances: async (options) => {
+    // The packed releases, on which these applications also run, do not contain `LeaderTestingModule`.
+    const dataDir = await mkdtemp(join(tmpdir(), 'cache-group-'));
+    const members = [{ id: 'shop', url: `http://127.0.0.1:${await freePort()}`, priority: 1 }];
+    const source = mutating([
       CoherentCacheModule.forRoot({ ...common, ...options, instances: acrossInstances() }),
-      LeaderTestingModule.forGroups(),
-    ]),
+      LeaderModule.forRoot({
+        isGlobal: true,
+        metrics: false,
+        nodeId: 'shop',
+        members,
+        dataDir,
+        auth: 'none',
+        serveFrom: 'bootstrap',
+      }),
+    ]);
+    return { ...source, close: () => rm(dataDir, { recursive: true }) };
+  },
 
   subscriber: async (options) => {
     const owner = await NestFactory.create(CachePublisherModule.forRoot({ auth: 'none', metrics: false }), {

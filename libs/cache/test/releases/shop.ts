@@ -1,0 +1,68 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { Controller, Get, Req, UseInterceptors, type INestApplication, type ModuleMetadata } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+
+import { Cached, CacheInterceptor, CoherentCache, CoherentCacheModule, type CachedOptions } from '../../src/index.js';
+import type { Session } from './session.js';
+
+export interface ShopRequest {
+  readonly headers: Readonly<Record<string, string | undefined>>;
+  user?: object;
+}
+
+export interface ShopOptions extends Pick<ModuleMetadata, 'imports' | 'providers'> {
+  readonly module?: Parameters<typeof CoherentCacheModule.forRoot>[0];
+  readonly cached?: CachedOptions;
+  /** The route's interceptors, outermost first. The default is the cache's interceptor. */
+  readonly interceptors?: Parameters<typeof UseInterceptors>;
+  /** The handler. The default returns the price and the user. */
+  read?(shop: Shop, request: ShopRequest): unknown;
+}
+
+export interface Shop {
+  readonly app: INestApplication;
+  readonly cache: CoherentCache;
+  price: number;
+}
+
+/** Starts an application that caches `GET /toys` and `GET /toys/:name`. `Authorization: tenant user` logs a user in. */
+export async function openShop(session: Session, options: ShopOptions = {}): Promise<Shop> {
+  const { imports = [], providers = [], interceptors = [CacheInterceptor] } = options;
+
+  @Controller('toys')
+  @UseInterceptors(...interceptors)
+  class Toys {
+    @Get() @Cached(options.cached) list(@Req() request: ShopRequest): Promise<unknown> {
+      return read(request);
+    }
+    @Get(':name') @Cached(options.cached) find(@Req() request: ShopRequest): Promise<unknown> {
+      return read(request);
+    }
+  }
+  const read = async (request: ShopRequest): Promise<unknown> =>
+    options.read ? options.read(shop, request) : { price: shop.price, user: request.user };
+
+  const cacheModule = CoherentCacheModule.forRoot({ isGlobal: true, ...options.module });
+  const root = { module: class Root {}, imports: [cacheModule, ...imports], providers, controllers: [Toys] };
+  const app = await NestFactory.create(root, { logger: false, abortOnError: false });
+  session.defer(() => app.close());
+  app.useGlobalGuards({
+    canActivate: (context) => {
+      const request = context.switchToHttp().getRequest<ShopRequest>();
+      const [tenantId, id] = request.headers['authorization']?.split(' ') ?? [];
+      if (id !== undefined) request.user = { tenantId, id, sub: id };
+      return true;
+    },
+  });
+  const shop: Shop = { app, cache: app.get(CoherentCache), price: 10 };
+  await app.listen(0, '127.0.0.1');
+  await connect(session, app);
+  return shop;
+}
+
+/** Connects the session as soon as the application caches. */
+export async function connect(session: Session, app: INestApplication): Promise<void> {
+  while (app.get(CoherentCache).stats().leaseInForce === false) await sleep(5);
+  session.connect(await app.getUrl());
+}
