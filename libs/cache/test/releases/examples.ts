@@ -13,6 +13,7 @@ import pg from 'pg';
 import { coherentCacheManagerOptions } from '../../src/cache-manager/index.js';
 import {
   cacheGroup,
+  CacheInterceptor,
   CacheInvalidationModule,
   CachePublisher,
   CachePublisherModule,
@@ -93,6 +94,18 @@ const bridged: ShopOptions = {
   ],
 };
 
+/** Reads and replaces a route's entry through cache-manager. */
+function sharingEntry(write: (manager: Cache, value: object) => Promise<unknown>): Script {
+  return async (session) => {
+    const shop = await openShop(session, { ...bridged, cached: { key: ({ name }) => `toys/${name}` } });
+    const manager = shop.app.get<Cache>(CACHE_MANAGER);
+    await session.browse('toys/tux');
+    session.observe('get', { value: await manager.get('toys/tux') });
+    await write(manager, { price: ++shop.price });
+    await session.browse('toys/tux');
+  };
+}
+
 /** To compare another application, add a script here. */
 export const examples: Readonly<Record<string, Script>> = {
   'quick start': programs('own-data'),
@@ -140,6 +153,22 @@ export const examples: Readonly<Record<string, Script>> = {
     session.observe('get', { value: await manager.get('makers/7') });
     await browseAround(session, () => (shop.price++, manager.del('toys/tux')));
   },
+
+  "set under a route's key": sharingEntry((manager, value) => manager.set('toys/tux', value)),
+  "mset under a route's key": sharingEntry((manager, value) => manager.mset([{ key: 'toys/tux', value }])),
+
+  'an inner interceptor that sets request.startTime': mutating({
+    interceptors: [
+      { intercept: (_, next) => next.handle() },
+      CacheInterceptor,
+      {
+        intercept: (context, next) => {
+          context.switchToHttp().getRequest().startTime = Date.now();
+          return next.handle();
+        },
+      },
+    ],
+  }),
 
   'invalidating over HTTP': async (session) => {
     const shop = await openShop(session);
