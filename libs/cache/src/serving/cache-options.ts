@@ -102,7 +102,8 @@ export interface KeepingOptions {
   readonly streamBytesMax?: number;
   /**
    * The maximum number of concurrent loads across all keys, from 1 to 100,000. A read that would exceed it fails with
-   * {@link CacheOverloadedError}, unless `followPostgres` has suspended caching for it. Default: 1,024.
+   * {@link CacheOverloadedError}, unless `followPostgres` has suspended caching for it. If you do not set this option,
+   * no read fails, and loads beyond 1,024 run uncached.
    */
   readonly fillsInFlightMax?: number;
   /**

@@ -32,6 +32,8 @@ export interface CacheSettings {
   readonly streamBytesMax: number;
   readonly floorsMax: number;
   readonly fillsInFlightMax: number;
+  /** Whether the application has set `fillsInFlightMax`. Otherwise, loads beyond it run uncached. */
+  readonly rejectsExcessLoads: boolean;
   readonly fillTimeoutMs: number;
   readonly leaseMarginMs: number;
   /** The header name in lower case, which is how Node.js exposes request headers. */

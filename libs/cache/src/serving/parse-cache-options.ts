@@ -78,6 +78,7 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
     streamBytesMax: integer('streamBytesMax', { min: 0, max: 1_073_741_824, fallback: 1_048_576 }),
     floorsMax: check.integer('floorsMax', subscriber?.floorsMax, { min: 1, max: 1_000_000, fallback: 1_024 }),
     fillsInFlightMax: integer('fillsInFlightMax', { min: 1, max: 100_000, fallback: 1_024 }),
+    rejectsExcessLoads: options.fillsInFlightMax !== undefined,
     fillTimeoutMs: integer('fillTimeoutMs', { min: 1, max: 600_000, fallback: database ? 60_000 : 5_000 }),
     leaseMarginMs: check.integer('leaseMarginMs', subscriber?.leaseMarginMs, { min: 0, max: 60_000, fallback: 50 }),
     minimumVersionHeader,
