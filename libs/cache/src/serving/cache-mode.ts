@@ -49,7 +49,7 @@ interface LoadRules {
   isInWrite(): boolean;
   /** Whether the calling code can safely wait for another caller's load. */
   mayJoinLoads(): boolean;
-  /** Whether a load beyond `fillsInFlightMax` runs uncached instead of failing. */
+  /** Whether a load beyond an explicit `fillsInFlightMax` runs uncached instead of failing. */
   isExemptFromLimit(route: RouteOptions | CacheKey): boolean;
   /** Returns the name under which `track` reports the loads of a route. */
   routeName(context: ExecutionContext): string | undefined;

@@ -178,7 +178,8 @@ export class ReadThrough implements Reader {
       case 'bypass':
         return this.bypassed(request, detail);
       case 'refuse':
-        if (mode.isExemptFromLimit(how.routeOptions ?? key)) return this.bypassed(request, undefined);
+        if (!config.rejectsExcessLoads || mode.isExemptFromLimit(how.routeOptions ?? key))
+          return this.bypassed(request, undefined);
         counters.refused += 1;
         return this.forwarded(
           Promise.reject(new CacheOverloadedError(key, config.fillsInFlightMax, state.fillsAbandoned)),
