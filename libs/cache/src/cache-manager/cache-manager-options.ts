@@ -5,8 +5,8 @@ import type { CoherentKeyvOptions } from './coherent-keyv-store.js';
 import { coherentKeyv } from './coherent-keyv.js';
 
 /**
- * Creates a Keyv instance that stores its values in the given cache. Values are not serialized, and keys get no prefix,
- * so they must have the form `collection/name`.
+ * Creates a Keyv instance that stores its values in the given cache. Values are not serialized, and keys get no prefix.
+ * With keyv 6, its reads and writes do not run Keyv's hooks.
  *
  * @param cache - The cache that stores the values.
  * @param options - With `scope: 'private'`, values count against `privateCapacity` instead of `capacity`.
@@ -20,10 +20,12 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  * Creates options for `CacheModule` from `@nestjs/cache-manager`, so that `CACHE_MANAGER` uses the same entries and
  * invalidations as the given cache. It needs cache-manager 6 or later, and keyv 5.2 or later.
  *
- * Keys must have the form `collection/name`, and `set` throws for any other key. `get` returns the value that a request
- * would be served, and the store's iterator lists those entries. `del` and `clear` also prevent loads in flight from
- * storing their results. Inside `mutate`, `get` always misses and `set` only removes the entry. A value that cannot be
- * copied is never stored.
+ * Any string is a key, but only keys of the form `collection/name` are shared with routes and `mutate`. `set` removes
+ * all variants of a route's response, and `get` finds that response as {@link CoherentCache.get} does.
+ *
+ * `get` returns the value that a request would be served, and the store's iterator lists those entries. `del` and
+ * `clear` also prevent loads in flight from storing their results. Inside `mutate`, `get` always misses and `set` only
+ * removes the entry. A value that cannot be copied is never stored.
  *
  * You cannot put another Keyv store, such as Redis, behind this cache. An entry is valid only while the process that
  * stored it keeps receiving invalidations.
@@ -36,7 +38,7 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  * `set` depends on the call that preceded it:
  *
  * - After a miss within `fillTimeoutMs`, or a hit of `wrap` with `refreshThreshold`, it counts as a load. Other
- *   instances keep their entries.
+ *   instances keep their entries, unless the miss was for a key under which this instance has a route's responses.
  * - After an older miss, it removes the key on all instances.
  * - Otherwise, it stores the value on this instance and removes the key on the others.
  *

@@ -52,7 +52,7 @@ describe("Nest's CACHE_MANAGER backed by a CoherentCache of another service's da
     return names;
   };
 
-  it('returns a cached value from get, and undefined for an uncached or invalid key', async () => {
+  it('returns a cached value from get, and undefined for an uncached key', async () => {
     await load('tux');
 
     expect(await manager.get('products/tux')).toEqual({ name: 'tux' });
@@ -104,7 +104,7 @@ describe("Nest's CACHE_MANAGER backed by a CoherentCache of another service's da
 
   it.each([
     { what: 'a value without a version', key: 'products/tux', problem: 'The value for products/tux has no version' },
-    { what: 'an invalid key', key: 'tux', problem: 'A cache key is collection/name' },
+    { what: 'no version under a key without a collection', key: 'tux', problem: 'tux has no version' },
   ])('rejects set() when it is given $what', async ({ key, problem }) => {
     await expect(manager.set(key, { name: 'tux' })).rejects.toThrow(problem);
 

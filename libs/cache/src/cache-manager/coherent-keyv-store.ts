@@ -1,16 +1,22 @@
 import { isCacheKey, isEntryKey, type CacheKey } from '../core/cache-key.js';
+import { heldUnder } from '../core/cache-state.js';
 import { forget, offer, serveHeld } from '../core/coherent-cache.js';
-import { UnusableCacheKeyError } from '../protocol/unusable-key-error.js';
+import { agreedKey } from '../serving/agreed-entry.js';
 import { UnversionedValueError } from '../serving/cache-errors.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
-import { currentLoad, currentWrite } from '../serving/call-context.js';
+import { currentLoad, currentWrite, isLoading } from '../serving/call-context.js';
 import { UncopyableError } from '../serving/response/copy.js';
 import { toResult } from '../serving/load-result.js';
 import { loadedFrom } from '../serving/loaded.js';
+import type { Payload } from '../serving/response/payload.js';
+import { entryKeyOf } from './entry-key.js';
 import { OwnDataLoads } from './own-data-loads.js';
 
+/** The application's key for each value whose key had to be encoded, which the iterator lists. */
+const originalKeys = new WeakMap<Payload, string>();
+
 /** The object in which Keyv wraps a stored value. `expires` is a wall-clock timestamp in ms. */
-interface KeyvEnvelope {
+export interface KeyvEnvelope {
   readonly value: unknown;
   readonly expires?: number;
 }
@@ -32,8 +38,8 @@ export interface CoherentKeyvOptions {
  *   eviction.
  * - `set` takes the application's own data as plain values, and another service's data as `versioned(…)` values. It
  *   silently skips a versioned value that is too old, because that is a race and not a programming error.
- * - `set` throws for input that could never be stored: an invalid key, or another service's value without a version,
- *   which might predate the last invalidation.
+ * - `set` removes the key's variants, so that a route with that key loads again.
+ * - `set` throws for another service's value without a version, which might predate the last invalidation.
  * - `set` skips a value of the application's own data if its key was invalidated since the `get` that preceded its
  *   load.
  * - Inside a write, `get` always misses. Inside a write, or for a value that cannot be copied, `set` only removes the
@@ -57,29 +63,32 @@ export class CoherentKeyvStore {
     this.loads = cache.runtime.config.subscription === undefined ? new OwnDataLoads(cache) : undefined;
   }
 
-  async get<Value>(key: string): Promise<Value | undefined> {
+  async get<Value>(name: string): Promise<Value | undefined> {
+    const key = entryKeyOf(name);
     const envelope = this.read(key);
-    if (envelope === undefined && isEntryKeyText(key)) this.loads?.missed(key);
+    if (envelope === undefined) this.loads?.missed(key);
     return envelope as Value | undefined;
   }
 
   async has(key: string): Promise<boolean> {
-    return this.read(key) !== undefined;
+    return this.read(entryKeyOf(key)) !== undefined;
   }
 
-  /**
-   * @throws UnusableCacheKeyError if the key is not a valid key of one entry.
-   * @throws UnversionedValueError if another service owns the data and the value has no version.
-   */
-  async set(key: string, envelope: KeyvEnvelope, ttlMs?: number): Promise<boolean> {
+  /** @throws UnversionedValueError if another service owns the data and the value has no version. */
+  async set(name: string, envelope: KeyvEnvelope, ttlMs?: number): Promise<boolean> {
     const { state, scheduler, counters, advice } = this.cache.runtime;
-    if (!isEntryKeyText(key)) throw new UnusableCacheKeyError(key, true);
-    if (this.isInWrite) return this.delete(key).then(() => false);
+    const key = entryKeyOf(name);
+    if (this.isInWrite) return this.remove([key]).then(() => false);
     try {
       const result = toResult(this.cache.runtime, key, loadedFrom(envelope.value), {
         keep: { ttlMs, scope: this.options.scope },
       });
-      const store = () => offer(state, key, result, scheduler.now()) === 'stored';
+      if (key !== name && result.kind === 'value') originalKeys.set(result.value, name);
+      const store = (): boolean => {
+        // A handler that stores under its own route's key is loading, and would otherwise never be cached.
+        if (!isLoading(this.cache.runtime, key)) forget(state, key, result.version);
+        return offer(state, key, result, scheduler.now()) === 'stored';
+      };
       return this.loads === undefined ? store() : await this.loads.set(key, result.groups ?? [], store);
     } catch (error) {
       if (error instanceof UnversionedValueError) counters.unversionedSetsRefused += 1;
@@ -94,11 +103,9 @@ export class CoherentKeyvStore {
     }
   }
 
-  async delete(key: string): Promise<boolean> {
-    if (isCacheKey(key)) this.loads?.removed(key);
-    const wasHeld = isCacheKey(key) && this.cache.invalidate(key) === 'dropped';
-    await this.cache.acknowledged();
-    return wasHeld;
+  async delete(name: string): Promise<boolean> {
+    const namesSeveral = isCacheKey(name) && !isEntryKey(name);
+    return this.remove(namesSeveral ? [entryKeyOf(name), name] : [entryKeyOf(name)]);
   }
 
   async clear(): Promise<void> {
@@ -108,9 +115,12 @@ export class CoherentKeyvStore {
 
   /** Yields the entries that `get` would return, starting with the least recently used. */
   async *entries(): AsyncGenerator<[CacheKey, KeyvEnvelope], void> {
+    const { runtime } = this.cache;
     for (const key of this.cache.stats().keys) {
+      const entry = heldUnder(runtime.state, key);
       const envelope = this.envelopeOf(key);
-      if (envelope !== undefined) yield [key, envelope];
+      if (envelope === undefined || entry?.kind !== 'value') continue;
+      yield [(originalKeys.get(entry.value) ?? key) as CacheKey, envelope];
     }
   }
 
@@ -123,10 +133,18 @@ export class CoherentKeyvStore {
     return currentWrite(this.cache.runtime) !== undefined;
   }
 
-  private read(key: string): KeyvEnvelope | undefined {
+  private async remove(keys: readonly CacheKey[]): Promise<boolean> {
+    for (const key of keys) this.loads?.removed(key);
+    const outcomes = keys.map((key) => this.cache.invalidate(key));
+    await this.cache.acknowledged();
+    return outcomes.includes('dropped');
+  }
+
+  private read(key: CacheKey): KeyvEnvelope | undefined {
     const { state, scheduler } = this.cache.runtime;
-    if (this.isInWrite || !isCacheKey(key) || serveHeld(state, key, scheduler.now()) === undefined) return undefined;
-    return this.envelopeOf(key);
+    const found = agreedKey(this.cache.runtime, key);
+    if (this.isInWrite || serveHeld(state, found, scheduler.now()) === undefined) return undefined;
+    return this.envelopeOf(found);
   }
 
   private envelopeOf(key: CacheKey): KeyvEnvelope | undefined {
@@ -137,8 +155,4 @@ export class CoherentKeyvStore {
     if (held !== 'value' || wouldServe !== 'hit' || (database?.tables.length ?? 0) > 0) return undefined;
     return { value: this.cache.get(key), expires: Date.now() + (freshForMs ?? 0) };
   }
-}
-
-function isEntryKeyText(key: string): key is CacheKey {
-  return isCacheKey(key) && isEntryKey(key);
 }

@@ -1,10 +1,12 @@
 import type { Keyv } from 'keyv';
 
-import { isCacheKey, type CacheKey } from '../core/cache-key.js';
+import { agreedKey } from '../serving/agreed-entry.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { versioned } from '../serving/loaded.js';
 import { type CoherentKeyvOptions, CoherentKeyvStore } from './coherent-keyv-store.js';
-import { checkKeyvVersion } from './keyv-version.js';
+import { entryKeyOf } from './entry-key.js';
+import { createKeyv6 } from './keyv-6.js';
+import { keyvVersionOf } from './keyv-version.js';
 import type { OwnDataLoads } from './own-data-loads.js';
 
 /** The `Keyv` class, whether it was imported statically or loaded on demand. */
@@ -15,9 +17,15 @@ export type KeyvClass = typeof Keyv;
  * input that could never be stored. By default, Keyv would swallow that error.
  */
 export function coherentKeyv(KeyvOfApplication: KeyvClass, cache: CoherentCache, options?: CoherentKeyvOptions): Keyv {
-  checkKeyvVersion(KeyvOfApplication);
+  const create = keyvVersionOf(KeyvOfApplication) === 5 ? createKeyv5 : createKeyv6;
   const store = new CoherentKeyvStore(cache, options);
-  const keyv = new KeyvOfApplication({
+  const keyv = create(KeyvOfApplication, store);
+  keyv.get = store.loads === undefined ? getVersionedForWrap(keyv, cache) : getBeforeRefresh(keyv, store.loads);
+  return keyv;
+}
+
+function createKeyv5(Keyv5: KeyvClass, store: CoherentKeyvStore): Keyv {
+  const keyv = new Keyv5({
     store,
     useKeyPrefix: false,
     serialize: undefined,
@@ -26,7 +34,6 @@ export function coherentKeyv(KeyvOfApplication: KeyvClass, cache: CoherentCache,
   });
   // Keyv creates an iterator only for stores whose dialect it knows, so the iterator is set up here.
   keyv.iterator = keyv.generateIterator(() => store.entries());
-  keyv.get = store.loads === undefined ? getVersionedForWrap(keyv, cache) : getBeforeRefresh(keyv, store.loads);
   return keyv;
 }
 
@@ -40,7 +47,7 @@ function getVersionedForWrap(keyv: Keyv, cache: CoherentCache): Keyv['get'] {
   return (async (key: string, options?: { readonly raw?: boolean }) => {
     const found = await get(key, options);
     if (options?.raw !== true || found === undefined) return found;
-    const { version, groups } = cache.explain(key as CacheKey);
+    const { version, groups } = cache.explain(agreedKey(cache.runtime, entryKeyOf(key)));
     if (version === undefined) return undefined;
     const { value } = found as { readonly value: unknown };
     return { ...(found as object), value: versioned(value, version, groups.length === 0 ? {} : { groups }) };
@@ -54,7 +61,7 @@ function getVersionedForWrap(keyv: Keyv, cache: CoherentCache): Keyv['get'] {
 function getBeforeRefresh(keyv: Keyv, loads: OwnDataLoads): Keyv['get'] {
   const get = keyv.get.bind(keyv) as (key: string, options?: { readonly raw?: boolean }) => Promise<object | undefined>;
   return ((key: string, options?: { readonly raw?: boolean }) =>
-    options?.raw === true && isCacheKey(key)
-      ? loads.watchRefresh(key, () => get(key, options))
+    options?.raw === true && !Array.isArray(key)
+      ? loads.watchRefresh(entryKeyOf(key), () => get(key, options))
       : get(key, options)) as Keyv['get'];
 }

@@ -1,51 +1,13 @@
-import { AsyncResource } from 'node:async_hooks';
-
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { createCache } from 'cache-manager';
 
-import { chooseMode } from '../module/choose-mode.js';
-import { createRuntime } from '../serving/cache-runtime.js';
-import { createStore } from '../serving/cache-store.js';
-import { CoherentCache } from '../serving/coherent-cache.service.js';
-import { parseCacheOptions } from '../serving/parse-cache-options.js';
+import { acrossTwo, inOneProcess, request, stopInstances } from '../../test/caches-in-memory.js';
 import { createGate } from '../testing/gate.js';
-import { createInstanceInMemory, type InstanceInMemory } from '../testing/instance-in-memory.js';
 import { ManualScheduler } from '../testing/manual-scheduler.js';
 import { coherentCacheManagerOptions } from './cache-manager-options.js';
 
 const key = 'toys/tux';
-const started: InstanceInMemory[] = [];
-afterEach(() => started.splice(0).forEach(({ instance }) => instance.stop()));
-
-/** Runs the function in an async context that has not read anything, like a new request. */
-const outside = new AsyncResource('request');
-const request = <T>(handle: () => Promise<T>): Promise<T> =>
-  outside.runInAsyncScope(() => Promise.resolve().then(handle));
-
-function inOneProcess(time: ManualScheduler) {
-  const cacheStore = createStore(parseCacheOptions({ metrics: false }), time);
-  const runtime = createRuntime(cacheStore, chooseMode(cacheStore));
-  const cache = new CoherentCache(runtime);
-  return { reader: cache, writer: cache };
-}
-
-function acrossTwo(time: ManualScheduler) {
-  const start = (isSelf: boolean): InstanceInMemory =>
-    createInstanceInMemory(
-      {
-        leader: () => ({ term: 1, isSelf }),
-        proveLeadership: async () => 1,
-        call: (term, call) => leader.instance.handleCall(term, call),
-        hangUp: () => undefined,
-      },
-      time,
-      { overlap: false },
-    );
-  const leader = start(true);
-  const follower = start(false);
-  started.push(leader, follower);
-  return { reader: follower.cache, writer: leader.cache };
-}
+afterEach(stopInstances);
 
 async function shop(caches: typeof inOneProcess) {
   const time = new ManualScheduler();

@@ -1,6 +1,7 @@
 import type { CacheKey } from '../core/cache-key.js';
 import { forget } from '../core/coherent-cache.js';
 import type { AwaitedSets } from '../serving/awaited-sets.js';
+import { isLoading } from '../serving/call-context.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { latestRead, rememberRead } from './reads-in-context.js';
 
@@ -85,11 +86,13 @@ export class OwnDataLoads {
     // The first `set` within `fillTimeoutMs` of a cache miss is a load, and does not affect the other instances. Any
     // other `set` may be a write, so it invalidates the key on all instances.
     const verdict = isSecond ? 'late' : sets.evaluate(key, groups, own?.read);
-    if (verdict === 'fresh') return store();
-    if (verdict === 'overtaken') return false;
+    // A `get` can miss although a route has variants under the key. Replacing those is a write too.
+    const replacesVariants = cache.runtime.state.heldVariants.has(key) && !isLoading(cache.runtime, key);
+    if (verdict === 'fresh' && !replacesVariants) return store();
+    if (verdict === 'overtaken' && !replacesVariants) return false;
     cache.invalidate(key);
     // Store the value before waiting for the other instances, so that a write that arrives during the wait removes it.
-    const isStored = verdict === 'unasked' && !instances.holdOffs.covers(key) && store();
+    const isStored = (verdict === 'unasked' || verdict === 'fresh') && !instances.holdOffs.covers(key) && store();
     await cache.acknowledged();
     return isStored;
   }

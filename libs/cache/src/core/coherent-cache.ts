@@ -248,13 +248,18 @@ export function invalidate<V>(cache: CoherentCacheState<V>, given: CacheKey, ver
 /**
  * Invalidates a key without a version. It removes the entries regardless of their versions, and prevents loads in
  * flight from storing their results. Returns true if an entry was removed.
+ *
+ * @param upTo - If it is given, entries of a newer version are kept.
  */
-export function forget<V>(cache: CoherentCacheState<V>, given: CacheKey): boolean {
+export function forget<V>(cache: CoherentCacheState<V>, given: CacheKey, upTo?: Version): boolean {
   const key = canonicalKey(given);
   const coverage = coverageOf(cache, key);
   noteChange(cache.changes, key);
   let held = false;
-  for (const covered of coverage.held) held = remove(cache, covered) || held;
+  for (const covered of coverage.held) {
+    const isNewer = upTo !== undefined && compareVersions(heldUnder(cache, covered)?.version ?? upTo, upTo) > 0;
+    if (!isNewer) held = remove(cache, covered) || held;
+  }
   for (const loading of coverage.loading) {
     const flight = cache.flights.get(loading);
     for (const overtaken of cache.overtakenRunning.get(loading) ?? []) overtaken.fate = 'void';

@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 // fake timers of a test.
 import { setTimeout } from 'node:timers';
 
-import { nameOf, type CacheKey } from '../core/cache-key.js';
+import { baseOf, nameOf, type CacheKey } from '../core/cache-key.js';
 import { compareVersions, newerOf, type Version } from '../core/version.js';
 
 /** Collects the invalidation tags (`groups`) and data versions that a value depends on while it is loaded. */
@@ -18,7 +18,12 @@ export class LoadScope {
   constructor(
     private readonly cache: object,
     private readonly minimum: Version | undefined,
+    private readonly key: CacheKey,
   ) {}
+
+  isFor(cache: object, key: CacheKey): boolean {
+    return cache === this.cache && baseOf(this.key) === key;
+  }
 
   /** Adds invalidation tags (`groups`) to the value being loaded. It also inherits those of entries that it reads. */
   add(groups: readonly CacheKey[]): void {
@@ -105,6 +110,13 @@ export function currentScope<S extends object>(test: (scope: object) => scope is
 
 export function currentLoad(): LoadScope | undefined {
   return currentScope((scope) => scope instanceof LoadScope);
+}
+
+/** Whether the calling code is part of a load of the key, or of one of its variants. */
+export function isLoading(cache: object, key: CacheKey): boolean {
+  return (
+    currentScope((scope): scope is LoadScope => scope instanceof LoadScope && scope.isFor(cache, key)) !== undefined
+  );
 }
 
 export function currentWrite(runtime: object): WriteScope | undefined {

@@ -7,6 +7,7 @@ import { forget, invalidate, type InvalidateOutcome } from '../core/coherent-cac
 import { leaseInForce, remainingMs, sessionOf } from '../core/lease.js';
 import type { Version } from '../core/version.js';
 import { UnusableCacheKeyError } from '../protocol/unusable-key-error.js';
+import { agreedKey } from './agreed-entry.js';
 import type { CacheExplanation, CacheStats } from './cache-report.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, currentWrite, runWrite } from './call-context.js';
@@ -70,7 +71,7 @@ export class CoherentCache {
    * @returns The value, or `undefined` if the load reported that there is none.
    * @throws {@link UnusableCacheKeyError} if the key is invalid.
    * @throws {@link FillTimeoutError} if the load takes longer than `fillTimeoutMs`.
-   * @throws {@link CacheOverloadedError} if `fillsInFlightMax` loads are already in flight. A call is exempt
+   * @throws {@link CacheOverloadedError} if `fillsInFlightMax` is set and has been reached. A call is exempt
    * while the cache cannot reach its database, or has suspended the caching of the key's collection.
    * @throws {@link UnversionedValueError} if another service owns the data and the result has no version.
    * @throws {@link UnusableGroupsError} if a group name is not a string.
@@ -193,6 +194,9 @@ export class CoherentCache {
    * Returns the cached value if a request for the key would be a hit now, and otherwise `undefined`. This method never
    * loads, and does not change the eviction order. Inside `mutate`, it always returns `undefined`.
    *
+   * It finds the response of a route that has the `key` option, if the variants for all request headers have the same
+   * value. It never returns a response that was cached for one user.
+   *
    * It never returns an entry that depends on a followed database, because it cannot wait for a poll. Use `wrap` for
    * such entries.
    */
@@ -200,9 +204,10 @@ export class CoherentCache {
     const { state, scheduler } = this.runtime;
     if (currentWrite(this.runtime) !== undefined) return undefined;
     const load = currentLoad();
-    if (forecast(state, key, scheduler.now(), load?.minimumFor(this.runtime, undefined)).wouldServe !== 'hit')
+    const found = agreedKey(this.runtime, key);
+    if (forecast(state, found, scheduler.now(), load?.minimumFor(this.runtime, undefined)).wouldServe !== 'hit')
       return undefined;
-    const entry = heldUnder(state, key);
+    const entry = heldUnder(state, found);
     if (entry === undefined || this.runtime.mode.needsConfirmation(entry)) return undefined;
     load?.read(this.runtime, entry);
     return valueOf<T>(entry);

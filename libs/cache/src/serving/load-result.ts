@@ -1,5 +1,6 @@
 import type { CacheKey } from '../core/cache-key.js';
 import type { LoadResult } from '../core/coherent-cache.js';
+import { noteIfPersonal } from './agreed-entry.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { groupKeys, groupsPerEntryMax } from './group-keys.js';
 import type { CachedResponse } from './response/cached-response.js';
@@ -26,7 +27,7 @@ export function toResult(
   { config, mode }: Pick<CacheRuntime, 'config' | 'mode'>,
   key: CacheKey,
   loaded: LoadedResponse,
-  how: Pick<LookUp, 'keep' | 'groups' | 'mayKeepJson'>,
+  how: Pick<LookUp, 'keep' | 'groups' | 'mayKeepJson' | 'routeOptions'>,
 ): LoadResult<Payload> {
   const version = mode.versionOf(key, loaded);
   if (typeof loaded !== 'object' || loaded === null || !('value' in loaded || loaded.absent === true))
@@ -45,6 +46,7 @@ export function toResult(
   // response on which the handler could set them again.
   const mayServeStale = response === undefined;
   const payload = new Payload(value, response, { mayBeJson: how.mayKeepJson === true });
+  noteIfPersonal(payload, how.routeOptions);
   return {
     kind: 'value',
     value: payload,

@@ -18,6 +18,7 @@ export interface DatabaseTerms {
 
 /** The `@Cached` options object of a route, which also identifies the route. */
 export interface RouteOptions {
+  readonly vary?: readonly string[] | undefined;
   readonly ignoreHeaders?: readonly string[] | undefined;
 }
 

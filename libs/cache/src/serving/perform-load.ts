@@ -32,7 +32,7 @@ export async function performLoad(
 ): Promise<PerformedLoad> {
   const { advice, state, mode } = runtime;
   const floor = state.rules.floorOf(state.floors, key, knownGroups ?? []);
-  const scope = new LoadScope(runtime, mode.comparable(newerOf(floor, how.minimum ?? beforeAnyVersion)));
+  const scope = new LoadScope(runtime, mode.comparable(newerOf(floor, how.minimum ?? beforeAnyVersion)), key);
   const run = (): Promise<Loaded<unknown>> => runLoad(scope, () => load(signal));
   const tracking = mode.track(key, how, run);
   const tracked = tracking && (await tracking);
