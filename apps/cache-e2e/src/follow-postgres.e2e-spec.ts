@@ -178,6 +178,16 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect([...read, (await get('price')).isHit]).toEqual([undefined, false, 'abc', false]);
   });
 
+  it("lets set() of the Keyv adapter remove a route's response, and store under any key", async () => {
+    const { cache, get, warm } = await bed.start();
+    const manager = createCoherentKeyv(cache);
+    await warm('price');
+
+    for (const key of ['price/index', 'codes:1']) await manager.set(key, 12);
+
+    expect([(await get('price')).isHit, await manager.get('codes:1')]).toEqual([false, 12]);
+  });
+
   it('lets concurrent requests share one poll of the table in which triggers log writes', async () => {
     const { cache, metrics } = await bed.start();
     const polls = async () =>

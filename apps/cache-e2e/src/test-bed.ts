@@ -177,7 +177,7 @@ export class TestBed {
     const database = followPostgres(url, { tables: 'all', install: true, ...follow });
     class AppModule {}
     Module({
-      imports: [CoherentCacheModule.forRoot({ metrics, database })],
+      imports: [CoherentCacheModule.forRoot({ metrics, database, fillsInFlightMax: 1_024 })],
       providers,
       controllers: [this.controllerOf({ price: 'select price from toys where id = 1', ...routes })],
     })(AppModule);

@@ -62,6 +62,8 @@ function cacheOptions(
     privateCapacity: 64,
     // Leave the host name out of the cache key: all host names serve the same products, so one entry is enough.
     perHost: false,
+    // An explicit limit rejects the excess, which protects the catalog.
+    fillsInFlightMax: 1_024,
     fillTimeoutMs,
     minimumVersionHeader: headerNames.minCatalogSeq,
     logDecisions: config.logLevel === 'debug',

@@ -105,7 +105,15 @@ describe('CacheInterceptor on Fastify', () => {
       gate: undefined,
     });
     scheduler = new ManualScheduler();
-    const imports = [CoherentCacheTestingModule.forRoot({ name: 'frontend', capacity: 7, scheduler, epoch: 3 })];
+    const imports = [
+      CoherentCacheTestingModule.forRoot({
+        name: 'frontend',
+        capacity: 7,
+        scheduler,
+        epoch: 3,
+        fillsInFlightMax: 1_024,
+      }),
+    ];
     app = await startFastify({ imports, controllers: [ProductsController] });
     cache = app.get(CoherentCache);
   });
