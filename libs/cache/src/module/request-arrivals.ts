@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events';
 import type { IncomingMessage } from 'node:http';
+import { Server } from 'node:net';
 
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
@@ -7,6 +8,7 @@ import { HttpAdapterHost } from '@nestjs/core';
 import type { FastifyLike } from '../fast-path/fastify-hit.js';
 import { RouteSurvey } from '../fast-path/route-survey.js';
 import type { CachedOptions } from '../interceptor/cached.decorator.js';
+import { followPortChanges } from '../interceptor/host-key.js';
 import { nodeRequestOf } from '../interceptor/node-request.js';
 import { credentialIn } from '../interceptor/request-key.js';
 import { arrivalOf, noteArrival } from '../serving/arrival.js';
@@ -44,6 +46,7 @@ export class RequestArrivals implements OnModuleInit {
     const { runtime } = this.cache;
     if (runtime.database !== undefined) this.predictRoute = routePredictor(this.survey.cachedRoutes());
     const server: unknown = this.adapterHost.httpAdapter?.getHttpServer();
+    if (server instanceof Server) followPortChanges(runtime, server);
     if (!(server instanceof EventEmitter)) return;
     server.prependListener('request', (request: object, response: object) => {
       noteArrival(runtime, request);
