@@ -27,6 +27,7 @@ const outcomeReasons = {
   paused: { outcome: 'bypass', because: 'The route had so few hits that caching it cost more than it saved.' },
   'no-lease': { outcome: 'bypass', because: 'The cache had no valid lease.' },
   method: { outcome: 'bypass', because: 'Only GET and HEAD are served from the cache.' },
+  'request-body': { outcome: 'bypass', because: 'The request had a body.' },
   authorization: {
     outcome: 'bypass',
     because: 'The request carried Authorization and the route is neither public nor private.',
@@ -62,7 +63,7 @@ export interface PastOutcome {
    * - `hit`: `fresh`, `absent`, `stale`, `stale-on-error`.
    * - `miss`: `not-held`, `outlived`, `below-minimum`, `joined`, `overtaken`, `changing`.
    * - `bypass`: `write`, `database`, `uncacheable`, `paused`, `no-lease`, `method`, `authorization`, `cookie`,
-   *   `authenticated`, `for-one`, `user`.
+   *   `authenticated`, `for-one`, `user`, `request-body`.
    * - `error`: `overloaded`, `failed`.
    */
   readonly reason: OutcomeReason;
