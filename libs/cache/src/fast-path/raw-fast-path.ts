@@ -4,6 +4,7 @@ import type { INestApplicationContext } from '@nestjs/common';
 
 import { variantOf, type CacheKey } from '../core/cache-key.js';
 import { keyForHost } from '../interceptor/host-key.js';
+import { hasBody } from '../interceptor/node-request.js';
 import { credentialIn } from '../interceptor/request-key.js';
 import { headerKeyOf } from '../interceptor/route-headers.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
@@ -69,7 +70,7 @@ export function createRawFastPath(
   return (request, response) => {
     const { method, url, headers } = request;
     if (method !== 'GET' || url === undefined || !url.startsWith(prefix)) return false;
-    if (credentialIn(headers, route) !== undefined) return false;
+    if (credentialIn(headers, route) !== undefined || hasBody(request)) return false;
     const name = nameIn(url, prefix.length);
     const base = name === undefined ? undefined : keyOf(name);
     if (base === undefined) return false;

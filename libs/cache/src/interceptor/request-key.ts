@@ -5,23 +5,28 @@ import type { CacheRuntime } from '../serving/cache-runtime.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { withoutHeaders } from './header-key.js';
 import { keyForHost } from './host-key.js';
+import { hasBody } from './node-request.js';
 import { handlerOf, pathKey } from './path-key.js';
+import { keyForLanguage } from './request-language.js';
 import { headerKeyOf } from './route-headers.js';
 
 /**
  * Why a request bypasses the cache:
  *
  * - `method`: it is neither GET nor HEAD.
+ * - `request-body`: it has a body, which is not part of any key.
  * - `authorization`, `cookie`, `authenticated`: it identifies a user, and the route is neither public nor private.
  * - `user`: the route is private, and the user could not be identified.
  * - `name`: the route has no valid key for the request.
  * - `paused`: the route follows a database, and has had too few hits.
  */
-export type BypassReason = 'method' | 'authorization' | 'cookie' | 'authenticated' | 'user' | 'name' | 'paused';
+export type BypassReason =
+  'method' | 'request-body' | 'authorization' | 'cookie' | 'authenticated' | 'user' | 'name' | 'paused';
 
 /** A description of each reason to bypass the cache, for the messages of the `logDecisions` option. */
 export const bypassReasons = {
   method: 'only GET and HEAD are served from the cache.',
+  'request-body': 'the request has a body.',
   authorization: 'the request carries Authorization and the route is neither public nor private.',
   cookie: 'the request carries Cookie and the route is neither public nor private, and does not vary by Cookie.',
   authenticated: 'the request has a user and the route is neither public nor private.',
@@ -68,6 +73,7 @@ export function routeNameOf(options: CachedOptions): string {
 /** Finds the request's key for the fast path, which leaves every bypass to the interceptor. */
 export function findKey(runtime: CacheRuntime, options: CachedOptions, request: IncomingRequest): RequestKey {
   if (request.method !== 'GET' && request.method !== 'HEAD') return { kind: 'bypass', because: 'method' };
+  if (hasBody(request)) return { kind: 'bypass', because: 'request-body' };
   const isPrivate = options.scope === 'private';
   const credential = isPrivate ? undefined : credentialIn(request.headers, options);
   if (credential !== undefined) return { kind: 'bypass', because: credential };
@@ -81,7 +87,8 @@ export function findKey(runtime: CacheRuntime, options: CachedOptions, request: 
   if (isPrivate) runtime.advice.privateRequest(options, user);
   if (isPrivate && user === undefined) return { kind: 'bypass', because: 'user' };
   const own = user === undefined ? shared : variantOf(shared, `user=${JSON.stringify(user)}`);
-  const key = keyForHost(runtime, own, request.headers);
+  const translated = keyForLanguage(own, request);
+  const key = translated === undefined ? undefined : keyForHost(runtime, translated, request.headers);
   return key === undefined ? { kind: 'bypass', because: 'name' } : { kind: 'key', key, headers };
 }
 
