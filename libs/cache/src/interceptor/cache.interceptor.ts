@@ -6,12 +6,13 @@ import {
   type ExecutionContext,
   type NestInterceptor,
 } from '@nestjs/common';
-import { HttpAdapterHost, Reflector } from '@nestjs/core';
-import { from, of, type Observable } from 'rxjs';
+import { ApplicationConfig, HttpAdapterHost, Reflector } from '@nestjs/core';
+import { from, mergeMap, of, type Observable } from 'rxjs';
 
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { INSPECTED_APPLICATION, type InspectedApplication } from '../serving/inspected-application.js';
 import { cachedMetadata, type CachedOptions } from './cached.decorator.js';
+import { LanguageResolver } from './request-language.js';
 import { RouteRequest } from './route-request.js';
 
 /**
@@ -52,12 +53,14 @@ import { RouteRequest } from './route-request.js';
  * - The status 206, 304 or 5xx, or a 4xx status other than 404 and 410.
  * - Values that the handler left for a template or other code that receives the result after this interceptor. The cache
  *   inspects the request, `res.locals`, the string keys of nestjs-cls, the store of an `AsyncLocalStorage` that is a
- *   provider, and the properties of request-scoped providers that an interceptor injects.
+ *   provider, and the properties of request-scoped providers that an interceptor injects. See `ignoreLocals`.
  * - Headers that were sent before the handler returned, by the handler itself or after a timeout.
  * - An empty body, if the method is HEAD.
  *
  * Such a response goes only to the request that produced it. Requests that were waiting for the same load each run the
  * handler themselves.
+ *
+ * A request with a body bypasses the cache. Each language that nestjs-i18n resolves has its own entries.
  *
  * The `Cache-Control` header of a request is ignored, because a reload would return nothing newer than the entry. If
  * another service owns the data, a client can require a newer version with the `Min-Version` header.
@@ -79,6 +82,8 @@ export class CacheInterceptor implements NestInterceptor {
 
   /** Differs from the cache's own only if a test has replaced the module's cache with one that it created itself. */
   @Optional() @Inject(INSPECTED_APPLICATION) private readonly inspectedApplication?: InspectedApplication;
+  @Optional() @Inject(ApplicationConfig) private readonly nestApplicationConfig?: ApplicationConfig;
+  private earlyLanguageResolver: LanguageResolver | undefined;
 
   /** @internal */
   constructor(
@@ -92,6 +97,16 @@ export class CacheInterceptor implements NestInterceptor {
     if (options === undefined || context.getType() !== 'http') return next.handle();
     if (this.onlyRoutes?.has(options) === false) return next.handle();
     if (this.cache.runtime.routesOfOtherCaches.get(options)?.includes(context.getClass())) return next.handle();
+    const language = (this.earlyLanguageResolver ??= new LanguageResolver(
+      this.nestApplicationConfig?.getGlobalInterceptors() ?? [],
+    ));
+    if (!language.isPending(context)) return this.serveCachedRoute(context, next, options);
+    return from(language.resolve(context, next)).pipe(
+      mergeMap((handler) => this.serveCachedRoute(context, handler, options)),
+    );
+  }
+
+  private serveCachedRoute(context: ExecutionContext, next: CallHandler, options: CachedOptions): Observable<unknown> {
     const { runtime } = this.cache;
     const application = this.inspectedApplication ?? runtime;
     const request = new RouteRequest(runtime, application, this.adapterHost.httpAdapter, { context, next, options });
