@@ -3,6 +3,7 @@ import { types } from 'node:util';
 import type { InspectedApplication } from '../serving/inspected-application.js';
 import { jsonOf, type Exposure } from '../serving/response/representation.js';
 import { nodeRequestOf } from './node-request.js';
+import { languageContext } from './request-language.js';
 
 type Properties = Readonly<Record<PropertyKey, unknown>>;
 
@@ -35,12 +36,15 @@ export class RequestState {
     return this.deferredCookies().some((each) => !this.cookies.has(each));
   }
 
-  /** Returns the name of a value that has changed since the snapshot, such as `request.total`. */
-  changedLocal(): string | undefined {
+  /** Returns the names of the values that have changed since the snapshot, such as `request.total`. */
+  changedLocals(ignored: readonly string[]): readonly string[] {
     const before = this.locals;
-    if (before === undefined) return undefined;
+    if (before === undefined) return [];
     const now = this.currentLocals();
-    return [...now.keys(), ...before.keys()].find((name) => !Object.is(before.get(name), now.get(name)));
+    const harmless = [languageContext, ...ignored];
+    return [...new Set([...now.keys(), ...before.keys()])]
+      .filter((name) => !Object.is(before.get(name), now.get(name)))
+      .filter((name) => !harmless.some((each) => name === each || name.startsWith(`${each}.`)));
   }
 
   /** Session middleware and `@fastify/cookie` write `Set-Cookie` only when the response is sent. */

@@ -51,11 +51,16 @@ export class CacheAdvice {
     );
   }
 
-  changedLocal(route: string, local: string): void {
+  changedLocals(route: string, locals: readonly string[]): void {
+    const names = locals
+      .slice(0, 10)
+      .map((name) => JSON.stringify(name.slice(0, 100)))
+      .join(', ');
     this.once(
       `local ${route}`,
-      `A response of ${route} was not cached, because ${JSON.stringify(local.slice(0, 100))} changed while the handler ran. ` +
-        'A hit would not repeat that change for a template or an outer interceptor. Put the value in the result, or set it in a middleware or a guard',
+      `A response of ${route} was not cached, because ${names} changed while the handler ran. ` +
+        'A hit would not repeat that change for a template or an outer interceptor. Put the value in the result, or set it in a middleware or a guard. ' +
+        `If no response depends on it, set ignoreLocals: [${names}] in the options of CoherentCacheModule`,
     );
   }
 

@@ -29,6 +29,8 @@ export interface KeepingOptions {
   /**
    * Whether each value of the `Host` and `X-Forwarded-Host` headers has its own entries. An invalidation removes the
    * entries of all hosts. Set it to false if no response depends on the host. Default: true.
+   *
+   * A server that listens again on another port, as it does under supertest, keeps the entries of its loopback hosts.
    */
   readonly perHost?: boolean;
   /**
@@ -43,6 +45,12 @@ export interface KeepingOptions {
    * when that response ends, so requests until then may share the response. The route's `vary` option has no such delay.
    */
   readonly ignoreHeaders?: readonly string[] | undefined;
+  /**
+   * Values that a handler or an inner interceptor sets and that no response depends on, such as `'request.startTime'`
+   * or `'res.locals.timer'`. They do not prevent caching, and are not set on a hit. Use the names from the cache's
+   * warning. A name also covers the value's properties. Default: none.
+   */
+  readonly ignoreLocals?: readonly string[] | undefined;
   /**
    * The fraction of hits, from 0 to 1, that the cache loads again and compares with the cached value. Use it to find
    * writes that fail to invalidate a key. Default: 0.

@@ -22,6 +22,7 @@ export interface CacheSettings {
   readonly perHost: boolean;
   /** In lower case. It includes those of `followPostgres`, and `minimumVersionHeader`. */
   readonly ignoreHeaders: readonly string[];
+  readonly ignoreLocals: readonly string[];
   readonly verify: number;
   readonly onMismatch: ((mismatch: CacheMismatch) => void) | undefined;
   readonly eviction: EvictionPolicy;

@@ -62,6 +62,7 @@ export function parseCacheOptions(options: CoherentCacheOptions | OwnDataCacheOp
     maxBytes: integer('maxBytes', { min: 0, max: 2 ** 40, fallback: 64 * 2 ** 20 }),
     perHost,
     ignoreHeaders: Object.freeze(ignoreHeaders.map((header) => header.toLowerCase())),
+    ignoreLocals: check.names('ignoreLocals', options.ignoreLocals) ?? Object.freeze([]),
     verify,
     onMismatch,
     eviction:
