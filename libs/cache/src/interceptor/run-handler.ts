@@ -109,14 +109,14 @@ function reasonNotToShare(
 }
 
 function reasonInState(
-  { advice }: CacheRuntime,
+  { advice, config }: CacheRuntime,
   state: RequestState,
   options: CachedOptions,
 ): UnshareableReason | undefined {
   if (state.hasNewCookie()) return 'set-cookie';
-  const local = state.changedLocal();
-  if (local === undefined) return undefined;
-  advice.changedLocal(routeNameOf(options), local);
+  const locals = state.changedLocals(config.ignoreLocals);
+  if (locals.length === 0) return undefined;
+  advice.changedLocals(routeNameOf(options), locals);
   return 'locals';
 }
 
