@@ -202,8 +202,9 @@ export class HostedGroup {
   private async assemble(user: ReplicaUser, earlierFailure?: Error): Promise<AssembledGroup> {
     const reluctance = this.declared.options.lead === false ? 'configured' : user.reluctance;
     const onFatal = (error: Error): void => {
-      if (this.traits.server === undefined || this.declared.onlyJobs === undefined) return user.onFatal(error);
-      if (error instanceof LostWritesError)
+      const survivesLoss = error instanceof LostWritesError && this.declared.onlyJobs !== undefined;
+      if (!survivesLoss && !isServerOptional(this.declared)) return user.onFatal(error);
+      if (survivesLoss)
         user.observer.problem?.(
           'this member restarts within the process, and may repeat a job or a fencing token',
           error,
