@@ -314,10 +314,8 @@ describe("the fast path, which serves cache hits from a Fastify hook without run
     );
   });
 
-  it('makes startup fail if @RouteConfig has overwritten the route configuration that @Cached set', async () => {
-    await expect(start([ReplacedController])).rejects.toThrow(
-      /ReplacedController\.product .* @RouteConfig, put that below @Cached/,
-    );
+  it('accepts a route that requires it and has @RouteConfig above @Cached', async () => {
+    await expect(start([ReplacedController])).resolves.toBeDefined();
   });
 
   it('makes startup fail if it would skip a request-scoped global guard or interceptor', async () => {

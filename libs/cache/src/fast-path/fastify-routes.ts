@@ -58,8 +58,7 @@ export class FastifyRoutes {
   /** Returns the Fastify hooks and serializers that would not run if `hook` sent a cached response itself. */
   stepsAfter(options: CachedOptions, stage: EarlyStage, hook: FastifyHook): readonly SkippedStep[] {
     const routes = this.seen.get(options);
-    if (routes === undefined)
-      return [unknown('the route is not marked as cached in Fastify; if it has @RouteConfig, put that below @Cached')];
+    if (routes === undefined) return [unknown('the route is not marked as cached in Fastify')];
     return routes.flatMap(({ instance, route }) => {
       const hooks = symbolOf(instance, 'fastify.hooks');
       if (!areHooks(hooks) || !hooks[stage].includes(hook))

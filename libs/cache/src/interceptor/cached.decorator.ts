@@ -1,5 +1,3 @@
-import { SetMetadata } from '@nestjs/common';
-
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import { OptionChecks } from '../calls/option-checks.js';
 import { CacheOptionsError } from '../calls/options-error.js';
@@ -139,9 +137,6 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    * a second time if the entry was removed while the guard was running, or if the guard changed a header in the key.
    * A guard that sets the content type, an `ETag` or a serializer runs twice for the first hit, and the interceptor
    * serves the route from then on.
-   *
-   * Write `@RouteConfig` below `@Cached`. If it is above, it replaces the route configuration by which the hook
-   * recognizes a cached route.
    */
   readonly fastPath?: boolean;
 }
@@ -158,7 +153,8 @@ type CachedHandler = (...parameters: never[]) => unknown;
 
 /**
  * Caches the responses of a GET route. {@link CacheInterceptor} must be bound to the route, to its controller or
- * globally, unless the cache follows a database.
+ * globally, unless the cache follows a database. Its position among the method's decorators does not matter. A
+ * decorator that wraps the method is part of the handler, so it does not run on a hit.
  *
  * If the application owns the data, the handler may return any value. If another service owns it, the handler must
  * return the result of {@link versioned} or {@link absent}, and any other result fails the request.
@@ -189,20 +185,32 @@ export function Cached<R extends object = CachedRequest>(options: CachedOptions<
   ): void => {
     const name = `${target.constructor.name}.${String(propertyKey)}`;
     const frozen = checked(options as unknown as CachedOptions, `@Cached of ${name}`);
-    SetMetadata(cachedMetadata, frozen)(target, propertyKey, descriptor);
     if (descriptor.value === undefined) return;
     descriptor.value = unwrappingHandler(descriptor.value, frozen);
     // The property is redefined here for callers that apply the decorator manually and then ignore the descriptor.
     Reflect.defineProperty(target, propertyKey, descriptor);
-    rememberHandler(frozen, { name, controller: target.constructor, handler: descriptor.value });
-    if (frozen.fastPath === false) return;
-    const config: unknown = Reflect.getMetadata(fastifyRouteConfig, descriptor.value);
-    SetMetadata(fastifyRouteConfig, { ...(config as object | undefined), [cachedRouteConfigKey]: frozen })(
-      target,
-      propertyKey,
-      descriptor,
-    );
+    // A later decorator may replace the function, so the options are recorded for the property.
+    Reflect.defineMetadata(cachedMetadata, frozen, target, propertyKey);
+    markHandler(target, propertyKey);
+    rememberHandler(frozen, {
+      name,
+      controller: target.constructor,
+      get handler(): object {
+        return Reflect.get(target, propertyKey) as object;
+      },
+    });
   };
+}
+
+/** If the method has `@Cached`, attaches the options to its current function, where Nest looks for metadata. */
+export function markHandler(prototype: object, propertyKey: string | symbol): void {
+  const options = Reflect.getOwnMetadata(cachedMetadata, prototype, propertyKey) as CachedOptions | undefined;
+  if (options === undefined) return;
+  const handler = Reflect.get(prototype, propertyKey) as object;
+  Reflect.defineMetadata(cachedMetadata, options, handler);
+  if (options.fastPath === false) return;
+  const config = Reflect.getMetadata(fastifyRouteConfig, handler) as object | undefined;
+  Reflect.defineMetadata(fastifyRouteConfig, { ...config, [cachedRouteConfigKey]: options }, handler);
 }
 
 const dayMs = 86_400_000;

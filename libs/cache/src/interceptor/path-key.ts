@@ -23,6 +23,7 @@ interface Handler {
   /** The name of the route, as `Controller.method`. */
   readonly name: string;
   readonly controller: object;
+  /** The method's current function, which includes the wrappers of decorators above `@Cached`. */
   readonly handler: object;
   place?: DeclaredRoute | 'unusable';
 }

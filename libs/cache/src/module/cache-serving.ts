@@ -7,6 +7,7 @@ import { ResponseExposure } from '../fast-path/response-exposure.js';
 import { RouteSurvey } from '../fast-path/route-survey.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { INSPECTED_APPLICATION, type InspectedApplication } from '../serving/inspected-application.js';
+import { HandlerMarking } from './handler-marking.js';
 import { RequestArrivals } from './request-arrivals.js';
 import { RequestContexts } from './request-contexts.js';
 import { RouteAdvice } from './route-advice.js';
@@ -18,6 +19,7 @@ import { RouteCheck } from './route-check.js';
  */
 export const cacheServing: readonly Provider[] = [
   CacheInterceptor,
+  HandlerMarking,
   RouteSurvey,
   RouteCheck,
   RouteAdvice,
