@@ -45,6 +45,11 @@ export interface CachedRoute {
   readonly caches: readonly CoherentCache[];
 }
 
+/** A method of a controller, with or without `@Cached`. */
+export interface ControllerMethod extends Pick<CachedRoute, 'name' | 'methodName' | 'host' | 'controller' | 'handler'> {
+  readonly options: CachedOptions | undefined;
+}
+
 /**
  * A step that a fast path would skip: something that runs before the handler, other than the cache and pipes, or
  * something that shapes the response.
@@ -71,39 +76,46 @@ export class RouteSurvey {
   ) {}
 
   cachedRoutes(): readonly CachedRoute[] {
-    return this.discovery.getControllers().flatMap((wrapper) => {
-      const { metatype, host } = wrapper;
-      const instance: unknown = wrapper.instance;
-      if (instance === null || typeof instance !== 'object' || metatype === null) return [];
-      const prototype = Object.getPrototypeOf(instance) as Record<string, unknown>;
-      return this.scanner.getAllMethodNames(prototype).flatMap((methodName) => {
-        const handler = prototype[methodName];
-        if (typeof handler !== 'function') return [];
-        const options = Reflect.getMetadata(cachedMetadata, handler) as CachedOptions | undefined;
+    const { application, modules } = this;
+    return this.discovery.getControllers().flatMap((wrapper) =>
+      this.methodsOf(wrapper).flatMap((method) => {
+        const { host, controller, handler, options } = method;
         if (options === undefined) return [];
         return {
-          name: `${metatype.name}.${methodName}`,
-          methodName,
-          paths: servedPaths(this.application, {
-            controller: metatype,
+          ...method,
+          options,
+          paths: servedPaths(application, {
+            controller,
             handler,
             module: host?.metatype,
-            applicationId: this.modules.applicationId,
+            applicationId: modules.applicationId,
           }),
-          host,
-          controller: metatype,
-          handler,
-          options,
           declared: declaredResponse(handler),
           guards:
-            this.missingInternal === undefined
-              ? guardsOf(wrapper, { controller: metatype, handler, application: this.application })
-              : undefined,
-          caches: this.interceptorsOf({ host, controller: metatype, handler, options }).flatMap((step) =>
-            cachesUsedBy(step, wrapper),
-          ),
+            this.missingInternal === undefined ? guardsOf(wrapper, { controller, handler, application }) : undefined,
+          caches: this.interceptorsOf(method).flatMap((step) => cachesUsedBy(step, wrapper)),
         };
-      });
+      }),
+    );
+  }
+
+  /** Returns every method of a controller with its interceptors, or nothing if Nest does not expose them. */
+  bindings(): readonly (readonly [method: ControllerMethod, interceptors: readonly unknown[]])[] {
+    if (this.missingInternal !== undefined) return [];
+    const methods = this.discovery.getControllers().flatMap((wrapper) => this.methodsOf(wrapper));
+    return methods.map((method) => [method, this.interceptorsOf(method)]);
+  }
+
+  private methodsOf(wrapper: ControllerWrapper): readonly ControllerMethod[] {
+    const { metatype, host } = wrapper;
+    const instance: unknown = wrapper.instance;
+    if (instance === null || typeof instance !== 'object' || metatype === null) return [];
+    const prototype = Object.getPrototypeOf(instance) as Record<string, unknown>;
+    return this.scanner.getAllMethodNames(prototype).flatMap((methodName) => {
+      const handler = prototype[methodName];
+      if (typeof handler !== 'function') return [];
+      const options = Reflect.getMetadata(cachedMetadata, handler) as CachedOptions | undefined;
+      return { name: `${metatype.name}.${methodName}`, methodName, host, controller: metatype, handler, options };
     });
   }
 
@@ -137,12 +149,7 @@ export class RouteSurvey {
     return missing;
   }
 
-  private interceptorsOf({
-    host,
-    controller,
-    handler,
-    options,
-  }: Pick<CachedRoute, 'host' | 'controller' | 'handler' | 'options'>): readonly unknown[] {
+  private interceptorsOf({ host, controller, handler, options }: ControllerMethod): readonly unknown[] {
     if (this.missingInternal !== undefined) return [];
     const automatic = cacheInterceptorOf(host?.injectables.get(AutomaticInterceptor));
     return [
@@ -152,7 +159,7 @@ export class RouteSurvey {
       ...bound<NestInterceptor>(INTERCEPTORS_METADATA, handler),
     ].flatMap((step): unknown[] => {
       if (step !== AutomaticInterceptor) return [step];
-      return automatic?.onlyRoutes?.has(options) === true ? [automatic] : [];
+      return options !== undefined && automatic?.onlyRoutes?.has(options) === true ? [automatic] : [];
     });
   }
 
@@ -207,7 +214,7 @@ function steps(
  * Returns whether the step is `CacheInterceptor` or a subclass. It may be bound as a class, as an instance, or in
  * Nest's wrapper for a provider (`APP_INTERCEPTOR`).
  */
-function isCache(step: unknown): boolean {
+export function isCache(step: unknown): boolean {
   if (typeof step === 'function') return step === CacheInterceptor || step.prototype instanceof CacheInterceptor;
   return cacheInterceptorOf(step) !== undefined;
 }
