@@ -1,13 +1,14 @@
 import { Injectable, Logger, RequestMethod, type OnModuleInit } from '@nestjs/common';
 import { METHOD_METADATA } from '@nestjs/common/constants.js';
-import { DiscoveryService, MetadataScanner } from '@nestjs/core';
+import { DiscoveryService, HttpAdapterHost, MetadataScanner } from '@nestjs/core';
 
-import { wholeCollection } from '../core/cache-key.js';
+import { isGroup, wholeCollection } from '../core/cache-key.js';
 import { inspectProvider } from '../fast-path/inspect-provider.js';
 import { RouteSurvey } from '../fast-path/route-survey.js';
 import { cachedMetadata } from '../interceptor/cached.decorator.js';
 import { pathCollection } from '../interceptor/path-key.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
+import { bindingAdvice } from './binding-advice.js';
 
 const cacheableMethods: readonly RequestMethod[] = [RequestMethod.GET, RequestMethod.HEAD, RequestMethod.ALL];
 
@@ -19,6 +20,7 @@ export class RouteAdvice implements OnModuleInit {
     private readonly survey: RouteSurvey,
     private readonly discovery: DiscoveryService,
     private readonly scanner: MetadataScanner,
+    private readonly adapterHost: HttpAdapterHost,
   ) {}
 
   onModuleInit(): void {
@@ -37,6 +39,10 @@ export class RouteAdvice implements OnModuleInit {
       if (route.options.scope === 'private') advice.routesAwaitingUser.set(route.options, route.name);
       const collection = route.options.key === undefined ? pathCollection(route.options) : undefined;
       if (collection === undefined) advice.unknownRoutes.add(route.options);
+      else if (isGroup(wholeCollection(collection)))
+        new Logger('CoherentCache').warn(
+          `${route.name} is not cached, because its key would be in the collection "groups", which is reserved for cacheGroup. Give @Cached a key in another collection, such as "user-groups", and pass that key to mutate`,
+        );
       else advice.cached(wholeCollection(collection));
       routesCachedInnermost.add(route.options);
     }
@@ -51,6 +57,16 @@ export class RouteAdvice implements OnModuleInit {
       new Logger('CoherentCache').warn(
         `@Cached on ${name} has no effect, because it caches only HTTP routes. In a service or a resolver, use CoherentCache.wrap`,
       );
+    // A script serves no routes, and lacks the interceptors that are bound when the HTTP application starts.
+    if (this.adapterHost.httpAdapter) this.warnOfBindings();
+  }
+
+  private warnOfBindings(): void {
+    for (const [route, interceptors] of this.survey.bindings()) {
+      const method = Reflect.getMetadata(METHOD_METADATA, route.handler) as RequestMethod;
+      const warning = cacheableMethods.includes(method) ? bindingAdvice(route, interceptors) : undefined;
+      if (warning !== undefined) new Logger('CoherentCache').warn(warning);
+    }
   }
 
   private methodsWithoutRoute(): ReadonlySet<string> {
