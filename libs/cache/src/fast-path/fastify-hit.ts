@@ -44,6 +44,7 @@ export function sendHit(
 ): void {
   const given = reply.getHeaders();
   const written = writeHit(runtime, reply.raw, hit, {
+    options,
     moreHeaders: moreHeaders(given, options, declared),
     status: declared.status,
     contentType: declared.contentType,

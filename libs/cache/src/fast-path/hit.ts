@@ -10,6 +10,7 @@ import { parseMinimumVersion } from '../interceptor/minimum-version.js';
 import { nodeRequestOf } from '../interceptor/node-request.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import type { CachedResponse } from '../serving/response/cached-response.js';
+import { hasLifetime } from '../serving/response/client-lifetime.js';
 import { mergedVary } from '../serving/response/merged-vary.js';
 import type { Payload } from '../serving/response/payload.js';
 import { isConditional, jsonContentType, matchesEtag, representationOf } from '../serving/response/representation.js';
@@ -34,6 +35,8 @@ export interface Hit {
 
 /** The status and headers that the route and earlier hooks add to a cached entry. */
 export interface RouteResponse {
+  /** The route's `@Cached` options. */
+  readonly options?: object | undefined;
   /** Additional headers, by their lower-case names, without those that the cache sets (`headersOfHits`). */
   readonly moreHeaders?: Readonly<OutgoingHttpHeaders>;
   /** The status code. The default is 200. */
@@ -50,7 +53,6 @@ export interface RouteResponse {
  */
 export const headersOfHits: ReadonlySet<string> = new Set([
   'etag',
-  'age',
   'cache-control',
   'cache-status',
   'cache-groups',
@@ -101,16 +103,13 @@ export function writeHit(runtime: CacheRuntime, response: RawResponse, hit: Hit,
   const cached = entry.value.response;
   const ownCacheControl = cached?.headers.has('cache-control') === true ? representation.cacheControl : undefined;
   const status = cacheStatus(runtime.config.name, { kind: 'hit', negative: false, ttlMs: entry.freshUntil - now });
-  const age = String(Math.max(0, Math.floor((now - entry.readAt) / 1000)));
+  const cacheControl = ownCacheControl ?? route.cacheControl ?? representation.cacheControl;
   // Node.js also accepts a flat list, but middleware that wraps `writeHead`, such as morgan, may misread one.
-  const headers: OutgoingHttpHeaders = {
-    etag,
-    age,
-    'cache-control': ownCacheControl ?? route.cacheControl ?? representation.cacheControl,
-    'cache-status': status,
-  };
+  const headers: OutgoingHttpHeaders = { etag, 'cache-control': cacheControl, 'cache-status': status };
   for (const name in route.moreHeaders) headers[name] = route.moreHeaders[name];
   if (cached !== undefined) addCachedHeaders(headers, cached);
+  if (!hasLifetime(route.options, cacheControl))
+    headers.age = String(Math.max(0, Math.floor((now - entry.readAt) / 1000)));
   if (representation.groups !== undefined && runtime.config.groupsHeader)
     headers['cache-groups'] = representation.groups;
   const code = cached?.status ?? route.status ?? 200;

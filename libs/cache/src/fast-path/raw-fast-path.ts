@@ -64,8 +64,9 @@ export function createRawFastPath(
   const routes = route.before === 'unchecked' ? [] : unguardedRoutes(route.before, prefix);
   const { runtime } = cache;
   if (runtime.mode.learnsOfWritesLate) return () => false;
+  const only = routes.length === 1 ? routes[0] : undefined;
   // The route's `vary` must reach the client, which only the framework ensures, so such a route's entries are not found.
-  const options = routes.length === 1 ? routes[0]?.options : undefined;
+  const options = only?.options;
   const headerKey = headerKeyOf(runtime, options !== undefined && options.vary === undefined ? options : {});
   return (request, response) => {
     const { method, url, headers } = request;
@@ -78,7 +79,7 @@ export function createRawFastPath(
     const key = keyForHost(runtime, variant === undefined ? base : variantOf(base, variant), headers);
     const hit = key === undefined ? undefined : findHit(runtime, request, key);
     if (hit === undefined) return false;
-    const written = writeHit(runtime, response, hit, {});
+    const written = writeHit(runtime, response, hit, { options, cacheControl: only?.declared.cacheControl() });
     answered?.(request, response, written);
     return true;
   };

@@ -6,6 +6,7 @@ import type { CacheStore } from '../serving/cache-store.js';
 import type { InspectedApplication } from '../serving/inspected-application.js';
 import type { Served } from '../serving/read-through.js';
 import type { HeaderValue } from '../serving/response/cached-response.js';
+import { hasLifetime } from '../serving/response/client-lifetime.js';
 import { mergedVary } from '../serving/response/merged-vary.js';
 import type { Payload } from '../serving/response/payload.js';
 import {
@@ -41,24 +42,27 @@ export class HttpResponse {
   /**
    * Sets `Cache-Control` and `Vary`, which every response of the route needs, including bypasses and errors. Without
    * them, a downstream cache might store a response and serve it to clients that need a different variant.
+   *
+   * @returns The value of `Cache-Control`.
    */
-  setRouteHeaders(): void {
+  setRouteHeaders(): string {
     const own = this.header('cache-control');
     const cacheControl = cacheControlFor(this.exchange.options.scope ?? 'shared', own);
     if (cacheControl !== own) this.setHeader('cache-control', cacheControl);
     const { vary } = this.exchange.options;
-    if (vary === undefined || vary.length === 0) return;
+    if (vary === undefined || vary.length === 0) return cacheControl;
     const others = this.header('vary');
     this.setHeader('vary', others === undefined ? vary.join(', ') : mergedVary(others, vary.join(', ')));
+    return cacheControl;
   }
 
   /** Sets the headers for an entry, which may be a "not found" result. */
   describe({ entry, as }: Served): void {
     const { config, scheduler } = this.store;
-    this.setRouteHeaders();
+    const cacheControl = this.setRouteHeaders();
     this.setHeader('cache-status', cacheStatus(config.name, as));
     // Only a response from a stored entry carries `Age` (RFC 9111 §4 and §5.1).
-    if (as.kind !== 'forward')
+    if (as.kind !== 'forward' && !hasLifetime(this.exchange.options, cacheControl))
       this.setHeader('age', String(Math.max(0, Math.floor((scheduler.now() - entry.readAt) / 1000))));
   }
 

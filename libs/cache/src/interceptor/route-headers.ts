@@ -3,6 +3,7 @@ import { finished, Stream, type Writable } from 'node:stream';
 import type { CacheKey } from '../core/cache-key.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import type { CachedResponse } from '../serving/response/cached-response.js';
+import { learnLifetime } from '../serving/response/client-lifetime.js';
 import { namesIn } from '../serving/response/merged-vary.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { declaredHeaders } from './declared-headers.js';
@@ -17,7 +18,7 @@ const namedByMiddleware: readonly string[] = ['accept-encoding', 'origin'];
 
 interface AnyResponse {
   readonly raw?: unknown;
-  getHeader?(name: string): unknown;
+  getHeaders?(): Readonly<Record<string, unknown>>;
 }
 
 const headerKeys = new WeakMap<CacheRuntime, Map<CachedOptions, HeaderKey>>();
@@ -62,12 +63,14 @@ export function learnVary(runtime: CacheRuntime, { key, options, response, varyB
     headerKey.varyBy(names.filter((name) => isOfApplication(runtime, name)));
   const isEncoded = set?.headers.get('content-encoding') !== undefined;
   learn([...withoutMiddleware(before), ...byHandler, ...(isEncoded ? ['accept-encoding'] : [])]);
-  // An outer interceptor or a hook can still add to `Vary` after the cache has stored the result.
+  // An outer interceptor or a hook can still add to `Vary`, or set a lifetime, after the cache has stored the result.
   const { raw = response } = Object(response) as AnyResponse;
   if (raw instanceof Stream)
-    finished(raw as Writable, () =>
-      learn(withoutMiddleware(namesIn(String((response as AnyResponse).getHeader?.('vary') ?? '')))),
-    );
+    finished(raw as Writable, () => {
+      const headers = (response as AnyResponse).getHeaders?.() ?? {};
+      learn(withoutMiddleware(namesIn(String(headers['vary'] ?? ''))));
+      learnLifetime(options, headers);
+    });
   return headerKey.isCurrent(key) && !headerKey.variesByAnything;
 }
 

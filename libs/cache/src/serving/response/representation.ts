@@ -149,7 +149,8 @@ function structuredString(text: string): string {
   return `"${text.replace(/["\\]/g, '\\$&')}"`;
 }
 
-const entityTag = /(?:W\/)?("[\x21\x23-\x7e\x80-\xff]*")/g;
+/** Also matches a tag without quotes, which some applications send and Express accepts. */
+const entityTag = /(?:W\/)?("[\x21\x23-\x7e\x80-\xff]*"|[^\s,]+)/g;
 
 /** RFC 9110 §13.2.1: preconditions are ignored unless the response would be a 2xx. */
 export function isConditional(status: number): boolean {
@@ -163,6 +164,7 @@ export function isConditional(status: number): boolean {
 export function matchesEtag(ifNoneMatch: string | undefined, etag: string | undefined): boolean {
   if (ifNoneMatch === undefined || etag === undefined) return false;
   if (ifNoneMatch === etag || ifNoneMatch.trim() === '*') return true;
-  for (const [, opaque] of ifNoneMatch.matchAll(entityTag)) if (opaque === etag) return true;
+  const own = etag.startsWith('W/') ? etag.slice(2) : etag;
+  for (const [, opaque] of ifNoneMatch.matchAll(entityTag)) if (opaque === own) return true;
   return false;
 }

@@ -1,0 +1,133 @@
+import 'reflect-metadata';
+
+import { createServer, type RequestListener } from 'node:http';
+
+import { describe, expect, it } from '@jest/globals';
+import {
+  Controller,
+  Get,
+  Header,
+  Res,
+  UseInterceptors,
+  type INestApplication,
+  type NestInterceptor,
+} from '@nestjs/common';
+import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { tap } from 'rxjs';
+
+import { adapters, routeApplication } from '../../test/route-application.js';
+import { createRawFastPath } from '../fast-path/raw-fast-path.js';
+import { CacheInterceptor } from './cache.interceptor.js';
+import { Cached } from './cached.decorator.js';
+
+interface Reply {
+  header(name: string, value: string): Reply;
+}
+
+const lateMaxAge: NestInterceptor = {
+  intercept: (context, next) =>
+    next
+      .handle()
+      .pipe(tap(() => void context.switchToHttp().getResponse<Reply>().header('Cache-Control', 'max-age=2'))),
+};
+
+@Controller()
+class Outer {
+  @Get('late') @UseInterceptors(lateMaxAge, CacheInterceptor) @Cached() late() {
+    return [];
+  }
+}
+
+@Controller()
+@UseInterceptors(CacheInterceptor)
+class Routes {
+  @Get('plain') @Cached() plain() {
+    return [];
+  }
+  @Get('declared') @Header('Cache-Control', 'public, max-age=2') @Cached() declared() {
+    return [];
+  }
+  @Get('cdn') @Header('CDN-Cache-Control', 'max-age=2') @Cached() cdn() {
+    return [];
+  }
+  @Get('proxied') @Cached() proxied(@Res({ passthrough: true }) reply: Reply) {
+    reply.header('Cache-Control', 's-maxage=900').header('Age', '700');
+    return [];
+  }
+  @Get('weak') @Cached() weak(@Res({ passthrough: true }) reply: Reply) {
+    reply.header('ETag', 'W/"v1"');
+    return [];
+  }
+  @Get('unquoted') @Cached() unquoted(@Res({ passthrough: true }) reply: Reply) {
+    reply.header('ETag', 'v1');
+    return [];
+  }
+}
+
+describe.each(adapters)("the application's own caching headers on %s", (_, adapter) => {
+  const start = routeApplication(adapter);
+
+  it.each([
+    ['/plain', expect.stringMatching(/^\d+$/)],
+    ['/declared', undefined],
+    ['/late', undefined],
+    ['/cdn', undefined],
+    ['/proxied', '700'],
+  ])('adds Age to a hit only if that shortens no lifetime: %s', async (path, age) => {
+    const { get } = await start({ controllers: [Routes, Outer] });
+    await get(path);
+
+    const { headers } = await get(path);
+
+    expect([headers['cache-status'], headers.age]).toEqual([expect.stringContaining('hit'), age]);
+  });
+
+  it.each([
+    ['/weak', '"v0", W/"v1"', 304],
+    ['/weak', '"v1"', 304],
+    ['/weak', 'W/"v0", W/"v11"', 200],
+    ['/unquoted', 'v0,v1', 304],
+  ])('responds to %s with If-None-Match: %s with %d', async (path, tags, status) => {
+    const { get } = await start({ controllers: [Routes] });
+
+    const miss = await get(path, { 'if-none-match': tags });
+    const hit = await get(path, { 'if-none-match': tags });
+
+    expect([miss.status, hit.status]).toEqual([status, status]);
+  });
+});
+
+describe('the raw fast path', () => {
+  let serve: ReturnType<typeof createRawFastPath>;
+  const start = routeApplication(
+    () =>
+      new FastifyAdapter({
+        serverFactory: (next: RequestListener) =>
+          createServer((request, response) => serve(request, response) || next(request, response)),
+      }),
+  );
+
+  it('sends the max-age that the route declares, without Age', async () => {
+    @Controller('toys')
+    @UseInterceptors(CacheInterceptor)
+    class Toys {
+      @Get(':name') @Header('Cache-Control', 'max-age=2') @Cached({ key: ({ name }) => `toys/${name}` }) find() {
+        return [];
+      }
+    }
+    let before!: INestApplication;
+    let hits = 0;
+    const { get, cache } = await start({ controllers: [Toys] }, (app) => (before = app));
+    serve = createRawFastPath(cache, {
+      before,
+      prefix: '/toys/',
+      key: (name) => `toys/${name}`,
+      answered: () => void hits++,
+    });
+    await get('/toys/tux');
+
+    const { headers } = await get('/toys/tux');
+
+    expect([hits, headers['cache-control'], headers.age]).toEqual([1, 'max-age=2', undefined]);
+  });
+});
