@@ -95,6 +95,19 @@ const corrections: readonly Correction[] = [
     explains: (it) =>
       it.where['surrounding'] === 'middleware that sets the content type' && restores(it, ['content-type']),
   },
+  {
+    releases: ['0.4.0'],
+    wrongResult: "cache-manager's set left a route stale, and its get did not find the route's entry.",
+    // The comparison with 0.3.0 checks the current values.
+    explains: ({ where, property }) =>
+      String(where['example']).endsWith("set under a route's key") && ['value', 'body'].includes(property),
+  },
+  {
+    releases: ['0.4.0'],
+    wrongResult: 'A harmless value on the request prevented every hit, and no option could allow it.',
+    explains: ({ where, property }) =>
+      String(where['example']).endsWith('request.startTime') && ['hasHits', 'cache-control'].includes(property),
+  },
 ];
 
 function correctionOf(difference: Difference): Correction | undefined {

@@ -158,6 +158,7 @@ export const examples: Readonly<Record<string, Script>> = {
   "mset under a route's key": sharingEntry((manager, value) => manager.mset([{ key: 'toys/tux', value }])),
 
   'an inner interceptor that sets request.startTime': mutating({
+    module: { ignoreLocals: ['request.startTime'] },
     interceptors: [
       { intercept: (_, next) => next.handle() },
       CacheInterceptor,
