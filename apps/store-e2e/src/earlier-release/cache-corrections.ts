@@ -5,6 +5,8 @@ interface Correction {
   readonly releases: readonly string[];
   /** What these releases did wrong. A difference that corrects nothing is a regression, and does not belong here. */
   readonly wrongResult: string;
+  /** Set if only the additional seeds of the nightly test generate such an application. */
+  readonly isNightlyOnly?: true;
   explains(difference: Difference): boolean;
 }
 
@@ -96,6 +98,16 @@ const corrections: readonly Correction[] = [
       it.where['surrounding'] === 'middleware that sets the content type' && restores(it, ['content-type']),
   },
   {
+    releases: ['0.3.0'],
+    wrongResult: 'When an outer interceptor retried, an absent() result was sent as a body with status 200.',
+    isNightlyOnly: true,
+    explains: (it) =>
+      it.where['handler'] === 'absent' &&
+      it.where['binding'] === 'outer retry' &&
+      it.before['status'] === 200 &&
+      restores(it, ['status', ...content]),
+  },
+  {
     releases: ['0.4.0'],
     wrongResult: "cache-manager's set left a route stale, and its get did not find the route's entry.",
     // The comparison with 0.3.0 checks the current values.
@@ -127,9 +139,11 @@ export function regressions(differences: readonly Difference[]): string[] {
 
 /** Describes the corrections that explain no difference from one of their releases. */
 export function absentCorrections(differences: readonly Difference[]): string[] {
-  return corrections.flatMap((correction) =>
-    correction.releases
-      .filter((release) => !differences.some((each) => each.release === release && correctionOf(each) === correction))
-      .map((release) => `${release}: ${correction.wrongResult}`),
-  );
+  return corrections
+    .filter(({ isNightlyOnly }) => !isNightlyOnly)
+    .flatMap((correction) =>
+      correction.releases
+        .filter((release) => !differences.some((each) => each.release === release && correctionOf(each) === correction))
+        .map((release) => `${release}: ${correction.wrongResult}`),
+    );
 }
