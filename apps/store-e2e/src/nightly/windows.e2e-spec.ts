@@ -25,7 +25,7 @@ const services = ['catalog', 'order-1', 'order-2', 'order-3', 'frontend'];
 
   async function succeeds(commandLine: string): Promise<string> {
     const result = await wine.type(commandLine).ended;
-    expect(result).toMatchObject({ code: 0 });
+    if (result.code !== 0) throw new Error(`${commandLine} exited with ${result.code}:\n${result.output}`);
     return result.output;
   }
 

@@ -1,4 +1,5 @@
 import {
+  type BigIntStats,
   createReadStream,
   existsSync,
   fstatSync,
@@ -63,8 +64,8 @@ export async function writeThrough(path: string, chunks: Chunks, mode?: number):
   const descriptor = file?.fd ?? 1;
   try {
     for await (const chunk of chunks) await writeAll(descriptor, chunk);
-    const target = fstatSync(descriptor);
-    if (target.isFile() || target.isBlockDevice()) await promisify(fsync)(descriptor);
+    const target = statOf(descriptor);
+    if (target?.isFile() || target?.isBlockDevice()) await promisify(fsync)(descriptor);
   } finally {
     await file?.close();
   }
@@ -85,6 +86,16 @@ async function writeAll(descriptor: number, bytes: Uint8Array): Promise<void> {
 function namesDescriptor(path: string, descriptor: number): boolean {
   if (path === standardStream) return true;
   if (path === devNull || !existsSync(path)) return false;
-  const [named, opened] = [statSync(path, { bigint: true }), fstatSync(descriptor, { bigint: true })];
-  return named.ino !== 0n && named.ino === opened.ino && named.dev === opened.dev;
+  const [named, opened] = [statSync(path, { bigint: true }), statOf(descriptor)];
+  return named.ino !== 0n && named.ino === opened?.ino && named.dev === opened.dev;
+}
+
+/** Returns undefined for a standard stream that cannot be examined, as can happen on Windows. It is not a file. */
+function statOf(descriptor: number): BigIntStats | undefined {
+  try {
+    return fstatSync(descriptor, { bigint: true });
+  } catch (error) {
+    if (descriptor > 1) throw error;
+    return undefined;
+  }
 }
