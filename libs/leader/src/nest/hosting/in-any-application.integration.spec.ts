@@ -31,7 +31,7 @@ import type { CommittedEntry } from '../../group/replicated-log/state-machine.js
 import { InjectReplicatedLog, electionToken } from '../tokens.js';
 import { freePort } from '../../testing/free-port.js';
 import { until } from '../../../test/until.js';
-import { temporaryFolder } from '../../../test/after-test.js';
+import { afterTest, temporaryFolder } from '../../../test/after-test.js';
 import { loopbackMembers } from '../../../test/loopback.js';
 import { Total } from '../../../test/state-machines/counters.js';
 
@@ -87,6 +87,8 @@ interface Place {
   /** The path that is appended to the members' URLs. */
   readonly path?: string;
   readonly errors?: string[];
+  /** Receives the content types that a Fastify hook of the application sees. */
+  readonly types?: unknown[];
 }
 
 /** Starts the members: the first one on Express, and the others on Fastify. */
@@ -113,6 +115,11 @@ async function start(
   })
   class AppModule {}
   const adapter = id === 'n1' ? new ExpressAdapter() : new FastifyAdapter({ forceCloseConnections: true });
+  if (adapter instanceof FastifyAdapter)
+    adapter.getInstance().addHook('onRequest', (request, _reply, done) => {
+      place.types?.push(request.headers['content-type'], request.mediaType);
+      done();
+    });
   const app = await NestFactory.create(AppModule as Type, adapter, { logger: false, forceCloseConnections: true });
   if (place.prefix !== undefined) app.setGlobalPrefix(place.prefix);
   if (place.versioning !== undefined) app.enableVersioning(place.versioning);
@@ -235,6 +242,24 @@ describe('a group in applications with API versioning', () => {
 
     expect(leads.isLeader()).toBe(true);
   });
+});
+
+it("a Fastify application's hooks see the content type with which a member's call was sent", async () => {
+  const types: unknown[] = [];
+  folder = await temporaryFolder('leader-any-');
+  const members = await loopbackMembers(2);
+  const member = members[1] as MemberOptions;
+  await start(members, member, { types });
+  afterTest(stopAll);
+
+  const response = await fetch(`${member.url}/raft/counter/messages`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/octet-stream' },
+    body: 'not a message',
+  });
+
+  expect(types).toEqual(['application/octet-stream', 'application/octet-stream']);
+  expect(response.status).toBe(400);
 });
 
 it('a member whose URL leads to an unrelated server is logged as an error, with the URL and the response', async () => {

@@ -1,11 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import type { AbstractHttpAdapter } from '@nestjs/core';
 import { peerMessageBytesMax } from '../hosting/raw-body.js';
-import { type NodeRequest, interceptRequests } from './intercept-requests.js';
+import { type FastifyLike, type NodeRequest, prependRequestHook } from './intercept-requests.js';
 
 const binaryType = 'application/octet-stream';
 
-interface FastifyLike {
+interface FastifyParsing {
+  addHook(
+    name: 'preParsing',
+    hook: (request: { readonly raw: NodeRequest }, reply: unknown, payload: unknown, done: () => void) => void,
+  ): void;
   hasContentTypeParser(type: string): boolean;
   addContentTypeParser(
     type: string,
@@ -17,17 +21,17 @@ interface FastifyLike {
 /**
  * Lets Fastify accept binary bodies for the calls of members, unless the application has a parser for them.
  *
- * A parser and its body limit apply to all routes. This one therefore has a media type that no client can guess, and a
- * member's call carries that type only until it is parsed.
+ * A parser and its body limit apply to all routes. This one therefore has a parameter that no client can guess. A
+ * member's call carries it only while it is parsed, because the application's hooks may check the content type.
  */
 export function acceptBinaryBodies(
   adapter: AbstractHttpAdapter,
   isMemberCall: (request: NodeRequest) => boolean,
 ): void {
   if (adapter.getType() !== 'fastify') return;
-  const fastify = adapter.getInstance<FastifyLike>();
+  const fastify = adapter.getInstance<FastifyLike & FastifyParsing>();
   if (fastify.hasContentTypeParser(binaryType)) return;
-  const privateType = `application/x-quorumkit-${randomUUID()}`;
+  const privateType = `${binaryType}; quorumkit=${randomUUID()}`;
   fastify.addContentTypeParser(
     privateType,
     { parseAs: 'buffer', bodyLimit: peerMessageBytesMax },
@@ -36,9 +40,18 @@ export function acceptBinaryBodies(
       done(null, body);
     },
   );
-  interceptRequests(adapter, (request, _response, actions) => {
-    if (request.headers['content-type'] === binaryType && isMemberCall(request))
-      request.headers['content-type'] = privateType;
-    actions.pass();
+  const isBinaryCall = (raw: NodeRequest): boolean => raw.headers['content-type'] === binaryType && isMemberCall(raw);
+  prependRequestHook(fastify, (request, _reply, done) => {
+    if (isBinaryCall(request.raw)) {
+      // Once a hook has read `mediaType`, Fastify selects the parser by the header as it was at that time.
+      request.raw.headers['content-type'] = privateType;
+      void request.mediaType;
+      request.raw.headers['content-type'] = binaryType;
+    }
+    done();
+  });
+  fastify.addHook('preParsing', ({ raw }, _reply, _payload, done) => {
+    if (isBinaryCall(raw)) raw.headers['content-type'] = privateType;
+    done();
   });
 }

@@ -19,12 +19,12 @@ interface ExpressLike {
 }
 
 type FastifyHook = (
-  request: { readonly raw: NodeRequest },
+  request: { readonly raw: NodeRequest; readonly mediaType?: string },
   reply: { readonly raw: ServerResponse; hijack(): void },
   done: () => void,
 ) => void;
 
-interface FastifyLike {
+export interface FastifyLike {
   addHook(name: 'onRequest', hook: FastifyHook): void;
 }
 
@@ -49,8 +49,12 @@ function interceptExpress(express: ExpressLike, inFront: RequestInterceptor): vo
 }
 
 function interceptFastify(fastify: FastifyLike, inFront: RequestInterceptor): void {
-  const hook: FastifyHook = (request, reply, done) =>
-    inFront(request.raw, reply.raw, { pass: done, take: () => reply.hijack() });
+  prependRequestHook(fastify, (request, reply, done) =>
+    inFront(request.raw, reply.raw, { pass: done, take: () => reply.hijack() }),
+  );
+}
+
+export function prependRequestHook(fastify: FastifyLike, hook: FastifyHook): void {
   // Fastify's public API can only append hooks, so this one is inserted into its private list. If a future version
   // moves that list, the hook is appended instead, and still runs before Nest's guards and interceptors.
   const symbol = Object.getOwnPropertySymbols(fastify).find(({ description }) => description === 'fastify.hooks');
