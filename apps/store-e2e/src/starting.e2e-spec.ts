@@ -119,6 +119,11 @@ describe('a store whose settings are in .env.local [needs symbolic links]', () =
         expect(await leaders()).toContain('order-2');
         (await starting).start('order-3');
         await store?.waitUntilReady({ limitMs: 60_000 });
+        // A replica can be ready before it has the whole log, without which it cannot win the next election.
+        await until('order-3 has caught up', async () => {
+          const replicas = (await (await starting).status()).services.filter(({ kind }) => kind === 'order');
+          return replicas.every(({ commitIndex }) => commitIndex !== null && commitIndex === replicas[1]?.lastLogIndex);
+        });
       } finally {
         await (await starting).stop();
       }
@@ -128,6 +133,7 @@ describe('a store whose settings are in .env.local [needs symbolic links]', () =
 
       for (const [offset, log] of earlier.entries())
         expect((await logOf(`order-${offset + 1}`)).slice(log.length)).not.toMatch(/\[orders\] leader in term/);
+      expect(earlier.join('')).not.toContain('responded with 415');
     },
     limitMs,
   );
