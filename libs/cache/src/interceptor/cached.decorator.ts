@@ -195,6 +195,7 @@ export function Cached<R extends object = CachedRequest>(options: CachedOptions<
     rememberHandler(frozen, {
       name,
       controller: target.constructor,
+      decorated: descriptor.value,
       get handler(): object {
         return Reflect.get(target, propertyKey) as object;
       },

@@ -25,6 +25,8 @@ interface Handler {
   readonly controller: object;
   /** The method's current function, which includes the wrappers of decorators above `@Cached`. */
   readonly handler: object;
+  /** The method's function as `@Cached` left it. */
+  readonly decorated: object;
   place?: DeclaredRoute | 'unusable';
 }
 

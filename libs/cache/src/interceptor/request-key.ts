@@ -1,5 +1,5 @@
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
-import { isEntryKey, isVariant, variantOf, type CacheKey } from '../core/cache-key.js';
+import { isEntryKey, isGroup, isVariant, variantOf, type CacheKey } from '../core/cache-key.js';
 import { heldUnder } from '../core/cache-state.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import type { CachedOptions } from './cached.decorator.js';
@@ -55,6 +55,10 @@ export function requestKey(runtime: CacheRuntime, options: CachedOptions, reques
   const found = findKey(runtime, options, request);
   if (found.kind === 'bypass' && found.because === 'cookie')
     runtime.advice.bypassedForCookie(options, routeNameOf(options));
+  if (found.kind === 'bypass' && found.because === 'name') {
+    const key = options.key?.(request.params, request.query ?? {});
+    if (typeof key === 'string' && isGroup(key)) runtime.advice.reservedCollection(routeNameOf(options));
+  }
   return found;
 }
 

@@ -75,6 +75,20 @@ describe.each(adapters)('warnings about the interceptors of routes, on %s', (_, 
     expect(warnings).toEqual(expected);
   });
 
+  it('name a route once whose key function returns a key in the collection "groups"', async () => {
+    @Controller()
+    @UseInterceptors(CacheInterceptor)
+    class Teams {
+      @Get('teams') @Cached({ key: () => 'groups/all' }) list() {}
+      @Get('drafts') @Cached({ key: () => undefined }) drafts() {}
+    }
+    const { get, warnings } = await start({ controllers: [Teams] });
+
+    for (const path of ['/teams', '/teams', '/drafts']) await get(path);
+
+    expect(warnings).toEqual([expect.stringMatching(/^Teams\.list is not cached.*"groups"/)]);
+  });
+
   it('recognize useGlobalInterceptors', async () => {
     const { warnings } = await start({ controllers: [Unbound] }, (app) =>
       app.useGlobalInterceptors(app.get(CacheInterceptor)),

@@ -103,6 +103,20 @@ describe.each(adapters)('the order of decorators on %s', (_, adapter) => {
     expect(bodies).toEqual(['[1]', '[1]', '[2]', '[3]']);
   });
 
+  it.each(['copied', 'lost'] as const)(
+    'starts with a wrapped route whose path cannot be a key, and does not cache it (metadata %s)',
+    async (metadata) => {
+      let loads = 0;
+      const toys = controllerWith([Get(['new', 'latest']), Wrapped(metadata), Cached() as MethodDecorator], () => [
+        ++loads,
+      ]);
+      const { get, warnings } = await start({ controllers: [toys] });
+
+      expect([(await get('/toys/new')).body, (await get('/toys/new')).body]).toEqual(['[1]', '[2]']);
+      expect(warnings).toEqual([expect.stringMatching(/^Toys\.find is not cached.*Give @Cached a key/)]);
+    },
+  );
+
   it('marks a route for the fast path although @RouteConfig is above @Cached', async () => {
     const toys = controllerWith([Get(), RouteConfig({ own: 1 }), Cached() as MethodDecorator], () => []);
 

@@ -39,10 +39,7 @@ export class RouteAdvice implements OnModuleInit {
       if (route.options.scope === 'private') advice.routesAwaitingUser.set(route.options, route.name);
       const collection = route.options.key === undefined ? pathCollection(route.options) : undefined;
       if (collection === undefined) advice.unknownRoutes.add(route.options);
-      else if (isGroup(wholeCollection(collection)))
-        new Logger('CoherentCache').warn(
-          `${route.name} is not cached, because its key would be in the collection "groups", which is reserved for cacheGroup. Give @Cached a key in another collection, such as "user-groups", and pass that key to mutate`,
-        );
+      else if (isGroup(wholeCollection(collection))) advice.reservedCollection(route.name);
       else advice.cached(wholeCollection(collection));
       routesCachedInnermost.add(route.options);
     }

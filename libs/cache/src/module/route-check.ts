@@ -1,8 +1,8 @@
-import { Injectable, type OnModuleInit } from '@nestjs/common';
+import { Injectable, Logger, type OnModuleInit } from '@nestjs/common';
 import { RESPONSE_PASSTHROUGH_METADATA, ROUTE_ARGS_METADATA, SSE_METADATA } from '@nestjs/common/constants.js';
 
 import { RouteSurvey, type CachedRoute } from '../fast-path/route-survey.js';
-import { hasPathKey } from '../interceptor/path-key.js';
+import { handlerOf, hasPathKey, pathCollection } from '../interceptor/path-key.js';
 
 /**
  * Thrown at startup if routes with {@link Cached} cannot be cached. This applies to a route that uses `@Sse`, that
@@ -27,11 +27,14 @@ export class RouteCheck implements OnModuleInit {
   constructor(private readonly survey: RouteSurvey) {}
 
   onModuleInit(): void {
-    const problems = this.survey.cachedRoutes().flatMap((route) => {
+    const routes = this.survey.cachedRoutes();
+    const problems = routes.flatMap((route) => {
       const problem = problemOf(route);
       return problem === undefined ? [] : [`${route.name} ${problem}`];
     });
     if (problems.length > 0) throw new UncacheableRouteError(problems);
+    for (const route of routes.filter(isWrappedWithoutKey))
+      new Logger('CoherentCache').warn(`${route.name} is not cached, because it ${missingKey(route)}`);
   }
 }
 
@@ -40,9 +43,19 @@ function problemOf(route: CachedRoute): string | undefined {
     return 'is an @Sse stream, which stays open for as long as the client is connected. Remove @Cached.';
   if (sendsByItself(route))
     return 'sends its response itself (@Res or @Next without passthrough), so there is no result to cache. Return the body, and use @Res({ passthrough: true }) to set headers and the status.';
-  if (route.options.key === undefined && !hasPathKey(route.options, route.controller))
-    return `has no key, and its path (${route.paths.join(', ')}) cannot be used as one. A path can be the key only if each segment is a literal or a whole parameter, the first segment is a literal, and the handler is not inherited. Give @Cached a key.`;
-  return undefined;
+  if (route.options.key !== undefined || hasPathKey(route.options, route.controller)) return undefined;
+  return isWrappedWithoutKey(route) ? undefined : missingKey(route);
+}
+
+function missingKey({ paths }: CachedRoute): string {
+  return `has no key, and its path (${paths.join(', ')}) cannot be used as one. A path can be the key only if each segment is a literal or a whole parameter, the first segment is a literal, and the handler is not inherited. Give @Cached a key.`;
+}
+
+/** Releases up to 0.4.0 accept any path above a wrapping decorator. Such a route must still start, and runs uncached. */
+function isWrappedWithoutKey({ options, handler }: CachedRoute): boolean {
+  return (
+    options.key === undefined && handlerOf(options)?.decorated !== handler && pathCollection(options) === undefined
+  );
 }
 
 /**

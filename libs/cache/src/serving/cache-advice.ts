@@ -64,6 +64,14 @@ export class CacheAdvice {
     );
   }
 
+  reservedCollection(route: string): void {
+    this.once(
+      `reserved ${route}`,
+      `${route} is not cached, because its key would be in the collection "groups", which is reserved for cacheGroup. ` +
+        'Give @Cached a key in another collection, such as "user-groups", and pass that key to mutate',
+    );
+  }
+
   uncacheableMethod(route: string, method: string): void {
     this.once(
       `method ${route}`,
