@@ -125,6 +125,7 @@ describe("the file to which lab export writes a toy store's data", () => {
       (text: string) => text.replace('"version":1', '"version":2'),
       /has version 2.*reads version 1/,
     ],
+    ['converted line endings', (text: string) => text.replaceAll('\n', '\r\n'), /line endings were converted/],
     ['a second export appended', (text: string) => text + text, /several exports/],
     ['the content of a CSV toy list', () => 'name,quantity,price\ntux,1,9.99\n', /not written by lab export/],
   ])('is rejected with a reason when the file has %s', async (_, change, reason) => {

@@ -115,6 +115,10 @@ async function readWith<T>(path: string, read: (source: Source) => Promise<T>): 
 
 async function readHead(source: Source): Promise<Omit<ImportedFile, 'states'>> {
   await source.skip(npmBanner);
+  if (/^\{"format":"toystore-export"[^\n]*\r/.test((await source.peek()).toString('latin1')))
+    throw new Error(
+      'its line endings were converted. Copy it in binary mode, or export it again without a terminal (no -t in kubectl or ssh)',
+    );
   const { format, version, orders, hash, ...rest } = (await source.line()) as Partial<StoreFileHead>;
   if (format !== 'toystore-export') throw new Error('it was not written by lab export');
   if (version !== 1 || typeof orders !== 'number' || typeof hash !== 'string')
