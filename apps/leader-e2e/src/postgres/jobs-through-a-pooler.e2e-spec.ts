@@ -82,13 +82,14 @@ async function query({ url }: TestServer, text: string): Promise<unknown[]> {
       const runs = fleet.events.filter((event) => event.startsWith('digest '));
       expect(runs).toEqual([...new Set(runs)]);
       expect(all.filter(({ isUp }) => !isUp)).toEqual([first]);
+      // A write that waits through one of the outages lengthens the lease, so the default is the shortest one.
       expect(
         await query(
           standby,
-          `SELECT DISTINCT substring(encode(record, 'escape') FROM '"leaseMs":(\\d+)') AS lease
+          `SELECT min(substring(encode(record, 'escape') FROM '"leaseMs":(\\d+)')::int) AS lease
             FROM quorumkit.quorumkit_log WHERE name = 'main' AND slot > 0`,
         ),
-      ).toEqual([{ lease: '10000' }]);
+      ).toEqual([{ lease: 10_000 }]);
     },
   );
 });
