@@ -15,9 +15,11 @@ import {
   readFileSync,
   realpathSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const checkout = join(import.meta.dirname, '..');
 const project = process.cwd();
@@ -31,6 +33,8 @@ const managerFiles = {
   'pnpm-workspace.yaml': 'pnpm',
   '.yarnrc.yml': 'yarn',
 };
+/** An older lock is abandoned, even if another process now has its pid. */
+const lockAgeMsMax = 600_000;
 const unchanged = 'Your project was not changed.';
 
 const names = process.argv.slice(2).map((name) => name.replace('@quorumkit/', ''));
@@ -55,7 +59,10 @@ const packed = mkdtempSync(join(checkout, 'node_modules/.packed-'));
 process.on('exit', () => rmSync(packed, { recursive: true, force: true }));
 const workspaces = libraries.map((name) => `--workspace=libs/${name}`).join(' ');
 console.log('Building and packing. The first time, this takes about a minute.');
+const lock = join(checkout, 'node_modules/.packing.lock');
+while (!tryLock(lock)) await sleep(200);
 run(checkout, `npm pack --loglevel=error --pack-destination=node_modules/${basename(packed)} ${workspaces}`, unchanged);
+rmSync(lock, { force: true });
 if (manager !== 'npm' && libraries.includes('leader')) repack('leader', makeRaftPeer);
 const hasLeader = libraries.includes('leader') || sectionOf('@quorumkit/leader') !== undefined;
 if (manager === 'pnpm' && libraries.includes('cache') && !hasLeader) repack('cache', removeLeaderPeer);
@@ -72,6 +79,29 @@ if (manager === 'npm') {
   installDependencies();
 }
 console.log('Installed. package.json now refers to the tarballs in the vendor folder, so keep that folder with it.');
+
+/** Packing adds and removes files in the checkout, so concurrent runs would produce incomplete tarballs. */
+function tryLock(file) {
+  try {
+    writeFileSync(file, String(process.pid), { flag: 'wx' });
+    return true;
+  } catch (error) {
+    if (error.code !== 'EEXIST') throw error;
+    if (isAbandoned(file)) rmSync(file, { force: true });
+    return false;
+  }
+}
+
+function isAbandoned(lockFile) {
+  try {
+    const pid = Number(readFileSync(lockFile, 'utf8'));
+    if (pid === process.pid || Date.now() - statSync(lockFile).mtimeMs > lockAgeMsMax) return true;
+    process.kill(pid, 0);
+    return false;
+  } catch (error) {
+    return error.code === 'ESRCH';
+  }
+}
 
 function workspaceRootsAbove(folder) {
   const parent = dirname(folder);

@@ -68,6 +68,17 @@ describe('add-package.mjs', () => {
     expect([root, project].filter((each) => existsSync(join(each, 'package-lock.json')))).toEqual([]);
   });
 
+  it('installs complete packages into several projects at once', async () => {
+    const installs = ['one', 'two', 'three'].map(async (name) => {
+      const project = join(folder, name);
+      await write(project, { 'package.json': {} });
+      await run(project, 'env', ...addPackage, 'raft');
+      return run(project, process.execPath, '--eval', "require('@quorumkit/raft')");
+    });
+
+    expect(await Promise.all(installs)).toEqual(['', '', '']);
+  });
+
   it('adds only the cache to a pnpm project whose sibling has the leader package', async () => {
     const root = join(folder, 'siblings');
     const shell = await useManager('pnpm@10', root);
