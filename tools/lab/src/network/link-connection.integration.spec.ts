@@ -92,4 +92,25 @@ describe('a connection through the fault-injecting TCP proxy that is reset', () 
 
     expect([client.destroyed, attempt.destroyed]).toEqual([true, true]);
   });
+
+  it.each([
+    ['client', 'the lab'],
+    ['target', 'the lab'],
+    ['client', 'an error at the other end'],
+    ['target', 'an error at the other end'],
+  ])("closes the %s's socket if %s resets it during its shutdown", async (side, cause) => {
+    const dialed = connect({ port: portOf(target), host, allowHalfOpen: true });
+    sockets.push(dialed);
+    await once(dialed, 'connect');
+    const { client, connection } = await openThrough(healthy, () => dialed);
+    const [ending, other] = side === 'client' ? [client, dialed] : [dialed, client];
+    // This rejects if the socket reports an error first.
+    const closed = once(ending, 'close');
+
+    ending.end();
+    // The shutdown has started by the next tick, and needs a turn of the event loop to complete.
+    process.nextTick(() => (cause === 'the lab' ? connection.reset() : other.destroy(new Error('read ECONNRESET'))));
+
+    await expect(closed).resolves.toEqual([false]);
+  });
 });

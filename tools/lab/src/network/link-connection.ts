@@ -8,6 +8,17 @@ import type { LinkCondition } from './link-table.js';
 export const earlyBytesMax = 64 * 1024;
 
 /**
+ * Resets a socket, or closes it where Node.js cannot reset it. While a socket connects, the reset would wait for a
+ * connection that may never come. While it shuts down, the reset would fail with `EINVAL` and leak the handle, and the
+ * process would then spin instead of exiting.
+ */
+function resetSocket(socket: Socket): void {
+  const isShuttingDown = socket.writableEnded && socket.writableLength === 0 && !socket.writableFinished;
+  if (socket.connecting || isShuttingDown) socket.destroy();
+  else socket.resetAndDestroy();
+}
+
+/**
  * One direction of a proxied connection. During a partition, it stops reading. At most one stream buffer stays in the
  * proxy, and the rest waits in the kernel's socket buffers and then in the sender, as in a real partition.
  *
@@ -26,7 +37,7 @@ class Flow {
   ) {
     source.on('error', () => {
       if (this.held) this.resetHeld = true;
-      else sink.resetAndDestroy();
+      else resetSocket(sink);
     });
     // The sink has closed, but the source must still be drained so that its end is noticed.
     sink.once('close', () => {
@@ -45,7 +56,7 @@ class Flow {
   release(): void {
     if (!this.held) return;
     this.held = false;
-    if (this.resetHeld) this.sink.resetAndDestroy();
+    if (this.resetHeld) resetSocket(this.sink);
     else this.run();
   }
 
@@ -92,10 +103,8 @@ export class LinkConnection {
 
   /** Resets both ends of the connection. A connection to the target that is not established yet is aborted. */
   reset(): void {
-    this.client.resetAndDestroy();
-    // Node.js would delay the reset until the socket has connected, which may never happen.
-    if (this.target?.connecting === true) this.target.destroy();
-    else this.target?.resetAndDestroy();
+    resetSocket(this.client);
+    if (this.target !== undefined) resetSocket(this.target);
   }
 
   /**
