@@ -137,8 +137,9 @@ function replicationInMemory({ store, member }: CatalogAppOptions): DynamicModul
         firstStart: 'assumeNew',
         dataDir: 'memory',
         auth: 'none',
-        // The timeout is long, so that only a test starts an election, even on a slow machine.
-        electionTimeoutMs: [20_000, 30_000],
+        // Among replicas, only a test starts an election, even on a slow machine. A sole catalog keeps the default
+        // timeout, because it must elect itself again if reading a long toy list makes it step down.
+        ...(member && { electionTimeoutMs: [20_000, 30_000] }),
         limits: { commandBytesMax: toyListBytesMax, deadlineMs: member === undefined ? 5_000 : 1_000 },
         clock,
         logStore: store,
