@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import type { CachePublisher } from '@quorumkit/cache';
 import type { Election } from '@quorumkit/leader';
 import { ImmediateCatalog } from '../testing/immediate-catalog.js';
@@ -25,7 +25,7 @@ function catalog({ hasStandBys }: { hasStandBys: boolean }) {
   const stock = { read: async () => [{ name: 'tux', quantity: 1, priceCents: 100 }] };
   const opening = new CatalogOpening(machine, log, publisher, new LoggedLeases(machine, log), epoch, stock);
   const leadership = new CatalogLeadership(epoch, {} as Election, hasStandBys);
-  return { epoch, leadership, opening, openings };
+  return { epoch, leadership, opening, openings, publisher };
 }
 
 const inTerm = (term: number) => [{ group: 'catalog', term }, new AbortController().signal] as const;
@@ -67,5 +67,35 @@ describe('the epoch (cache generation number) of a catalog replica that becomes 
 
     expect(epoch.current).toBe(2);
     expect(openings).toHaveLength(1);
+  });
+});
+
+describe('a catalog replica that steps down before it has opened', () => {
+  it('grants no leases in the old term when it has finally read the initial stock', async () => {
+    const { epoch, leadership, opening, openings } = catalog({ hasStandBys: true });
+    const term = new AbortController();
+    const late = opening.open({ group: 'catalog', term: 2 }, term.signal);
+
+    term.abort();
+    leadership.leave();
+    await Promise.allSettled([late]);
+    await opening.open(...inTerm(4));
+
+    expect(epoch.current).toBe(4);
+    expect(openings).toEqual([{ epoch: 4, unrecordedMs: 0 }]);
+  });
+
+  it('does not keep the old term as its epoch when it has finally recorded the lease duration', async () => {
+    const { epoch, leadership, opening, publisher } = catalog({ hasStandBys: true });
+    const term = new AbortController();
+    jest.spyOn(publisher, 'openRecorded').mockImplementationOnce(async () => {
+      term.abort();
+      leadership.leave();
+    });
+
+    await Promise.allSettled([opening.open({ group: 'catalog', term: 2 }, term.signal)]);
+    await opening.open(...inTerm(4));
+
+    expect(epoch.current).toBe(4);
   });
 });

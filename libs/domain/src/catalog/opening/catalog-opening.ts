@@ -55,6 +55,7 @@ export class CatalogOpening {
     try {
       if (isFirstStart) {
         const products = await this.initialStock.read();
+        signal.throwIfAborted();
         await this.log.propose({ kind: 'load', products }, { needs: versionNeededByProducts(products) });
       }
     } catch (error) {
@@ -63,6 +64,8 @@ export class CatalogOpening {
       return;
     }
     await this.publisher.openRecorded(term, this.leases, { signal, ...(isFirstStart && { unrecordedMs: 0 }) });
+    // A hook that has timed out keeps running. Its epoch would outlast `@OnDeposed`, and block that of a later term.
+    signal.throwIfAborted();
     this.epoch.begin(term);
     this.logger.log(`The catalog is open in epoch ${term} with ${this.machine.ledger.list().length} products.`);
     this.settle.resolve();
