@@ -111,7 +111,9 @@ describe('OrderLedger applying the outcome of an order request', () => {
     outcome(1, 'unknown_product');
     const placed = outcome(2, 'sold');
 
-    expect(placed.settled).toEqual([{ intent: 2, key: 'b', settlement: { kind: 'placed', number: 0 } }]);
+    expect(placed.settled).toEqual([
+      { intent: 2, key: 'b', fingerprint: 'tux/1', settlement: { kind: 'placed', number: 0 } },
+    ]);
     expect(ledger.orderCount).toBe(1);
   });
 
@@ -235,9 +237,9 @@ describe('OrderLedger applying a batch of sales', () => {
     });
 
     expect(settled).toEqual([
-      { intent: -1, key: 'a', settlement: { kind: 'placed', number: 0, version: '3;41' } },
-      { intent: -2, key: 'b', settlement: { kind: 'refused', reason: 'insufficient_stock' } },
-      { intent: -3, key: 'c', settlement: { kind: 'placed', number: 1, version: '3;41' } },
+      { intent: -1, key: 'a', fingerprint: 'tux/1', settlement: { kind: 'placed', number: 0, version: '3;41' } },
+      { intent: -2, key: 'b', fingerprint: 'tux/1', settlement: { kind: 'refused', reason: 'insufficient_stock' } },
+      { intent: -3, key: 'c', fingerprint: 'tux/1', settlement: { kind: 'placed', number: 1, version: '3;41' } },
     ]);
     expect(ledger.lookup('c', 'tux/1')).toEqual({ kind: 'finished', settlement: settled[2]?.settlement });
     expect([ledger.orderCount, ledger.salesThrough]).toEqual([2, 3]);

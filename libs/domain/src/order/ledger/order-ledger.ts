@@ -58,6 +58,7 @@ export interface SettledIntent {
    */
   readonly intent: number;
   readonly key: string;
+  readonly fingerprint: string;
   readonly settlement: Settlement;
 }
 
@@ -293,7 +294,7 @@ export class OrderLedger {
     const record = { key, fingerprint, settlement, finishedAt: time };
     this.keys.remember(record);
     this.stateHash.add(factOfKey(record));
-    return { intent, key, settlement };
+    return { intent, key, fingerprint, settlement };
   }
 
   private settlementOf(order: EndingOrder, result: DebitOutcome, version: string | undefined): Settlement {

@@ -1,12 +1,12 @@
 import { type CommittedEntry, ReplicatedStateMachine, type SnapshotParts, type StateMachine } from '@quorumkit/leader';
 import { logVersionMax } from '@toystore/contracts';
 import { type Observable, Subject } from 'rxjs';
-import type { OrderCommand, OrderCommandResult, Settlement } from './order-command.js';
-import { OrderLedger } from './order-ledger.js';
+import type { OrderCommand, OrderCommandResult } from './order-command.js';
+import { OrderLedger, type SettledIntent } from './order-ledger.js';
 
 /** A change to the applied state. Changes are emitted in log order. */
 export type LedgerChange =
-  | { readonly kind: 'settled'; readonly intent: number; readonly key: string; readonly settlement: Settlement }
+  | ({ readonly kind: 'settled' } & SettledIntent)
   /** A snapshot replaced the state, so any order may have been added or received its outcome. */
   | { readonly kind: 'restored' };
 

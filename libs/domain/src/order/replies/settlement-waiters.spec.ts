@@ -32,6 +32,16 @@ describe('SettlementWaiters (requests that wait for the outcome of an order)', (
     expect(waiters.count).toBe(0);
   });
 
+  it('does not give a request the outcome of a different order that another leader placed under its key', async () => {
+    const { open, sell } = replica();
+    const results = ['other', 'f'].map((fingerprint) => waiters.wait({ key: 'a', fingerprint, deadline: never }));
+
+    open('a');
+    sell(1);
+
+    expect(await Promise.all(results)).toEqual([undefined, placed]);
+  });
+
   it('resolves immediately for an idempotency key whose order already has an outcome', async () => {
     const { open, sell } = replica();
     open('a');

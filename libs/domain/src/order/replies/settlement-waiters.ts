@@ -1,4 +1,5 @@
 import type { Settlement } from '../ledger/order-command.js';
+import type { SettledIntent } from '../ledger/order-ledger.js';
 import type { OrderStateMachine } from '../ledger/order-state-machine.js';
 
 interface Waiter {
@@ -26,7 +27,7 @@ export class SettlementWaiters {
 
   constructor(private readonly machine: OrderStateMachine) {
     machine.changes$.subscribe((change) => {
-      if (change.kind === 'settled') this.finish(change.key, change.settlement);
+      if (change.kind === 'settled') this.finish(change);
       if (change.kind === 'restored') this.recheck();
     });
   }
@@ -82,8 +83,10 @@ export class SettlementWaiters {
     }
   }
 
-  private finish(key: string, settlement: Settlement): void {
-    for (const waiter of [...(this.byKey.get(key) ?? [])]) waiter.finish(settlement);
+  /** Another leader may have accepted a different order under the same key. Its outcome is not the waiter's. */
+  private finish({ key, fingerprint, settlement }: SettledIntent): void {
+    for (const waiter of [...(this.byKey.get(key) ?? [])])
+      waiter.finish(waiter.fingerprint === fingerprint ? settlement : undefined);
   }
 
   private recheck(): void {
