@@ -8,6 +8,7 @@ delete swc.$schema;
 /** @type {import('jest').Config} */
 module.exports = {
   testEnvironment: join(__dirname, 'tools/workspace/jest/environment.js'),
+  setupFilesAfterEnv: [join(__dirname, 'tools/workspace/jest/seed-properties.mjs')],
   testMatch: ['**/src/**/*.spec.ts', '**/src/**/*.e2e-spec.ts'],
   moduleFileExtensions: ['ts', 'js', 'mjs', 'json'],
   extensionsToTreatAsEsm: ['.ts'],

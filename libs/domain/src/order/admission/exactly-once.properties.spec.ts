@@ -64,7 +64,7 @@ class Faults {
     }
   }
 
-  private async electOne(): Promise<void> {
+  async electOne(): Promise<void> {
     const replica = this.group.replicas[this.reached % this.group.replicas.length];
     if (replica !== undefined) await this.group.elect(replica);
   }
@@ -89,6 +89,10 @@ describe('concurrent orders under random crashes, leader changes and catalog fau
   it("are placed exactly once even if an old leader's term ends only after a later term has begun", async () => {
     await fc.assert(ordersOf(true), { seed: 7393692, path: '876', numRuns: 1, endOnFailure: true });
   }, 120_000);
+
+  it('are placed exactly once even if a re-elected leader resigns because its earlier term is fenced', async () => {
+    await fc.assert(ordersOf(true), { seed: 762724896, path: '15', numRuns: 1, endOnFailure: true });
+  }, 120_000);
 });
 
 async function placeAll(orders: readonly OrderRequest[], fates: readonly Fate[], hasIntents: boolean): Promise<void> {
@@ -96,6 +100,7 @@ async function placeAll(orders: readonly OrderRequest[], fates: readonly Fate[],
   const group = new ScriptedGroup(catalog);
   const faults = new Faults(group, fates);
   group.at = async () => void (await faults.next());
+  group.onResigned = () => faults.electOne();
   catalog.at = () => faults.next();
   const first = group.addReplica('order-a');
   group.addReplica('order-b');

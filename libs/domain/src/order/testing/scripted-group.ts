@@ -55,6 +55,8 @@ export class ScriptedGroup {
   time = 1_000;
   /** A fault injection hook, called before and after each proposal is committed, with the proposing replica. */
   at: (point: LogPoint, replica: ScriptedReplica) => void | Promise<void> = () => undefined;
+  /** Called when the leader has resigned, which is when a real group holds an election. */
+  onResigned: () => void | Promise<void> = () => undefined;
 
   constructor(
     readonly catalog: FakeCatalog,
@@ -331,7 +333,9 @@ class ScriptedElection extends Election {
   async resign(): Promise<void> {
     if (!this.replica.isLeader) return;
     await this.replica.stepDown();
-    if (this.replica.isLeader) this.replica.group.leader = undefined;
+    if (!this.replica.isLeader) return;
+    this.replica.group.leader = undefined;
+    await this.replica.group.onResigned();
   }
 }
 
