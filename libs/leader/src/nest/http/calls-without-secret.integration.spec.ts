@@ -4,7 +4,12 @@ import { PATH_METADATA } from '@nestjs/common/constants.js';
 import { LazyModuleLoader, MetadataScanner, NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { afterTest, temporaryFolder } from '../../../test/after-test.js';
-import { Reminders, createApplication, startApplication } from '../../../test/http/server-application.js';
+import {
+  Reminders,
+  type ServerApplication,
+  createApplication,
+  startApplication,
+} from '../../../test/http/server-application.js';
 import { until } from '../../../test/until.js';
 import { etcd } from '../../engines/etcd/index.js';
 import { postgres } from '../../engines/postgres/index.js';
@@ -86,6 +91,12 @@ async function expectClosed(url: string): Promise<void> {
   expect((await call(url, 'status')).status).toBe(200);
 }
 
+/** An application listens before its groups have connected to the server, and cannot serve their logs until then. */
+async function elected(application: ServerApplication, name = group.name): Promise<ServerApplication> {
+  await until('a leader', () => application.app.get(LeaderGroups).find(name)?.election.isLeader() === true);
+  return application;
+}
+
 let group: GroupSettings;
 let count = 0;
 
@@ -161,7 +172,8 @@ it('the calls of this file cover every route but status and fitness', () => {
     @LeaderOnly('open')
     class GuardedController {}
     const groups = [group, { ...group, name: 'open' }];
-    const { url } = await (await createApplication(groups, { controllers: [GuardedController] })).listen();
+    const application = await createApplication(groups, { controllers: [GuardedController] });
+    const { url } = await elected(await application.listen(), 'open');
 
     await expectClosed(url);
     expect((await call(url, 'log?group=open')).status).toBe(200);
@@ -189,7 +201,9 @@ it('the calls of this file cover every route but status and fitness', () => {
   });
 
   it("serves all calls without a warning if auth is 'none'", async () => {
-    const { url, warnings } = await startApplication({ ...group, auth: 'none' }, { providers: [Reminders] });
+    const { url, warnings } = await elected(
+      await startApplication({ ...group, auth: 'none' }, { providers: [Reminders] }),
+    );
 
     expect([(await call(url, 'log')).status, warnings]).toEqual([200, []]);
   });
@@ -208,7 +222,7 @@ it('the calls of this file cover every route but status and fitness', () => {
       [log, outcomes, leader],
     ],
   ])('serves calls if it has %s, and warns of what they can do', async (_, parts, actions) => {
-    const { url, warnings } = await startApplication(group, parts);
+    const { url, warnings } = await elected(await startApplication(group, parts));
 
     expect([(await call(url, 'log')).status, warnings]).toEqual([200, [warningOf(actions)]]);
   });
@@ -218,7 +232,7 @@ it('the calls of this file cover every route but status and fitness', () => {
     const service = { purpose: 'tests', host: 'a', secret: Buffer.alloc(32), serve: () => undefined };
     application.app.get(LeaderGroups).memberStreams.add(application.group, '/service', service);
 
-    const { url, warnings } = await application.listen();
+    const { url, warnings } = await elected(await application.listen());
 
     expect([(await call(url, 'log')).status, warnings]).toEqual([200, [expect.stringContaining('invalidations')]]);
   });
