@@ -80,7 +80,9 @@ describe.each([
     ['headers=a\nuser="ada"', { keep: { scope: 'private' } }],
     ['headers=a', { routeOptions: { vary: ['cookie'] } }],
     ['headers=a\nhost="other"', {}],
+    ['language=["en","en"]\nhost="other"', {}],
     ['/toys/tux?page=2', {}],
+    ['/toys/tux?page=2\nlanguage=["en","en"]', {}],
   ])('do not find the variant %j with %j', async (variant, how) => {
     const { cache, manager, route } = await start(caches);
 

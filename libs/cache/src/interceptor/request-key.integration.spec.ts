@@ -165,6 +165,19 @@ describe.each([
     expect([await read('en'), await read('fr')]).toEqual([hit('en'), hit('fr')]);
   });
 
+  it.each([{}, { accept: '*/*' }])('is found by get while its languages agree, with the headers %j', async (sent) => {
+    const handler = ({ i18nLang }: Request) => (i18nLang === 'fr' ? 'cerf-volant' : 'kite');
+    const { cache, port } = await start(adapter(), handler, { outer: [new I18nLanguageInterceptor()] });
+    const found = [];
+
+    for (const cookie of ['en-GB', 'en-US', 'fr']) {
+      await send(port, { headers: { ...sent, cookie } });
+      found.push(cache.get('toys/tux'));
+    }
+
+    expect(found).toEqual([{ value: 'kite' }, { value: 'kite' }, undefined]);
+  });
+
   it.each([
     [[], ['["request.start", "request.startTime"]']],
     [['request.start'], ['["request.startTime"]']],

@@ -8,8 +8,8 @@ import type { CacheRuntime } from './cache-runtime.js';
 import type { RouteOptions } from './look-up-terms.js';
 import type { Payload } from './response/payload.js';
 
-/** A variant for a URL, a user or another host is a different resource, so only these can stand for their key. */
-const headersOnly = /^headers=[^\n]*$/;
+/** Only variants for headers and languages can stand for their key. A URL, a user or a host selects another resource. */
+const sameResource = /^(headers|language)=[^\n]*(\nlanguage=[^\n]*)?$/;
 
 /** Responses that belong to one user although their scope is shared, because their route varies by a credential. */
 const personal = new WeakSet<Payload>();
@@ -31,7 +31,7 @@ export function agreedKey(runtime: CacheRuntime, key: CacheKey): CacheKey {
   if (freshUnder(state, key, now) !== undefined || isLoading(runtime, key)) return key;
   let first: { readonly key: CacheKey; readonly value: unknown } | undefined;
   for (const variant of variants) {
-    const entry = headersOnly.test(variantIn(variant)) ? freshUnder(state, variant, now) : undefined;
+    const entry = sameResource.test(variantIn(variant)) ? freshUnder(state, variant, now) : undefined;
     if (entry === undefined) continue;
     if (entry.kind !== 'value' || entry.scope === 'private' || personal.has(entry.value)) return key;
     first ??= { key: variant, value: entry.value.held };

@@ -194,8 +194,8 @@ export class CoherentCache {
    * Returns the cached value if a request for the key would be a hit now, and otherwise `undefined`. This method never
    * loads, and does not change the eviction order. Inside `mutate`, it always returns `undefined`.
    *
-   * It finds the response of a route that has the `key` option, if the variants for all request headers have the same
-   * value. It never returns a response that was cached for one user.
+   * It finds the response of a route that has the `key` option, if the variants for all request headers and languages
+   * have the same value. It never returns a response that was cached for one user.
    *
    * It never returns an entry that depends on a followed database, because it cannot wait for a poll. Use `wrap` for
    * such entries.
