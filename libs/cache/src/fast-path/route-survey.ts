@@ -99,11 +99,17 @@ export class RouteSurvey {
     );
   }
 
-  /** Returns every method of a controller with its interceptors, or nothing if Nest does not expose them. */
+  /**
+   * Returns every method of a controller with its interceptors, or nothing if Nest does not expose them. An interceptor
+   * that injects `CacheInterceptor` is assumed to call it, so both are listed.
+   */
   bindings(): readonly (readonly [method: ControllerMethod, interceptors: readonly unknown[]])[] {
     if (this.missingInternal !== undefined) return [];
     const methods = this.discovery.getControllers().flatMap((wrapper) => this.methodsOf(wrapper));
-    return methods.map((method) => [method, this.interceptorsOf(method)]);
+    return methods.map((method) => [
+      method,
+      this.interceptorsOf(method).flatMap((step) => [step, ...injectedCaches(step)]),
+    ]);
   }
 
   private methodsOf(wrapper: ControllerWrapper): readonly ControllerMethod[] {
@@ -217,6 +223,15 @@ function steps(
 export function isCache(step: unknown): boolean {
   if (typeof step === 'function') return step === CacheInterceptor || step.prototype instanceof CacheInterceptor;
   return cacheInterceptorOf(step) !== undefined;
+}
+
+/** Reads the constructor's parameter types, because a request-scoped interceptor has no instance at startup. */
+function injectedCaches(step: unknown): readonly unknown[] {
+  return inspectProvider(() => {
+    const { metatype, constructor } = step as { readonly metatype?: object; readonly constructor: object };
+    const type = typeof step === 'function' ? step : (metatype ?? constructor);
+    return ((Reflect.getMetadata('design:paramtypes', type) ?? []) as readonly unknown[]).filter(isCache);
+  }, []);
 }
 
 function cachesUsedBy(step: unknown, { host }: ControllerWrapper): readonly CoherentCache[] {

@@ -2,7 +2,18 @@ import 'reflect-metadata';
 
 import { describe, expect, it } from '@jest/globals';
 import { CacheKey, CacheModule, CacheTTL, CacheInterceptor as NestCache } from '@nestjs/cache-manager';
-import { Controller, Get, Post, Scope, UseInterceptors } from '@nestjs/common';
+import {
+  Controller,
+  Get,
+  Injectable,
+  Post,
+  Scope,
+  UseInterceptors,
+  type CallHandler,
+  type ExecutionContext,
+  type INestApplication,
+  type ModuleMetadata,
+} from '@nestjs/common';
 import { APP_INTERCEPTOR, NestFactory } from '@nestjs/core';
 
 import { adapters, routeApplication } from '../../test/route-application.js';
@@ -13,9 +24,23 @@ import { CoherentCacheModule } from './coherent-cache.module.js';
 class NestSubclass extends NestCache {}
 class OwnSubclass extends CacheInterceptor {}
 
+@Injectable()
+class Delegating {
+  constructor(private readonly cache: CacheInterceptor) {}
+
+  intercept(context: ExecutionContext, next: CallHandler) {
+    return this.cache.intercept(context, next);
+  }
+}
+
 @Controller()
 class Unbound {
   @Get('unbound') @Cached() find() {}
+}
+
+@Controller()
+class Delegated {
+  @Get('unbound') @Cached() @UseInterceptors(Delegating) find() {}
 }
 
 @Controller()
@@ -73,6 +98,31 @@ describe.each(adapters)('warnings about the interceptors of routes, on %s', (_, 
     const { warnings } = await start({ imports, controllers: [Unbound], providers });
 
     expect(warnings).toEqual(expected);
+  });
+
+  it.each<{ bound: string; module?: ModuleMetadata; prepare?: (app: INestApplication) => unknown }>([
+    { bound: 'to the handler', module: { controllers: [Delegated] } },
+    { bound: 'globally', module: { providers: [{ provide: APP_INTERCEPTOR, useClass: Delegating }] } },
+    {
+      bound: 'for each request',
+      module: { providers: [{ provide: APP_INTERCEPTOR, useClass: Delegating, scope: Scope.REQUEST }] },
+    },
+    { bound: 'as an instance', prepare: (app) => app.useGlobalInterceptors(new Delegating(app.get(CacheInterceptor))) },
+  ])('accept an interceptor that delegates to the cache and is bound $bound', async ({ module, prepare }) => {
+    const { get, warnings } = await start({ controllers: [Unbound], ...module }, prepare);
+
+    await get('/unbound');
+
+    expect((await get('/unbound')).headers['cache-status']).toContain('; hit');
+    expect(warnings).toEqual([]);
+  });
+
+  it('name a route whose only interceptor does not use the cache', async () => {
+    const logging = { intercept: (_: ExecutionContext, next: CallHandler) => next.handle() };
+
+    const { warnings } = await start({ controllers: [Unbound] }, (app) => app.useGlobalInterceptors(logging));
+
+    expect(warnings).toEqual([expect.stringMatching(/^Unbound\.find .*Add @UseInterceptors/)]);
   });
 
   it('name a route once whose key function returns a key in the collection "groups"', async () => {
