@@ -38,7 +38,7 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    *
    * A route without this option never shares an entry with `wrap` or `fetch`. A route with it can, so its handler must
    * not call them with that same key. The shared entry is the one for requests that have no header in their key (see
-   * `ignoreHeaders`) and that name the first host that sent a request.
+   * `ignoreHeaders`) and no language of nestjs-i18n, and that name the first host that sent a request.
    */
   readonly key?: (params: RouteParams, query: RouteQuery) => CacheKey | undefined;
   /** Creates the error to throw when the handler has returned {@link absent}. Default: Nest's `NotFoundException`. */
@@ -154,7 +154,10 @@ type CachedHandler = (...parameters: never[]) => unknown;
 /**
  * Caches the responses of a GET route. {@link CacheInterceptor} must be bound to the route, to its controller or
  * globally, unless the cache follows a database. Its position among the method's decorators does not matter. A
- * decorator that wraps the method is part of the handler, so it does not run on a hit.
+ * decorator that wraps the method is part of the handler, so it does not run on a hit. Check permissions in a guard.
+ *
+ * There is one exception, which protects existing permission checks. If a wrapping decorator above this one drops the
+ * method's metadata, a route that would cache authenticated requests runs uncached, with a warning at startup.
  *
  * If the application owns the data, the handler may return any value. If another service owns it, the handler must
  * return the result of {@link versioned} or {@link absent}, and any other result fails the request.

@@ -1,17 +1,27 @@
 import 'reflect-metadata';
 
 import { describe, expect, it } from '@jest/globals';
-import { Controller, Get, Header, UseInterceptors, Version, VersioningType, type Type } from '@nestjs/common';
+import {
+  Controller,
+  ForbiddenException,
+  Get,
+  Header,
+  UseInterceptors,
+  Version,
+  VersioningType,
+  type Type,
+} from '@nestjs/common';
 import { RouteConfig } from '@nestjs/platform-fastify';
 
 import { adapters, routeApplication } from '../../test/route-application.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
-import { Cached, cachedRouteConfigKey } from '../interceptor/cached.decorator.js';
+import { Cached, cachedRouteConfigKey, type CachedOptions } from '../interceptor/cached.decorator.js';
 
-function Wrapped(metadata: 'copied' | 'lost'): MethodDecorator {
+function Wrapped(metadata: 'copied' | 'lost', check?: () => void): MethodDecorator {
   return (_target, _name, descriptor: PropertyDescriptor): PropertyDescriptor => {
     const original = descriptor.value as () => unknown;
     function wrapper(this: unknown): unknown {
+      check?.();
       return original.call(this);
     }
     for (const key of metadata === 'copied' ? Reflect.getMetadataKeys(original) : [])
@@ -53,6 +63,38 @@ describe.each(adapters)('the order of decorators on %s', (_, adapter) => {
 
     expect([...before, after].map(({ body }) => body)).toEqual(['{"load":1}', '{"load":1}', '{"load":2}']);
     expect(warnings).toEqual([]);
+  });
+
+  it.each<[string, CachedOptions]>([
+    ['public', { public: true }],
+    ['private', { scope: 'private', user: () => 'ada' }],
+    ['varies by Cookie', { vary: ['Cookie'] }],
+  ])('skips no permission check that hides @Cached from a route that is %s', async (_kind, options) => {
+    let isAllowed = true;
+    const check = (): void => {
+      if (!isAllowed) throw new ForbiddenException();
+    };
+    const toys = controllerWith([Get(), Wrapped('lost', check), Cached(options) as MethodDecorator], () => []);
+    const { get, warnings } = await start({ controllers: [toys] });
+
+    const allowed = await get('/toys', { cookie: 'session=1' });
+    isAllowed = false;
+    const forbidden = await get('/toys', { cookie: 'session=1' });
+
+    expect([allowed.status, forbidden.status]).toEqual([200, 403]);
+    expect(warnings).toEqual([expect.stringMatching(/^Toys\.find is not cached.*guard.*move @Cached above/)]);
+  });
+
+  it.each([
+    ['below a wrapper that copies metadata', [Get(), Wrapped('copied'), Cached({ public: true })]],
+    ['above a plain wrapper', [Get(), Cached({ public: true }), Wrapped('lost')]],
+  ])('caches authenticated requests with @Cached %s', async (_order, decorators) => {
+    const { get, warnings } = await start({ controllers: [controllerWith(decorators as MethodDecorator[], () => [])] });
+    await get('/toys', { authorization: 'ada' });
+
+    const { headers } = await get('/toys', { authorization: 'bob' });
+
+    expect([headers['cache-status'], warnings]).toEqual([expect.stringContaining('; hit'), []]);
   });
 
   it.each(['copied', 'lost'] as const)('sees @Version and @Header above a wrapper (metadata %s)', async (metadata) => {
