@@ -108,6 +108,8 @@ export function writeHit(runtime: CacheRuntime, response: RawResponse, hit: Hit,
   const headers: OutgoingHttpHeaders = { etag, 'cache-control': cacheControl, 'cache-status': status };
   for (const name in route.moreHeaders) headers[name] = route.moreHeaders[name];
   if (cached !== undefined) addCachedHeaders(headers, cached);
+  if (headers.expires !== undefined && (ownCacheControl ?? route.cacheControl) === undefined)
+    delete headers['cache-control'];
   if (!hasLifetime(route.options, cacheControl))
     headers.age = String(Math.max(0, Math.floor((now - entry.readAt) / 1000)));
   if (representation.groups !== undefined && runtime.config.groupsHeader)

@@ -24,6 +24,8 @@ interface Reply {
   header(name: string, value: string): Reply;
 }
 
+const future = 'Thu, 01 Jan 2099 00:00:00 GMT';
+
 const lateMaxAge: NestInterceptor = {
   intercept: (context, next) =>
     next
@@ -54,6 +56,19 @@ class Routes {
     reply.header('Cache-Control', 's-maxage=900').header('Age', '700');
     return [];
   }
+  @Get('expires') @Header('Expires', future) @Cached() expires() {
+    return [];
+  }
+  @Get('dated') @Cached() dated(@Res({ passthrough: true }) reply: Reply) {
+    reply.header('Expires', future);
+    return [];
+  }
+  @Get('both') @Header('Expires', future) @Header('Cache-Control', 'no-cache') @Cached() both() {
+    return [];
+  }
+  @Get('mine') @Header('Expires', future) @Cached({ scope: 'private', user: () => 'ada' }) mine() {
+    return [];
+  }
   @Get('weak') @Cached() weak(@Res({ passthrough: true }) reply: Reply) {
     reply.header('ETag', 'W/"v1"');
     return [];
@@ -80,6 +95,21 @@ describe.each(adapters)("the application's own caching headers on %s", (_, adapt
     const { headers } = await get(path);
 
     expect([headers['cache-status'], headers.age]).toEqual([expect.stringContaining('hit'), age]);
+  });
+
+  it.each([
+    ['/plain', 'no-cache'],
+    ['/expires', undefined],
+    ['/dated', undefined],
+    ['/both', 'no-cache'],
+    ['/mine', 'private, no-cache'],
+  ])('overrides Expires only to protect a private response: %s has Cache-Control: %s', async (path, cacheControl) => {
+    const { get } = await start({ controllers: [Routes] });
+
+    const [miss, hit] = [await get(path), await get(path)];
+
+    expect([miss.headers['cache-control'], hit.headers['cache-control']]).toEqual([cacheControl, cacheControl]);
+    expect(hit.headers['cache-status']).toContain('; hit');
   });
 
   it.each([

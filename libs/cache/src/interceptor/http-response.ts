@@ -43,13 +43,15 @@ export class HttpResponse {
    * Sets `Cache-Control` and `Vary`, which every response of the route needs, including bypasses and errors. Without
    * them, a downstream cache might store a response and serve it to clients that need a different variant.
    *
-   * @returns The value of `Cache-Control`.
+   * @returns The application's value of `Cache-Control`, or the default.
    */
   setRouteHeaders(): string {
     const own = this.header('cache-control');
-    const cacheControl = cacheControlFor(this.exchange.options.scope ?? 'shared', own);
-    if (cacheControl !== own) this.setHeader('cache-control', cacheControl);
-    const { vary } = this.exchange.options;
+    const { scope = 'shared', vary } = this.exchange.options;
+    const cacheControl = cacheControlFor(scope, own);
+    // The default, `no-cache`, would override the application's `Expires` (RFC 9111 §5.2.2.4).
+    if (cacheControl !== own && (scope === 'private' || this.header('expires') === undefined))
+      this.setHeader('cache-control', cacheControl);
     if (vary === undefined || vary.length === 0) return cacheControl;
     const others = this.header('vary');
     this.setHeader('vary', others === undefined ? vary.join(', ') : mergedVary(others, vary.join(', ')));
