@@ -1,5 +1,6 @@
 import type { CacheKey } from '../core/cache-key.js';
 import { forget } from '../core/coherent-cache.js';
+import { leaseInForce } from '../core/lease.js';
 import type { AwaitedSets } from '../serving/awaited-sets.js';
 import { isLoading } from '../serving/call-context.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
@@ -93,7 +94,17 @@ export class OwnDataLoads {
     cache.invalidate(key);
     // Store the value before waiting for the other instances, so that a write that arrives during the wait removes it.
     const isStored = (verdict === 'unasked' || verdict === 'fresh') && !instances.holdOffs.covers(key) && store();
-    await cache.acknowledged();
+    const followsMiss = verdict === 'fresh' || verdict === 'overtaken' || own !== undefined;
+    await (followsMiss && !isSecond ? this.acknowledgedIfPossible() : cache.acknowledged());
     return isStored;
+  }
+
+  /**
+   * A `set` that follows a miss is usually part of a read, which must not fail for lack of a leader. An invalidation that
+   * no leader confirms stays pending, and is sent to the next one.
+   */
+  private async acknowledgedIfPossible(): Promise<void> {
+    const { state, scheduler } = this.cache.runtime;
+    if (leaseInForce(state.lease, scheduler.now())) await Promise.allSettled([this.cache.acknowledged()]);
   }
 }

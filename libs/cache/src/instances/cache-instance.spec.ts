@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { createCache } from 'cache-manager';
 
+import { request } from '../../test/caches-in-memory.js';
 import { coherentCacheManagerOptions } from '../cache-manager/cache-manager-options.js';
 import { variantOf } from '../core/cache-key.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
@@ -347,6 +348,40 @@ describe("Nest's CACHE_MANAGER on a cache that runs on several instances", () =>
       expect([reader.get('toys/tux'), writer.get('toys/tux')]).toEqual([undefined, method === 'set' ? 12 : undefined]);
     },
   );
+
+  it.each([
+    { load: "under a route's key", hasVariant: true, outageMs: 3_000, loadMs: 1, withinMs: 1 },
+    { load: "under a route's key while the lease lasts", hasVariant: true, outageMs: 0, loadMs: 1, withinMs: 5_001 },
+    { load: 'that exceeds fillTimeoutMs', hasVariant: false, outageMs: 0, loadMs: 6_000, withinMs: 6_000 },
+  ])('completes a load $load without a leader, and invalidates later', async ({ hasVariant, ...times }) => {
+    const { time, link, writer, reader } = await twoInstances();
+    const load = () => new Promise((resolve) => time.after(times.loadMs, () => resolve(12)));
+    if (hasVariant) await writer.wrap(variantOf('toys/tux', '/toys/tux'), () => 10);
+    link.failure = new Error('the cable is cut');
+    await time.advance(times.outageMs);
+    let outcome: unknown = 'pending';
+
+    void caught(request(() => managerOf(writer).wrap('toys/tux', load))).then((result) => (outcome = result));
+    await time.advance(0);
+    await time.advance(times.withinMs);
+    expect(outcome).toBe(12);
+
+    link.failure = undefined;
+    await time.advance(3_000);
+    expect(reader.get('toys/tux')).toBeUndefined();
+  });
+
+  it('rejects a set that follows no miss if no leader confirms it', async () => {
+    const { time, link, writer } = await twoInstances();
+    link.failure = new Error('the cable is cut');
+    await time.advance(3_000);
+
+    const set = caught(request(() => managerOf(writer).set('toys/tux', 12)));
+    await time.advance(0);
+    await time.advance(5_000);
+
+    expect(await set).toMatchObject({ code: 'cache_change_unacknowledged' });
+  });
 
   it('stores what wrap loads, and does not invalidate the other instances', async () => {
     const { writer, reader } = await twoInstances();
