@@ -35,7 +35,7 @@ import { Cached } from './cached.decorator.js';
 type Request = IncomingMessage & { raw?: IncomingMessage; i18nLang?: string; i18nContext?: object };
 
 interface Setup {
-  readonly options?: { ignoreLocals?: string[]; verify?: number; onMismatch?: () => void };
+  readonly options?: { ignoreHeaders?: string[]; ignoreLocals?: string[]; verify?: number; onMismatch?: () => void };
   readonly outer?: NestInterceptor[];
   readonly inner?: NestInterceptor[];
 }
@@ -156,6 +156,7 @@ describe.each([
   it.each<[string, Setup]>([
     ['before the cache', { outer: [new I18nLanguageInterceptor()] }],
     ['after the cache', { inner: [new I18nLanguageInterceptor()] }],
+    ['although all headers are ignored', { options: { ignoreHeaders: ['*'] }, outer: [new I18nLanguageInterceptor()] }],
     ['after another interceptor and the cache', { outer: [logging], inner: [new I18nLanguageInterceptor()] }],
   ])('has an entry for each language that is resolved %s', async (_, setup) => {
     const { port } = await start(adapter(), ({ i18nLang }) => i18nLang, setup);
