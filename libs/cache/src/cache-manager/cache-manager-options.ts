@@ -21,7 +21,10 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  * invalidations as the given cache. It needs cache-manager 6 or later, and keyv 5.2 or later.
  *
  * Any string is a key, but only keys of the form `collection/name` are shared with routes and `mutate`. `set` removes
- * all variants of a route's response, and `get` finds that response as {@link CoherentCache.get} does.
+ * all variants of a route's response. `get` and `wrap` find that response as {@link CoherentCache.get} does, so store
+ * other values under other keys. `del` of a key such as `toys/` also invalidates that whole collection.
+ *
+ * A value without a TTL expires after the cache's `ttlMs`, and no value outlives its `maxTtlMs`.
  *
  * `get` returns the value that a request would be served, and the store's iterator lists those entries. `del` and
  * `clear` also prevent loads in flight from storing their results. Inside `mutate`, `get` always misses and `set` only
@@ -34,20 +37,27 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  * background refresh by `wrap`, counted from the hit that started it. For this check, the `set` must run in the async
  * context of the `get`, as it does when one function awaits both calls.
  *
+ * A `set` that follows a miss counts as a load and not as a write, so a slower caller's `set` can replace its value.
+ * After a write, call `del`.
+ *
  * With `acrossInstances()`, `del` and `clear` resolve when all instances have applied the invalidation. The effect of
  * `set` depends on the call that preceded it:
  *
- * - After a miss within `fillTimeoutMs`, or a hit of `wrap` with `refreshThreshold`, it counts as a load. Other
- *   instances keep their entries, unless the miss was for a key under which this instance has a route's responses.
+ * - After any caller's miss on this instance within `fillTimeoutMs`, or a hit of `wrap` with `refreshThreshold`, it
+ *   counts as a load. Other instances keep their entries, unless the miss was for a key under which this instance has a
+ *   route's responses.
  * - After an older miss, it removes the key on all instances.
  * - Otherwise, it stores the value on this instance and removes the key on the others.
+ *
+ * Without a leader, `del`, `clear` and a `set` that the caller's miss did not precede can throw
+ * `ChangeUnacknowledgedError`. The `set` of a load resolves, and sends any invalidation once a leader is reachable.
  *
  * If a helper function awaits something before it calls `get`, and leaves the `set` to its caller, the two calls cannot
  * be matched. The `set` is then compared with all misses of that key in the last `fillTimeoutMs`. If the load took
  * longer than that, its possibly stale value can be served until a concurrent load of the same key ends.
  *
  * If the cache follows PostgreSQL, `CACHE_MANAGER` does not return entries that depend on tables, and table writes do
- * not invalidate the values that it stores. Use `CoherentCache.wrap` for data from the database.
+ * not invalidate the values that it stores, even if a route serves them. `del` affects only its own instance. Use `CoherentCache.wrap` for data from the database.
  *
  * If another service owns the data, pass `versioned(value, version)` to `set`, and return it from the function that you
  * give to `wrap`. `wrap` returns the versioned value too.
