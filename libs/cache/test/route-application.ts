@@ -8,12 +8,17 @@ import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 
 import { CoherentCacheModule } from '../src/module/coherent-cache.module.js';
+import type { OwnDataCacheOptions } from '../src/serving/cache-options.js';
 import { CoherentCache } from '../src/serving/coherent-cache.service.js';
 
 export const adapters: [string, () => AbstractHttpAdapter][] = [
   ['Express', () => new ExpressAdapter()],
   ['Fastify', () => new FastifyAdapter()],
 ];
+
+interface RouteModule extends ModuleMetadata {
+  readonly cache?: OwnDataCacheOptions;
+}
 
 interface RouteApplication {
   readonly cache: CoherentCache;
@@ -28,13 +33,13 @@ interface RouteApplication {
 /** Returns a function that starts an application with a cache of its own data. It is closed after the test. */
 export function routeApplication(
   adapter: () => AbstractHttpAdapter,
-): (module: ModuleMetadata, prepare?: (app: INestApplication) => unknown) => Promise<RouteApplication> {
+): (module: RouteModule, prepare?: (app: INestApplication) => unknown) => Promise<RouteApplication> {
   const running: INestApplication[] = [];
   afterEach(() => Promise.all(running.splice(0).map((app) => app.close())));
-  return async (module, prepare) => {
+  return async ({ cache, ...module }, prepare) => {
     const warnings: string[] = [];
     const warn = (line: string): void => void warnings.push(line);
-    const imports = [CoherentCacheModule.forRoot({ metrics: false }), ...(module.imports ?? [])];
+    const imports = [CoherentCacheModule.forRoot({ metrics: false, ...cache }), ...(module.imports ?? [])];
     const app = await NestFactory.create({ ...module, imports, module: class AppModule {} }, adapter(), {
       logger: { log: () => undefined, warn, error: warn },
       abortOnError: false,

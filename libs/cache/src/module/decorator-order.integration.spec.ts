@@ -65,11 +65,12 @@ describe.each(adapters)('the order of decorators on %s', (_, adapter) => {
     expect(warnings).toEqual([]);
   });
 
-  it.each<[string, CachedOptions]>([
-    ['public', { public: true }],
-    ['private', { scope: 'private', user: () => 'ada' }],
-    ['varies by Cookie', { vary: ['Cookie'] }],
-  ])('skips no permission check that hides @Cached from a route that is %s', async (_kind, options) => {
+  it.each<[string, CachedOptions, Record<string, string>]>([
+    ['is public', { public: true }, { cookie: 'session=1' }],
+    ['is private', { scope: 'private', user: () => 'ada' }, { cookie: 'session=1' }],
+    ['varies by Cookie', { vary: ['Cookie'] }, { cookie: 'session=1' }],
+    ['ignores all headers', { ignoreHeaders: ['*'] }, { 'x-api-key': 'ada' }],
+  ])('skips no permission check that hides @Cached from a route that %s', async (_kind, options, headers) => {
     let isAllowed = true;
     const check = (): void => {
       if (!isAllowed) throw new ForbiddenException();
@@ -77,12 +78,20 @@ describe.each(adapters)('the order of decorators on %s', (_, adapter) => {
     const toys = controllerWith([Get(), Wrapped('lost', check), Cached(options) as MethodDecorator], () => []);
     const { get, warnings } = await start({ controllers: [toys] });
 
-    const allowed = await get('/toys', { cookie: 'session=1' });
+    const allowed = await get('/toys', headers);
     isAllowed = false;
-    const forbidden = await get('/toys', { cookie: 'session=1' });
+    const forbidden = await get('/toys', headers);
 
     expect([allowed.status, forbidden.status]).toEqual([200, 403]);
-    expect(warnings).toEqual([expect.stringMatching(/^Toys\.find is not cached.*guard.*move @Cached above/)]);
+    expect(warnings).toEqual([expect.stringMatching(/^Toys\.find is not cached.*replace it with a guard/)]);
+  });
+
+  it('does not cache a route whose wrapper hides @Cached if the module ignores all headers', async () => {
+    const toys = controllerWith([Get(), Wrapped('lost'), Cached() as MethodDecorator], () => []);
+    const { get, warnings } = await start({ controllers: [toys], cache: { ignoreHeaders: ['*'] } });
+
+    expect((await get('/toys')).headers['cache-status']).toBeUndefined();
+    expect(warnings).toEqual([expect.stringMatching(/^Toys\.find is not cached/)]);
   });
 
   it.each([
@@ -105,7 +114,7 @@ describe.each(adapters)('the order of decorators on %s', (_, adapter) => {
           Version(version),
           Header('Vary', 'Origin'),
           Wrapped(metadata),
-          Cached({ ignoreHeaders: ['*'] }) as MethodDecorator,
+          Cached({ ignoreHeaders: ['version', 'origin'] }) as MethodDecorator,
         ],
         () => [version],
       ),

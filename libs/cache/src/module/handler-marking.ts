@@ -2,37 +2,50 @@ import { Injectable, Logger } from '@nestjs/common';
 import { DiscoveryService, MetadataScanner } from '@nestjs/core';
 
 import { cachedMetadata, markHandler, type CachedOptions } from '../interceptor/cached.decorator.js';
+import { CoherentCache } from '../serving/coherent-cache.service.js';
 
 /**
  * Restores the metadata of `@Cached` where a later decorator has dropped it, for example by wrapping the method. This
  * happens in the constructor, because Nest registers the routes before it calls any lifecycle hook.
+ *
+ * Releases up to 0.4.0 never cache such a route, so an application may rely on the wrapper to check permissions. The
+ * route therefore stays uncached if a hit could skip a check of credentials.
  */
 @Injectable()
 export class HandlerMarking {
-  constructor(discovery: DiscoveryService, scanner: MetadataScanner) {
+  private readonly logger = new Logger('CoherentCache');
+
+  constructor(
+    discovery: DiscoveryService,
+    scanner: MetadataScanner,
+    private readonly cache: CoherentCache,
+  ) {
     for (const { metatype } of discovery.getControllers()) {
       const prototype = (metatype?.prototype ?? {}) as object;
-      for (const name of scanner.getAllMethodNames(prototype)) restore(ownerOf(prototype, name), name);
+      for (const name of scanner.getAllMethodNames(prototype)) this.restore(ownerOf(prototype, name), name);
     }
   }
-}
 
-/**
- * Releases up to 0.4.0 never cache a route whose wrapper drops the metadata, so an application may rely on that wrapper
- * to check permissions. Such a route is therefore cached only if authenticated requests bypass the cache.
- */
-function restore(prototype: object, name: string): void {
-  const options = Reflect.getOwnMetadata(cachedMetadata, prototype, name) as CachedOptions | undefined;
-  if (options === undefined) return;
-  const isDropped = !Reflect.hasMetadata(cachedMetadata, Reflect.get(prototype, name) as object);
-  if (!isDropped || !cachesAuthenticatedRequests(options)) return markHandler(prototype, name);
-  new Logger('CoherentCache').warn(
-    `${prototype.constructor.name}.${name} is not cached, because a decorator above @Cached replaces the method and drops its metadata. A hit would skip that decorator for authenticated requests. To cache the route, put any permission check in a guard, and move @Cached above the decorator`,
-  );
-}
+  private restore(prototype: object, name: string): void {
+    const options = Reflect.getOwnMetadata(cachedMetadata, prototype, name) as CachedOptions | undefined;
+    if (options === undefined) return;
+    if (!Reflect.hasMetadata(cachedMetadata, Reflect.get(prototype, name) as object)) {
+      const route = `${prototype.constructor.name}.${name}`;
+      const advice = 'If it checks permissions, replace it with a guard';
+      if (this.cachesCredentials(options))
+        return this.logger.warn(
+          `${route} is not cached, because a decorator above @Cached drops the method's metadata, and a hit would skip that decorator. ${advice}. Otherwise, move @Cached above it`,
+        );
+      this.logger.log(`${route} is cached with a decorator above @Cached that does not run on a hit. ${advice}`);
+    }
+    markHandler(prototype, name);
+  }
 
-function cachesAuthenticatedRequests(options: CachedOptions): boolean {
-  return options.public === true || options.scope === 'private' || options.vary?.includes('cookie') === true;
+  /** With `'*'`, a credential in a custom header, such as an API key, is not part of the key. */
+  private cachesCredentials({ public: isPublic, scope, vary, ignoreHeaders = [] }: CachedOptions): boolean {
+    if (isPublic === true || scope === 'private' || vary?.includes('cookie') === true) return true;
+    return [...ignoreHeaders, ...this.cache.runtime.config.ignoreHeaders].includes('*');
+  }
 }
 
 /** Returns the prototype that defines the method. An overriding method does not inherit `@Cached`. */
