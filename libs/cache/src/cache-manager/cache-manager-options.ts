@@ -21,8 +21,9 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  * invalidations as the given cache. It needs cache-manager 6 or later, and keyv 5.2 or later.
  *
  * Any string is a key, but only keys of the form `collection/name` are shared with routes and `mutate`. `set` removes
- * all variants of a route's response. `get` and `wrap` find that response as {@link CoherentCache.get} does, so store
- * other values under other keys. `del` of a key such as `toys/` also invalidates that whole collection.
+ * all variants of a route's response. If the route has the `key` option, `get` and `wrap` find that response while its
+ * cached variants agree, whatever the caller's headers or language. Store other values under other keys. `del` of a key
+ * such as `toys/` also invalidates that whole collection.
  *
  * A value without a TTL expires after the cache's `ttlMs`, and no value outlives its `maxTtlMs`.
  *
@@ -49,15 +50,16 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  * - After an older miss, it removes the key on all instances.
  * - Otherwise, it stores the value on this instance and removes the key on the others.
  *
- * Without a leader, `del`, `clear` and a `set` that the caller's miss did not precede can throw
- * `ChangeUnacknowledgedError`. The `set` of a load resolves, and sends any invalidation once a leader is reachable.
+ * Without a leader, a `set` resolves if it counts as a load or follows its own caller's miss. It sends any invalidation
+ * once a leader is reachable. Any other `set`, and `del` and `clear`, throw `ChangeUnacknowledgedError` after `waitMs`.
  *
  * If a helper function awaits something before it calls `get`, and leaves the `set` to its caller, the two calls cannot
  * be matched. The `set` is then compared with all misses of that key in the last `fillTimeoutMs`. If the load took
  * longer than that, its possibly stale value can be served until a concurrent load of the same key ends.
  *
  * If the cache follows PostgreSQL, `CACHE_MANAGER` does not return entries that depend on tables, and table writes do
- * not invalidate the values that it stores, even if a route serves them. `del` affects only its own instance. Use `CoherentCache.wrap` for data from the database.
+ * not invalidate the values that it stores, even if a route serves them. `del` affects only its own instance. Use
+ * `CoherentCache.wrap` for data from the database.
  *
  * If another service owns the data, pass `versioned(value, version)` to `set`, and return it from the function that you
  * give to `wrap`. `wrap` returns the versioned value too.

@@ -29,8 +29,9 @@ import { RouteRequest } from './route-request.js';
  *
  * - `Age`: the seconds since the entry was loaded, only on responses from the cache. It is left out if the
  *   application sets `max-age`, `s-maxage` or `Expires`, so that clients can reuse a hit for that whole time.
- * - `Cache-Control`: `no-cache`, unless the application has set a value or, on a route that is not private, `Expires`.
- *   An outer interceptor can replace it.
+ * - `Cache-Control`: `no-cache`, unless the application has already set that header or `Expires`. A private route
+ *   sends `private, no-cache`, unless the application's value has `private` or `no-store`. An outer interceptor can
+ *   replace it.
  * - `Cache-Status` (RFC 9211): how the request was served.
  * - `Cache-Groups` (RFC 9875): the entry's groups, only with the option `groupsHeader`.
  *
