@@ -156,8 +156,8 @@ type CachedHandler = (...parameters: never[]) => unknown;
  * globally, unless the cache follows a database. Its position among the method's decorators does not affect the key. A
  * decorator that wraps the method is part of the handler, so it does not run on a hit. Check permissions in a guard.
  *
- * If a wrapping decorator above this one drops the method's metadata, a route that caches authenticated requests or
- * ignores all headers runs uncached, with a warning at startup. That decorator may be an existing permission check.
+ * If a wrapping decorator above this one drops the method's metadata, the route runs uncached, with a warning at
+ * startup. That decorator may be an existing permission check.
  *
  * If the application owns the data, the handler may return any value. If another service owns it, the handler must
  * return the result of {@link versioned} or {@link absent}, and any other result fails the request.
