@@ -2,8 +2,8 @@
  * A key of the form `collection/name`, such as `toys/tux`. It identifies an entry, or the target of an invalidation.
  *
  * The collection must not be empty, and contains no slash. The name may contain any character, including slashes. A key
- * has at most 512 characters. Keys are compared by UTF-16 code units, so the caller must normalize percent-encoding,
- * Unicode form and letter case first.
+ * has at most 512 characters. Only identical keys share an entry. An invalidation also covers other spellings of the
+ * name: it ignores letter case, Unicode form, the notation of integers, as in `007`, and the hyphens of a UUID.
  *
  * In an invalidation, a key can cover several entries:
  *

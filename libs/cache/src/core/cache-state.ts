@@ -84,7 +84,7 @@ export interface CoherentCacheState<V> {
   readonly overtakenRunning: Map<CacheKey, Set<FillTicket>>;
   readonly floors: Floors;
   lease: Lease;
-  /** Whether any variant of a key (such as one per user) was ever used. If not, invalidations skip that lookup. */
+  /** Whether any variant or other spelling of a key was ever used. If not, invalidations skip that lookup. */
   hasVariants: boolean;
   /** The number of loads in flight, including those that have timed out but are still running. */
   fillsInFlight: number;

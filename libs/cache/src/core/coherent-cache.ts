@@ -1,4 +1,4 @@
-import { canonicalKey, isEntryKey, isGroup, isVariant, type CacheKey } from './cache-key.js';
+import { canonicalKey, isEntryKey, isGroup, type CacheKey } from './cache-key.js';
 import { heldUnder, slotsOf, type CoherentCacheState, type Entry, type EntryScope } from './cache-state.js';
 import type { FillFacts, StoreVerdict } from './coherence-rules.js';
 import { coverageOf } from './coverage.js';
@@ -6,6 +6,7 @@ import { attemptsMax, type FillTicket } from './fill-ticket.js';
 import { raiseFloor } from './floors.js';
 import { remove, store } from './held-entries.js';
 import { invariant } from './invariant.js';
+import { baseTargetOf } from './key-spelling.js';
 import { leaseInForce, sessionOf } from './lease.js';
 import { isHit, lookUp, type Miss } from './look-up.js';
 import { groupChangedSince, keyChangedSince, noteChange } from './recent-changes.js';
@@ -472,7 +473,7 @@ function issueTicket<V>(
 ): FillTicket {
   cache.fillsInFlight += 1;
   cache.lastTicketId += 1;
-  if (isVariant(load.key)) cache.hasVariants = true;
+  if (baseTargetOf(load.key) !== load.key) cache.hasVariants = true;
   const session = sessionOf(cache.lease);
   const floorAtStart = cache.rules.floorOf(cache.floors, load.key, noGroups);
   const { key, now: startedAt, attempt, shared, since } = load;

@@ -1,5 +1,6 @@
-import { baseOf, collectionOf, isGroup, isWholeCollection, type CacheKey } from './cache-key.js';
+import { collectionOf, isGroup, isVariant, isWholeCollection, wholeCollection, type CacheKey } from './cache-key.js';
 import type { CoherentCacheState } from './cache-state.js';
+import { baseTargetOf, targetOf } from './key-spelling.js';
 
 /** The entries and loads that the invalidation of one key affects. */
 export interface Coverage {
@@ -11,9 +12,10 @@ export interface Coverage {
 
 /** Finds what invalidating the key affects. Entries are found through indexes, and loads in flight by a scan. */
 export function coverageOf<V>(cache: CoherentCacheState<V>, key: CacheKey): Coverage {
+  const target = targetOf(key);
   if (isGroup(key)) {
     return {
-      held: [...(cache.members.get(key) ?? [])],
+      held: [...(cache.members.get(target) ?? [])],
       loading: cache.rules.groupEndsFlights() ? loadingKeys(cache, () => true) : [],
     };
   }
@@ -22,9 +24,11 @@ export function coverageOf<V>(cache: CoherentCacheState<V>, key: CacheKey): Cove
     const belongs = (candidate: CacheKey) => collectionOf(candidate) === collection;
     return { held: [...(cache.members.get(key) ?? [])], loading: loadingKeys(cache, belongs) };
   }
-  if (!cache.hasVariants || !cache.rules.reachesVariants()) return { held: [key], loading: [key] };
-  const isAbout = (candidate: CacheKey) => candidate === key || baseOf(candidate) === key;
-  return { held: [key, ...(cache.heldVariants.get(key) ?? [])], loading: loadingKeys(cache, isAbout) };
+  if (isVariant(key) || !cache.rules.reachesVariants()) return { held: [key], loading: [key] };
+  if (!cache.hasVariants) return { held: [target], loading: [target] };
+  const collection = wholeCollection(collectionOf(key));
+  const isAbout = (candidate: CacheKey) => candidate.startsWith(collection) && baseTargetOf(candidate) === target;
+  return { held: [target, ...(cache.heldVariants.get(target) ?? [])], loading: loadingKeys(cache, isAbout) };
 }
 
 function loadingKeys<V>(cache: CoherentCacheState<V>, belongs: (key: CacheKey) => boolean): CacheKey[] {

@@ -1,4 +1,5 @@
 import { baseOf, collectionOf, wholeCollection, type CacheKey } from './cache-key.js';
+import { targetOf } from './key-spelling.js';
 import { beforeAnyVersion, compareVersions, newerOf, type CompareVersions, type Version } from './version.js';
 
 /**
@@ -32,7 +33,7 @@ const noGroups: readonly CacheKey[] = Object.freeze([]);
 export function floorOf(floors: Floors, key: CacheKey, groups: readonly CacheKey[] = noGroups): Version {
   let floor = floors.global;
   const raise = (about: CacheKey) => {
-    const raised = floors.byKey.get(about);
+    const raised = floors.byKey.get(targetOf(about));
     if (raised !== undefined) floor = newerOf(floor, raised, floors.compare);
   };
   raise(key);
@@ -50,8 +51,9 @@ export function floorOf(floors: Floors, key: CacheKey, groups: readonly CacheKey
  * is late or a duplicate, or the invalidation comes from an earlier run of the data owner, whose values can no longer
  * be stored.
  */
-export function raiseFloor(floors: Floors, key: CacheKey, version: Version, merge: MergeFloor = newerOf): boolean {
+export function raiseFloor(floors: Floors, given: CacheKey, version: Version, merge: MergeFloor = newerOf): boolean {
   if (version.epoch < floors.global.epoch) return false;
+  const key = targetOf(given);
   const own = floors.byKey.get(key);
   if (own !== undefined && floors.compare(own, version) >= 0) return false;
   floors.byKey.delete(key);

@@ -1,6 +1,7 @@
-import { collectionOf, isVariant, wholeCollection, type CacheKey } from './cache-key.js';
+import { collectionOf, wholeCollection, type CacheKey } from './cache-key.js';
 import { heldUnder, slotsOf, type CoherentCacheState, type Entry } from './cache-state.js';
 import { addVariant, removeVariant } from './held-variants.js';
+import { baseTargetOf, targetOf } from './key-spelling.js';
 
 /** Stores the entry, updates the indexes, and enforces `maxBytes`. Returns the keys that were evicted to make room. */
 export function store<V>(cache: CoherentCacheState<V>, key: CacheKey, entry: Entry<V>): readonly CacheKey[] {
@@ -9,7 +10,7 @@ export function store<V>(cache: CoherentCacheState<V>, key: CacheKey, entry: Ent
   const replaced = isHeld ? heldUnder(cache, key) : undefined;
   if (replaced !== undefined) unindex(cache, key, replaced);
   for (const others of [cache.values, cache.absences, cache.privates]) if (others !== slots) others.delete(key);
-  if (isVariant(key)) cache.hasVariants = true;
+  if (baseTargetOf(key) !== key) cache.hasVariants = true;
   cache.storedCount += 1;
   index(cache, key, entry);
   const evicted = slots.set(key, entry);
@@ -50,14 +51,14 @@ function victimFor<V>({ bytes, values, privates }: CoherentCacheState<V>, newcom
 function index<V>(cache: CoherentCacheState<V>, key: CacheKey, { groups, scope, bytes = 0 }: Entry<V>): void {
   addVariant(cache.heldVariants, key);
   cache.bytes[scope] += bytes;
-  for (const set of [wholeCollection(collectionOf(key)), ...groups])
+  for (const set of [wholeCollection(collectionOf(key)), ...groups.map(targetOf)])
     cache.members.set(set, (cache.members.get(set) ?? new Set<CacheKey>()).add(key));
 }
 
 function unindex<V>(cache: CoherentCacheState<V>, key: CacheKey, { groups, scope, bytes = 0 }: Entry<V>): void {
   removeVariant(cache.heldVariants, key);
   cache.bytes[scope] -= bytes;
-  for (const set of [wholeCollection(collectionOf(key)), ...groups]) {
+  for (const set of [wholeCollection(collectionOf(key)), ...groups.map(targetOf)]) {
     const members = cache.members.get(set);
     if (members?.delete(key) === true && members.size === 0) cache.members.delete(set);
   }

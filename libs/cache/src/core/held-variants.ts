@@ -1,16 +1,24 @@
-import { baseOf, isVariant, type CacheKey } from './cache-key.js';
+import { baseOf, type CacheKey } from './cache-key.js';
+import { baseTargetOf } from './key-spelling.js';
 
-/** The cached variants (such as one per user) of each base key, so that an invalidation need not scan all entries. */
+/**
+ * The cached variants (such as one per user) and other spellings of each invalidation target, so that an invalidation
+ * need not scan all entries.
+ */
 export type HeldVariants = Map<CacheKey, Set<CacheKey>>;
 
 export function addVariant(held: HeldVariants, key: CacheKey): void {
-  if (!isVariant(key)) return;
-  const base = baseOf(key);
-  held.set(base, (held.get(base) ?? new Set<CacheKey>()).add(key));
+  const base = baseTargetOf(key);
+  if (base !== key) held.set(base, (held.get(base) ?? new Set<CacheKey>()).add(key));
 }
 
 export function removeVariant(held: HeldVariants, key: CacheKey): void {
-  const base = baseOf(key);
+  const base = baseTargetOf(key);
   const variants = held.get(base);
   if (variants?.delete(key) === true && variants.size === 0) held.delete(base);
+}
+
+/** Returns the cached variants of exactly this spelling of a key. */
+export function variantsOf(held: HeldVariants, key: CacheKey): readonly CacheKey[] {
+  return [...(held.get(baseTargetOf(key)) ?? [])].filter((each) => each !== key && baseOf(each) === key);
 }

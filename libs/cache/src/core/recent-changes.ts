@@ -1,4 +1,5 @@
 import { baseOf, collectionOf, isGroup, wholeCollection, type CacheKey } from './cache-key.js';
+import { targetOf } from './key-spelling.js';
 
 /**
  * The maximum number of keys in each of the two maps of `RecentChanges`. When `newer` is full, it replaces `older`,
@@ -38,7 +39,7 @@ export function noteChange(changes: RecentChanges, key: CacheKey): void {
     changes.olderThrough = changes.tick;
     changes.newer = new Map();
   }
-  changes.newer.set(key, nextTick(changes));
+  changes.newer.set(targetOf(key), nextTick(changes));
   if (isGroup(key)) changes.anyGroupAt = changes.tick;
 }
 
@@ -59,5 +60,6 @@ export function groupChangedSince(changes: RecentChanges, since: number, groups:
 }
 
 function changedAt({ newer, older }: RecentChanges, key: CacheKey): number {
-  return newer.get(key) ?? older.get(key) ?? 0;
+  const target = targetOf(key);
+  return newer.get(target) ?? older.get(target) ?? 0;
 }

@@ -1,5 +1,6 @@
 import type { Scheduler } from '../calls/scheduler.js';
 import { baseOf, collectionOf, wholeCollection, type CacheKey } from '../core/cache-key.js';
+import { targetOf } from '../core/key-spelling.js';
 import type { HoldOff } from './messages.js';
 
 /**
@@ -31,10 +32,11 @@ export class HoldOffs {
     return keys.map((key) => ({ key, ms: (this.endsAt.get(key) ?? now) - now })).filter(({ ms }) => ms > 0);
   }
 
+  /** Finds only the hold-offs that were added under their `targetOf`, as those of a lease holder are. */
   covers(key: CacheKey): boolean {
     if (this.endsAt.size === 0) return false;
     this.prune();
-    return [key, baseOf(key), wholeCollection(collectionOf(key))].some((each) => this.endsAt.has(each));
+    return [key, baseOf(key), wholeCollection(collectionOf(key))].some((each) => this.endsAt.has(targetOf(each)));
   }
 
   prune(): void {

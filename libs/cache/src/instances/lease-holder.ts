@@ -5,6 +5,7 @@ import {
   applyLeaseResponse,
   type PendingInvalidation,
 } from '../core/cache-session.js';
+import { targetOf } from '../core/key-spelling.js';
 import { formatSession } from '../core/session.js';
 import { ownVersion } from '../modes/own-data.js';
 import type { CacheStore } from '../serving/cache-store.js';
@@ -57,7 +58,7 @@ export class LeaseHolder {
     if (!session.startsWith(this.store.instance)) return false;
     for (const key of keys) {
       dropKey(this.store, key, sourceOf(key));
-      if (ms !== undefined) this.holdOffs.add({ key, ms });
+      if (ms !== undefined) this.holdOff([{ key, ms }]);
     }
     return true;
   }
@@ -101,7 +102,7 @@ export class LeaseHolder {
   }
 
   private holdOff(holdOffs: readonly HoldOff[] = []): void {
-    for (const holdOff of holdOffs) this.holdOffs.add(holdOff);
+    for (const { key, ms } of holdOffs) this.holdOffs.add({ key: targetOf(key), ms });
   }
 
   private lose(holder: Registration): void {

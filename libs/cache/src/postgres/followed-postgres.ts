@@ -4,6 +4,7 @@ import { cacheGroup, collectionOf, type CacheKey } from '../core/cache-key.js';
 import { flush } from '../core/cache-session.js';
 import { heldUnder, type Entry } from '../core/cache-state.js';
 import { forget } from '../core/coherent-cache.js';
+import { targetOf } from '../core/key-spelling.js';
 import { groupChangedSince, keyChangedSince, nextTick } from '../core/recent-changes.js';
 import type { TrackedLoad } from '../serving/cache-mode.js';
 import type { DatabaseExplanation } from '../serving/cache-report.js';
@@ -284,7 +285,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     const { state } = this.store;
     for (const table of tables) {
       for (const group of [this.groupOf(table), this.groupOf(anyTable)]) {
-        for (const key of state.members.get(group) ?? []) {
+        for (const key of state.members.get(targetOf(group)) ?? []) {
           const { route, report } = this.routes.originOf(heldUnder(state, key)) ?? {};
           report?.invalidations.set(table, (report.invalidations.get(table) ?? 0) + 1);
           route?.hitRate.lostTo(table);

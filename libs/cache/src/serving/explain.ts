@@ -1,6 +1,8 @@
 import { baseOf, collectionOf, wholeCollection, type CacheKey } from '../core/cache-key.js';
 import { forecast, type Forecast } from '../core/cache-session.js';
 import { heldUnder, type CoherentCacheState, type Entry } from '../core/cache-state.js';
+import { variantsOf } from '../core/held-variants.js';
+import { targetOf } from '../core/key-spelling.js';
 import { remainingMs } from '../core/lease.js';
 import { formatVersion, type Version } from '../core/version.js';
 import type { Prospect } from './cache-mode.js';
@@ -42,7 +44,7 @@ export function explain(
  */
 function cachedVariantOf({ values, absences, heldVariants }: CoherentCacheState<Payload>, key: CacheKey) {
   for (const slots of [values, absences])
-    for (const variant of heldVariants.get(key) ?? []) if (slots.peek(variant) !== undefined) return variant;
+    for (const variant of variantsOf(heldVariants, key)) if (slots.peek(variant) !== undefined) return variant;
   return undefined;
 }
 
@@ -80,7 +82,7 @@ function reason(state: CoherentCacheState<Payload>, { key, held, prediction, min
 /** Explains why a key is not cached. An invalidation leaves a minimum version in `floors`; an eviction does not. */
 function whyNotCached({ floors }: CoherentCacheState<Payload>, key: CacheKey): string {
   for (const about of [key, baseOf(key), wholeCollection(collectionOf(key))]) {
-    const floor = floors.byKey.get(about);
+    const floor = floors.byKey.get(targetOf(about));
     if (floor !== undefined)
       return `Nothing is cached: ${JSON.stringify(about)} was invalidated up to version ${formatVersion(floor)} and has not been loaded since.`;
   }

@@ -1,0 +1,31 @@
+import { baseOf, type CacheKey } from './cache-key.js';
+
+/** Matches the usual names that have only one spelling, so that they need no further work. */
+const plainName = /^(?:[a-z_ -]{0,31}|[1-9]\d*)$/;
+const uuid = /\{?([\da-f]{8})-?([\da-f]{4})-?([\da-f]{4})-?([\da-f]{4})-?([\da-f]{12})\}?/g;
+const leadingZeros = /(?<![\d.])0+(?=\d)/g;
+
+/**
+ * Returns the form in which invalidations compare a key. Pipes and databases accept several spellings of one ID, so it
+ * ignores the letter case, the Unicode form, the notation of integers and the punctuation of UUIDs in the name. Lookups
+ * use the exact key, so two different resources with one target only invalidate each other.
+ */
+export function targetOf(key: CacheKey): CacheKey {
+  const base = baseOf(key);
+  const start = base.indexOf('/') + 1;
+  const name = base.slice(start);
+  if (plainName.test(name)) return key;
+  const folded = name
+    .toLowerCase()
+    .normalize()
+    .replace(uuid, '$1$2$3$4$5')
+    .replace(/[^/:]+/g, (part) => (Number.isSafeInteger(Number(part)) ? String(Number(part)) : part))
+    .replace(leadingZeros, '');
+  // One replacement can enable another, and a target must be its own target.
+  return folded === name ? key : targetOf(`${base.slice(0, start)}${folded}${key.slice(base.length)}` as CacheKey);
+}
+
+/** Returns the target that covers the key with all its variants and spellings. */
+export function baseTargetOf(key: CacheKey): CacheKey {
+  return targetOf(baseOf(key));
+}
