@@ -15,12 +15,13 @@ export default [
     ['serving/cache-options'],
     ['serving/followed-database', 'serving/other-instances'], // what `postgres` and `instances` give their modes
     ['serving/cache-store'], // what a mode is built on
-    ['serving/awaited-sets', 'serving/cache-advice', 'serving/invalidation-tally', 'serving/inspected-application'],
+    ['serving/callers', 'serving/cache-advice', 'serving/invalidation-tally', 'serving/inspected-application'],
     ['serving/cache-mode'], // what a mode provides
     ['serving/read-request', 'serving/difference', 'serving/cache-report', 'serving/cache-settings'],
     ['serving/look-up-terms', 'serving/past-requests', 'serving/group-keys', 'serving/response', 'serving/miss-causes'],
     ['serving/served-as', 'serving/loaded', 'serving/cache-errors', 'serving/cache-counters'],
     ['serving/metrics-registry'],
+    ['integrations'], // recognizes optional libraries
     ['calls'], // signed HTTP calls, timers, checks of options
     ['problem'], // errors as problem details
     ['protocol'], // messages between a cache and the owner

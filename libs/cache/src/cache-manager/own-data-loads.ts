@@ -1,27 +1,43 @@
 import type { CacheKey } from '../core/cache-key.js';
-import { forget } from '../core/coherent-cache.js';
+import { beginRead, hasChanged, recordChange } from '../core/key-history.js';
 import { leaseInForce } from '../core/lease.js';
-import type { AwaitedSets } from '../serving/awaited-sets.js';
-import { isLoading } from '../serving/call-context.js';
-import type { CoherentCache } from '../serving/coherent-cache.service.js';
-import { latestRead, rememberRead } from './reads-in-context.js';
+import type { CacheRuntime } from '../serving/cache-runtime.js';
+import { currentLoad, currentWrite } from '../serving/call-context.js';
+import { AwaitedSets } from './awaited-sets.js';
+import { ContendedKeys } from './contended-keys.js';
+import type { NewValue } from './new-value.js';
+import { rememberRead, type Read } from './reads-in-context.js';
+import { StateAdvice } from './state-advice.js';
+
+const byCache = new WeakMap<CacheRuntime, OwnDataLoads>();
 
 /**
  * Prevents `set` from storing a value that was loaded before a write. The application's own data has no versions, so a
  * value is assumed to be as old as the `get` that preceded its load.
  */
 export class OwnDataLoads {
+  readonly contended: ContendedKeys;
   private readonly sets: AwaitedSets;
+  private readonly stateAdvice: StateAdvice;
 
-  constructor(private readonly cache: CoherentCache) {
-    this.sets = cache.runtime.awaitedSets;
+  private constructor(private readonly runtime: CacheRuntime) {
+    runtime.callers.needsContext = true;
+    this.sets = new AwaitedSets(runtime.config.fillTimeoutMs);
+    this.contended = new ContendedKeys(runtime, this.sets);
+    this.stateAdvice = new StateAdvice(runtime);
   }
 
-  /** Must be called synchronously from `get`, so that the miss becomes part of the caller's async context. */
+  /** All bridges to one cache share their misses, as they share their keys. */
+  static of(runtime: CacheRuntime): OwnDataLoads {
+    const loads = byCache.get(runtime) ?? new OwnDataLoads(runtime);
+    byCache.set(runtime, loads);
+    return loads;
+  }
+
   missed(key: CacheKey): void {
-    const read = this.sets.begin(key, this.cache.runtime.mode);
-    rememberRead({ of: this.sets, read, kind: 'miss' });
-    if (this.cache.runtime.instances !== undefined) this.sets.missed(read);
+    const miss = this.begin(key, 'miss');
+    this.sets.missed(miss);
+    if (miss.readAt >= 0 && currentWrite(this.runtime) === undefined) this.stateAdvice.missed(key);
   }
 
   /**
@@ -33,78 +49,61 @@ export class OwnDataLoads {
     key: CacheKey,
     get: () => Promise<Entry | undefined>,
   ): Promise<Entry | undefined> {
-    const { sets } = this;
-    const read = sets.begin(key, this.cache.runtime.mode);
+    const read = this.begin(key, 'refresh');
     const entry = await get();
     if (entry === undefined) return undefined;
     const { value } = entry;
     const settle = (settled: unknown): void =>
       void Object.defineProperty(entry, 'value', { value: settled, writable: true });
     const take = (): unknown => {
-      rememberRead({ of: sets, read, kind: 'refresh' });
+      rememberRead(read);
       settle(value);
       return value;
     };
     return Object.defineProperty(entry, 'value', { get: take, set: settle });
   }
 
-  /**
-   * Records that the caller has deleted the key itself. Its next `set` then counts as a new write, and not as the
-   * result of a load that began before the deletion.
-   */
+  /** Records that the caller has just deleted the key itself, so that its next `set` is newer than its earlier miss. */
   removed(key: CacheKey): void {
-    if (latestRead(this.sets, key) !== undefined)
-      rememberRead({ of: this.sets, read: this.sets.begin(key, this.cache.runtime.mode), kind: 'removal' });
+    if (this.sets.originOf(key, this.runtime.scheduler.now()).isOwn) rememberRead(this.begin(key, 'removal'));
   }
 
-  /** Calls `store` unless the value may predate a write. Resolves with whether the value was stored. */
-  async set(key: CacheKey, groups: readonly CacheKey[], store: () => boolean): Promise<boolean> {
-    const { cache, sets } = this;
-    const { instances } = cache.runtime;
-    const own = latestRead(sets, key);
-    const isCurrent = own === undefined || sets.isCurrent(own.read, groups);
-    const isSecond = own?.state === 'rejected';
-    // A caller and a load that it started without awaiting share one record of the cache miss (`own`). If the caller's
-    // `set` comes first and is rejected as stale, keep the record, so that the load's `set` is checked against it too.
-    if (own !== undefined) own.state = isCurrent || isSecond ? 'settled' : 'rejected';
-
-    if (own?.kind === 'refresh') {
-      if (isCurrent) return store();
-      // Later cache hits share this outdated background refresh, and each of them is about to `set` the same value.
-      // Mark their reads as outdated too.
-      sets.overtake(key);
-      return false;
-    }
-    if (instances === undefined) {
-      // A `set` without a preceding miss is itself a write, so it invalidates the loads in flight.
-      if (own === undefined) sets.overtake(key);
-      if (isCurrent) return store();
-      // The value may be stale and is not stored. Remove the old entry too, as the caller may have meant to replace it.
-      forget(cache.runtime.state, key);
+  /**
+   * Removes the differing copies on all instances, and stores the value unless it may predate a write. Resolves with
+   * whether it was stored.
+   */
+  async set(value: NewValue): Promise<boolean> {
+    const { state, scheduler, mode } = this.runtime;
+    const { key, digest, groups } = value;
+    const origin = this.sets.originOf(key, scheduler.now());
+    const { read, readAt } = origin;
+    const followsRead = read !== undefined && read.kind !== 'removal';
+    const isCurrent = ![key, ...groups].some((each) => hasChanged(state.history, each, readAt, digest));
+    this.sets.close(origin, { isCurrent });
+    if (read?.kind === 'refresh' && !isCurrent) {
+      // Later hits share this outdated background refresh, and each of them is about to `set` the same value.
+      recordChange(state, key);
       return false;
     }
 
-    // The first `set` within `fillTimeoutMs` of a cache miss is a load, and does not affect the other instances. Any
-    // other `set` may be a write, so it invalidates the key on all instances.
-    const verdict = isSecond ? 'late' : sets.evaluate(key, groups, own?.read);
-    // A `get` can miss although a route has variants under the key. Replacing those is a write too.
-    const replacesVariants = cache.runtime.state.heldVariants.has(key) && !isLoading(cache.runtime, key);
-    if (verdict === 'fresh' && !replacesVariants) return store();
-    if (verdict === 'overtaken' && !replacesVariants) return false;
-    cache.invalidate(key);
+    if (origin.isOwn && currentLoad() !== undefined) mode.readUnfollowed();
+    value.dropOtherCopies();
+    mode.replaced(key, digest);
     // Store the value before waiting for the other instances, so that a write that arrives during the wait removes it.
-    const isStored = (verdict === 'unasked' || verdict === 'fresh') && !instances.holdOffs.covers(key) && store();
-    const followsMiss = verdict === 'fresh' || verdict === 'overtaken' || own !== undefined;
-    await (followsMiss && !isSecond ? this.acknowledgedIfPossible() : cache.acknowledged());
+    const isStored = isCurrent && !mode.isHeldOff(key) && value.store();
+    if (isStored) this.stateAdvice.stored(key, { value: value.given, expiresMs: value.expiresMs, followsRead });
+    if (read?.kind === 'miss' && readAt >= 0) this.contended.loaded(read, { isCurrent });
+
+    // A read must not fail for lack of a leader, and waiting for one could make a load exceed `fillTimeoutMs`.
+    if (!followsRead) await mode.acknowledged();
+    else if (currentLoad() === undefined) await mode.acknowledgedIfPossible();
     return isStored;
   }
 
-  /**
-   * A `set` that follows a miss is usually part of a read, which must not fail for lack of a leader. An invalidation that
-   * no leader confirms stays pending, and is sent to the next one.
-   */
-  private async acknowledgedIfPossible(): Promise<void> {
-    const { state, scheduler } = this.cache.runtime;
-    if (leaseInForce(state.lease, scheduler.now())) await Promise.allSettled([this.cache.acknowledged()]);
+  private begin(key: CacheKey, kind: Read['kind']): Read {
+    const { state, scheduler, mode } = this.runtime;
+    const startedMs = scheduler.now();
+    const seesWrites = leaseInForce(state.lease, startedMs) && !mode.isHeldOff(key);
+    return { of: this.sets, key, kind, startedMs, readAt: seesWrites ? beginRead(state) : -1, state: 'open' };
   }
 }

@@ -20,6 +20,7 @@ export interface PendingInvalidation {
 export function flush<V>(cache: CoherentCacheState<V>): void {
   removeAll(cache);
   if (cache.rules.flushVoidsLoads()) noteChangeOfEverything(cache.changes);
+  cache.history.everythingAt = Math.max(cache.history.everythingAt, cache.changes.everythingAt);
   const loads = [...cache.flights.values(), ...[...cache.overtakenRunning.values()].flatMap((tickets) => [...tickets])];
   if (cache.rules.flushVoidsLoads()) for (const ticket of loads) ticket.fate = 'void';
   cache.flights.clear();

@@ -3,10 +3,12 @@ import { coherenceRules, type CoherenceRules } from './coherence-rules.js';
 import type { FillTicket } from './fill-ticket.js';
 import { emptyFloors, type Floors } from './floors.js';
 import type { HeldVariants } from './held-variants.js';
+import { emptyHistory, type KeyHistory } from './key-history.js';
 import { noLease, type Lease } from './lease.js';
 import { noRecentChanges, type RecentChanges } from './recent-changes.js';
 import { evictionPolicies } from './slots/eviction.js';
 import type { EvictionPolicy, Slots } from './slots/slots.js';
+import type { Sources } from './sources.js';
 import type { Version } from './version.js';
 
 /**
@@ -23,6 +25,8 @@ interface EntryFacts {
   readonly onErrorUntil: number;
   /** The invalidation tags (`cacheGroup`) of the entry. Invalidating one of them removes the entry. */
   readonly groups: readonly CacheKey[];
+  /** @internal The keys that the entry was built from. Invalidating one of them removes the entry. */
+  readonly sources?: Sources | undefined;
   readonly scope: EntryScope;
   /** The size that counts towards `maxBytes`. */
   readonly bytes?: number;
@@ -72,6 +76,9 @@ export interface CoherentCacheState<V> {
   readonly heldVariants: HeldVariants;
   /** Maps each invalidation tag (`cacheGroup`) and each collection, such as `products/`, to its cached keys. */
   readonly members: Map<CacheKey, Set<CacheKey>>;
+  /** Maps each key in the `sources` of entries, and its collection, to the keys of those entries. */
+  readonly dependents: Map<CacheKey, Set<CacheKey>>;
+  readonly history: KeyHistory;
   readonly bytes: Record<EntryScope, number>;
   readonly changes: RecentChanges;
   /**
@@ -109,6 +116,8 @@ export function createCache<V>(
     privates: evictionPolicies.lru(limits.privateCapacity),
     heldVariants: new Map(),
     members: new Map(),
+    dependents: new Map(),
+    history: emptyHistory(),
     bytes: { shared: 0, private: 0 },
     changes: noRecentChanges(),
     flights: new Map(),

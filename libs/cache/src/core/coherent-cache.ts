@@ -4,12 +4,13 @@ import type { FillFacts, StoreVerdict } from './coherence-rules.js';
 import { coverageOf } from './coverage.js';
 import { attemptsMax, type FillTicket } from './fill-ticket.js';
 import { raiseFloor } from './floors.js';
-import { remove, store } from './held-entries.js';
+import { remove, removeDependents, store } from './held-entries.js';
 import { invariant } from './invariant.js';
 import { baseTargetOf } from './key-spelling.js';
 import { leaseInForce, sessionOf } from './lease.js';
 import { isHit, lookUp, type Miss } from './look-up.js';
 import { groupChangedSince, keyChangedSince, noteChange } from './recent-changes.js';
+import { outdatedFrom, type Sources } from './sources.js';
 import { classifyMiss } from './variant-miss.js';
 import { compareVersions, type Version } from './version.js';
 
@@ -233,7 +234,7 @@ export function invalidate<V>(cache: CoherentCacheState<V>, given: CacheKey, ver
   const key = canonicalKey(given);
   const raised = raiseFloor(cache.floors, key, version, cache.rules.mergeFloor);
   const coverage = coverageOf(cache, key);
-  let dropped = 0;
+  let dropped = raised ? removeDependents(cache, key) : 0;
   let flightsOvertaken = 0;
   for (const covered of coverage.held) {
     const held = heldUnder(cache, covered);
@@ -246,21 +247,32 @@ export function invalidate<V>(cache: CoherentCacheState<V>, given: CacheKey, ver
   return { applied: dropped > 0 ? 'dropped' : raised ? 'raised' : 'unchanged', flightsOvertaken };
 }
 
+/** What an invalidation leaves in place because it comes from a `set`. */
+export interface Replacement<V> {
+  /** The digest of the new value. Entries that were built from an equal value stay. */
+  readonly digest: string | undefined;
+  readonly keepsLoads: boolean;
+  keeps(key: CacheKey, entry: Entry<V>): boolean;
+}
+
 /**
  * Invalidates a key without a version. It removes the entries regardless of their versions, and prevents loads in
  * flight from storing their results. Returns true if an entry was removed.
  *
  * @param upTo - If it is given, entries of a newer version are kept.
  */
-export function forget<V>(cache: CoherentCacheState<V>, given: CacheKey, upTo?: Version): boolean {
+export function forget<V>(cache: CoherentCacheState<V>, given: CacheKey, upTo?: Version, by?: Replacement<V>): boolean {
   const key = canonicalKey(given);
   const coverage = coverageOf(cache, key);
-  noteChange(cache.changes, key);
   let held = false;
   for (const covered of coverage.held) {
-    const isNewer = upTo !== undefined && compareVersions(heldUnder(cache, covered)?.version ?? upTo, upTo) > 0;
-    if (!isNewer) held = remove(cache, covered) || held;
+    const entry = heldUnder(cache, covered);
+    if (entry === undefined || by?.keeps(covered, entry) === true) continue;
+    if (upTo === undefined || compareVersions(entry.version, upTo) <= 0) held = remove(cache, covered);
   }
+  held = removeDependents(cache, key, by?.digest) > 0 || held;
+  if (by?.keepsLoads === true) return held;
+  noteChange(cache.changes, key);
   for (const loading of coverage.loading) {
     const flight = cache.flights.get(loading);
     for (const overtaken of cache.overtakenRunning.get(loading) ?? []) overtaken.fate = 'void';
@@ -291,6 +303,7 @@ interface LoadFacts {
    * listed count as read when the load started (`FillTicket.since`).
    */
   readonly groupsReadAt?: ReadonlyMap<CacheKey, number> | undefined;
+  readonly sources?: Sources | undefined;
   readonly keep?: RetentionOptions | undefined;
   /** The size that counts towards `maxBytes`. `Infinity` prevents the entry from being stored. */
   readonly bytes?: number | undefined;
@@ -334,6 +347,7 @@ export function fill<V>(
   now: number,
 ): FillDecision<V> {
   if (isInChangedGroup(cache, ticket, result.groups, result.groupsReadAt)) ticket.fate = 'void';
+  if (outdatedFrom(cache.history, result.sources) < Infinity) ticket.fate = 'void';
   const facts = fillFacts(cache, ticket, result, cache.flights.has(ticket.key));
   settleTicket(cache, ticket);
 
@@ -460,6 +474,7 @@ function toEntry<V>(cache: CoherentCacheState<V>, ticket: FillTicket, result: Lo
     onErrorUntil: freshUntil + staleIfErrorMs,
     groups: result.groups ?? noGroups,
     scope,
+    ...(result.sources !== undefined && { sources: result.sources }),
     ...(result.bytes !== undefined && { bytes: result.bytes }),
   };
   return result.kind === 'value' ? { kind: 'value', value: result.value, ...facts } : { kind: 'absence', ...facts };

@@ -1,7 +1,9 @@
 import { collectionOf, wholeCollection, type CacheKey } from './cache-key.js';
 import { heldUnder, slotsOf, type CoherentCacheState, type Entry } from './cache-state.js';
 import { addVariant, removeVariant } from './held-variants.js';
+import { recordChange } from './key-history.js';
 import { baseTargetOf, targetOf } from './key-spelling.js';
+import { hasDigest } from './sources.js';
 
 /** Stores the entry, updates the indexes, and enforces `maxBytes`. Returns the keys that were evicted to make room. */
 export function store<V>(cache: CoherentCacheState<V>, key: CacheKey, entry: Entry<V>): readonly CacheKey[] {
@@ -32,8 +34,24 @@ export function remove<V>(cache: CoherentCacheState<V>, key: CacheKey): boolean 
   return slotsOf(cache, entry).delete(key);
 }
 
+/**
+ * Removes the entries that were built from the key, and keeps loads that have read it from being stored. Those that
+ * have read the value with `digest` are not affected. Returns the number of removed entries.
+ */
+export function removeDependents<V>(cache: CoherentCacheState<V>, key: CacheKey, digest?: string): number {
+  recordChange(cache, key, digest);
+  if (cache.dependents.size === 0) return 0;
+  const target = baseTargetOf(key);
+  const outdated = [...(cache.dependents.get(target) ?? [])].filter(
+    (dependent) => !hasDigest(heldUnder(cache, dependent)?.sources?.get(target)?.value, digest),
+  );
+  for (const dependent of outdated) remove(cache, dependent);
+  return outdated.length;
+}
+
 export function removeAll<V>(cache: CoherentCacheState<V>): void {
   for (const held of [cache.values, cache.absences, cache.privates, cache.heldVariants, cache.members]) held.clear();
+  cache.dependents.clear();
   cache.bytes.shared = 0;
   cache.bytes.private = 0;
 }
@@ -48,18 +66,36 @@ function victimFor<V>({ bytes, values, privates }: CoherentCacheState<V>, newcom
   return undefined;
 }
 
-function index<V>(cache: CoherentCacheState<V>, key: CacheKey, { groups, scope, bytes = 0 }: Entry<V>): void {
+type Index = Map<CacheKey, Set<CacheKey>>;
+
+function index<V>(cache: CoherentCacheState<V>, key: CacheKey, entry: Entry<V>): void {
   addVariant(cache.heldVariants, key);
-  cache.bytes[scope] += bytes;
-  for (const set of [wholeCollection(collectionOf(key)), ...groups.map(targetOf)])
-    cache.members.set(set, (cache.members.get(set) ?? new Set<CacheKey>()).add(key));
+  cache.bytes[entry.scope] += entry.bytes ?? 0;
+  forEachTarget(cache, key, entry, (keys, target) =>
+    keys.set(target, (keys.get(target) ?? new Set<CacheKey>()).add(key)),
+  );
 }
 
-function unindex<V>(cache: CoherentCacheState<V>, key: CacheKey, { groups, scope, bytes = 0 }: Entry<V>): void {
+function unindex<V>(cache: CoherentCacheState<V>, key: CacheKey, entry: Entry<V>): void {
   removeVariant(cache.heldVariants, key);
-  cache.bytes[scope] -= bytes;
-  for (const set of [wholeCollection(collectionOf(key)), ...groups.map(targetOf)]) {
-    const members = cache.members.get(set);
-    if (members?.delete(key) === true && members.size === 0) cache.members.delete(set);
+  cache.bytes[entry.scope] -= entry.bytes ?? 0;
+  forEachTarget(cache, key, entry, (keys, target) => {
+    const members = keys.get(target);
+    if (members?.delete(key) === true && members.size === 0) keys.delete(target);
+  });
+}
+
+/** Visits the targets whose invalidation removes the entry, other than its own key, each with its index. */
+function forEachTarget<V>(
+  { members, dependents }: CoherentCacheState<V>,
+  key: CacheKey,
+  { groups, sources }: Entry<V>,
+  visit: (keys: Index, target: CacheKey) => void,
+): void {
+  visit(members, wholeCollection(collectionOf(key)));
+  for (const group of groups) visit(members, targetOf(group));
+  for (const source of sources?.keys() ?? []) {
+    visit(dependents, source);
+    visit(dependents, wholeCollection(collectionOf(source)));
   }
 }

@@ -4,6 +4,7 @@ import { HttpAdapterHost } from '@nestjs/core';
 import { cachedRouteConfigKey, type CachedOptions } from '../interceptor/cached.decorator.js';
 import { nodeRequestOf } from '../interceptor/node-request.js';
 import { findKey, isStillKey, type FoundKey } from '../interceptor/request-key.js';
+import { isWrapped } from '../interceptor/route-identity.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { isForJson } from './declared-response.js';
@@ -40,23 +41,23 @@ export class FastifyFastPath implements OnModuleInit {
     const all = this.survey.cachedRoutes();
     const ours = all.filter(({ caches }) => caches.every((cache) => cache === this.cache));
     const required = ours.filter(({ options }) => options.fastPath === true);
-    const optional = ours.filter((route) => route.options.fastPath === undefined && this.skipsNothing(route, all));
+    const optional = ours.filter((route) => route.options.fastPath === undefined && this.skipsNothing(route));
     for (const route of required) {
       const skipped = this.survey.stepsBefore(route);
       if (skipped.length > 0) throw new FastPathRefusedError(route.name, skipped);
     }
-    this.mount('onRequest', required);
-    this.mount('preHandler', optional);
+    // If two controllers inherit a handler, its routes share one options object, so the hook could not distinguish them.
+    const isServable = (route: CachedRoute): boolean =>
+      !isWrapped(route) && all.filter(({ options }) => options === route.options).length === 1;
+    this.mount('onRequest', required.filter(isServable));
+    this.mount('preHandler', optional.filter(isServable));
   }
 
   /** Returns whether the fast path's Fastify hook can do everything that Nest would do for a hit on this route. */
-  private skipsNothing(route: CachedRoute, all: readonly CachedRoute[]): boolean {
+  private skipsNothing(route: CachedRoute): boolean {
     const { options, guards, handler } = route;
-    // If two controllers inherit a handler, its routes share one options object but have different guards, so the hook
-    // could not determine which guards to run.
-    const knowsGuards = guards !== undefined && all.filter((other) => other.options === options).length === 1;
     const isPlain = options.scope !== 'private' && sentByDecorator(handler).length === 0;
-    return knowsGuards && isPlain && this.survey.isCachedAlone(route);
+    return guards !== undefined && isPlain && this.survey.isCachedAlone(route);
   }
 
   private mount(stage: EarlyStage, routes: readonly CachedRoute[]): void {
@@ -129,7 +130,7 @@ function hookFor(
     const options = request.routeOptions.config?.[cachedRouteConfigKey];
     const route = options === undefined ? undefined : routes.get(options);
     if (route === undefined || request.method !== 'GET') return done();
-    const found = findKey(runtime, route.options, request);
+    const found = findKey(runtime, route, request);
     if (found.kind === 'bypass' || !isPlainReply(exposure, route, reply)) return done();
     const call: HookCall = { request, reply, done, route, found };
     const confirmed = runtime.mode.confirm(nodeRequestOf(request), route.options.maxStalenessMs);

@@ -7,6 +7,7 @@ import { keyForHost } from '../interceptor/host-key.js';
 import { hasBody } from '../interceptor/node-request.js';
 import { credentialIn } from '../interceptor/request-key.js';
 import { headerKeyOf } from '../interceptor/route-headers.js';
+import { isWrapped, keyForRoute, type Route } from '../interceptor/route-identity.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { FastPathRefusedError, UnknownFastRouteError } from './fast-path-errors.js';
 import { findHit, writeHit, type WrittenHit } from './hit.js';
@@ -42,7 +43,8 @@ export interface RawFastRoute {
  * serve a hit. Call the function in the `request` handler of the HTTP server, for example in a Fastify `serverFactory`.
  *
  * A hit skips routing, middleware, hooks, guards and the request log, so use this function only for routes that every
- * client may read. It serves nothing from a cache that follows a database, because it cannot wait for a poll.
+ * client may read. It serves nothing from a cache that follows a database, because it cannot wait for a poll,
+ * and nothing for a route whose method a decorator above `@Cached` wraps.
  *
  * @example
  * ```ts
@@ -68,13 +70,19 @@ export function createRawFastPath(
   // The route's `vary` must reach the client, which only the framework ensures, so such a route's entries are not found.
   const options = only?.options;
   const headerKey = headerKeyOf(runtime, options !== undefined && options.vary === undefined ? options : {});
+  let served: readonly Route[] | undefined;
   return (request, response) => {
     const { method, url, headers } = request;
     if (method !== 'GET' || url === undefined || !url.startsWith(prefix)) return false;
     if (credentialIn(headers, route) !== undefined || hasBody(request)) return false;
     const name = nameIn(url, prefix.length);
-    const base = name === undefined ? undefined : keyOf(name);
-    if (base === undefined) return false;
+    const resource = name === undefined ? undefined : keyOf(name);
+    // The routes are known only once the application has started.
+    served ??= runtime.routes.filter(({ paths }) => paths.some((path) => isPrefixWithOneParameter(prefix, path)));
+    if (resource === undefined || served.some(isWrapped)) return false;
+    const keys = served.map((each) => keyForRoute(runtime, each, headerKeyOf(runtime, each.options), resource));
+    const base = keys[0] ?? resource;
+    if (keys.some((other) => other !== base)) return false;
     const variant = headerKey.variantOf(request);
     const key = keyForHost(runtime, variant === undefined ? base : variantOf(base, variant), headers);
     const hit = key === undefined ? undefined : findHit(runtime, request, key);

@@ -10,8 +10,9 @@ import { ApplicationConfig, DiscoveryService, MetadataScanner, ModulesContainer 
 import { AutomaticInterceptor } from '../interceptor/automatic-interceptor.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
 import { cachedMetadata, type CachedOptions } from '../interceptor/cached.decorator.js';
+import { isWrapped } from '../interceptor/route-identity.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
-import { inspectProvider } from './inspect-provider.js';
+import { inspectProvider } from '../integrations/inspect-provider.js';
 import { declaredResponse, type DeclaredResponse } from './declared-response.js';
 import { missingNestInternal } from './nest-internals.js';
 import { bound, guardsOf, type ControllerWrapper } from './route-guards.js';
@@ -131,16 +132,16 @@ export class RouteSurvey {
     return bindings.length > 0 && bindings.every(isExactlyTheCache);
   }
 
-  /** Returns whether the route's first interceptor is `CacheInterceptor` itself, so that no other one sees a hit. */
+  /** Returns whether the route's first interceptor is `CacheInterceptor` itself, and no other code sees a hit. */
   isCacheOutermost(route: CachedRoute): boolean {
-    return isExactlyTheCache(this.interceptorsOf(route)[0]);
+    return !isWrapped(route) && isExactlyTheCache(this.interceptorsOf(route)[0]);
   }
 
-  /** Returns whether the route has no other interceptor between `CacheInterceptor` itself and the handler. */
+  /** Returns whether the route has no other interceptor or wrapper between `CacheInterceptor` itself and the handler. */
   isCacheInnermost(route: CachedRoute): boolean {
     const bindings = this.interceptorsOf(route);
     const first = bindings.findIndex(isCache);
-    return first !== -1 && bindings.slice(first).every(isExactlyTheCache);
+    return !isWrapped(route) && first !== -1 && bindings.slice(first).every(isExactlyTheCache);
   }
 
   /** A private API that this version of Nest lacks. While one is missing, no route qualifies for a fast path. */

@@ -1,10 +1,16 @@
+import type { Cancel } from '../calls/scheduler.js';
 import type { CacheKey } from '../core/cache-key.js';
 import { sessionOf } from '../core/lease.js';
 import type { CacheStore } from '../serving/cache-store.js';
+import { everything } from '../serving/group-keys.js';
 import { LeaderTakesNoPartError } from './instance-group.js';
 import type { InstanceConfig } from './instance-options.js';
 import { retryPauseMs, type LeaderCalls } from './leader-calls.js';
-import { bounded, keysPerChangeMax, type Call, type OpenChange } from './messages.js';
+import { bounded, keysPerChangeMax, leaseMs, type Call, type OpenChange } from './messages.js';
+import { mergeDigest } from './pending-digests.js';
+
+/** If `set` has changed more keys than this since the leader last responded, all keys are invalidated instead. */
+const pendingSetsMax = 100_000;
 
 /** Why the leader did not acknowledge this instance's report of a write within `waitMs`, or undefined if it did. */
 export type Failure = Error | undefined;
@@ -15,6 +21,8 @@ export type Failure = Error | undefined;
  */
 export class ChangeReports {
   private pending = new Set<CacheKey>();
+  /** The keys that `set` has changed, with their digests. Loads add many, so they do not count towards `pending`. */
+  private readonly pendingSets = new Map<CacheKey, string | undefined>();
   private sending: { readonly keys: readonly CacheKey[]; readonly failure: Promise<Failure> } | undefined;
   private next: Promise<Failure> | undefined;
 
@@ -24,8 +32,12 @@ export class ChangeReports {
     private readonly config: InstanceConfig,
   ) {}
 
+  /** The first of the unconfirmed keys, for an error. */
   get pendingKeys(): readonly CacheKey[] {
-    return [...(this.sending?.keys ?? []), ...this.pending];
+    const keys = new Set<CacheKey>();
+    for (const list of [this.pending, this.sending?.keys ?? [], this.pendingSets.keys()])
+      for (const key of list) if (keys.add(key).size === 2 * keysPerChangeMax) return [...keys];
+    return [...keys];
   }
 
   get reachesLeader(): boolean {
@@ -67,12 +79,38 @@ export class ChangeReports {
     if (this.pending.size > keysPerChangeMax) this.pending = new Set(bounded(this.pending));
   }
 
+  addPendingSet(key: CacheKey, digest: string | undefined): void {
+    mergeDigest(this.pendingSets, key, digest);
+    if (this.pendingSets.size <= pendingSetsMax) return;
+    this.pendingSets.clear();
+    this.addPending([everything]);
+  }
+
+  /**
+   * Sends all pending invalidations, and waits for them for at most `waitMs`. Once the leader has been unreachable for
+   * one lease, it no longer waits, because the leases of a failed leader have then expired.
+   */
+  sendPendingIfPossible(): Promise<void> {
+    const { scheduler } = this.store;
+    const deadline = scheduler.now() + this.config.waitMs;
+    return new Promise((resolve) => {
+      let cancel: Cancel | undefined;
+      const check = (): void => {
+        const leftMs = Math.min(deadline, (this.leader.outage?.since ?? Infinity) + leaseMs) - scheduler.now();
+        if (leftMs <= 0) resolve();
+        else cancel = scheduler.after(Math.min(Math.ceil(leftMs), leaseMs), check);
+      };
+      check();
+      void this.sendPending().then(() => resolve(cancel?.()));
+    });
+  }
+
   /**
    * Sends all pending invalidations. Only one message is in flight at a time, and keys that are added in the
    * meantime are batched into the next one.
    */
   async sendPending(): Promise<Failure> {
-    if (this.pending.size === 0) return this.sending?.failure;
+    if (this.pending.size + this.pendingSets.size === 0) return this.sending?.failure;
     return (this.next ??= this.sendNext());
   }
 
@@ -84,10 +122,32 @@ export class ChangeReports {
   private async sendNext(): Promise<Failure> {
     await this.sending?.failure;
     const keys = [...this.pending];
+    const sets = [...this.pendingSets];
     this.pending.clear();
+    this.pendingSets.clear();
     this.next = undefined;
-    const failure = this.invalidate(keys, []).finally(() => (this.sending = undefined));
-    this.sending = { keys, failure };
+    const failure = this.sendBatch(keys, sets).finally(() => (this.sending = undefined));
+    this.sending = { keys: [...keys, ...sets.map(([key]) => key)], failure };
+    return failure;
+  }
+
+  /** Each `set` is a change of its own, so unlike the keys of a write, they may be split over several messages. */
+  private async sendBatch(
+    keys: readonly CacheKey[],
+    sets: readonly [CacheKey, string | undefined][],
+  ): Promise<Failure> {
+    let failure = keys.length === 0 ? undefined : await this.invalidate(keys, []);
+    for (let offset = 0; offset < sets.length; offset += keysPerChangeMax) {
+      const part = sets.slice(offset, offset + keysPerChangeMax);
+      const changed = { keys: part.map(([key]) => key), digests: Object.fromEntries(part) };
+      failure ??= await this.sendWithRetries({
+        kind: 'tell',
+        ...changed,
+        ended: [],
+        session: sessionOf(this.store.state.lease),
+      });
+      if (failure !== undefined) for (const [key, digest] of part) this.addPendingSet(key, digest);
+    }
     return failure;
   }
 

@@ -72,8 +72,8 @@ export class Changes {
   }
 
   async acknowledged(): Promise<void> {
-    const keys = this.reports.pendingKeys;
-    this.requireConfirmed(await this.reports.sendPending(), keys, undefined);
+    const failure = await this.reports.sendPending();
+    if (failure !== undefined) this.requireConfirmed(failure, this.reports.pendingKeys, undefined);
   }
 
   /**

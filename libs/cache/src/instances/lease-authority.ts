@@ -1,6 +1,5 @@
 import type { Cancel, Scheduler } from '../calls/scheduler.js';
 import type { CacheKey } from '../core/cache-key.js';
-import type { PendingInvalidation } from '../core/cache-session.js';
 import { unreachable } from '../core/invariant.js';
 import { openLedger, type LedgerLimits, type SubscribedSession, type SubscriberLedger } from '../core/ledger-state.js';
 import { parseSession, type Session } from '../core/session.js';
@@ -24,9 +23,12 @@ import {
   leaseMs,
   type CallResponse,
   type Call,
+  type Digests,
+  type Invalidation,
   type Peer,
 } from './messages.js';
 import { NotedChanges } from './noted-changes.js';
+import { PendingDigests } from './pending-digests.js';
 
 type CallOf<Kind extends Call['kind']> = Extract<Call, { readonly kind: Kind }>;
 type Reply = (response: CallResponse) => void;
@@ -49,6 +51,7 @@ export class LeaseAuthority {
    * under an earlier leader, but by this time those writes have committed.
    */
   private flushAllAt: number;
+  private readonly digests = new PendingDigests();
   private readonly polls = new Map<string, Reply>();
   private readonly confirmations = new Map<number, Reply>();
   private timer: { readonly at: number; readonly cancel: Cancel } | undefined;
@@ -131,7 +134,7 @@ export class LeaseAuthority {
     return {
       kind: 'known',
       leaseMs: grantedMs,
-      invalidations: allPendingOf(this.ledger.sessions.get(holder.session)),
+      invalidations: allPendingOf(this.ledger.sessions.get(holder.session), this.digests),
       holdOffs: this.holdOffs.remaining(),
       peers: this.peersOf(holder.session, now),
     };
@@ -175,19 +178,20 @@ export class LeaseAuthority {
     return this.confirm({ kind: 'tell', keys: change.keys, ended: [], session, peers });
   }
 
-  private async confirm({ keys, ended, session, peers = [] }: CallOf<'tell'>): Promise<CallResponse> {
+  private async confirm({ keys, digests, ended, session, peers = [] }: CallOf<'tell'>): Promise<CallResponse> {
     const except = session === undefined ? peers : [session, ...peers];
     const proven = this.proof.ageMs();
-    const response = await new Promise<CallResponse>((reply) => this.announce(keys, reply, except));
+    const response = await new Promise<CallResponse>((reply) => this.announce(keys, reply, except, digests));
     if ((await proven) === undefined) return notLeader;
     for (const id of ended) this.noted.ended(id);
     return response;
   }
 
-  private announce(keys: readonly CacheKey[], reply?: Reply, except?: readonly string[]): void {
+  private announce(keys: readonly CacheKey[], reply?: Reply, except?: readonly string[], digests?: Digests): void {
     const sequence = this.ledger.sequence + 1;
     if (reply !== undefined) this.confirmations.set(sequence, reply);
     announce(this.ledger, { mutation: sequence, sequence, keys, awaited: true, except }, this.scheduler.now());
+    this.digests.announced(this.ledger, keys, digests);
     this.settle();
   }
 
@@ -211,7 +215,7 @@ export class LeaseAuthority {
   }
 
   private pollResponseOf(session: SubscribedSession): CallResponse {
-    const invalidations = allPendingOf(session);
+    const invalidations = allPendingOf(session, this.digests);
     const holdOffs = this.holdOffs.remaining(invalidations.map(({ key }) => key));
     return { kind: 'known', leaseMs: 0, invalidations, isComplete: true, holdOffs };
   }
@@ -232,9 +236,10 @@ export class LeaseAuthority {
  * write invalidates a price and a total computed from it, and the total is sent first. The instance would recompute the
  * total from the old cached price, and keep that stale total after the price is invalidated.
  */
-function allPendingOf(session: SubscribedSession | undefined): readonly PendingInvalidation[] {
-  return [...(session?.pending.values() ?? [])].map(({ key, sent, queued }) => ({
-    key,
-    sequence: Math.max(sent?.sequence ?? 0, queued?.sequence ?? 0),
+function allPendingOf(session: SubscribedSession | undefined, digests: PendingDigests): readonly Invalidation[] {
+  return [...(session?.pending.values() ?? [])].map((pending) => ({
+    key: pending.key,
+    sequence: Math.max(pending.sent?.sequence ?? 0, pending.queued?.sequence ?? 0),
+    digest: digests.of(pending),
   }));
 }

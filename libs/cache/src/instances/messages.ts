@@ -45,6 +45,14 @@ export interface HoldOff {
   readonly ms: number;
 }
 
+/** The digest of the new value, for each key that only `set` has changed. Release 0.5.0 ignores it, and removes the key. */
+export type Digests = Readonly<Record<CacheKey, string | undefined>>;
+
+export interface Invalidation extends PendingInvalidation {
+  /** If it is present, a copy with this digest stays. See `Digests`. */
+  readonly digest?: string | undefined;
+}
+
 export interface Registration {
   readonly session: string;
   readonly grant: number;
@@ -96,6 +104,7 @@ export type Call =
   | ({
       readonly kind: 'tell';
       readonly keys: readonly CacheKey[];
+      readonly digests?: Digests | undefined;
       /** The IDs of writes that can no longer commit anything, so that the leader can stop tracking them. */
       readonly ended: readonly string[];
     } & ExcludedInstances);
@@ -106,7 +115,7 @@ export type CallResponse =
   | {
       readonly kind: 'known';
       readonly leaseMs: number;
-      readonly invalidations: readonly PendingInvalidation[];
+      readonly invalidations: readonly Invalidation[];
       /**
        * Set in the response to a poll, for compatibility. Without it, an instance that runs release 0.2.0 empties its
        * cache when it receives 256 keys or more.

@@ -12,8 +12,9 @@ import { from, mergeMap, of, type Observable } from 'rxjs';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { INSPECTED_APPLICATION, type InspectedApplication } from '../serving/inspected-application.js';
 import { cachedMetadata, type CachedOptions } from './cached.decorator.js';
-import { LanguageResolver } from './request-language.js';
-import { RouteRequest } from './route-request.js';
+import { LanguageResolver } from '../integrations/nestjs-i18n.js';
+import { isWrapped } from './route-identity.js';
+import { RouteRequest, type InterceptedCall } from './route-request.js';
 
 /**
  * Serves GET and HEAD requests for {@link Cached} routes from the {@link CoherentCache}. It runs after the guards, and
@@ -43,7 +44,7 @@ import { RouteRequest } from './route-request.js';
  * It leaves `ETag` and 304 to the framework if a middleware or `@Header` has set an `ETag`, or if the route has any of
  * the following:
  *
- * - An interceptor before this one, a subclass of this one, `@Render` or `@Redirect`.
+ * - An interceptor before this one, a subclass of this one, a wrapper above `@Cached`, `@Render` or `@Redirect`.
  * - Middleware that replaces a method that sends the body, as `compression` does, or an adapter with its own `reply`.
  * - On Express, the setting `json replacer`, `json spaces` or `json escape`.
  * - On Fastify, a `preSerialization` or `onSend` hook, a response schema or a custom serializer.
@@ -99,21 +100,30 @@ export class CacheInterceptor implements NestInterceptor {
     const options = this.reflector.get<CachedOptions | undefined>(cachedMetadata, context.getHandler());
     if (options === undefined || context.getType() !== 'http') return next.handle();
     if (this.onlyRoutes?.has(options) === false) return next.handle();
-    if (this.cache.runtime.routesOfOtherCaches.get(options)?.includes(context.getClass())) return next.handle();
+    const controller = context.getClass();
+    if (this.cache.runtime.routesOfOtherCaches.get(options)?.includes(controller)) return next.handle();
+    const call = { context, next, options, controller };
+    if (isWrapped(call))
+      return this.cachedRouteRequest(call).passWrappers((method) =>
+        this.serveCachedRoute({ ...call, next: method, isBelowWrappers: true }),
+      );
     const language = (this.earlyLanguageResolver ??= new LanguageResolver(
       this.nestApplicationConfig?.getGlobalInterceptors() ?? [],
     ));
-    if (!language.isPending(context)) return this.serveCachedRoute(context, next, options);
+    if (!language.isPending(context)) return this.serveCachedRoute(call);
     return from(language.resolve(context, next)).pipe(
-      mergeMap((handler) => this.serveCachedRoute(context, handler, options)),
+      mergeMap((handler) => this.serveCachedRoute({ ...call, next: handler })),
     );
   }
 
-  private serveCachedRoute(context: ExecutionContext, next: CallHandler, options: CachedOptions): Observable<unknown> {
+  private cachedRouteRequest(call: InterceptedCall): RouteRequest {
     const { runtime } = this.cache;
-    const application = this.inspectedApplication ?? runtime;
-    const request = new RouteRequest(runtime, application, this.adapterHost.httpAdapter, { context, next, options });
-    if (request.isPassedOn) return request.passOn();
+    return new RouteRequest(runtime, this.inspectedApplication ?? runtime, this.adapterHost.httpAdapter, call);
+  }
+
+  private serveCachedRoute(call: InterceptedCall): Observable<unknown> {
+    const request = this.cachedRouteRequest(call);
+    if (request.isPassedOn && call.isBelowWrappers !== true) return request.passOn();
 
     const found = request.findKey();
     if (found.kind === 'bypass') return request.bypass(found.because);

@@ -31,14 +31,15 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    *
    * Nest runs pipes after interceptors, so this function must validate and normalize the parameters itself, in the same
    * way as the handler does. If it returns `undefined`, the handler runs and nothing is cached. A query parameter
-   * affects the entry only if the function puts it in the key. Routes that produce the same key share one entry.
+   * affects the entry only if the function puts it in the key.
    *
    * A route needs this option if its path begins with a parameter or has a wildcard, if it has several paths, or if its
    * handler is inherited.
    *
-   * A route without this option never shares an entry with `wrap` or `fetch`. A route with it can, so its handler must
-   * not call them with that same key. The shared entry is the one for requests that have no header in their key (see
-   * `ignoreHeaders`) and no language of nestjs-i18n, and that name the first host that sent a request.
+   * Routes and services that use one key are invalidated together, but a route serves only its own responses. The
+   * exception is a route that also has `ignoreHeaders: ['*']`, unless the cache follows a database. It shares its entry
+   * with other such routes, `wrap`, `fetch` and `set`, so they must all produce the same value, and its handler must not
+   * call `wrap` or `fetch` with that key. Each further host, and each language of nestjs-i18n, has its own entry.
    */
   readonly key?: (params: RouteParams, query: RouteQuery) => CacheKey | undefined;
   /** Creates the error to throw when the handler has returned {@link absent}. Default: Nest's `NotFoundException`. */
@@ -153,11 +154,12 @@ type CachedHandler = (...parameters: never[]) => unknown;
 
 /**
  * Caches the responses of a GET route. {@link CacheInterceptor} must be bound to the route, to its controller or
- * globally, unless the cache follows a database. Its position among the method's decorators does not affect the key. A
- * decorator that wraps the method is part of the handler, so it does not run on a hit. Check permissions in a guard.
+ * globally, unless the cache follows a database. Its position among the method's decorators does not affect the key.
  *
- * If a wrapping decorator above this one drops the method's metadata, the route runs uncached, with a warning at
- * startup. That decorator may be an existing permission check.
+ * A hit skips the method and the wrapping decorators below this one. A wrapper above it, such as a permission check or a
+ * tracing span, runs for every request, as do the route's pipes and interceptors. The route then has no fast path, and
+ * leaves `ETag` to the framework. It runs uncached, with a warning, if the method returns neither a promise nor an
+ * observable, or if the wrapper replaces its arguments.
  *
  * If the application owns the data, the handler may return any value. If another service owns it, the handler must
  * return the result of {@link versioned} or {@link absent}, and any other result fails the request.
@@ -197,6 +199,7 @@ export function Cached<R extends object = CachedRequest>(options: CachedOptions<
     markHandler(target, propertyKey);
     rememberHandler(frozen, {
       name,
+      methodName: propertyKey,
       controller: target.constructor,
       decorated: descriptor.value,
       get handler(): object {

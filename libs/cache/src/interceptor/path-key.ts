@@ -22,6 +22,7 @@ interface DeclaredRoute {
 interface Handler {
   /** The name of the route, as `Controller.method`. */
   readonly name: string;
+  readonly methodName: string | symbol;
   readonly controller: object;
   /** The method's current function, which includes the wrappers of decorators above `@Cached`. */
   readonly handler: object;

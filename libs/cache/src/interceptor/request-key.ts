@@ -7,8 +7,9 @@ import { withoutHeaders } from './header-key.js';
 import { keyForHost } from './host-key.js';
 import { hasBody } from './node-request.js';
 import { handlerOf, pathKey } from './path-key.js';
-import { keyForLanguage } from './request-language.js';
+import { keyForLanguage } from '../integrations/nestjs-i18n.js';
 import { headerKeyOf } from './route-headers.js';
+import { keyForRoute, type Route } from './route-identity.js';
 
 /**
  * Why a request bypasses the cache:
@@ -18,10 +19,11 @@ import { headerKeyOf } from './route-headers.js';
  * - `authorization`, `cookie`, `authenticated`: it identifies a user, and the route is neither public nor private.
  * - `user`: the route is private, and the user could not be identified.
  * - `name`: the route has no valid key for the request.
+ * - `decorator`: a decorator above `@Cached` calls the method in a way that a hit cannot replace.
  * - `paused`: the route follows a database, and has had too few hits.
  */
 export type BypassReason =
-  'method' | 'request-body' | 'authorization' | 'cookie' | 'authenticated' | 'user' | 'name' | 'paused';
+  'method' | 'request-body' | 'authorization' | 'cookie' | 'authenticated' | 'user' | 'name' | 'decorator' | 'paused';
 
 /** A description of each reason to bypass the cache, for the messages of the `logDecisions` option. */
 export const bypassReasons = {
@@ -32,6 +34,7 @@ export const bypassReasons = {
   authenticated: 'the request has a user and the route is neither public nor private.',
   user: 'the route is private and its user function did not identify a user.',
   name: 'the route has no valid cache key for this request.',
+  decorator: 'a decorator above @Cached calls the method in a way that a hit cannot replace.',
   paused: 'the route had so few hits that caching it cost more than it saved.',
 } satisfies Record<BypassReason, string>;
 
@@ -51,8 +54,9 @@ const userLengthMax = 256;
 const varyValueLengthMax = 256;
 
 /** Finds the request's key, and records a bypass for the advice in the log. Call it once for each request. */
-export function requestKey(runtime: CacheRuntime, options: CachedOptions, request: IncomingRequest): RequestKey {
-  const found = findKey(runtime, options, request);
+export function requestKey(runtime: CacheRuntime, route: Route, request: IncomingRequest): RequestKey {
+  const { options } = route;
+  const found = findKey(runtime, route, request);
   if (found.kind === 'bypass' && found.because === 'cookie')
     runtime.advice.bypassedForCookie(options, routeNameOf(options));
   if (found.kind === 'bypass' && found.because === 'name') {
@@ -75,17 +79,35 @@ export function routeNameOf(options: CachedOptions): string {
 }
 
 /** Finds the request's key for the fast path, which leaves every bypass to the interceptor. */
-export function findKey(runtime: CacheRuntime, options: CachedOptions, request: IncomingRequest): RequestKey {
+export function findKey(runtime: CacheRuntime, route: Route, request: IncomingRequest): RequestKey {
+  const { options } = route;
   if (request.method !== 'GET' && request.method !== 'HEAD') return { kind: 'bypass', because: 'method' };
   if (hasBody(request)) return { kind: 'bypass', because: 'request-body' };
-  const isPrivate = options.scope === 'private';
-  const credential = isPrivate ? undefined : credentialIn(request.headers, options);
-  if (credential !== undefined) return { kind: 'bypass', because: credential };
-  if (isForUser(request, options)) return { kind: 'bypass', because: 'authenticated' };
+  const identity = identityIn(request, options);
+  if (identity !== undefined) return { kind: 'bypass', because: identity };
   if (runtime.mode.isPaused(options)) return { kind: 'bypass', because: 'paused' };
   const base = sharedKey(options, request);
-  if (base === undefined) return { kind: 'bypass', because: 'name' };
-  const headers = headerKeyOf(runtime, options).variantOf(request);
+  return base === undefined ? { kind: 'bypass', because: 'name' } : keyForClient(runtime, route, request, base);
+}
+
+/** Returns what identifies the request's user, unless the route caches such requests. */
+export function identityIn(request: IncomingRequest, options: CachedOptions): BypassReason | undefined {
+  const credential = options.scope === 'private' ? undefined : credentialIn(request.headers, options);
+  return credential ?? (isForUser(request, options) ? 'authenticated' : undefined);
+}
+
+/** Adds the route, and the request's headers, user, language and host, to the key of a resource. */
+export function keyForClient(
+  runtime: CacheRuntime,
+  route: Route,
+  request: IncomingRequest,
+  resource: CacheKey,
+): RequestKey {
+  const { options } = route;
+  const isPrivate = options.scope === 'private';
+  const headerKey = headerKeyOf(runtime, options);
+  const base = keyForRoute(runtime, route, headerKey, resource);
+  const headers = headerKey.variantOf(request);
   const shared = headers === undefined ? base : variantOf(base, headers);
   const user = isPrivate ? userOf(options, request) : undefined;
   if (isPrivate) runtime.advice.privateRequest(options, user);

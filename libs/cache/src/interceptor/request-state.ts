@@ -2,8 +2,8 @@ import { types } from 'node:util';
 
 import type { InspectedApplication } from '../serving/inspected-application.js';
 import { jsonOf, type Exposure } from '../serving/response/representation.js';
-import { nodeRequestOf } from './node-request.js';
-import { languageContext } from './request-language.js';
+import { fastifyCookiesOf, sessionDataOf } from '../integrations/deferred-cookies.js';
+import { languageContext } from '../integrations/nestjs-i18n.js';
 
 type Properties = Readonly<Record<PropertyKey, unknown>>;
 
@@ -47,14 +47,8 @@ export class RequestState {
       .filter((name) => !harmless.some((each) => name === each || name.startsWith(`${each}.`)));
   }
 
-  /** Session middleware and `@fastify/cookie` write `Set-Cookie` only when the response is sent. */
   private deferredCookies(): readonly unknown[] {
-    const session = (this.request as Properties)['session'] ?? (nodeRequestOf(this.request) as Properties)['session'];
-    const reply = Object(this.response) as Properties;
-    const symbol = Object.getOwnPropertySymbols(reply).find((each) => each.description === 'fastify.reply.setCookies');
-    const cookies = (symbol && reply[symbol]) as Partial<ReadonlyMap<string, unknown>> | null | undefined;
-    // The middleware itself moves the expiry in `session.cookie` forward.
-    return [jsonOf({ ...(session as object | undefined), cookie: undefined }), ...(cookies?.values?.() ?? [])];
+    return [jsonOf(sessionDataOf(this.request)), ...fastifyCookiesOf(this.response)];
   }
 
   /** Returns the properties of the request, of `res.locals`, of the request's contexts and of the plain data in them. */

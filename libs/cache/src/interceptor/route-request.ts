@@ -9,7 +9,7 @@ import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { currentScope } from '../serving/call-context.js';
 import type { InspectedApplication } from '../serving/inspected-application.js';
 import type { LoadedResponse } from '../serving/load-result.js';
-import { Absent, Versioned } from '../serving/loaded.js';
+import { absent, Absent, Versioned } from '../serving/loaded.js';
 import type { LookUp, Served } from '../serving/read-through.js';
 import { ResponseRecord } from '../serving/response/cached-response.js';
 import type { Exposure } from '../serving/response/representation.js';
@@ -20,11 +20,21 @@ import { declaredCacheControl } from './declared-headers.js';
 import { HttpResponse } from './http-response.js';
 import { parseMinimumVersion } from './minimum-version.js';
 import { nodeRequestOf } from './node-request.js';
-import { bypassReasons, requestKey, sharedKey, type BypassReason, type RequestKey } from './request-key.js';
+import {
+  bypassReasons,
+  requestKey,
+  routeNameOf,
+  sharedKey,
+  type BypassReason,
+  type RequestKey,
+} from './request-key.js';
 import { RequestState } from './request-state.js';
+import { audienceOf } from './route-audience.js';
+import type { Route } from './route-identity.js';
 import { handlerResult, runHandler, type Exchange } from './run-handler.js';
 import { isAboutRequest, isServerFault, rejectAsHttp } from './served-errors.js';
 import { HandlerCall } from './unwrapped-handler.js';
+import { WrappedCall } from './wrapped-call.js';
 
 /** Marks the execution context of a request that the cache has passed on to the handler. Nest creates one per request. */
 const passedOn = Symbol('passed on');
@@ -35,11 +45,12 @@ const passedOn = Symbol('passed on');
  */
 const errorOwners = new WeakMap<object, RouteRequest>();
 
-/** The arguments of one call of the interceptor, and the `@Cached` options of its route. */
-export interface InterceptedCall {
+/** The arguments of one call of the interceptor, and its route. */
+export interface InterceptedCall extends Route {
   readonly context: ExecutionContext & { [passedOn]?: true };
   readonly next: CallHandler;
-  readonly options: CachedOptions;
+  /** True if `next` is the method itself, and the result goes to the decorators that wrap it. */
+  readonly isBelowWrappers?: boolean;
 }
 
 /** One request for a cached route, with the steps that `CacheInterceptor` can take for it. */
@@ -85,7 +96,7 @@ export class RouteRequest implements Exchange {
   }
 
   findKey(): RequestKey {
-    return requestKey(this.runtime, this.options, this.request);
+    return requestKey(this.runtime, this.call, this.request);
   }
 
   /** Returns the options for the lookup of `key`. Call it once, immediately before that lookup. */
@@ -97,7 +108,7 @@ export class RouteRequest implements Exchange {
     const minimum = parseMinimumVersion(request.headers[runtime.config.minimumVersionHeader]);
     runtime.advice.unknownRoutes.delete(options);
     logDecision(runtime, key, minimum);
-    this.exposure = this.application.exposureOf(options, this.response);
+    if (this.call.isBelowWrappers !== true) this.exposure = this.application.exposureOf(options, this.response);
     return {
       minimum,
       keep: retentionOf(options),
@@ -120,7 +131,9 @@ export class RouteRequest implements Exchange {
   async load(key: CacheKey): Promise<LoadedResponse> {
     this.call.context[passedOn] = true;
     try {
-      return await runHandler(this.runtime, this, this.call.next, key);
+      const loaded = await runHandler(this.runtime, this, this.call.next, key);
+      const audience = audienceOf(this.runtime, this.call, this.request, key);
+      return audience === undefined ? loaded : { ...loaded, audience };
     } catch (error) {
       if (error instanceof Object && (this.record.changes() !== undefined || isAboutRequest(error)))
         errorOwners.set(error, this);
@@ -135,7 +148,7 @@ export class RouteRequest implements Exchange {
     this.recorded?.restore();
     if (entry.kind === 'absence') {
       this.output.describe(served);
-      throw this.notFound();
+      return this.unwrap(absent());
     }
     if (entry.value.response !== undefined) this.record.replay(entry.value.response);
     this.output.describe(served);
@@ -164,17 +177,35 @@ export class RouteRequest implements Exchange {
 
   /** Runs the handler without the cache, for example for a request that carries credentials or has no valid key. */
   bypass(because: BypassReason): Observable<unknown> {
+    this.noteBypass(because);
+    return this.passOn();
+  }
+
+  /** Runs everything above `@Cached` as if there were no cache, and calls `serve` in place of the method. */
+  passWrappers(serve: (method: CallHandler) => Observable<unknown>): Observable<unknown> {
+    if (this.isPassedOn) return this.passOn();
+    const { context, next, options } = this.call;
+    context[passedOn] = true;
+    const bypass = (problem: string | undefined): void => {
+      if (problem !== undefined) this.runtime.advice.unsuitableWrapper(routeNameOf(options), problem);
+      if (!this.record.isSent) this.noteBypass('decorator');
+    };
+    return handlerResult(this, next, new WrappedCall(options, { serve, bypass })).pipe(
+      map((each) => this.unwrap(each)),
+    );
+  }
+
+  private noteBypass(because: BypassReason): void {
     const { runtime, request, options } = this;
     logBypass(runtime, request, bypassReasons[because]);
     runtime.counters.bypasses += 1;
     // `CoherentCache.explain` finds a bypass under the key that the request would have had. It learns of a pause from
     // the database, so a paused route need not compute a key.
-    if (because !== 'name' && because !== 'paused') {
+    if (because !== 'name' && because !== 'decorator' && because !== 'paused') {
       const key = sharedKey(options, request);
       if (key !== undefined) runtime.past.note(key, because, runtime.scheduler.now());
     }
     this.output.describeBypass(because);
-    return this.passOn();
   }
 
   /** Runs the handler and returns its plain result, unless an outer binding of the cache is waiting for that result. */
@@ -191,6 +222,7 @@ export class RouteRequest implements Exchange {
 
   /** Unwraps the result of `versioned()`, and throws the route's `notFound` error for the result of `absent()`. */
   private unwrap(result: unknown): unknown {
+    if (this.call.isBelowWrappers === true) return result;
     if (result instanceof Absent) throw this.notFound();
     return result instanceof Versioned ? (result.value as unknown) : result;
   }

@@ -83,8 +83,11 @@ export async function runHandler(
  * Runs the handler through the inner interceptors. They see the plain value, so if the handler wrapped its result with
  * `versioned()` or `absent()`, that wrapper is restored afterwards.
  */
-export function handlerResult({ options }: Exchange, next: CallHandler): Observable<unknown> {
-  const call = new HandlerCall(options);
+export function handlerResult(
+  { options }: Exchange,
+  next: CallHandler,
+  call = new HandlerCall(options),
+): Observable<unknown> {
   return call.run(() => next.handle()).pipe(map((result: unknown) => call.rewrap(result)));
 }
 

@@ -20,6 +20,11 @@ export class HandlerCall {
     );
   }
 
+  /** Runs the method at the position of `@Cached`. */
+  invoke(method: () => unknown, _parameters: readonly unknown[]): unknown {
+    return method();
+  }
+
   unwrap(result: unknown): unknown {
     this.wrapper = result instanceof Versioned || result instanceof Absent ? result : undefined;
     return result instanceof Versioned ? (result.value as unknown) : this.wrapper === undefined ? result : undefined;
@@ -37,21 +42,29 @@ export class HandlerCall {
  * interceptor calls it. Any other caller receives the handler's result unchanged.
  */
 export function unwrappingHandler<H extends (...parameters: never[]) => unknown>(handler: H, route: object): H {
-  const unwrapping = new Proxy(handler, {
-    apply(target, self, parameters): unknown {
-      const call = currentScope((scope) => scope instanceof HandlerCall);
-      const result: unknown = Reflect.apply(target, self, parameters);
-      if (call?.route !== route) return result;
-      const unwrap = (value: unknown): unknown =>
-        isObservable(value) ? value.pipe(map((each) => call.unwrap(each))) : call.unwrap(value);
-      return isThenable(result) ? result.then(unwrap) : unwrap(result);
-    },
+  return intercepted(handler, (method, parameters) => {
+    const call = currentScope((scope) => scope instanceof HandlerCall);
+    if (call?.route !== route) return method();
+    const result = call.invoke(method, parameters);
+    const unwrap = (value: unknown): unknown =>
+      isObservable(value) ? value.pipe(map((each) => call.unwrap(each))) : call.unwrap(value);
+    return isThenable(result) ? result.then(unwrap) : unwrap(result);
   });
-  for (const key of Reflect.getOwnMetadataKeys(handler))
-    Reflect.defineMetadata(key, Reflect.getOwnMetadata(key, handler), unwrapping);
-  return unwrapping;
 }
 
-function isThenable(value: unknown): value is PromiseLike<unknown> {
+/** Returns a proxy of the function, with the same metadata, that passes each call to `around`. */
+export function intercepted<H extends (...parameters: never[]) => unknown>(
+  handler: H,
+  around: (method: () => unknown, parameters: readonly unknown[]) => unknown,
+): H {
+  const proxy = new Proxy(handler, {
+    apply: (target, self, parameters) => around(() => Reflect.apply(target, self, parameters), parameters),
+  });
+  for (const key of Reflect.getOwnMetadataKeys(handler))
+    Reflect.defineMetadata(key, Reflect.getOwnMetadata(key, handler), proxy);
+  return proxy;
+}
+
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === 'function';
 }

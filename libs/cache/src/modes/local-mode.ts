@@ -19,6 +19,7 @@ export const localMode: CacheMode = {
   isExemptFromLimit: () => false,
   routeName: () => undefined,
   track: () => undefined,
+  readUnfollowed: () => undefined,
   versionOf: () => ownVersion,
   comparable: () => undefined,
 
@@ -33,6 +34,8 @@ export const localMode: CacheMode = {
   },
   dropped: () => undefined,
   acknowledged: () => undefined,
+  replaced: () => undefined,
+  acknowledgedIfPossible: () => undefined,
 
   explain: (prospect) => prospect,
 };

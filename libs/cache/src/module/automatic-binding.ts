@@ -6,6 +6,7 @@ import { bound } from '../fast-path/route-guards.js';
 import { RouteSurvey, type CachedRoute } from '../fast-path/route-survey.js';
 import { AutomaticInterceptor } from '../interceptor/automatic-interceptor.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
+import { isWrapped } from '../interceptor/route-identity.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 
 /** Lets `@Cached()` work without `@UseInterceptors(CacheInterceptor)` when the cache has the `database` option. */
@@ -34,7 +35,7 @@ export class AutomaticBinding {
       const skipped = survey
         .stepsBefore(route)
         .filter(({ kind, where }) => kind === 'interceptor' && where !== 'global');
-      if (skipped.length === 0) continue;
+      if (skipped.length === 0 || isWrapped(route)) continue;
       new Logger('CoherentCache').log(
         `${route.name} is cached with the output of these interceptors, which do not run on a hit: ${skipped.map(({ name }) => name).join(', ')}. To run an interceptor on hits too, list CacheInterceptor after it in @UseInterceptors`,
       );

@@ -1,15 +1,5 @@
-import { types } from 'node:util';
-
-import { inspectProvider } from '../fast-path/inspect-provider.js';
 import { isCache, type ControllerMethod } from '../fast-path/route-survey.js';
-
-const nestKeyMetadata = 'cache_module:cache_key';
-
-/** The decorators of `@nestjs/cache-manager`, which may not be installed, and the options that replace them. */
-const nestDecorators = [
-  { decorator: '@CacheKey', metadata: nestKeyMetadata, option: 'key' },
-  { decorator: '@CacheTTL', metadata: 'cache_module:cache_ttl', option: 'ttlMs' },
-] as const;
+import { isExemptFromNestCache, isNestCache, nestDecorators } from '../integrations/nestjs-cache-manager.js';
 
 /** Returns a warning if a route's caching decorators do not match its interceptors. */
 export function bindingAdvice(
@@ -35,21 +25,4 @@ export function bindingAdvice(
   const decorators = ignored.map(({ decorator }) => decorator).join(' and ');
   const problem = options === undefined ? `is not cached, because it has only ${decorators}` : `has ${decorators}`;
   return `${name} ${problem}, which the CacheInterceptor of @quorumkit/cache ignores. Use @Cached({ ${ignored.map(({ option }) => option).join(', ')} }) instead`;
-}
-
-/** Whether the handler has `@CacheKey(() => undefined)`, which makes Nest's interceptor skip it. */
-function isExemptFromNestCache(handler: object): boolean {
-  const key = Reflect.getMetadata(nestKeyMetadata, handler) as string | (() => unknown) | undefined;
-  if (typeof key !== 'function' || key.length > 0 || types.isAsyncFunction(key)) return false;
-  return inspectProvider(() => !key(), false);
-}
-
-/** Recognizes Nest's interceptor or a subclass by its methods: as a class, as an instance or in a provider's wrapper. */
-function isNestCache(step: unknown): boolean {
-  return inspectProvider(() => {
-    const { prototype, instance } = step as { readonly prototype?: unknown; readonly instance?: unknown };
-    return [step, prototype, instance].some(
-      (each) => 'trackBy' in Object(each) && 'isRequestCacheable' in Object(each),
-    );
-  }, false);
 }

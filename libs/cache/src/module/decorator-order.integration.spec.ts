@@ -48,6 +48,7 @@ describe.each(adapters)('the order of decorators on %s', (_, adapter) => {
 
   it.each([
     ['Get, copying wrapper, Cached', [Get(':name'), Wrapped('copied'), Cached()]],
+    ['Get, plain wrapper, Cached', [Get(':name'), Wrapped('lost'), Cached()]],
     ['Get, Cached, plain wrapper', [Get(':name'), Cached(), Wrapped('lost')]],
     ['copying wrapper, Get, Cached', [Wrapped('copied'), Get(':name'), Cached()]],
     ['Cached, copying wrapper, Get', [Cached(), Wrapped('copied'), Get(':name')]],
@@ -65,7 +66,6 @@ describe.each(adapters)('the order of decorators on %s', (_, adapter) => {
   });
 
   it.each<[string, CachedOptions, Record<string, string>]>([
-    ['has no options', {}, { 'x-api-key': 'ada' }],
     ['is public', { public: true }, { cookie: 'session=1' }],
     ['is private', { scope: 'private', user: () => 'ada' }, { cookie: 'session=1' }],
     ['varies by Cookie', { vary: ['Cookie'] }, { cookie: 'session=1' }],
@@ -106,7 +106,7 @@ describe.each(adapters)('the order of decorators on %s', (_, adapter) => {
     expect([headers['cache-status'], warnings]).toEqual([expect.stringContaining('; hit'), []]);
   });
 
-  it.each(['copied'] as const)('sees @Version and @Header above a wrapper (metadata %s)', async (metadata) => {
+  it.each(['copied', 'lost'] as const)('sees @Version and @Header above a wrapper (metadata %s)', async (metadata) => {
     const controllers = ['1', '2'].map((version) =>
       controllerWith(
         [
@@ -134,7 +134,7 @@ describe.each(adapters)('the order of decorators on %s', (_, adapter) => {
     let loads = 0;
     @UseInterceptors(CacheInterceptor)
     class Base {
-      @Get() @Wrapped('copied') @Cached({ key: () => 'toys/all' }) list() {
+      @Get() @Wrapped('lost') @Cached({ key: () => 'toys/all' }) list() {
         return [++loads];
       }
     }
@@ -154,7 +154,7 @@ describe.each(adapters)('the order of decorators on %s', (_, adapter) => {
     expect(bodies).toEqual(['[1]', '[1]', '[2]', '[3]']);
   });
 
-  it.each(['copied'] as const)(
+  it.each(['copied', 'lost'] as const)(
     'starts with a wrapped route whose path cannot be a key, and does not cache it (metadata %s)',
     async (metadata) => {
       let loads = 0;

@@ -51,6 +51,7 @@ export class RequestArrivals implements OnModuleInit {
     server.prependListener('request', (request: object, response: object) => {
       noteArrival(runtime, request);
       runtime.database?.enterRequest(request, response);
+      if (!this.isInFramework) runtime.callers.enter(request, response);
     });
   }
 
@@ -63,11 +64,12 @@ export class RequestArrivals implements OnModuleInit {
       const { database } = runtime;
       const request = nodeRequestOf(given) as IncomingMessage;
       noteArrival(runtime, request);
-      if (database === undefined) return next();
+      if (database === undefined) return runtime.callers.enter(given, nodeRequestOf(response), next);
+      const proceed = (): void => runtime.callers.enter(given, nodeRequestOf(response), next);
       database.enterRequest(request, nodeRequestOf(response), () => {
         const poll = this.pollBeforeGuards(database, request);
-        if (poll instanceof Promise) void poll.then(() => next(), next);
-        else next();
+        if (poll instanceof Promise) void poll.then(proceed, next);
+        else proceed();
       });
     };
     Object.assign(cacheArrival, { [notForHits]: true });

@@ -3,7 +3,8 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { ContextIdFactory, ModulesContainer, REQUEST, type DiscoveryService } from '@nestjs/core';
 
-import { inspectProvider } from '../fast-path/inspect-provider.js';
+import { inspectProvider } from '../integrations/inspect-provider.js';
+import { clsStoreReader } from '../integrations/nestjs-cls.js';
 import type { InspectedApplication } from '../serving/inspected-application.js';
 
 type Wrapper = ReturnType<DiscoveryService['getProviders']>[number];
@@ -38,7 +39,7 @@ export class RequestContexts implements OnModuleInit {
 
 function storeReaderOf({ name, instance }: Wrapper): ContextReader | undefined {
   if (instance instanceof AsyncLocalStorage) return () => instance.getStore() as unknown;
-  return name === 'ClsService' ? () => (instance as { get(): unknown }).get() : undefined;
+  return clsStoreReader(name, instance);
 }
 
 /**

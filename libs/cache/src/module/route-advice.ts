@@ -3,7 +3,7 @@ import { METHOD_METADATA } from '@nestjs/common/constants.js';
 import { DiscoveryService, HttpAdapterHost, MetadataScanner } from '@nestjs/core';
 
 import { isGroup, wholeCollection } from '../core/cache-key.js';
-import { inspectProvider } from '../fast-path/inspect-provider.js';
+import { inspectProvider } from '../integrations/inspect-provider.js';
 import { RouteSurvey } from '../fast-path/route-survey.js';
 import { cachedMetadata } from '../interceptor/cached.decorator.js';
 import { pathCollection } from '../interceptor/path-key.js';
@@ -26,6 +26,8 @@ export class RouteAdvice implements OnModuleInit {
   onModuleInit(): void {
     const { advice, routesCachedInnermost, routesOfOtherCaches } = this.cache.runtime;
     const all = this.survey.cachedRoutes();
+    this.cache.runtime.routes = all;
+    this.cache.runtime.callers.needsRequests = all.some(({ options }) => options.key !== undefined);
     for (const route of all) {
       if (route.caches.includes(this.cache) && route.caches.at(-1) !== this.cache) {
         routesOfOtherCaches.set(route.options, [...(routesOfOtherCaches.get(route.options) ?? []), route.controller]);

@@ -6,6 +6,7 @@ export interface CachingBlocker {
   readonly reason:
     | 'function'
     | 'clock'
+    | 'cache_manager'
     | 'mismatch'
     | 'unanalysed'
     | 'unwatched'

@@ -67,12 +67,12 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: S
       isTracked ||= isOfLoad && read.kind === 'statement' && read.statement.relations.length > 0;
       continue;
     }
-    const isOnlyClock = found.tables.size === 0 && found.blockers.length > 0 && found.blockers.every(isClock);
-    isTracked ||= !isOnlyClock && (isOfLoad || (origin === 'own' && !load.hasWaited));
+    const readsNoTable = found.tables.size === 0 && found.blockers.length > 0 && found.blockers.every(needsTtl);
+    isTracked ||= !readsNoTable && (isOfLoad || (origin === 'own' && !load.hasWaited));
     if (origin === 'own') for (const table of found.tables) ownTables.add(table);
-    // Reading the clock prevents caching only if the load itself does it and has no `ttlMs`. A guard may read it, for
-    // example to check a session's expiry, because guards run on hits too.
-    const relevant = isOfLoad && !load.hasTtl ? found.blockers : found.blockers.filter((blocker) => !isClock(blocker));
+    // Reading the clock or CACHE_MANAGER prevents caching only if the load itself does it and has no `ttlMs`. A guard may
+    // read them, for example to check a session's expiry, because guards run on hits too.
+    const relevant = isOfLoad && !load.hasTtl ? found.blockers : found.blockers.filter((blocker) => !needsTtl(blocker));
     add({ tables: found.tables, blockers: origin === 'own' ? relevant : borrowed(relevant) }, read.startedAt);
   }
   if (load.scope.forgottenThrough > 0)
@@ -83,7 +83,7 @@ export function dependenciesOf(load: FinishedLoad, catalog: Catalog, followed: S
   if (load.declared !== undefined) {
     const declared = catalog.resolveNames(load.declared, load.ignored);
     add(
-      { ...declared, blockers: declared.blockers.filter((blocker) => !load.hasTtl || !isClock(blocker)) },
+      { ...declared, blockers: declared.blockers.filter((blocker) => !load.hasTtl || !needsTtl(blocker)) },
       load.since,
     );
   }
@@ -173,8 +173,9 @@ function isOpaque({ reason }: CachingBlocker): boolean {
   return reason === 'function' || reason === 'unanalysed';
 }
 
-function isClock({ reason }: CachingBlocker): boolean {
-  return reason === 'clock';
+/** Whether the input changes without a write to a table. */
+function needsTtl({ reason }: CachingBlocker): boolean {
+  return reason === 'clock' || reason === 'cache_manager';
 }
 
 function lacksTrigger({ reason }: CachingBlocker): boolean {

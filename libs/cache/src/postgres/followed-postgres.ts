@@ -11,7 +11,6 @@ import type { DatabaseExplanation } from '../serving/cache-report.js';
 import type { CacheStore } from '../serving/cache-store.js';
 import type { Comparison } from '../serving/difference.js';
 import type { FollowedDatabase, TrackedTerms } from '../serving/followed-database.js';
-import { everything } from '../serving/group-keys.js';
 import type { RouteOptions } from '../serving/look-up-terms.js';
 import type { CachingBlocker } from './catalog.js';
 import { anyTable, dependenciesOf, lateStatementBlocker } from './dependencies.js';
@@ -27,6 +26,12 @@ import { ReadTracker } from './tracking/read-tracker.js';
 import type { ServerIdentity } from './tracking/server-identity.js';
 
 const flushCounters = { start: 'flushesAtStart', schema: 'flushesForSchema', gap: 'flushesForSession' } as const;
+
+const unfollowedValue: CachingBlocker = {
+  reason: 'cache_manager',
+  because:
+    'it uses a value from CACHE_MANAGER, which writes to tables do not invalidate. Load that value with CoherentCache.wrap, or set ttlMs to the staleness that you accept',
+};
 
 type ScopedRequest = Record<symbol, ReadScope | undefined>;
 type Reported = Pick<Origin, 'route' | 'report'>;
@@ -54,7 +59,6 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       changed: (tables: readonly string[]): void => this.invalidate(tables),
       changedEverything: (reason: keyof typeof flushCounters): void => {
         flush(state);
-        store.awaitedSets.overtake(everything);
         counters[flushCounters[reason]] += 1;
       },
     };
@@ -198,7 +202,8 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
     this.follower.feed.expireCheck();
     const isConfirmed = await this.barrier(this.tick(), 0);
     const isExplained =
-      keyChangedSince(state.changes, since, key) || groupChangedSince(state.changes, since, entry.groups);
+      [key, ...(entry.sources?.keys() ?? [])].some((each) => keyChangedSince(state.changes, since, each)) ||
+      groupChangedSince(state.changes, since, entry.groups);
     // An entry from before the probation shows the change that started it, which must count only once.
     const isCounted = origin.route.blocker !== undefined || entry.readAt < probation.startedAt;
     if (!isConfirmed || isExplained || isCounted) return false;
@@ -210,6 +215,11 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
   readEntry({ groups }: Entry<unknown>, startedAt: number): void {
     const tables = this.tablesIn(groups);
     this.tracker.current.add({ kind: 'entry', tables, blockers: [], startedAt, endedAt: this.tick() });
+  }
+
+  readUnfollowed(): void {
+    const blockers = [unfollowedValue];
+    this.tracker.open?.add({ kind: 'entry', tables: [], blockers, startedAt: this.tick(), endedAt: this.tick() });
   }
 
   follows({ groups }: Entry<unknown>): boolean {

@@ -25,6 +25,7 @@ export class CacheAdvice {
   private readonly collections = new Set<string>();
   private readonly given = new Set<string>();
   private readonly missCauses = new MissCauses();
+  private bridgeCount = 0;
 
   cached(key: CacheKey): void {
     if (this.collections.size < namesMax) this.collections.add(collectionOf(key));
@@ -62,6 +63,39 @@ export class CacheAdvice {
         'A hit would not repeat that change for a template or an outer interceptor. Put the value in the result, or set it in a middleware or a guard. ' +
         `If no response depends on it, set ignoreLocals: [${names}] in the options of CoherentCacheModule`,
     );
+  }
+
+  unsuitableWrapper(route: string, problem: string): void {
+    this.once(
+      `wrapper ${route}`,
+      `A request for ${route} was not cached, because a decorator above @Cached ${problem}. If hits may skip that decorator, move it below @Cached instead`,
+    );
+  }
+
+  differingSets(key: CacheKey): void {
+    const collection = collectionOf(key);
+    this.once(
+      `differing ${collection}`,
+      `A key in the collection ${JSON.stringify(collection)} gets a different value from each set of CACHE_MANAGER, perhaps because the value contains a timestamp. ` +
+        'Each such set removes the other copies, so many reads miss. Use CoherentCache.wrap for this value',
+    );
+  }
+
+  /** The message omits the key, which may contain a token. */
+  stateInBridge(problem: string): void {
+    this.once(
+      'state',
+      `A value that was stored through CACHE_MANAGER ${problem}. That is harmless if the application can load it again. ` +
+        'State such as revoked tokens, sessions or counters needs a CacheModule with another store',
+    );
+  }
+
+  bridgeCreated(): void {
+    if (++this.bridgeCount === 2)
+      this.logger.warn(
+        'Two CacheModules or Keyv instances use the same CoherentCache. They share all keys, whatever their namespace, so one can return the values of the other. ' +
+          'Register one CacheModule with isGlobal: true, and give the keys of each feature their own prefix',
+      );
   }
 
   reservedCollection(route: string): void {

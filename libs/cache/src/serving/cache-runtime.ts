@@ -2,6 +2,7 @@ import type { Miss } from '../core/look-up.js';
 import type { CacheMode } from './cache-mode.js';
 import type { CacheConfig } from './cache-options.js';
 import type { CacheStore } from './cache-store.js';
+import { Callers } from './callers.js';
 import type { FollowedDatabase } from './followed-database.js';
 import { type InspectedApplication, uninspected } from './inspected-application.js';
 import type { OtherInstances } from './other-instances.js';
@@ -39,6 +40,10 @@ export interface CacheRuntime extends CacheStore<CacheConfig>, ChosenMode, Inspe
    * hosts under keys with a host suffix (see `keyForHost`).
    */
   firstHost: string | undefined;
+  hasSeveralHosts: boolean;
+  readonly callers: Callers;
+  /** The application's cached routes, once it has started. */
+  routes: readonly { readonly paths: readonly string[]; readonly options: object; readonly controller: object }[];
   /** Calls of `mutate` in this process that have not invalidated their keys yet. */
   writesInFlight: number;
   /** Makes `epochAhead` emit. */
@@ -60,6 +65,9 @@ export function createRuntime(
     routesCachedInnermost: new Set<object>(),
     routesOfOtherCaches: new Map<object, readonly object[]>(),
     firstHost: undefined,
+    hasSeveralHosts: false,
+    callers: new Callers(),
+    routes: [],
     writesInFlight: 0,
     onEpochAhead: () => store.epochAhead.next(),
   });

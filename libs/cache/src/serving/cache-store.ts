@@ -6,7 +6,6 @@ import type { Scheduler } from '../calls/scheduler.js';
 import { createCache, type CoherentCacheState } from '../core/cache-state.js';
 import type { CoherenceRules } from '../core/coherence-rules.js';
 import { CacheAdvice } from './cache-advice.js';
-import { AwaitedSets } from './awaited-sets.js';
 import { zeroCounters, type CacheCounters } from './cache-counters.js';
 import type { CacheSettings } from './cache-settings.js';
 import { InvalidationTally } from './invalidation-tally.js';
@@ -20,8 +19,6 @@ export interface CacheStore<Config extends CacheSettings = CacheSettings> {
   readonly counters: CacheCounters;
   readonly invalidations: InvalidationTally;
   readonly advice: CacheAdvice;
-  /** Detects a `set` of a value that was invalidated while it loaded, so it must be notified of every invalidation. */
-  readonly awaitedSets: AwaitedSets;
   /** Emits when the version of a loaded value shows that the service that owns the data has restarted. */
   readonly epochAhead: Subject<void>;
   /** A random ID of this process, which is the first part of its `Session` IDs (`<instance>.<ordinal>`). */
@@ -60,7 +57,6 @@ export function createStore<Config extends CacheSettings>(
     counters: zeroCounters(),
     invalidations: new InvalidationTally(),
     advice: new CacheAdvice(),
-    awaitedSets: new AwaitedSets({ config, scheduler, state }),
     epochAhead: new Subject(),
     instance: randomBytes(16).toString('hex'),
     capability: randomBytes(32).toString('hex'),

@@ -3,10 +3,12 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 // fake timers of a test.
 import { setTimeout } from 'node:timers';
 
-import { baseOf, nameOf, type CacheKey } from '../core/cache-key.js';
+import { nameOf, type CacheKey } from '../core/cache-key.js';
+import { baseTargetOf } from '../core/key-spelling.js';
+import type { Source } from '../core/sources.js';
 import { compareVersions, newerOf, type Version } from '../core/version.js';
 
-/** Collects the invalidation tags (`groups`) and data versions that a value depends on while it is loaded. */
+/** Collects the invalidation tags (`groups`), keys and data versions that a value depends on while it is loaded. */
 export class LoadScope {
   readonly groups: string[] = [];
   private oldest: Version | undefined;
@@ -16,13 +18,14 @@ export class LoadScope {
    * @param minimum - The oldest version that is acceptable for the loaded value.
    */
   constructor(
-    private readonly cache: object,
+    readonly cache: object,
     private readonly minimum: Version | undefined,
     private readonly key: CacheKey,
+    readonly sources = new Map<CacheKey, Source>(),
   ) {}
 
   isFor(cache: object, key: CacheKey): boolean {
-    return cache === this.cache && baseOf(this.key) === key;
+    return cache === this.cache && baseTargetOf(this.key) === baseTargetOf(key);
   }
 
   /** Adds invalidation tags (`groups`) to the value being loaded. It also inherits those of entries that it reads. */
@@ -110,6 +113,11 @@ export function currentScope<S extends object>(test: (scope: object) => scope is
 
 export function currentLoad(): LoadScope | undefined {
   return currentScope((scope) => scope instanceof LoadScope);
+}
+
+/** Returns the innermost load for this cache, even if a load for another cache runs inside it. */
+export function currentLoadFor(cache: object): LoadScope | undefined {
+  return currentScope((scope): scope is LoadScope => scope instanceof LoadScope && scope.cache === cache);
 }
 
 /** Whether the calling code is part of a load of the key, or of one of its variants. */

@@ -1,16 +1,16 @@
 import { Injectable } from '@nestjs/common';
 
 import { baseOf, canonicalKey, isCacheKey, type CacheKey } from '../core/cache-key.js';
-import { flush, forecast } from '../core/cache-session.js';
-import { heldUnder, type Entry } from '../core/cache-state.js';
+import { flush } from '../core/cache-session.js';
+import type { Entry } from '../core/cache-state.js';
 import { forget, invalidate, type InvalidateOutcome } from '../core/coherent-cache.js';
 import { leaseInForce, remainingMs, sessionOf } from '../core/lease.js';
 import type { Version } from '../core/version.js';
 import { UnusableCacheKeyError } from '../protocol/unusable-key-error.js';
-import { agreedKey } from './agreed-entry.js';
 import type { CacheExplanation, CacheStats } from './cache-report.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, currentWrite, runWrite } from './call-context.js';
+import { readDirectly, removeWithheld, responsesUnder } from './direct-read.js';
 import { explain } from './explain.js';
 import { everything } from './group-keys.js';
 import { sourceOf } from './invalidation-tally.js';
@@ -194,23 +194,19 @@ export class CoherentCache {
    * Returns the cached value if a request for the key would be a hit now, and otherwise `undefined`. This method never
    * loads, and does not change the eviction order. Inside `mutate`, it always returns `undefined`.
    *
-   * It finds the response of a route that has the `key` option, if the variants for all request headers and languages
-   * have the same value. It never returns a response that was cached for one user.
+   * It finds the response of a route with the `key` option only if that route would serve it to the caller's request.
+   * If that request is unknown, it finds only a response that standard headers such as `Accept` selected, and that suits
+   * all requests in flight. It finds none inside a load, none for a request with credentials, and none of a route that
+   * has its own guards or a wrapping decorator. A miss outside a load removes the shared responses that it withheld,
+   * because the caller may conclude that there is nothing to invalidate.
    *
    * It never returns an entry that depends on a followed database, because it cannot wait for a poll. Use `wrap` for
    * such entries.
    */
   get<T>(key: CacheKey): T | undefined {
-    const { state, scheduler } = this.runtime;
-    if (currentWrite(this.runtime) !== undefined) return undefined;
-    const load = currentLoad();
-    const found = agreedKey(this.runtime, key);
-    if (forecast(state, found, scheduler.now(), load?.minimumFor(this.runtime, undefined)).wouldServe !== 'hit')
-      return undefined;
-    const entry = heldUnder(state, found);
-    if (entry === undefined || this.runtime.mode.needsConfirmation(entry)) return undefined;
-    load?.read(this.runtime, entry);
-    return valueOf<T>(entry);
+    const found = readDirectly(this.runtime, key);
+    if (found === undefined) removeWithheld(this.runtime, responsesUnder(this.runtime, key).keys());
+    return found && valueOf<T>(found.entry);
   }
 
   /**
@@ -237,7 +233,6 @@ export class CoherentCache {
     if (changedAt === undefined) {
       const applied = forget(state, key) ? 'dropped' : 'unchanged';
       invalidations.add('manual', applied);
-      this.runtime.awaitedSets.overtake(key);
       mode.dropped(key);
       return applied;
     }
@@ -251,7 +246,6 @@ export class CoherentCache {
     flush(this.runtime.state);
     currentWrite(this.runtime)?.keys.add(everything);
     this.runtime.counters.flushesByHand += 1;
-    this.runtime.awaitedSets.overtake(everything);
     this.runtime.mode.dropped(everything);
   }
 

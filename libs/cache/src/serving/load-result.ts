@@ -1,15 +1,18 @@
 import type { CacheKey } from '../core/cache-key.js';
 import type { LoadResult } from '../core/coherent-cache.js';
-import { noteIfPersonal } from './agreed-entry.js';
+import type { Sources } from '../core/sources.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { groupKeys, groupsPerEntryMax } from './group-keys.js';
 import type { CachedResponse } from './response/cached-response.js';
-import { Payload } from './response/payload.js';
+import { Payload, type Audience } from './response/payload.js';
 import type { Loaded } from './loaded.js';
 import type { LookUp } from './look-up-terms.js';
 
 /** The result of running a handler: the body, and the status and headers that the handler set. */
-export type LoadedResponse = Loaded<unknown> & { readonly response?: CachedResponse | undefined };
+export type LoadedResponse = Loaded<unknown> & {
+  readonly response?: CachedResponse | undefined;
+  readonly audience?: Audience | undefined;
+};
 
 /**
  * The estimated memory overhead of a cache entry (`entryBytes`), and the additional overhead for each invalidation
@@ -27,7 +30,7 @@ export function toResult(
   { config, mode }: Pick<CacheRuntime, 'config' | 'mode'>,
   key: CacheKey,
   loaded: LoadedResponse,
-  how: Pick<LookUp, 'keep' | 'groups' | 'mayKeepJson' | 'routeOptions'>,
+  how: Pick<LookUp, 'keep' | 'groups' | 'mayKeepJson'> & { readonly sources?: Sources },
 ): LoadResult<Payload> {
   const version = mode.versionOf(key, loaded);
   if (typeof loaded !== 'object' || loaded === null || !('value' in loaded || loaded.absent === true))
@@ -36,23 +39,27 @@ export function toResult(
     );
   const groups = groupKeys(key, how.groups, loaded.groups);
   const { ttlMs = config.ttlMs, staleWhileRevalidateMs, ...others } = how.keep ?? {};
-  const bytes = groups.length > groupsPerEntryMax ? Infinity : entryBytes + 2 * key.length + groups.length * groupBytes;
+  // The copy keeps work that outlives the load from changing the entry's sources.
+  const sources = how.sources?.size ? new Map(how.sources) : undefined;
+  const indexBytes = (groups.length + 2 * (sources?.size ?? 0)) * groupBytes;
+  const bytes = groups.length > groupsPerEntryMax ? Infinity : entryBytes + 2 * key.length + indexBytes;
   if (loaded.absent === true) {
     const keep = { ...others, staleWhileRevalidateMs };
-    return { kind: 'absence', version, groups, keep, ...(bytes === Infinity && { bytes }) };
+    return { kind: 'absence', version, groups, sources, keep, ...(bytes === Infinity && { bytes }) };
   }
   const { value, response } = loaded;
   // `staleWhileRevalidateMs` is ignored if the handler set a status or headers, because a background load has no
   // response on which the handler could set them again.
   const mayServeStale = response === undefined;
   const payload = new Payload(value, response, { mayBeJson: how.mayKeepJson === true });
-  noteIfPersonal(payload, how.routeOptions);
+  payload.audience = loaded.audience;
   return {
     kind: 'value',
     value: payload,
     bytes: bytes + payload.bytes,
     version,
     groups,
+    sources,
     keep: { ...others, ttlMs, staleWhileRevalidateMs: mayServeStale ? staleWhileRevalidateMs : 0 },
   };
 }

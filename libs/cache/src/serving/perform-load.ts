@@ -1,5 +1,6 @@
 import { nameOf, type CacheKey } from '../core/cache-key.js';
 import type { LoadResult } from '../core/coherent-cache.js';
+import type { Source } from '../core/sources.js';
 import { beforeAnyVersion, newerOf } from '../core/version.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, LoadScope, runLoad } from './call-context.js';
@@ -18,6 +19,8 @@ export interface RequestedLoad {
   readonly load: (signal: AbortSignal) => Promise<Loaded<unknown>>;
   readonly how: LookUp;
   readonly knownGroups?: readonly CacheKey[] | undefined;
+  /** Receives the keys that the load reads, for a caller that needs them even if the load fails. */
+  readonly sources?: Map<CacheKey, Source>;
 }
 
 /**
@@ -27,19 +30,19 @@ export interface RequestedLoad {
  */
 export async function performLoad(
   runtime: CacheRuntime,
-  { key, load, how, knownGroups }: RequestedLoad,
+  { key, load, how, knownGroups, sources }: RequestedLoad,
   signal: AbortSignal,
 ): Promise<PerformedLoad> {
   const { advice, state, mode } = runtime;
   const floor = state.rules.floorOf(state.floors, key, knownGroups ?? []);
-  const scope = new LoadScope(runtime, mode.comparable(newerOf(floor, how.minimum ?? beforeAnyVersion)), key);
+  const scope = new LoadScope(runtime, mode.comparable(newerOf(floor, how.minimum ?? beforeAnyVersion)), key, sources);
   const run = (): Promise<Loaded<unknown>> => runLoad(scope, () => load(signal));
   const tracking = mode.track(key, how, run);
   const tracked = tracking && (await tracking);
   const loaded = tracked === undefined ? await run() : tracked.loaded;
   const groups = [...(how.groups ?? []), ...scope.groups, ...[...(tracked?.readAt.keys() ?? [])].map(nameOf)];
   try {
-    const result = toResult(runtime, key, loaded, { ...how, groups });
+    const result = toResult(runtime, key, loaded, { ...how, groups, sources: scope.sources });
     if (tracked === undefined) return { ...result, version: scope.versionOf(result.version) };
     const { readAt, isUncacheable, isPaused } = tracked;
     // Copy `groups`, because the array's identity is used to find the entry's route, and an empty array may be shared.

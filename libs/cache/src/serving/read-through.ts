@@ -19,11 +19,12 @@ import {
 import type { FillTicket } from '../core/fill-ticket.js';
 import { invariant, unreachable } from '../core/invariant.js';
 import { leaseInForce } from '../core/lease.js';
+import { outdatedFrom, type Source, type Sources } from '../core/sources.js';
 import { arrive } from './arrival.js';
 import { CacheOverloadedError, FillTimeoutError } from './cache-errors.js';
 import type { Reader } from './cache-mode.js';
 import type { CacheRuntime } from './cache-runtime.js';
-import { currentLoad, currentWrite, type LoadScope } from './call-context.js';
+import { currentLoad, currentWrite } from './call-context.js';
 import type { Comparison } from './difference.js';
 import { groupKeys } from './group-keys.js';
 import { type ReadRequest, type HitDecision, type Served, type Load, countHit } from './read-request.js';
@@ -31,6 +32,7 @@ import { UnshareableResponse } from './response/unshareable-response.js';
 import type { Payload } from './response/payload.js';
 import { loadInTime } from './load-in-time.js';
 import type { LookUp } from './look-up-terms.js';
+import { beginNestedRead, inheritSources, type EndRead } from './nested-reads.js';
 import { reasonOf, type OutcomeReason } from './past-requests.js';
 import type { PerformedLoad } from './perform-load.js';
 import { counterOf, type ForwardDetail } from './served-as.js';
@@ -61,6 +63,14 @@ interface LoadOutcome {
   readonly isStaleAfterRetry: boolean;
   /** True if the result must not be given to any other caller. */
   readonly isUncacheable: boolean;
+}
+
+/** The error of a load, with the keys that the load had read. It never leaves this file. */
+class FailedLoad {
+  constructor(
+    readonly error: unknown,
+    readonly sources: Sources | undefined,
+  ) {}
 }
 
 /** A request whose load may start later, and the async context in which it has to run, for example for nestjs-cls. */
@@ -111,22 +121,23 @@ export class ReadThrough implements Reader {
     const outer = currentLoad();
     const terms = outer === undefined ? how : { ...how, minimum: outer.minimumFor(runtime, how.minimum) };
     const request: ReadRequest = { key, load, how: terms, round: 1, since, staleJoins: 0 };
+    const endRead = beginNestedRead(runtime, key);
     const served = runtime.mode.read(request, this);
-    if (served instanceof Promise) return this.recordOutcomeOf(key, served, outer);
+    if (served instanceof Promise) return this.recordOutcomeOf(key, served, endRead);
     this.note(key, reasonOf(served.as));
-    outer?.read(runtime, served.entry);
+    endRead?.(served.entry);
     return served;
   }
 
   private async recordOutcomeOf(
     key: CacheKey,
     pending: Promise<Served>,
-    outer: LoadScope | undefined,
+    endRead: EndRead | undefined,
   ): Promise<Served> {
     try {
       const served = await pending;
       this.note(key, reasonOf(served.as));
-      outer?.read(this.runtime, served.entry);
+      endRead?.(served.entry);
       return served;
     } catch (error) {
       this.note(key, reasonOfError(error));
@@ -209,7 +220,7 @@ export class ReadThrough implements Reader {
     const { since, how } = request;
     counters[counterOf(detail)] += 1;
     const now = scheduler.now();
-    const outcome = loadInTime(this.runtime, undefined, request).then(
+    const outcome = this.load(undefined, request).then(
       ({ groups = [], isUncacheable = false, ...result }): LoadOutcome => ({
         entry: {
           ...result,
@@ -281,7 +292,7 @@ export class ReadThrough implements Reader {
     request: ReadRequest,
   ): Promise<Served> {
     const { key, how, since } = request;
-    const { changes, rules } = this.runtime.state;
+    const { changes, history, rules } = this.runtime.state;
     const { anyGroupAt } = changes;
     try {
       const { entry, verdict, overtaken, ...load } = await pending;
@@ -289,7 +300,7 @@ export class ReadThrough implements Reader {
       // A load reports its invalidation groups only when it finishes. If one was invalidated before this caller joined
       // the load, the result is too old for this caller.
       const isLate = load.isInChangedGroup && anyGroupAt > load.firstReadAt && rules.lateJoinerAsksAgain();
-      if (load.since < since && (isLate || load.isStaleAfterRetry))
+      if (load.since < since && (isLate || load.isStaleAfterRetry || outdatedFrom(history, entry.sources) < since))
         return await this.respond({ ...request, staleJoins: request.staleJoins + 1 });
       if (forwarding.collapsed && verdict === 'stored') this.runtime.mode.hit(entry);
       const isUncacheable = load.isUncacheable && forwarding.detail !== 'write' && request.isUnconfirmed !== true;
@@ -300,14 +311,17 @@ export class ReadThrough implements Reader {
         entry,
         as: { kind: 'forward', because: forwarding.because, verdict, collapsed: forwarding.collapsed, detail },
       };
-    } catch (error) {
+    } catch (failure) {
+      const { error, sources } = failure instanceof FailedLoad ? failure : new FailedLoad(failure, undefined);
       const { state, scheduler, counters, mode } = this.runtime;
       // The error of a shared load, such as a 404, may predate a write that this caller must see. The invalidation
       // groups (tags) of a failed load are unknown, so assume that an invalidation of any group affects it.
       const mayBeStale =
-        forwarding.joinedSince !== undefined && (mode.learnsOfWritesLate || anyGroupAt > forwarding.joinedSince);
+        forwarding.joinedSince !== undefined &&
+        (mode.learnsOfWritesLate || anyGroupAt > forwarding.joinedSince || outdatedFrom(history, sources) < since);
       if (mayBeStale && !(error instanceof UnshareableResponse || error instanceof FillTimeoutError))
         return await this.respond({ ...request, staleJoins: staleJoinsMax });
+      inheritSources(this.runtime, sources);
       const now = scheduler.now();
       // Without the mode's confirmation, even an unexpired entry may be stale, so it needs `staleIfErrorMs`.
       const isAllowed = request.isUnconfirmed !== true || (how.keep?.staleIfErrorMs ?? 0) > 0;
@@ -360,7 +374,7 @@ export class ReadThrough implements Reader {
 
   private async perform(ticket: FillTicket, request: ReadRequest): Promise<LoadOutcome> {
     try {
-      const result = await loadInTime(this.runtime, ticket, request);
+      const result = await this.load(ticket, request);
       // `fill` is synchronous, so no invalidation can run between its checks and the storing of the result.
       const decision = fill(this.runtime.state, ticket, result, this.runtime.scheduler.now());
       return await this.conclude(decision, ticket, request, result);
@@ -369,6 +383,13 @@ export class ReadThrough implements Reader {
       const next = settleLane(this.runtime.state, ticket);
       if (next !== undefined) this.releaseQueued(next);
     }
+  }
+
+  private load(ticket: FillTicket | undefined, { key, load, how, knownGroups }: ReadRequest): Promise<PerformedLoad> {
+    const sources = new Map<CacheKey, Source>();
+    return loadInTime(this.runtime, ticket, { key, load, how, knownGroups, sources }).catch((error: unknown) =>
+      Promise.reject(new FailedLoad(error, sources)),
+    );
   }
 
   private conclude(

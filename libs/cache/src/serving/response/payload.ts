@@ -1,13 +1,26 @@
+import type { Fingerprint } from '../../core/sources.js';
 import { copyOf, measuredCopyOf, UncopyableError } from './copy.js';
 import type { CachedResponse } from './cached-response.js';
 import { jsonOf, type Representation } from './representation.js';
 import { BufferedStream } from './streamed-body.js';
+
+/** The callers of `get` that may receive a route's response. */
+export interface Audience {
+  /** Whether nothing but standard headers, such as `Accept`, has selected the response. */
+  isGeneric(): boolean;
+  /** Whether the route would serve the response to a client with this request's headers. */
+  includes(request: object): boolean;
+}
 
 /**
  * The content of an entry: a private copy of the value, and its serialized form once it has been requested over HTTP.
  */
 export class Payload {
   representation?: Representation;
+  /** @internal */
+  audience: Audience | undefined;
+  /** @internal */
+  readonly fingerprint: Fingerprint = {};
   /**
    * The stored value. It must never be returned to a caller, because the caller could then modify it for all readers.
    */

@@ -1,13 +1,13 @@
 import type { Keyv } from 'keyv';
 
-import type { CoherentKeyvStore, KeyvEnvelope } from './coherent-keyv-store.js';
+import type { KeyvEnvelope, KeyvStore } from './keyv-store.js';
 
 /**
  * Creates an instance of Keyv 6, whose reads and writes call the store directly and so run no hooks. Keyv's own methods
  * ignore the empty key and the option `raw`, which cache-manager's `wrap` needs. They also await their hooks first, so
  * a miss would not be recorded in the caller's async context, and a stale `set` would be stored.
  */
-export function createKeyv6(Keyv6: new (options: object) => Keyv, store: CoherentKeyvStore): Keyv {
+export function createKeyv6(Keyv6: new (options: object) => Keyv, store: KeyvStore): Keyv {
   const setUntil = (key: string, envelope: KeyvEnvelope, expires?: number) =>
     store.set(key, envelope, expires === undefined ? undefined : expires - Date.now());
   const adapter = {
@@ -27,6 +27,8 @@ export function createKeyv6(Keyv6: new (options: object) => Keyv, store: Coheren
   const set = (key: string, value: unknown, ttlMs = keyv.ttl) =>
     store.set(key, { value }, ttlMs === 0 ? undefined : ttlMs);
   return Object.assign(keyv, {
+    // @nestjs/cache-manager recognizes a Keyv by this property of version 5, and would otherwise wrap it in another.
+    opts: {},
     get: (keys: string | string[], options?: { readonly raw?: boolean }) =>
       oneOrEach(options?.raw === true ? getRaw : get)(keys),
     getMany: each(get),

@@ -1,0 +1,53 @@
+import { hash } from 'node:crypto';
+import { types } from 'node:util';
+
+import type { CacheKey } from '../../core/cache-key.js';
+import type { Payload } from './payload.js';
+import { BufferedStream } from './streamed-body.js';
+
+/**
+ * Returns a digest that is the same in all processes for equal values with equal groups. It is undefined if a caller
+ * could distinguish two such values, for example by a function in them or by the headers of a response.
+ */
+export function digestOf({ held, response, fingerprint }: Payload, groups: readonly CacheKey[]): string | undefined {
+  if ('digest' in fingerprint) return fingerprint.digest;
+  const parts = [...groups].sort().map((group) => JSON.stringify(group));
+  const isReliable = response === undefined && !(held instanceof BufferedStream) && describe(held, parts, new Map());
+  return (fingerprint.digest = isReliable ? hash('sha256', parts.join(), 'base64url').slice(0, 22) : undefined);
+}
+
+/** Appends an unambiguous description of a result of `copyOf`. Returns false if there is none. */
+function describe(value: unknown, parts: string[], seen: Map<object, number>): boolean {
+  if (typeof value === 'function' || typeof value === 'symbol') return false;
+  if (typeof value !== 'object' || value === null) {
+    parts.push(
+      typeof value === 'string' ? JSON.stringify(value) : `${typeof value} ${Object.is(value, -0) ? '-0' : value}`,
+    );
+    return true;
+  }
+  if (seen.has(value)) {
+    parts.push(`#${seen.get(value)}`);
+    return true;
+  }
+  seen.set(value, seen.size);
+  const contents = contentsOf(value);
+  parts.push(`${(Object.getPrototypeOf(value) as object | null)?.constructor?.name}(${contents.length})`);
+  for (const each of contents) if (!describe(each, parts, seen)) return false;
+  return true;
+}
+
+function contentsOf(value: object): readonly unknown[] {
+  if (types.isDate(value)) return [value.getTime()];
+  if (types.isMap(value) || types.isSet(value)) return [...value];
+  if (types.isArrayBuffer(value)) return [hash('sha256', new Uint8Array(value))];
+  if (types.isTypedArray(value)) return [hash('sha256', value)];
+  const tag: unknown = Reflect.get(value, Symbol.toStringTag);
+  if (types.isRegExp(value) || value instanceof URL || String(tag).startsWith('Temporal.')) return [String(value)];
+  const contents: unknown[] = [];
+  for (const name of Reflect.ownKeys(value)) {
+    const property: unknown = Reflect.get(value, name);
+    // decimal.js, which Prisma uses, stores its class in each instance.
+    contents.push(String(name), name === 'constructor' && typeof property === 'function' ? property.name : property);
+  }
+  return contents;
+}
