@@ -20,46 +20,41 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  * Creates options for `CacheModule` from `@nestjs/cache-manager`, so that `CACHE_MANAGER` uses the same entries and
  * invalidations as the given cache. It needs cache-manager 6 or later, and keyv 5.2 or later.
  *
- * Any string is a key, but only keys of the form `collection/name` are shared with routes and `mutate`. `set` removes
- * all variants of a route's response. If the route has the `key` option, `get` and `wrap` find that response while its
- * cached variants agree, whatever the caller's headers or language. Store other values under other keys. `del` of a key
- * such as `toys/` also invalidates that whole collection.
+ * Any string is a key, but only keys of the form `collection/name` are shared with routes and `mutate`. `del` of a key
+ * such as `toys/` also invalidates that whole collection. All bridges to one cache share their keys, whatever their
+ * `namespace`.
  *
- * A value without a TTL expires after the cache's `ttlMs`, and no value outlives its `maxTtlMs`.
+ * A value without a TTL expires after the cache's `ttlMs`, and no value outlives its `maxTtlMs`. Any value can
+ * be evicted earlier, so do not store state here, such as revoked tokens or counters.
  *
- * `get` returns the value that a request would be served, and the store's iterator lists those entries. `del` and
- * `clear` also prevent loads in flight from storing their results. Inside `mutate`, `get` always misses and `set` only
- * removes the entry. A value that cannot be copied is never stored.
+ * `get` finds the values of `set` and `CoherentCache.wrap`, and a route's response under the rules of
+ * {@link CoherentCache.get}. If it misses outside a load, it removes this instance's responses under that key, so that
+ * `if (await get(key)) await del(key)` leaves none behind. The store's iterator lists all fresh shared entries, whoever
+ * requested them. `del` and `clear` also prevent loads in flight from storing their results. Inside `mutate`, `get`
+ * always misses and `set` only removes the entry. A value that cannot be copied is never stored.
  *
  * You cannot put another Keyv store, such as Redis, behind this cache. An entry is valid only while the process that
  * stored it keeps receiving invalidations.
  *
- * If a write invalidates a key between a `get` and the following `set`, the value is not stored. The same applies to a
- * background refresh by `wrap`, counted from the hit that started it. For this check, the `set` must run in the async
- * context of the `get`, as it does when one function awaits both calls.
+ * `set` removes each copy of the key that differs from its value, the entries that were built from such a copy, and the
+ * responses of routes under that key. A value that cannot be copied, or that contains a function, differs from every copy.
  *
- * A `set` that follows a miss counts as a load and not as a write, so a slower caller's `set` can replace its value.
- * After a write, call `del`.
+ * If the key is invalidated or set to another value between a `get` and the following `set`, the value is not stored. The
+ * same applies to a background refresh by `wrap`, counted from the hit that started it. A `set` follows the miss in its
+ * async context, or else those in its HTTP request. With neither, it is checked against the key's other open misses:
+ * those of requests in flight, and those outside requests from the last minute, or `fillTimeoutMs` if that is longer.
  *
- * With `acrossInstances()`, `del` and `clear` resolve when all instances have applied the invalidation. The effect of
- * `set` depends on the call that preceded it:
+ * Overlapping loads of a value that always differs, such as one with a timestamp, outdate each other. After several such
+ * loads, the cache warns, and `get` waits until one load has run alone, for at most four times the duration of a load.
  *
- * - After any caller's miss on this instance within `fillTimeoutMs`, or a hit of `wrap` with `refreshThreshold`, it
- *   counts as a load. Other instances keep their entries, unless the miss was for a key under which this instance has a
- *   route's responses.
- * - After an older miss, it removes the key on all instances.
- * - Otherwise, it stores the value on this instance and removes the key on the others.
+ * With `acrossInstances()`, `set`, `del` and `clear` resolve when all instances have applied the invalidation. If no
+ * leader confirms it within `waitMs`, they throw `ChangeUnacknowledgedError`. A `set` that follows a miss may be part of a
+ * read, so it resolves instead, and already when the leader has been unreachable for 2 s. Inside the load of a route or of
+ * `CoherentCache.wrap`, such a `set` does not wait. An unconfirmed invalidation is sent once a leader is reachable.
  *
- * Without a leader, a `set` resolves if it counts as a load or follows its own caller's miss. It sends any invalidation
- * once a leader is reachable. Any other `set`, and `del` and `clear`, throw `ChangeUnacknowledgedError` after `waitMs`.
- *
- * If a helper function awaits something before it calls `get`, and leaves the `set` to its caller, the two calls cannot
- * be matched. The `set` is then compared with all misses of that key in the last `fillTimeoutMs`. If the load took
- * longer than that, its possibly stale value can be served until a concurrent load of the same key ends.
- *
- * If the cache follows PostgreSQL, `CACHE_MANAGER` does not return entries that depend on tables, and table writes do
- * not invalidate the values that it stores, even if a route serves them. `del` affects only its own instance. Use
- * `CoherentCache.wrap` for data from the database.
+ * If the cache follows PostgreSQL, `CACHE_MANAGER` does not return entries that depend on tables. Writes to tables do not
+ * invalidate its values, and `set` and `del` affect only their own instance. Routes and `CoherentCache.wrap` therefore
+ * never serve these values, and are not cached if their load uses one, unless they set `ttlMs`.
  *
  * If another service owns the data, pass `versioned(value, version)` to `set`, and return it from the function that you
  * give to `wrap`. `wrap` returns the versioned value too.

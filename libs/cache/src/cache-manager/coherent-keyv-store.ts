@@ -1,4 +1,4 @@
-import { isCacheKey, isEntryKey, nameOf, type CacheKey } from '../core/cache-key.js';
+import { isCacheKey, isEntryKey, nameOf, withoutRoute, type CacheKey } from '../core/cache-key.js';
 import { slotsOf } from '../core/cache-state.js';
 import { variantsOf } from '../core/held-variants.js';
 import type { KeyvEnvelope } from '../integrations/keyv-store.js';
@@ -94,14 +94,17 @@ export class CoherentKeyvStore {
     await this.cache.acknowledged();
   }
 
-  /** Yields the entries that `get` would return, starting with the least recently used. */
+  /** Yields the fresh shared entries, starting with the least recently used. */
   async *entries(): AsyncGenerator<[CacheKey, KeyvEnvelope], void> {
     const { runtime } = this.cache;
-    for (const key of this.cache.stats().keys) {
+    for (const [key] of [...runtime.state.values.entries()]) {
       const entry = hitUnder(runtime, key)?.entry;
       if (entry?.kind !== 'value') continue;
       beginNestedRead(runtime, key)?.(entry);
-      yield [(originalKeys.get(entry.value) ?? key) as CacheKey, this.envelopeOf(entry, entry.value.value)];
+      yield [
+        (originalKeys.get(entry.value) ?? withoutRoute(key)) as CacheKey,
+        this.envelopeOf(entry, entry.value.value),
+      ];
     }
   }
 

@@ -24,12 +24,12 @@ export class ContendedKeys {
 
   /** Call this after a `set` that follows a miss. */
   loaded({ key, startedMs }: Read, { isCurrent }: { readonly isCurrent: boolean }): void {
-    const { state, scheduler, advice, mode } = this.runtime;
+    const { state, scheduler, advice, instances } = this.runtime;
     const now = scheduler.now();
     const known = this.keys.peek(key);
     if (known !== undefined && startedMs > known.sinceMs) return void this.keys.delete(key);
     if (differingSetsOf(state.history, key) < differingSetsMin) return;
-    if (!isCurrent || mode.hasOtherWriters) advice.differingSets(key);
+    if (!isCurrent || instances !== undefined) advice.differingSets(key);
     if (!isCurrent)
       this.keys.set(key, { sinceMs: known?.sinceMs ?? now, loadMs: Math.max(known?.loadMs ?? 1, now - startedMs) });
   }

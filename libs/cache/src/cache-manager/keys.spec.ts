@@ -4,7 +4,6 @@ import { createCache } from 'cache-manager';
 import { variantOf } from '../core/cache-key.js';
 import type { CoherentCache } from '../serving/coherent-cache.service.js';
 import { loadedFrom, versioned } from '../serving/loaded.js';
-import type { LookUp } from '../serving/look-up-terms.js';
 import { createTestingCache } from '../testing/coherent-cache-testing.module.js';
 import { createGate } from '../testing/gate.js';
 import { ManualScheduler } from '../testing/manual-scheduler.js';
@@ -39,8 +38,8 @@ async function start(caches: typeof inOneProcess) {
   const { reader, writer: cache } = caches(time);
   await time.advance(100);
   const value = (price: number) => (caches === withOwner ? versioned(price, { epoch: 1, sequence: price }) : price);
-  const routeOf = (on: CoherentCache) => (variant: string, load: () => number | Promise<number>, how?: LookUp) =>
-    request(() => on.fetch(variantOf(key, variant), async () => loadedFrom(value(await load())), how));
+  const routeOf = (on: CoherentCache) => (variant: string, load: () => number | Promise<number>) =>
+    request(() => on.fetch(variantOf(key, variant), async () => loadedFrom(value(await load()))));
   const manager = createCache(coherentCacheManagerOptions(cache));
   return { cache, reader, manager, value, route: routeOf(cache), otherRoute: routeOf(reader) };
 }
@@ -64,31 +63,6 @@ describe.each([
     await loading;
 
     expect([await otherRoute('/toys/tux', () => 12), await route('headers=slow', () => 12)]).toEqual([12, 12]);
-  });
-
-  it("find a route's entry while its variants agree", async () => {
-    const { cache, manager, value, route } = await start(caches);
-    for (const variant of ['headers=a', 'headers=b']) await route(variant, () => 10);
-
-    const found = [cache.get(key), await manager.mget([key]), await manager.wrap(key, () => value(99))];
-    await route('headers=c', () => 11);
-
-    expect([...found, cache.get(key), await manager.get(key)]).toEqual([10, [10], value(10), undefined, undefined]);
-  });
-
-  it.each<[string, LookUp]>([
-    ['headers=a\nuser="ada"', { keep: { scope: 'private' } }],
-    ['headers=a', { routeOptions: { vary: ['cookie'] } }],
-    ['headers=a\nhost="other"', {}],
-    ['language=["en","en"]\nhost="other"', {}],
-    ['/toys/tux?page=2', {}],
-    ['/toys/tux?page=2\nlanguage=["en","en"]', {}],
-  ])('do not find the variant %j with %j', async (variant, how) => {
-    const { cache, manager, route } = await start(caches);
-
-    await route(variant, () => 10, how);
-
-    expect([cache.get(key), await manager.get(key)]).toEqual([undefined, undefined]);
   });
 
   it("keep a route's variants apart and cached if its handler uses the same key", async () => {

@@ -1,4 +1,5 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { Logger } from '@nestjs/common';
 import { createCache } from 'cache-manager';
 
 import { acrossTwo, inOneProcess, request, stopInstances } from '../../test/caches-in-memory.js';
@@ -7,7 +8,10 @@ import { ManualScheduler } from '../testing/manual-scheduler.js';
 import { coherentCacheManagerOptions } from './cache-manager-options.js';
 
 const key = 'toys/tux';
+const warn = jest.spyOn(Logger.prototype, 'warn').mockImplementation(() => undefined);
+const warnings = () => warn.mock.calls.map(([message]) => message);
 afterEach(stopInstances);
+afterEach(() => void warn.mockClear());
 
 async function shop(caches: typeof inOneProcess) {
   const time = new ManualScheduler();
@@ -174,6 +178,63 @@ describe.each([
     },
   );
 
+  it.each(['del', 'set'] as const)(
+    'does not store a background load that has lost its context and spans a %s',
+    async (write) => {
+      const { reader, manager } = await shop(caches);
+      await request(() => manager.get(key));
+
+      await request<unknown>(() => manager[write](key, 12));
+      await request(() => manager.set(key, 10));
+
+      expect(reader.get(key)).not.toBe(10);
+    },
+  );
+
+  it('stops loading a value with a timestamp under steady traffic, and warns once', async () => {
+    const { time, manager } = await shop(caches);
+    let loads = 0;
+    const load = () => new Promise((resolve) => time.after(50, () => resolve({ at: ++loads })));
+    const reads = [];
+
+    for (let count = 0; count < 200; count++) {
+      reads.push(request(async () => (await manager.get(key)) ?? manager.set(key, await load())));
+      await time.advance(5);
+    }
+
+    expect(loads).toBeLessThan(25);
+    expect(await Promise.all(reads)).toHaveLength(200);
+    expect(warnings()).toEqual([expect.stringContaining('Use CoherentCache.wrap')]);
+  });
+
+  it.each(['eviction', 'expiry'])('warns once, without the key, if a flag is lost by %s', async (cause) => {
+    const { time, reader, manager } = await shop(caches);
+    await request(async () => (await manager.get('revoked/secret')) ?? manager.set('revoked/secret', true));
+
+    if (cause === 'expiry') await time.advance(60_000);
+    else for (let id = 0; id < 1_000; id++) await reader.wrap(`toys/${id}`, () => id);
+    await request(() => manager.mget(['revoked/secret', 'revoked/secret']));
+
+    expect(warnings()).toEqual([expect.stringMatching(/^(?!.*secret).*revoked tokens/)]);
+  });
+
+  it('does not warn of values that expire as requested, or that are invalidated', async () => {
+    const { time, manager, write } = await shop(caches);
+    const read = () => request(() => manager.wrap(key, () => 10, 100));
+
+    for (const step of [read, () => time.advance(100), read, write, read, () => manager.clear(), read]) await step();
+
+    expect(warnings()).toEqual([]);
+  });
+
+  it('warns once of further bridges to the same cache', async () => {
+    const { reader } = await shop(caches);
+
+    for (let count = 0; count < 2; count++) coherentCacheManagerOptions(reader);
+
+    expect(warnings()).toEqual([expect.stringContaining('share all keys')]);
+  });
+
   it('lets set() replace a value that the same request has just read from the cache with wrap(), and no instance keeps the old value', async () => {
     const { reader, writer, manager, wrap } = await shop(caches);
     await wrap();
@@ -211,4 +272,14 @@ it('CACHE_MANAGER in one process does not treat a set() as stale when the same r
   });
 
   expect(reader.get(key)).toBe(12);
+});
+
+it('CACHE_MANAGER across instances leaves unrelated entries in place when one mset has 10,000 keys', async () => {
+  const { writer, manager } = await shop(acrossTwo);
+  for (const name of [key, 'shelves/9999']) await writer.wrap(name, () => 10);
+
+  await request(() => manager.mset(Array.from({ length: 10_000 }, (_, at) => ({ key: `shelves/${at}`, value: 1 }))));
+
+  expect(writer.stats().keys).toEqual([key]);
+  expect(warnings()).toEqual([expect.stringContaining('not visible to other instances')]);
 });

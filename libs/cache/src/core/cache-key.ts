@@ -88,6 +88,16 @@ export function variantOf(key: CacheKey, variant: string): CacheKey {
   return `${key}${variantSeparator}${variant}`;
 }
 
+/** Returns the variant of a key that belongs to one route. */
+export function routeVariantOf(key: CacheKey, route: number): CacheKey {
+  return variantOf(key, `route=${route}`);
+}
+
+/** Returns the key as applications see it. The number of its route means nothing outside this process. */
+export function withoutRoute(key: CacheKey): CacheKey {
+  return key.replace(/\nroute=\d+/, '') as CacheKey;
+}
+
 export function collectionOf(key: CacheKey): string {
   return key.slice(0, key.indexOf('/'));
 }

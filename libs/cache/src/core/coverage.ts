@@ -1,5 +1,14 @@
-import { collectionOf, isGroup, isVariant, isWholeCollection, wholeCollection, type CacheKey } from './cache-key.js';
+import {
+  collectionOf,
+  isGroup,
+  isVariant,
+  isWholeCollection,
+  wholeCollection,
+  withoutRoute,
+  type CacheKey,
+} from './cache-key.js';
 import type { CoherentCacheState } from './cache-state.js';
+import { variantsOf } from './held-variants.js';
 import { baseTargetOf, targetOf } from './key-spelling.js';
 
 /** The entries and loads that the invalidation of one key affects. */
@@ -24,7 +33,11 @@ export function coverageOf<V>(cache: CoherentCacheState<V>, key: CacheKey): Cove
     const belongs = (candidate: CacheKey) => collectionOf(candidate) === collection;
     return { held: [...(cache.members.get(key) ?? [])], loading: loadingKeys(cache, belongs) };
   }
-  if (isVariant(key) || !cache.rules.reachesVariants()) return { held: [key], loading: [key] };
+  if (!cache.rules.reachesVariants()) return { held: [key], loading: [key] };
+  if (isVariant(key)) {
+    const isSame = (candidate: CacheKey) => candidate === key || withoutRoute(candidate) === key;
+    return { held: [key, ...variantsOf(cache.heldVariants, key)], loading: loadingKeys(cache, isSame) };
+  }
   if (!cache.hasVariants) return { held: [target], loading: [target] };
   const collection = wholeCollection(collectionOf(key));
   const isAbout = (candidate: CacheKey) => candidate.startsWith(collection) && baseTargetOf(candidate) === target;

@@ -1,4 +1,4 @@
-import { baseOf, type CacheKey } from './cache-key.js';
+import { baseOf, withoutRoute, type CacheKey } from './cache-key.js';
 import { baseTargetOf } from './key-spelling.js';
 
 /**
@@ -18,7 +18,9 @@ export function removeVariant(held: HeldVariants, key: CacheKey): void {
   if (variants?.delete(key) === true && variants.size === 0) held.delete(base);
 }
 
-/** Returns the cached variants of exactly this spelling of a key. */
+/** Returns the cached variants of exactly this spelling of a key, or the routes' entries for a variant. */
 export function variantsOf(held: HeldVariants, key: CacheKey): readonly CacheKey[] {
-  return [...(held.get(baseTargetOf(key)) ?? [])].filter((each) => each !== key && baseOf(each) === key);
+  return [...(held.get(baseTargetOf(key)) ?? [])].filter(
+    (each) => each !== key && (baseOf(each) === key || withoutRoute(each) === key),
+  );
 }

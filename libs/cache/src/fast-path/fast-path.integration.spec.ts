@@ -41,7 +41,7 @@ const served = { byHandler: 0 };
 @UseInterceptors(CacheInterceptor)
 class FastController {
   @Get(':name')
-  @Cached({ key: ({ name }) => `products/${name}`, fastPath: true })
+  @Cached({ key: ({ name }) => `products/${name}`, fastPath: true, ignoreHeaders: ['*'] })
   @RouteConfig({ kept: true })
   product(@Param('name') name: string) {
     served.byHandler += 1;
@@ -56,7 +56,7 @@ class FastController {
   }
 
   @Get(':name/slow')
-  @Cached({ key: ({ name }) => `products/${name}` })
+  @Cached({ key: ({ name }) => `products/${name}`, ignoreHeaders: ['*'] })
   slow(@Param('name') name: string) {
     return versioned({ data: { name, quantity: 10 } }, { epoch: 1, sequence: 4 });
   }

@@ -101,7 +101,7 @@ class GuardedController {
 
   @Get(':name/slow')
   @UseGuards(SlowGuard)
-  @Cached({ key: ({ name }) => `slow/${name}`, public: true, ignoreHeaders: ['x-token'] })
+  @Cached({ key: ({ name }) => `slow/${name}`, public: true, ignoreHeaders: ['*'] })
   slow(@Param('name') name: string) {
     return product(name);
   }
@@ -219,8 +219,9 @@ describe('cache hits on routes with guards, served by the Fastify fast path', ()
     const hit = await get('/guarded/tux', 'ann');
 
     expect(intercepted).toHaveBeenCalledTimes(1);
+    await get('/guarded/tux/ordinary', 'ann');
     const ordinary = await get('/guarded/tux/ordinary', 'ann');
-    expect(intercepted).toHaveBeenCalledTimes(2);
+    expect(intercepted).toHaveBeenCalledTimes(3);
     const { date: _hitAt, ...hitHeaders } = hit.headers;
     const { date: _ordinaryAt, ...ordinaryHeaders } = ordinary.headers;
     expect(hitHeaders).toEqual(ordinaryHeaders);

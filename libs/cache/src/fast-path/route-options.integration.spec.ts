@@ -74,12 +74,6 @@ class ShopController {
     return owner.read(name);
   }
 
-  @Get('same/:name')
-  @Cached({ key: ({ name }) => `grouped/${name}` })
-  same(@Param('name') name: string) {
-    return owner.read(name);
-  }
-
   @Post('grouped/:name')
   @Cached({ key: ({ name }) => `grouped/${name}` })
   write(@Param('name') name: string) {
@@ -346,12 +340,6 @@ describe('cache groups (tags for invalidating several entries together)', () => 
       expect(cache.invalidate(key, { epoch: 3, sequence: 2 })).toBe('dropped');
     },
   );
-
-  it('are not part of the cache key, so two routes with the same key share an entry even if only one declares a group', async () => {
-    await get('/grouped/tux');
-
-    expect(await statusOf('/same/tux')).toContain('; hit;');
-  });
 });
 
 describe('a request with a Min-Version header, which names the oldest data version that the client accepts', () => {

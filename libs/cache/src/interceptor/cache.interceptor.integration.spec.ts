@@ -73,7 +73,7 @@ class ProductsController {
   }
 
   @Get(':name/visited')
-  @Cached({ key: ({ name }) => `visited/${name}` })
+  @Cached({ key: ({ name }) => `visited/${name}`, ignoreHeaders: ['*'] })
   async visited(
     @Param('name') name: string,
     @Res({ passthrough: true }) reply: { header(name: string, value: string): void },
@@ -292,6 +292,7 @@ describe('CacheInterceptor on Fastify', () => {
 
   it('bypasses the cache for a request with Authorization, unless the route is public', async () => {
     await get('/products/tux');
+    await get('/products/tux/open');
 
     const bypassed = await get('/products/tux', { authorization: 'Bearer x' });
     const open = await get('/products/tux/open', { authorization: 'Bearer x' });

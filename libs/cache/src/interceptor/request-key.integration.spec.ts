@@ -13,15 +13,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
-import {
-  Controller,
-  Get,
-  Logger,
-  Req,
-  type CallHandler,
-  type ExecutionContext,
-  type NestInterceptor,
-} from '@nestjs/common';
+import { Controller, Get, Logger, Req, type NestInterceptor } from '@nestjs/common';
 import { NestFactory, type AbstractHttpAdapter } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
@@ -32,12 +24,11 @@ import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { CacheInterceptor } from './cache.interceptor.js';
 import { Cached } from './cached.decorator.js';
 
-type Request = IncomingMessage & { raw?: IncomingMessage; i18nLang?: string; i18nContext?: object };
+type Request = IncomingMessage & { raw?: IncomingMessage };
 
 interface Setup {
-  readonly options?: { ignoreHeaders?: string[]; ignoreLocals?: string[]; verify?: number; onMismatch?: () => void };
+  readonly options?: { ignoreLocals?: string[]; verify?: number; onMismatch?: () => void };
   readonly outer?: NestInterceptor[];
-  readonly inner?: NestInterceptor[];
 }
 
 const cleanups: (() => unknown)[] = [];
@@ -60,7 +51,7 @@ async function send(port: number, options: RequestOptions = {}, body?: string) {
 async function start(
   adapter: AbstractHttpAdapter,
   handler: (request: Request) => unknown,
-  { options, outer = [], inner = [] }: Setup = {},
+  { options, outer = [] }: Setup = {},
 ) {
   @Controller('toys')
   class ToysController {
@@ -74,7 +65,7 @@ async function start(
     { logger: false, abortOnError: false },
   );
   cleanups.push(() => app.close());
-  await app.useGlobalInterceptors(...outer, app.get(CacheInterceptor), ...inner).init();
+  await app.useGlobalInterceptors(...outer, app.get(CacheInterceptor)).init();
   if (adapter instanceof FastifyAdapter) await adapter.getInstance().ready();
   const server = app.getHttpServer() as Server;
   return { app, server, cache: app.get(CoherentCache), port: await listen(server) };
@@ -84,16 +75,6 @@ const hit = (value: unknown) => ({ value, isHit: true });
 const miss = (value: unknown) => ({ value, isHit: false });
 const echoBody = (request: Request) => text(request.raw ?? request);
 const logging: NestInterceptor = { intercept: (_, next) => next.handle() };
-
-/** Has the name and the effects on the request of nestjs-i18n's interceptor, with a resolver that reads the cookie. */
-class I18nLanguageInterceptor implements NestInterceptor {
-  async intercept(context: ExecutionContext, next: CallHandler) {
-    const request = context.switchToHttp().getRequest<Request>();
-    if (request.i18nLang === undefined)
-      Object.assign(request, { i18nLang: await Promise.resolve(request.headers.cookie), i18nContext: {} });
-    return next.handle();
-  }
-}
 
 describe.each([
   ['Express', (): AbstractHttpAdapter => new ExpressAdapter()],
@@ -151,32 +132,6 @@ describe.each([
     ]))
       expect(await send(port, { headers: { host } })).toEqual(miss(host));
     expect(await send(second)).toEqual(miss(`127.0.0.1:${second}`));
-  });
-
-  it.each<[string, Setup]>([
-    ['before the cache', { outer: [new I18nLanguageInterceptor()] }],
-    ['after the cache', { inner: [new I18nLanguageInterceptor()] }],
-    ['although all headers are ignored', { options: { ignoreHeaders: ['*'] }, outer: [new I18nLanguageInterceptor()] }],
-    ['after another interceptor and the cache', { outer: [logging], inner: [new I18nLanguageInterceptor()] }],
-  ])('has an entry for each language that is resolved %s', async (_, setup) => {
-    const { port } = await start(adapter(), ({ i18nLang }) => i18nLang, setup);
-    const read = (cookie: string) => send(port, { headers: { cookie } });
-
-    expect([await read('en'), await read('fr')]).toEqual([miss('en'), miss('fr')]);
-    expect([await read('en'), await read('fr')]).toEqual([hit('en'), hit('fr')]);
-  });
-
-  it.each([{}, { accept: '*/*' }])('is found by get while its languages agree, with the headers %j', async (sent) => {
-    const handler = ({ i18nLang }: Request) => (i18nLang === 'fr' ? 'cerf-volant' : 'kite');
-    const { cache, port } = await start(adapter(), handler, { outer: [new I18nLanguageInterceptor()] });
-    const found = [];
-
-    for (const cookie of ['en-GB', 'en-US', 'fr']) {
-      await send(port, { headers: { ...sent, cookie } });
-      found.push(cache.get('toys/tux'));
-    }
-
-    expect(found).toEqual([{ value: 'kite' }, { value: 'kite' }, undefined]);
   });
 
   it.each([

@@ -1,4 +1,4 @@
-import { variantOf, type CacheKey } from '../core/cache-key.js';
+import { routeVariantOf, type CacheKey } from '../core/cache-key.js';
 import type { CacheRuntime } from '../serving/cache-runtime.js';
 import type { CachedOptions } from './cached.decorator.js';
 import type { HeaderKey } from './header-key.js';
@@ -10,7 +10,7 @@ export interface Route {
   readonly controller: object;
 }
 
-const variants = new WeakMap<CachedOptions, WeakMap<object, string>>();
+const numbers = new WeakMap<CachedOptions, WeakMap<object, number>>();
 let routeCount = 0;
 
 /**
@@ -25,11 +25,11 @@ export function keyForRoute(
   key: CacheKey,
 ): CacheKey {
   if (options.key === undefined || (headerKey.ignoresAll && !runtime.mode.learnsOfWritesLate)) return key;
-  let byController = variants.get(options);
-  if (byController === undefined) variants.set(options, (byController = new WeakMap()));
-  let variant = byController.get(controller);
-  if (variant === undefined) byController.set(controller, (variant = `route=${++routeCount}`));
-  return variantOf(key, variant);
+  let byController = numbers.get(options);
+  if (byController === undefined) numbers.set(options, (byController = new WeakMap()));
+  let number = byController.get(controller);
+  if (number === undefined) byController.set(controller, (number = ++routeCount));
+  return routeVariantOf(key, number);
 }
 
 /** Whether a decorator above `@Cached`, or one of the controller, has replaced the method. It must run on hits too. */

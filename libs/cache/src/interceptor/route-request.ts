@@ -95,6 +95,11 @@ export class RouteRequest implements Exchange {
     return this.call.context[passedOn] === true;
   }
 
+  /** True if a wrapper still awaits the method's result although the response has been sent, as a queue can. */
+  private get isDetached(): boolean {
+    return this.call.isBelowWrappers === true && this.record.isSent;
+  }
+
   findKey(): RequestKey {
     return requestKey(this.runtime, this.call, this.request);
   }
@@ -145,6 +150,7 @@ export class RouteRequest implements Exchange {
   respond(key: CacheKey, served: Served): unknown {
     const { entry } = served;
     this.hasResponded = true;
+    if (this.isDetached) return entry.kind === 'value' ? entry.value.value : absent();
     this.recorded?.restore();
     if (entry.kind === 'absence') {
       this.output.describe(served);
@@ -162,13 +168,14 @@ export class RouteRequest implements Exchange {
   respondWithoutEntry(error: unknown): unknown {
     const { runtime, request } = this;
     if (!(error instanceof UnshareableResponse)) {
-      this.output.setRouteHeaders();
+      if (!this.isDetached) this.output.setRouteHeaders();
       const owner = errorOwners.get(error as object) ?? this;
       return owner === this ? rejectAsHttp(error) : lastValueFrom(this.passOn());
     }
     logBypass(runtime, request, `${unshareableReasons[error.because]}.`);
     runtime.counters.bypasses += 1;
     const isOwn = error.request === nodeRequestOf(request);
+    if (this.isDetached && !(isOwn && this.record.hasBegun)) return lastValueFrom(this.passOn());
     if (this.record.isSent) return isOwn ? this.unwrap(error.result) : undefined;
     if (!isOwn) this.recorded?.restore();
     this.output.describeUnshared(error.because);

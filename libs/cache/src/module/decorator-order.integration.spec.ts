@@ -1,27 +1,17 @@
 import 'reflect-metadata';
 
 import { describe, expect, it } from '@jest/globals';
-import {
-  Controller,
-  ForbiddenException,
-  Get,
-  Header,
-  UseInterceptors,
-  Version,
-  VersioningType,
-  type Type,
-} from '@nestjs/common';
+import { Controller, Get, Header, UseInterceptors, Version, VersioningType, type Type } from '@nestjs/common';
 import { RouteConfig } from '@nestjs/platform-fastify';
 
 import { adapters, routeApplication } from '../../test/route-application.js';
 import { CacheInterceptor } from '../interceptor/cache.interceptor.js';
-import { Cached, cachedRouteConfigKey, type CachedOptions } from '../interceptor/cached.decorator.js';
+import { Cached, cachedRouteConfigKey } from '../interceptor/cached.decorator.js';
 
-function Wrapped(metadata: 'copied' | 'lost', check?: () => void): MethodDecorator {
+function Wrapped(metadata: 'copied' | 'lost'): MethodDecorator {
   return (_target, _name, descriptor: PropertyDescriptor): PropertyDescriptor => {
     const original = descriptor.value as () => unknown;
     function wrapper(this: unknown): unknown {
-      check?.();
       return original.call(this);
     }
     for (const key of metadata === 'copied' ? Reflect.getMetadataKeys(original) : [])
@@ -34,7 +24,7 @@ function controllerWith(decorators: MethodDecorator[], result: () => object): Ty
   @Controller('toys')
   @UseInterceptors(CacheInterceptor)
   class Toys {
-    find() {
+    async find() {
       return result();
     }
   }
@@ -63,35 +53,6 @@ describe.each(adapters)('the order of decorators on %s', (_, adapter) => {
 
     expect([...before, after].map(({ body }) => body)).toEqual(['{"load":1}', '{"load":1}', '{"load":2}']);
     expect(warnings).toEqual([]);
-  });
-
-  it.each<[string, CachedOptions, Record<string, string>]>([
-    ['is public', { public: true }, { cookie: 'session=1' }],
-    ['is private', { scope: 'private', user: () => 'ada' }, { cookie: 'session=1' }],
-    ['varies by Cookie', { vary: ['Cookie'] }, { cookie: 'session=1' }],
-    ['ignores all headers', { ignoreHeaders: ['*'] }, { 'x-api-key': 'ada' }],
-  ])('skips no permission check that hides @Cached from a route that %s', async (_kind, options, headers) => {
-    let isAllowed = true;
-    const check = (): void => {
-      if (!isAllowed) throw new ForbiddenException();
-    };
-    const toys = controllerWith([Get(), Wrapped('lost', check), Cached(options) as MethodDecorator], () => []);
-    const { get, warnings } = await start({ controllers: [toys] });
-
-    const allowed = await get('/toys', headers);
-    isAllowed = false;
-    const forbidden = await get('/toys', headers);
-
-    expect([allowed.status, forbidden.status]).toEqual([200, 403]);
-    expect(warnings).toEqual([expect.stringMatching(/^Toys\.find is not cached.*replace it with a guard/)]);
-  });
-
-  it('does not cache a route whose wrapper hides @Cached if the module ignores all headers', async () => {
-    const toys = controllerWith([Get(), Wrapped('lost'), Cached() as MethodDecorator], () => []);
-    const { get, warnings } = await start({ controllers: [toys], cache: { ignoreHeaders: ['*'] } });
-
-    expect((await get('/toys')).headers['cache-status']).toBeUndefined();
-    expect(warnings).toEqual([expect.stringMatching(/^Toys\.find is not cached/)]);
   });
 
   it.each([
@@ -134,7 +95,7 @@ describe.each(adapters)('the order of decorators on %s', (_, adapter) => {
     let loads = 0;
     @UseInterceptors(CacheInterceptor)
     class Base {
-      @Get() @Wrapped('lost') @Cached({ key: () => 'toys/all' }) list() {
+      @Get() @Wrapped('lost') @Cached({ key: () => 'toys/all' }) async list() {
         return [++loads];
       }
     }

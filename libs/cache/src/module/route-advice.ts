@@ -24,10 +24,8 @@ export class RouteAdvice implements OnModuleInit {
   ) {}
 
   onModuleInit(): void {
-    const { advice, routesCachedInnermost, routesOfOtherCaches } = this.cache.runtime;
+    const { advice, callers, routes, routesCachedInnermost, routesOfOtherCaches } = this.cache.runtime;
     const all = this.survey.cachedRoutes();
-    this.cache.runtime.routes = all;
-    this.cache.runtime.callers.needsRequests = all.some(({ options }) => options.key !== undefined);
     for (const route of all) {
       if (route.caches.includes(this.cache) && route.caches.at(-1) !== this.cache) {
         routesOfOtherCaches.set(route.options, [...(routesOfOtherCaches.get(route.options) ?? []), route.controller]);
@@ -38,6 +36,8 @@ export class RouteAdvice implements OnModuleInit {
         advice.uncacheableMethod(route.name, RequestMethod[method]);
         continue;
       }
+      routes.push(route);
+      callers.needsRequests ||= route.options.key !== undefined;
       if (route.options.scope === 'private') advice.routesAwaitingUser.set(route.options, route.name);
       const collection = route.options.key === undefined ? pathCollection(route.options) : undefined;
       if (collection === undefined) advice.unknownRoutes.add(route.options);

@@ -43,7 +43,7 @@ export interface CacheRuntime extends CacheStore<CacheConfig>, ChosenMode, Inspe
   hasSeveralHosts: boolean;
   readonly callers: Callers;
   /** The application's cached routes, once it has started. */
-  routes: readonly { readonly paths: readonly string[]; readonly options: object; readonly controller: object }[];
+  readonly routes: { readonly paths: readonly string[]; readonly options: object; readonly controller: object }[];
   /** Calls of `mutate` in this process that have not invalidated their keys yet. */
   writesInFlight: number;
   /** Makes `epochAhead` emit. */

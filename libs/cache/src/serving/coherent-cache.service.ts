@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import { baseOf, canonicalKey, isCacheKey, type CacheKey } from '../core/cache-key.js';
+import { baseOf, canonicalKey, isCacheKey, withoutRoute, type CacheKey } from '../core/cache-key.js';
 import { flush } from '../core/cache-session.js';
 import type { Entry } from '../core/cache-state.js';
 import { forget, invalidate, type InvalidateOutcome } from '../core/coherent-cache.js';
@@ -267,7 +267,7 @@ export class CoherentCache {
       ...counters,
       name: config.name,
       capacity: config.capacity,
-      keys: [...state.values.entries()].map(([key]) => key),
+      keys: [...state.values.entries()].map(([key]) => withoutRoute(key)),
       negativeEntries: state.absences.size,
       privateEntries: state.privates.size,
       fillsInFlight: state.fillsInFlight,

@@ -1,4 +1,5 @@
 import { abandonFill, releaseFill } from '../core/abandoned-fill.js';
+import { withoutRoute } from '../core/cache-key.js';
 import { failFill } from '../core/coherent-cache.js';
 import type { FillTicket } from '../core/fill-ticket.js';
 import { FillTimeoutError } from './cache-errors.js';
@@ -23,7 +24,7 @@ export async function loadInTime(
   let cancel = () => {};
   const timeout = new Promise<never>((_resolve, reject) => {
     cancel = scheduler.after(config.fillTimeoutMs, () => {
-      const error = new FillTimeoutError(request.key, config.fillTimeoutMs);
+      const error = new FillTimeoutError(withoutRoute(request.key), config.fillTimeoutMs);
       reject(error);
       abort.abort(error);
     });

@@ -1,6 +1,6 @@
 import { AsyncResource } from 'node:async_hooks';
 
-import type { CacheKey } from '../core/cache-key.js';
+import { withoutRoute, type CacheKey } from '../core/cache-key.js';
 import type { Entry } from '../core/cache-state.js';
 import type { StoreVerdict } from '../core/coherence-rules.js';
 import {
@@ -193,7 +193,7 @@ export class ReadThrough implements Reader {
           return this.bypassed(request, undefined);
         counters.refused += 1;
         return this.forwarded(
-          Promise.reject(new CacheOverloadedError(key, config.fillsInFlightMax, state.fillsAbandoned)),
+          Promise.reject(new CacheOverloadedError(withoutRoute(key), config.fillsInFlightMax, state.fillsAbandoned)),
           { because: 'stale', collapsed: false },
           request,
         );

@@ -64,6 +64,11 @@ export class ResponseRecord {
     return (Object(raw) as { readonly headersSent?: boolean }).headersSent === true;
   }
 
+  /** Whether the handler has been started. */
+  get hasBegun(): boolean {
+    return this.before !== undefined;
+  }
+
   /** The `Vary` header as it was before the handler ran. */
   get varyBefore(): string {
     return String(this.before?.headers['vary'] ?? '');

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-import { nameOf, variantIn, type CacheKey } from '../../core/cache-key.js';
+import { nameOf, variantIn, withoutRoute, type CacheKey } from '../../core/cache-key.js';
 import type { Entry, EntryScope } from '../../core/cache-state.js';
 import { formatVersion, type Version } from '../../core/version.js';
 import type { CachedResponse } from './cached-response.js';
@@ -93,11 +93,9 @@ function isPlain({ status, headers, appended }: CachedResponse): boolean {
 
 function etagOf(key: CacheKey, version: Version, contents: string | readonly (string | Uint8Array)[]): string {
   const hash = createHash('sha256');
-  // Remove the route and the host, so that all instances compute the same ETag. Each instance numbers its routes, and
+  // Remove the host, so that all instances compute the same ETag. Their cache keys may differ, because each instance
   // omits the first host name that it sees from its keys. An ETag is scoped to one URL anyway.
-  const variant = variantIn(key)
-    .replace(/^route=\d+\n?/, '')
-    .replace(/(^|\n)host=[^\n]*$/, '');
+  const variant = variantIn(withoutRoute(key)).replace(/(^|\n)host=[^\n]*$/, '');
   if (typeof contents === 'string') hash.update(JSON.stringify([variant, contents]));
   else for (const chunk of [JSON.stringify([variant]), ...contents]) hash.update(chunk);
   return `"${formatVersion(version)}-${hash.digest('base64url').slice(0, 12)}"`;

@@ -1,0 +1,29 @@
+import { expect, it } from '@jest/globals';
+import fc from 'fast-check';
+
+import { targetOf } from './key-spelling.js';
+
+const uuid = '03f2b8c1-0a4d-4e6b-9c0f-5d1a2b3c4d5e';
+
+it.each([
+  [['7', '007', '+7', '7.0', '0x7', '7e0', ' 7']],
+  [['9007199254740993', '09007199254740993']],
+  [[uuid, uuid.toUpperCase(), uuid.replaceAll('-', ''), `{${uuid}}`]],
+  [['7/parts:3', '07/Parts:03']],
+  [['maker-7', 'maker-007']],
+  [['caf\u00e9', 'CAFE\u0301']],
+])('gives the names %j one invalidation target', (names) => {
+  expect(new Set(names.map((name) => targetOf(`toys/${name}`))).size).toBe(1);
+});
+
+it('keeps different IDs, and the whole collection, apart', () => {
+  const names = ['', '0', '7', '70', '-7', '17', '107', '1.5', '1.05', '9007199254740992', '9007199254740993'];
+
+  expect(new Set(names.map((name) => targetOf(`toys/${name}`))).size).toBe(names.length);
+});
+
+it('maps a target to itself', () => {
+  const names = fc.array(fc.constantFrom(...'007exXİ+-./: {}', uuid)).map((parts) => parts.join(''));
+
+  fc.assert(fc.property(names, (name) => targetOf(targetOf(`toys/${name}`)) === targetOf(`toys/${name}`)));
+});

@@ -1,0 +1,137 @@
+import 'reflect-metadata';
+
+import { describe, expect, it } from '@jest/globals';
+import { Controller, ForbiddenException, Get, Param, UseInterceptors, type INestApplication } from '@nestjs/common';
+import { map, of, type Observable } from 'rxjs';
+
+import { adapters, routeApplication } from '../../test/route-application.js';
+import { createRawFastPath } from '../fast-path/raw-fast-path.js';
+import { absent, versioned } from '../serving/loaded.js';
+import { CacheInterceptor } from './cache.interceptor.js';
+import { Cached, type CachedOptions } from './cached.decorator.js';
+
+type Method = (name: string) => unknown;
+type Wrapper = (method: Method, name: string) => unknown;
+
+function toysWith(wrapper: Wrapper, method: Method, options?: CachedOptions) {
+  @Controller('toys')
+  @UseInterceptors(CacheInterceptor)
+  class Toys {}
+  const wrap: MethodDecorator = (_target, _name, descriptor: PropertyDescriptor) => {
+    const inner = descriptor.value as Method;
+    descriptor.value = (name: string) => wrapper(inner, name);
+  };
+  const decorators = [Get(':name'), wrap, Cached(options) as MethodDecorator];
+  Param('name')(Toys.prototype, 'find', 0);
+  const descriptor = { value: method, configurable: true, writable: true };
+  Object.defineProperty(Toys.prototype, 'find', Reflect.decorate(decorators, Toys.prototype, 'find', descriptor));
+  return { controllers: [Toys] };
+}
+
+const listed = (value: unknown) => [value];
+const afterPromise: Wrapper = (method, name) => (method(name) as Promise<unknown>).then(listed);
+const piped = (result: unknown) => (result as Observable<unknown>).pipe(map(listed));
+
+describe.each(adapters)('a route with a wrapper above @Cached on %s', (_, adapter) => {
+  const start = routeApplication(adapter);
+  let loads = 0;
+
+  it.each<[string, Wrapper, Method, string, RegExp?]>([
+    ['an async method', afterPromise, async () => ++loads, '[1] [1] [1]'],
+    ['a versioned result', afterPromise, async () => versioned(++loads, undefined), '[1] [1] [1]'],
+    ['an undeclared promise', afterPromise, () => Promise.resolve(++loads), '[1] [2] [2]'],
+    ['an observable', (method, name) => piped(method(name)), () => of(++loads), '[1] [2] [2]'],
+    [
+      'a promised observable',
+      async (method, name) => piped(await method(name)),
+      async () => of(++loads),
+      '[1] [1] [1]',
+    ],
+    [
+      'a second call',
+      async (method, name) => [await method(name), await method(name)],
+      async () => ++loads,
+      '[1,2] [1,3] [1,4]',
+    ],
+    [
+      'a synchronous method',
+      (method, name) => [method(name)],
+      () => ++loads,
+      '[1] [2] [3]',
+      /Declare the method async/,
+    ],
+    [
+      'another argument',
+      (method) => afterPromise(method, 'fox'),
+      async () => ++loads,
+      '[1] [2] [3]',
+      /changes the method's arguments/,
+    ],
+  ])(
+    'gives the wrapper the result that it expects of %s',
+    async (_form, wrapper, method, expected, warning = undefined) => {
+      loads = 0;
+      const { get, warnings } = await start(toysWith(wrapper, method));
+
+      const responses = [await get('/toys/tux'), await get('/toys/tux'), await get('/toys/tux')];
+
+      expect(responses.map(({ body }) => body).join(' ')).toBe(expected);
+      expect(warnings).toEqual(warning ? [expect.stringMatching(warning)] : []);
+    },
+  );
+
+  it('caches an absence, which the wrapper sees as undefined', async () => {
+    const seen: unknown[] = [];
+    const { get } = await start(
+      toysWith(
+        async (method, name) => void seen.push(await method(name)),
+        async () => absent(),
+      ),
+    );
+
+    const [miss, hit] = [await get('/toys/tux'), await get('/toys/tux')];
+
+    expect([miss.status, hit.status, seen]).toEqual([404, 404, [undefined, undefined]]);
+    expect(hit.headers['cache-status']).toContain('; hit');
+  });
+
+  it("stores nothing under the wrong key if the wrapper runs one request's call in the context of another", async () => {
+    const queue: (() => void)[] = [];
+    const inPairs: Wrapper = (method, name) =>
+      new Promise((resolve) => {
+        if (queue.push(() => resolve(method(name))) === 2) for (const run of queue.splice(0)) run();
+      });
+    const { get } = await start(toysWith(inPairs, async (name) => name));
+    const read = (...names: string[]) => Promise.all(names.map(async (name) => (await get(`/toys/${name}`)).body));
+
+    const bodies = [await read('tux', 'fox'), await read('tux', 'tux'), await read('fox', 'fox')];
+
+    expect(bodies.flat()).toEqual(['tux', 'fox', 'tux', 'tux', 'fox', 'fox']);
+  });
+
+  it.each<CachedOptions>([{ fastPath: true }, { public: true }, { scope: 'private', user: () => 'ada' }])(
+    'runs a check on every path to a hit with %j',
+    async (options) => {
+      let isAllowed = true;
+      let app!: INestApplication;
+      const check: Wrapper = (method, name) => (isAllowed ? method(name) : Promise.reject(new ForbiddenException()));
+      const key = () => 'toys/tux' as const;
+      const toys = toysWith(check, async () => [], { ...options, key });
+      const { get, cache } = await start(
+        { ...toys, cache: { ignoreHeaders: ['*'], perHost: false } },
+        (it) => (app = it),
+      );
+      const rawPaths = [app, 'unchecked' as const].map((before) =>
+        createRawFastPath(cache, { prefix: '/toys/', key, before }),
+      );
+      await get('/toys/tux');
+      expect((await get('/toys/tux')).headers['cache-status']).toContain('; hit');
+
+      isAllowed = false;
+
+      expect((await get('/toys/tux')).status).toBe(403);
+      const request = { method: 'GET', url: '/toys/tux', headers: {} };
+      expect(rawPaths.map((serve) => serve(request as never, {} as never))).toEqual([false, false]);
+    },
+  );
+});

@@ -1,0 +1,53 @@
+import { describe, expect, it } from '@jest/globals';
+
+import { inOneProcess, request } from '../../test/caches-in-memory.js';
+import { createGate } from '../testing/gate.js';
+import { ManualScheduler } from '../testing/manual-scheduler.js';
+
+describe('an entry that is built from other keys', () => {
+  const start = () => inOneProcess(new ManualScheduler()).reader;
+
+  it('depends on the reads of an inner load whose error it has caught', async () => {
+    const cache = start();
+    const offer = () => cache.wrap('offers/tux', () => cache.wrap('prices/tux', () => Promise.reject(new Error())));
+    await cache.wrap('pages/tux', () => offer().catch(() => 'no offer'));
+
+    expect([cache.invalidate('prices/fox'), cache.invalidate('prices/tux')]).toEqual(['unchanged', 'dropped']);
+    expect(cache.runtime.state.dependents.size).toBe(0);
+  });
+
+  it('does not pass an error to a caller that arrives after a write to an inner key', async () => {
+    const cache = start();
+    const [hasRead, mayEnd] = [createGate(), createGate()];
+    let price = 0;
+    const page = () =>
+      cache.wrap('pages/tux', async () => {
+        const found = await cache.wrap('prices/tux', () => price);
+        await (hasRead.open(), mayEnd.passed);
+        return found || Promise.reject(new Error('not for sale'));
+      });
+    const early = request(page).catch(String);
+    await hasRead.passed;
+
+    await cache.mutate('prices/tux', () => (price = 12));
+    const late = page();
+    mayEnd.open();
+
+    expect([await early, await late]).toEqual(['Error: not for sale', 12]);
+  });
+
+  it('is stored, and outlives the eviction of its 10,000 sources until one of them is written', async () => {
+    const cache = start();
+
+    await cache.wrap('pages/all', async () => {
+      for (let id = 0; id < 10_000; id++) await cache.wrap(`prices/${id}`, () => id);
+      return 'page';
+    });
+
+    expect([cache.get('pages/all'), cache.get('prices/1'), cache.invalidate('prices/1')]).toEqual([
+      'page',
+      undefined,
+      'dropped',
+    ]);
+  });
+});
