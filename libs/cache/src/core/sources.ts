@@ -6,11 +6,14 @@ export interface Fingerprint {
   digest?: string | undefined;
 }
 
+/** The result of a read that has missed or failed. The load uses a substitute, which equals no cached value. */
+export const noValue: Fingerprint = Object.freeze({});
+
 /** A load's read of another key. */
 export interface Source {
   /** The tick of `RecentChanges` at which the read started. */
   readonly readAt: number;
-  /** Undefined if the read has not returned a value. */
+  /** Undefined while the read is in flight. */
   readonly value: Fingerprint | undefined;
 }
 

@@ -7,7 +7,6 @@ import { LeaderTakesNoPartError } from './instance-group.js';
 import type { InstanceConfig } from './instance-options.js';
 import { retryPauseMs, type LeaderCalls } from './leader-calls.js';
 import { bounded, keysPerChangeMax, leaseMs, type Call, type OpenChange } from './messages.js';
-import { mergeDigest } from './pending-digests.js';
 
 /** If `set` has changed more keys than this since the leader last responded, all keys are invalidated instead. */
 const pendingSetsMax = 100_000;
@@ -80,7 +79,8 @@ export class ChangeReports {
   }
 
   addPendingSet(key: CacheKey, digest: string | undefined): void {
-    mergeDigest(this.pendingSets, key, digest);
+    const differs = this.pendingSets.has(key) && this.pendingSets.get(key) !== digest;
+    this.pendingSets.set(key, differs ? undefined : digest);
     if (this.pendingSets.size <= pendingSetsMax) return;
     this.pendingSets.clear();
     this.addPending([everything]);

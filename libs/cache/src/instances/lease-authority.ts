@@ -164,6 +164,8 @@ export class LeaseAuthority {
 
   private poll({ session, acknowledged }: CallOf<'poll'>): Promise<CallResponse> {
     for (const { key, sequence } of acknowledged) acknowledge(this.ledger, { session, key, sequence });
+    const pending = this.ledger.sessions.get(session)?.pending;
+    for (const { key, sequence } of acknowledged) this.digests.acknowledged(pending?.get(key), sequence);
     return new Promise((reply) => {
       this.polls.get(session)?.({ kind: 'known', leaseMs: 0, invalidations: [] });
       this.polls.set(session, reply);

@@ -32,7 +32,9 @@ export function audienceOf(
   return {
     isGeneric: () => isGeneric && !runtime.hasSeveralHosts,
     includes: (other: IncomingRequest) => {
-      if (identityIn(other, options) !== undefined) return false;
+      // A global guard that has admitted the caller to its own route may reject it on this one.
+      const surveyed = runtime.routes.find((each) => each.options === options && each.controller === controller);
+      if (surveyed?.guards?.length !== 0 || identityIn(other, options) !== undefined) return false;
       const found = keyForClient(runtime, route, other, baseOf(key));
       return found.kind === 'key' && found.key === key;
     },

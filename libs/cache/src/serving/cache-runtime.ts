@@ -19,6 +19,14 @@ export interface ChosenMode {
   readonly database?: FollowedDatabase;
 }
 
+interface SurveyedRoute {
+  readonly paths: readonly string[];
+  readonly options: object;
+  readonly controller: object;
+  /** All its guards, including global ones. Undefined if they are not known. */
+  readonly guards: readonly object[] | undefined;
+}
+
 /** What one `CoherentCache` serves requests with: its store, its mode, and its records of routes and requests. */
 export interface CacheRuntime extends CacheStore<CacheConfig>, ChosenMode, InspectedApplication {
   /** The outcomes of earlier requests, for `explain`. */
@@ -43,7 +51,7 @@ export interface CacheRuntime extends CacheStore<CacheConfig>, ChosenMode, Inspe
   hasSeveralHosts: boolean;
   readonly callers: Callers;
   /** The application's cached routes, once it has started. */
-  readonly routes: { readonly paths: readonly string[]; readonly options: object; readonly controller: object }[];
+  readonly routes: SurveyedRoute[];
   /** Calls of `mutate` in this process that have not invalidated their keys yet. */
   writesInFlight: number;
   /** Makes `epochAhead` emit. */

@@ -196,9 +196,11 @@ export class CoherentCache {
    *
    * It finds the response of a route with the `key` option only if that route would serve it to the caller's request.
    * If that request is unknown, it finds only a response that standard headers such as `Accept` selected, and that suits
-   * all requests in flight. It finds none inside a load, none for a request with credentials, and none of a route that
-   * has its own guards or a wrapping decorator. A miss outside a load removes the shared responses that it withheld,
-   * because the caller may conclude that there is nothing to invalidate.
+   * all requests in flight. It finds none inside a load, none that was loaded with credentials, and none of a route that
+   * has its own guards or a wrapping decorator. With a global guard, it finds none during a request.
+   *
+   * A miss outside a load removes the shared responses that it withheld, because the caller may conclude that there
+   * is nothing to invalidate.
    *
    * It never returns an entry that depends on a followed database, because it cannot wait for a poll. Use `wrap` for
    * such entries.

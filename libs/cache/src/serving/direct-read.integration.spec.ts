@@ -82,6 +82,15 @@ describe.each(adapters)("get of a route's key on %s", (_, adapter) => {
     expect(cache.stats().keys).toHaveLength(expected === undefined ? 0 : clients.length);
   });
 
+  it('misses in a request that a global guard might reject on the route', async () => {
+    const { get } = await start({ ...shop, imports: [bridge] }, (app) =>
+      app.useGlobalGuards({ canActivate: () => true }),
+    );
+    await get('/open');
+
+    expect((await get('/peek')).body).toBe('missed');
+  });
+
   it('lists keys that invalidate their entries', async () => {
     const { get, cache } = await start(shop);
     for (const headers of [english, german]) await get('/open', headers);

@@ -35,7 +35,7 @@ export function readDirectly(runtime: CacheRuntime, key: CacheKey, { isShared = 
   // A load's result goes to other callers too, so it must not be built from the response to this one.
   if (endRead === undefined) return own ?? responseForCaller(runtime, key, isShared);
   if (own?.key === slot) runtime.mode.readUnfollowed();
-  if (own !== undefined) endRead(own.entry);
+  endRead(own?.entry);
   return own;
 }
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 
 import { inOneProcess, request } from '../../test/caches-in-memory.js';
+import { createCoherentKeyv } from '../cache-manager/cache-manager-options.js';
 import { createGate } from '../testing/gate.js';
 import { ManualScheduler } from '../testing/manual-scheduler.js';
 
@@ -34,6 +35,19 @@ describe('an entry that is built from other keys', () => {
     mayEnd.open();
 
     expect([await early, await late]).toEqual(['Error: not for sale', 12]);
+  });
+
+  it('is removed by a set if it has also missed the key, although a later read returned the new value', async () => {
+    const cache = start();
+    await cache.wrap('pages/tux', async () => [
+      cache.get('prices/tux') ?? 10,
+      await cache.wrap('prices/tux', () => 12),
+    ]);
+    await cache.wrap('offers/tux', () => cache.get('prices/tux'));
+
+    await createCoherentKeyv(cache).set('prices/tux', 12);
+
+    expect([cache.get('pages/tux'), cache.get('offers/tux')]).toEqual([undefined, 12]);
   });
 
   it('is stored, and outlives the eviction of its 10,000 sources until one of them is written', async () => {

@@ -2,13 +2,13 @@ import type { CacheKey } from '../core/cache-key.js';
 import type { Entry } from '../core/cache-state.js';
 import { beginRead, hasChanged, recordChange } from '../core/key-history.js';
 import { baseTargetOf } from '../core/key-spelling.js';
-import { mergedSource, type Fingerprint, type Source, type Sources } from '../core/sources.js';
+import { mergedSource, noValue, type Fingerprint, type Source, type Sources } from '../core/sources.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, currentLoadFor, type LoadScope } from './call-context.js';
 import type { Payload } from './response/payload.js';
 
-/** Completes a read inside a load, with the entry that it has returned. */
-export type EndRead = (entry: Entry<Payload>) => void;
+/** Completes a read inside a load, with the entry that it has returned, if any. */
+export type EndRead = (entry: Entry<Payload> | undefined) => void;
 
 /**
  * Makes the load that the calling code belongs to, if any, depend on the key. A miss or an error counts too, because the
@@ -24,6 +24,7 @@ export function beginNestedRead(runtime: CacheRuntime, key: CacheKey): EndRead |
   // The write has sent its only invalidation already, but may commit after this read.
   if (runtime.mode.isHeldOff(key)) recordChange(runtime.state, key);
   return (entry) => {
+    if (entry === undefined) return add(load, target, { readAt, value: noValue });
     innermost.read(runtime, entry);
     add(load, target, { readAt, value: entry.kind === 'value' ? entry.value.fingerprint : {} });
     // The entry was current when this read began, so its own reads count from then at the earliest.
@@ -43,8 +44,7 @@ export function fillSource(runtime: CacheRuntime, key: CacheKey, value: Fingerpr
   const { state } = runtime;
   const sources = currentLoadFor(runtime)?.sources;
   const missed = sources?.get(baseTargetOf(key));
-  const isCurrent =
-    missed !== undefined && missed.value === undefined && !hasChanged(state.history, key, missed.readAt, value.digest);
+  const isCurrent = missed?.value === noValue && !hasChanged(state.history, key, missed.readAt, value.digest);
   set();
   if (isCurrent) sources?.set(baseTargetOf(key), { readAt: beginRead(state), value });
 }

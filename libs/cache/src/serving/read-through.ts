@@ -141,6 +141,7 @@ export class ReadThrough implements Reader {
       return served;
     } catch (error) {
       this.note(key, reasonOfError(error));
+      endRead?.(undefined);
       throw error;
     }
   }
