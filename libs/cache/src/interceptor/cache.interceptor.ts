@@ -104,8 +104,8 @@ export class CacheInterceptor implements NestInterceptor {
     if (this.cache.runtime.routesOfOtherCaches.get(options)?.includes(controller)) return next.handle();
     const call = { context, next, options, controller };
     if (isWrapped(call))
-      return this.cachedRouteRequest(call).passWrappers((method) =>
-        this.serveCachedRoute({ ...call, next: method, isBelowWrappers: true }),
+      return this.cachedRouteRequest(call).passWrappers((method, outerSteps) =>
+        this.serveCachedRoute({ ...call, next: method, outerSteps }),
       );
     const language = (this.earlyLanguageResolver ??= new LanguageResolver(
       this.nestApplicationConfig?.getGlobalInterceptors() ?? [],
@@ -123,7 +123,7 @@ export class CacheInterceptor implements NestInterceptor {
 
   private serveCachedRoute(call: InterceptedCall): Observable<unknown> {
     const request = this.cachedRouteRequest(call);
-    if (request.isPassedOn && call.isBelowWrappers !== true) return request.passOn();
+    if (request.isPassedOn && call.outerSteps === undefined) return request.passOn();
 
     const found = request.findKey();
     if (found.kind === 'bypass') return request.bypass(found.because);

@@ -105,7 +105,7 @@ export interface CachedOptions<R extends object = CachedRequest> extends Databas
    * has no valid lease. Default: 0.
    *
    * The option is ignored if the handler sets headers or a status, because a load in the background has no response to
-   * set them on.
+   * set them on. It is also ignored if a decorator above `@Cached` wraps the method, because that load would outlive it.
    */
   readonly staleWhileRevalidateMs?: number;
   /**
@@ -159,7 +159,8 @@ type CachedHandler = (...parameters: never[]) => unknown;
  * A hit skips the method and the wrapping decorators below this one. A wrapper above it, such as a permission check or a
  * tracing span, runs for every request, as do the route's pipes and interceptors. The route then has no fast path, and
  * leaves `ETag` to the framework. It runs uncached, with a warning, if the method returns neither a promise nor an
- * observable, or if the wrapper replaces its arguments.
+ * observable, or if the wrapper replaces its arguments. Only a wrapper's first call of the method in the request's async
+ * context uses the cache. If the wrapper then throws, or makes the response unfit for sharing, a new entry is removed.
  *
  * If the application owns the data, the handler may return any value. If another service owns it, the handler must
  * return the result of {@link versioned} or {@link absent}, and any other result fails the request.

@@ -1,5 +1,5 @@
 import { NotFoundException, type CallHandler, type ExecutionContext, type HttpServer } from '@nestjs/common';
-import { lastValueFrom, map, type Observable } from 'rxjs';
+import { lastValueFrom, map, tap, type Observable } from 'rxjs';
 
 import type { IncomingRequest } from '../calls/call-auth.guard.js';
 import type { CacheKey } from '../core/cache-key.js';
@@ -13,13 +13,14 @@ import { absent, Absent, Versioned } from '../serving/loaded.js';
 import type { LookUp, Served } from '../serving/read-through.js';
 import { ResponseRecord } from '../serving/response/cached-response.js';
 import type { Exposure } from '../serving/response/representation.js';
-import { UnshareableResponse, unshareableReasons } from '../serving/response/unshareable-response.js';
+import { UnshareableResponse, unshareableReasons, whyUnshareable } from '../serving/response/unshareable-response.js';
 import type { CachedOptions } from './cached.decorator.js';
 import { logBypass, logDecision } from './decision-log.js';
 import { declaredCacheControl } from './declared-headers.js';
 import { HttpResponse } from './http-response.js';
 import { parseMinimumVersion } from './minimum-version.js';
 import { nodeRequestOf } from './node-request.js';
+import { OuterSteps } from './outer-steps.js';
 import {
   bypassReasons,
   requestKey,
@@ -33,7 +34,7 @@ import { audienceOf } from './route-audience.js';
 import type { Route } from './route-identity.js';
 import { handlerResult, runHandler, type Exchange } from './run-handler.js';
 import { isAboutRequest, isServerFault, rejectAsHttp } from './served-errors.js';
-import { HandlerCall } from './unwrapped-handler.js';
+import { HandlerCall, observeIn } from './unwrapped-handler.js';
 import { WrappedCall } from './wrapped-call.js';
 
 /** Marks the execution context of a request that the cache has passed on to the handler. Nest creates one per request. */
@@ -49,8 +50,8 @@ const errorOwners = new WeakMap<object, RouteRequest>();
 export interface InterceptedCall extends Route {
   readonly context: ExecutionContext & { [passedOn]?: true };
   readonly next: CallHandler;
-  /** True if `next` is the method itself, and the result goes to the decorators that wrap it. */
-  readonly isBelowWrappers?: boolean;
+  /** Present if `next` is the method itself, and the result goes to the decorators that wrap it. */
+  readonly outerSteps?: OuterSteps;
 }
 
 /** One request for a cached route, with the steps that `CacheInterceptor` can take for it. */
@@ -97,7 +98,7 @@ export class RouteRequest implements Exchange {
 
   /** True if a wrapper still awaits the method's result although the response has been sent, as a queue can. */
   private get isDetached(): boolean {
-    return this.call.isBelowWrappers === true && this.record.isSent;
+    return this.call.outerSteps !== undefined && this.record.isSent;
   }
 
   findKey(): RequestKey {
@@ -113,10 +114,14 @@ export class RouteRequest implements Exchange {
     const minimum = parseMinimumVersion(request.headers[runtime.config.minimumVersionHeader]);
     runtime.advice.unknownRoutes.delete(options);
     logDecision(runtime, key, minimum);
-    if (this.call.isBelowWrappers !== true) this.exposure = this.application.exposureOf(options, this.response);
+    if (this.call.outerSteps === undefined) this.exposure = this.application.exposureOf(options, this.response);
     return {
       minimum,
-      keep: retentionOf(options),
+      // A background load would outlive what a wrapper provides for the method, such as a tenant's connection.
+      keep:
+        this.call.outerSteps === undefined
+          ? retentionOf(options)
+          : { ...retentionOf(options), staleWhileRevalidateMs: 0 },
       groups: typeof groups === 'function' ? groups(request.params, request.query ?? {}) : groups,
       mayHide: isServerFault,
       ignoresSignal: true,
@@ -135,6 +140,7 @@ export class RouteRequest implements Exchange {
   /** Runs the handler to load an entry. */
   async load(key: CacheKey): Promise<LoadedResponse> {
     this.call.context[passedOn] = true;
+    this.call.outerSteps?.contributeTo(key);
     try {
       const loaded = await runHandler(this.runtime, this, this.call.next, key);
       const audience = audienceOf(this.runtime, this.call, this.request, key);
@@ -148,7 +154,8 @@ export class RouteRequest implements Exchange {
 
   /** Sets the status and the headers of the entry, and returns the body for Nest to send. */
   respond(key: CacheKey, served: Served): unknown {
-    const { entry } = served;
+    const { entry, as } = served;
+    if (as.kind === 'forward' && !as.collapsed) this.call.outerSteps?.hasStored(key, entry);
     this.hasResponded = true;
     if (this.isDetached) return entry.kind === 'value' ? entry.value.value : absent();
     this.recorded?.restore();
@@ -189,7 +196,7 @@ export class RouteRequest implements Exchange {
   }
 
   /** Runs everything above `@Cached` as if there were no cache, and calls `serve` in place of the method. */
-  passWrappers(serve: (method: CallHandler) => Observable<unknown>): Observable<unknown> {
+  passWrappers(serve: (method: CallHandler, outerSteps: OuterSteps) => Observable<unknown>): Observable<unknown> {
     if (this.isPassedOn) return this.passOn();
     const { context, next, options } = this.call;
     context[passedOn] = true;
@@ -197,9 +204,30 @@ export class RouteRequest implements Exchange {
       if (problem !== undefined) this.runtime.advice.unsuitableWrapper(routeNameOf(options), problem);
       if (!this.record.isSent) this.noteBypass('decorator');
     };
-    return handlerResult(this, next, new WrappedCall(options, { serve, bypass })).pipe(
+    const steps = new OuterSteps(this.runtime);
+    const call = new WrappedCall(options, {
+      serve: (method) => serve(method, steps),
+      bypass,
+      reachedWrapper: () => steps.reachedWrapper(),
+    });
+    const isShareable = this.watchResponse();
+    return observeIn(steps.scope, () => handlerResult(this, next, call)).pipe(
+      tap({ next: () => steps.settle(isShareable), error: () => steps.settle(() => false) }),
       map((each) => this.unwrap(each)),
     );
+  }
+
+  /** Returns a function that checks whether the changes to the response from now on allow sharing it. */
+  private watchResponse(): () => boolean {
+    const { record, options } = this;
+    const state = new RequestState(this.application, this, 'bytes');
+    record.begin();
+    return () => {
+      const set = record.changes();
+      const cacheControl = set?.headers.get('cache-control')?.toString();
+      const facts = { set, status: record.status, cacheControl, isPrivateEntry: options.scope === 'private' };
+      return !state.hasNewCookie() && whyUnshareable(facts) === undefined;
+    };
   }
 
   private noteBypass(because: BypassReason): void {
@@ -229,7 +257,7 @@ export class RouteRequest implements Exchange {
 
   /** Unwraps the result of `versioned()`, and throws the route's `notFound` error for the result of `absent()`. */
   private unwrap(result: unknown): unknown {
-    if (this.call.isBelowWrappers === true) return result;
+    if (this.call.outerSteps !== undefined) return result;
     if (result instanceof Absent) throw this.notFound();
     return result instanceof Versioned ? (result.value as unknown) : result;
   }

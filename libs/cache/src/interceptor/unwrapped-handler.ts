@@ -15,9 +15,7 @@ export class HandlerCall {
   constructor(readonly route: object) {}
 
   run(handle: () => Observable<unknown>): Observable<unknown> {
-    return new Observable((subscriber) =>
-      enter(this, (end) => defer(handle).pipe(finalize(end)).subscribe(subscriber)),
-    );
+    return observeIn(this, handle);
   }
 
   /** Runs the method at the position of `@Cached`. */
@@ -35,6 +33,11 @@ export class HandlerCall {
     if (wrapper === undefined || result instanceof Versioned || result instanceof Absent) return result;
     return wrapper instanceof Absent ? wrapper : new Versioned(result, wrapper.version, wrapper.groups);
   }
+}
+
+/** Subscribes to the result of `handle` with `scope` as the innermost scope of the async context. */
+export function observeIn(scope: object, handle: () => Observable<unknown>): Observable<unknown> {
+  return new Observable((subscriber) => enter(scope, (end) => defer(handle).pipe(finalize(end)).subscribe(subscriber)));
 }
 
 /**

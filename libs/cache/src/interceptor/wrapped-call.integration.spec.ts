@@ -1,12 +1,16 @@
 import 'reflect-metadata';
 
+import { setTimeout as sleep } from 'node:timers/promises';
+
 import { describe, expect, it } from '@jest/globals';
 import { Controller, ForbiddenException, Get, Param, UseInterceptors, type INestApplication } from '@nestjs/common';
 import { map, of, type Observable } from 'rxjs';
 
 import { adapters, routeApplication } from '../../test/route-application.js';
 import { createRawFastPath } from '../fast-path/raw-fast-path.js';
+import { cacheGroup } from '../core/cache-key.js';
 import { absent, versioned } from '../serving/loaded.js';
+import { createGate } from '../testing/gate.js';
 import { CacheInterceptor } from './cache.interceptor.js';
 import { Cached, type CachedOptions } from './cached.decorator.js';
 
@@ -79,6 +83,76 @@ describe.each(adapters)('a route with a wrapper above @Cached on %s', (_, adapte
       expect(warnings).toEqual(warning ? [expect.stringMatching(warning)] : []);
     },
   );
+
+  it('reloads an expired entry only while the wrapper runs', async () => {
+    loads = 0;
+    const { get, cache } = await start(
+      toysWith(afterPromise, async () => ++loads, { ttlMs: 1, staleWhileRevalidateMs: 60_000 }),
+    );
+    await get('/toys/tux');
+    while (cache.explain('toys/tux').wouldServe === 'hit') await sleep(1);
+
+    expect((await get('/toys/tux')).body).toBe('[2]');
+  });
+
+  it.each([
+    ['a group that the wrapper names first', cacheGroup('before')],
+    ['a group that the wrapper names afterwards', cacheGroup('after')],
+    ['a key that a pipe reads', 'makers/7'],
+  ])('depends on %s', async (_what, key) => {
+    const naming: Wrapper = (method, name) => {
+      shop.cache.dependsOn('before');
+      return (method(name) as Promise<unknown>).finally(() => shop.cache.dependsOn('after'));
+    };
+    const transform = (): unknown => shop.cache.wrap('makers/7', () => 'Acme');
+    const shop = await start(
+      toysWith(naming, async () => []),
+      (app) => app.useGlobalPipes({ transform }),
+    );
+    const isHit = async () => (await shop.get('/toys/tux')).headers['cache-status']?.includes('; hit');
+    expect([await isHit(), await isHit(), await isHit()]).toEqual([false, false, true]);
+
+    shop.cache.invalidate(key);
+
+    expect([await isHit(), await isHit()]).toEqual([false, true]);
+  });
+
+  it.each([
+    ['cache-control', 'no-store'],
+    ['set-cookie', 'cart=1'],
+    ['throws', ''],
+  ])('does not keep a result if the wrapper then sets or does this: %s %s', async (name, value) => {
+    let response!: { header(name: string, value: string): unknown };
+    const veto = () =>
+      name === 'throws' ? Promise.reject(new ForbiddenException()) : void response.header(name, value);
+    const toys = toysWith(
+      (method, toy) => (method(toy) as Promise<unknown>).finally(veto),
+      async () => [],
+    );
+    const { get, cache } = await start(toys, (app) =>
+      app.useGlobalGuards({ canActivate: (context) => Boolean((response = context.switchToHttp().getResponse())) }),
+    );
+
+    await get('/toys/tux');
+
+    expect(cache.stats()).toMatchObject({ misses: 1, keys: [] });
+  });
+
+  it('does not keep the result of a method that outlives its wrapper', async () => {
+    const gate = createGate();
+    let result: unknown;
+    const { get, cache } = await start(
+      toysWith(
+        (method, name) => void (result = method(name)),
+        async () => gate.passed.then(() => 10),
+      ),
+    );
+    await get('/toys/tux');
+
+    gate.open();
+
+    expect([await result, cache.stats().keys]).toEqual([10, []]);
+  });
 
   it('caches an absence, which the wrapper sees as undefined', async () => {
     const seen: unknown[] = [];

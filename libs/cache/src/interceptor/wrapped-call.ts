@@ -12,8 +12,9 @@ interface ResultForm {
   isObservable: boolean;
 }
 
-/** The two ways in which the cache can handle a call that has passed the wrappers. */
+/** What the cache does at the wrapper, and its two ways to handle a call that has passed the wrapper. */
 interface WrappedRoute {
+  reachedWrapper(): void;
   serve(method: CallHandler): Observable<unknown>;
   /** `problem` is undefined if later calls can be served. */
   bypass(problem: string | undefined): void;
@@ -25,7 +26,7 @@ const observers = new WeakSet<object>();
 /** One request for a route with a wrapping decorator. The lookup happens when the wrapper calls the method. */
 export class WrappedCall extends HandlerCall {
   /** The arguments that Nest has passed to the wrapper. */
-  parameters: readonly unknown[] | undefined;
+  private parameters: readonly unknown[] | undefined;
   private wasInvoked = false;
 
   constructor(
@@ -33,6 +34,12 @@ export class WrappedCall extends HandlerCall {
     private readonly cache: WrappedRoute,
   ) {
     super(route);
+  }
+
+  reachedWrapper(parameters: readonly unknown[]): void {
+    if (this.parameters !== undefined) return;
+    this.parameters = parameters;
+    this.cache.reachedWrapper();
   }
 
   override invoke(method: () => unknown, parameters: readonly unknown[]): unknown {
@@ -70,8 +77,7 @@ export class WrappedCall extends HandlerCall {
 export function observingArguments<H extends (...parameters: never[]) => unknown>(wrapper: H): H {
   if (observers.has(wrapper)) return wrapper;
   const observer = intercepted(wrapper, (method, parameters) => {
-    const call = currentScope((scope) => scope instanceof WrappedCall);
-    if (call !== undefined) call.parameters ??= parameters;
+    currentScope((scope) => scope instanceof WrappedCall)?.reachedWrapper(parameters);
     return method();
   });
   observers.add(observer);

@@ -161,7 +161,7 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
       readAt,
       isUncacheable: blocker !== undefined,
       isPaused,
-      storedAs: (groups) => routes.loaded(key, groups, { route, report, hasTtl }),
+      storedAs: (groups) => routes.loaded(key, groups, { route, report, hasTtl, isRoute }),
     };
   }
 
@@ -171,7 +171,9 @@ export class FollowedPostgres implements FollowedDatabase, OnApplicationBootstra
 
   isCheckDue(entry: Entry<unknown>, now: number): boolean {
     // Do not compare the entry with a fresh load inside a transaction, whose snapshot may be older than the entry.
-    return this.routes.isCheckDue(entry, now) && (!this.isInTransaction || this.isOnProbation(entry));
+    // A route's transaction begins after its request has arrived, so `check` knows the writes that explain a difference.
+    if (!this.routes.isCheckDue(entry, now)) return false;
+    return !this.isInTransaction || this.isOnProbation(entry) || this.routes.originOf(entry)?.isRoute === true;
   }
 
   isOnProbation(entry: Entry<unknown>): boolean {

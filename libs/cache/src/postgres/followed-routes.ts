@@ -31,6 +31,8 @@ export interface FollowedRoute {
 }
 
 export interface Origin {
+  /** False for an entry of `wrap`. */
+  readonly isRoute: boolean;
   readonly route: FollowedRoute;
   readonly report: RouteReport;
   /** The logical time at which the entry's load ended. */
@@ -73,11 +75,12 @@ export class FollowedRoutes {
   loaded(
     key: CacheKey,
     groups: readonly CacheKey[],
-    { route, report, hasTtl }: Pick<Origin, 'route' | 'report'> & { readonly hasTtl: boolean },
+    { route, report, hasTtl, isRoute }: Pick<Origin, 'route' | 'report' | 'isRoute'> & { readonly hasTtl: boolean },
   ): void {
     const checkAt = hasTtl ? Infinity : this.store.scheduler.now() + checkAfterMs;
     route.keys.add(key);
     this.origins.set(groups, {
+      isRoute,
       route,
       report,
       endedAt: nextTick(this.store.state.changes),
