@@ -38,11 +38,12 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  *
  * `set` removes each copy of the key that differs from its value, the entries that were built from such a copy, and the
  * responses of routes under that key. A value that cannot be copied, or that contains a function, differs from every copy.
+ * Unlike `del`, it keeps the value of a key that differs in the letter case of a word.
  *
  * If the key is invalidated or set to another value between a `get` and the following `set`, the value is not stored. The
  * same applies to a background refresh by `wrap`, counted from the hit that started it. A `set` follows the miss in its
- * async context, or else those in its HTTP request. With neither, it is checked against the key's other open misses:
- * those of requests in flight, and those outside requests from the last minute, or `fillTimeoutMs` if that is longer.
+ * async context, or else those in its HTTP request. With neither, it is checked against the open misses of other callers
+ * from the last `fillTimeoutMs`, and its value replaces that of an earlier such `set`.
  *
  * Overlapping loads of a value that always differs, such as one with a timestamp, outdate each other. After several such
  * loads, the cache warns, and `get` waits until one load has run alone, for at most four times the duration of a load.

@@ -42,7 +42,7 @@ export class ContendedKeys {
     if (loadMs === undefined || currentLoad() !== undefined || currentWrite(this.runtime) !== undefined)
       return undefined;
     const now = scheduler.now();
-    const isLoading = this.sets.missesOf(key, now).some((miss) => now - miss.startedMs < 2 * loadMs);
+    const isLoading = this.sets.missesOf(key).some((miss) => now - miss.startedMs < 2 * loadMs);
     if (!isLoading || now - startedMs >= Math.min(4 * loadMs, config.fillTimeoutMs)) return undefined;
     const pauseMs = Math.ceil(Math.min(loadMs, config.fillTimeoutMs) / 8);
     // The scheduler's timers would let a script exit while it waits.

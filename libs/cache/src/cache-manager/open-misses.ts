@@ -3,16 +3,14 @@ import type { Read } from './reads-in-context.js';
 
 /** Many misses are never followed by a `set`. Beyond this number, the older half is forgotten. */
 const missesMax = 20_000;
+const batchesMax = 100;
 
 /** Misses that a `set` may still follow, in the order in which they happened. */
 export class OpenMisses {
   private readonly all = new Set<Read>();
   private readonly byKey = new Map<CacheKey, Set<Read>>();
-  /** For each batch of forgotten misses, one that is as old as its first and expires with its last. */
+  /** For each batch of forgotten misses, the logical time of its first and the clock time of its last. */
   private forgotten: Pick<Read, 'readAt' | 'startedMs'>[] = [];
-
-  /** @param lifetimeMs - The time after which no `set` is expected any more. */
-  constructor(private readonly lifetimeMs = Infinity) {}
 
   [Symbol.iterator](): Iterator<Read> {
     return this.all.values();
@@ -28,26 +26,23 @@ export class OpenMisses {
       readAt: Math.min(...older.map(({ readAt }) => readAt)),
       startedMs: (older.at(-1) as Read).startedMs,
     };
-    this.forgotten = this.unexpired([...this.forgotten, batch], miss.startedMs);
+    this.forgotten = [...this.forgotten, batch].slice(-batchesMax);
   }
 
-  delete(miss: Read): boolean {
+  delete(miss: Read): void {
+    this.all.delete(miss);
     const others = this.byKey.get(miss.key);
     if (others?.delete(miss) === true && others.size === 0) this.byKey.delete(miss.key);
-    return this.all.delete(miss);
   }
 
-  of(key: CacheKey, now: number): readonly Read[] {
-    return this.unexpired([...(this.byKey.get(key) ?? [])], now);
+  of(key: CacheKey): readonly Read[] {
+    return [...(this.byKey.get(key) ?? [])];
   }
 
-  /** Returns the time of the earliest miss that may be of this key, or `Infinity`. */
-  earliest(key: CacheKey, now: number): number {
-    const misses = [...this.of(key, now), ...this.unexpired(this.forgotten, now)];
-    return misses.reduce((earliest, { readAt }) => Math.min(earliest, readAt), Infinity);
-  }
-
-  private unexpired<Miss extends Pick<Read, 'startedMs'>>(misses: readonly Miss[], now: number): Miss[] {
-    return misses.filter(({ startedMs }) => now - startedMs <= this.lifetimeMs);
+  /** Returns the logical time of the earliest miss since `sinceMs` that may be of this key, or `Infinity`. */
+  earliest(key: CacheKey, sinceMs = -Infinity): number {
+    return [...this.of(key), ...this.forgotten]
+      .filter(({ startedMs }) => startedMs >= sinceMs)
+      .reduce((earliest, { readAt }) => Math.min(earliest, readAt), Infinity);
   }
 }

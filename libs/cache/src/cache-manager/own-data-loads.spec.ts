@@ -178,18 +178,47 @@ describe.each([
     },
   );
 
-  it.each(['del', 'set'] as const)(
-    'does not store a background load that has lost its context and spans a %s',
-    async (write) => {
-      const { reader, manager } = await shop(caches);
-      await request(() => manager.get(key));
+  it('does not store a background load that has lost its context and spans a write', async () => {
+    const { reader, manager, write } = await shop(caches);
+    await request(() => manager.get(key));
 
-      await request<unknown>(() => manager[write](key, 12));
-      await request(() => manager.set(key, 10));
+    await write();
+    await request(() => manager.set(key, 10));
 
-      expect(reader.get(key)).not.toBe(10);
+    expect(reader.get(key)).toBeUndefined();
+  });
+
+  it.each([false, true])(
+    'stores each value of a job whose readers never call set (it deletes first: %s)',
+    async (deletes) => {
+      const { manager } = await shop(caches);
+      const found = [];
+      for (let count = 0; count < 5; count++) await request(() => manager.get(key));
+
+      for (const price of [1, 2, 3]) {
+        await request(async () => {
+          if (deletes) await manager.del(key);
+          await manager.set(key, price);
+        });
+        found.push(await request(() => manager.get(key)));
+      }
+
+      expect(found).toEqual([1, 2, 3]);
     },
   );
+
+  it.each([
+    ['links/aB', 'links/Ab', 10],
+    ['toys/007', 'toys/7', undefined],
+    ['toys/65F2B8C10A4D4E6B9C0F5D1A', 'toys/65f2b8c10a4d4e6b9c0f5d1a', undefined],
+  ])('has under %s, after a set of %s, the value %s', async (held, written, expected) => {
+    const { writer, manager } = await shop(caches);
+    await writer.wrap(held, () => 10);
+
+    await request(() => manager.set(written, 12));
+
+    expect(writer.get(held as typeof key)).toBe(expected);
+  });
 
   it('stops loading a value with a timestamp under steady traffic, and warns once', async () => {
     const { time, manager } = await shop(caches);

@@ -63,9 +63,10 @@ export class OwnDataLoads {
     return Object.defineProperty(entry, 'value', { get: take, set: settle });
   }
 
-  /** Records that the caller has just deleted the key itself, so that its next `set` is newer than its earlier miss. */
+  /** Records that the caller has just deleted the key itself, so that its next `set` is newer than earlier misses. */
   removed(key: CacheKey): void {
-    if (this.sets.originOf(key, this.runtime.scheduler.now()).isOwn) rememberRead(this.begin(key, 'removal'));
+    if (this.sets.originOf(key, this.runtime.scheduler.now()).read !== undefined)
+      rememberRead(this.begin(key, 'removal'));
   }
 
   /**
@@ -77,17 +78,18 @@ export class OwnDataLoads {
     const { key, digest, groups } = value;
     const origin = this.sets.originOf(key, scheduler.now());
     const { read, readAt } = origin;
-    const followsRead = read !== undefined && read.kind !== 'removal';
+    const followsRead = read !== undefined;
     const isCurrent = ![key, ...groups].some((each) => hasChanged(state.history, each, readAt, digest));
-    this.sets.close(origin, { isCurrent });
     if (read?.kind === 'refresh' && !isCurrent) {
       // Later hits share this outdated background refresh, and each of them is about to `set` the same value.
       recordChange(state, key);
+      this.sets.close(origin, undefined);
       return false;
     }
 
     if (origin.isOwn && currentLoad() !== undefined) mode.readUnfollowed();
     value.dropOtherCopies();
+    this.sets.close(origin, isCurrent ? beginRead(state) : undefined);
     mode.replaced(key, digest);
     // Store the value before waiting for the other instances, so that a write that arrives during the wait removes it.
     const isStored = isCurrent && !mode.isHeldOff(key) && value.store();

@@ -2,7 +2,9 @@ import { baseOf, type CacheKey } from './cache-key.js';
 
 /** Matches the usual names that have only one spelling, so that they need no further work. */
 const plainName = /^(?:[a-z_ -]{0,31}|[1-9]\d*)$/;
-const uuid = /\{?([\da-f]{8})-?([\da-f]{4})-?([\da-f]{4})-?([\da-f]{4})-?([\da-f]{12})\}?/g;
+const uuid = /\{?([\da-f]{8})-?([\da-f]{4})-?([\da-f]{4})-?([\da-f]{4})-?([\da-f]{12})\}?/gi;
+/** A generated ID whose letter case means nothing, such as a UUID or an ObjectId. */
+const hexadecimalId = /[\da-f]{16,}/gi;
 const leadingZeros = /(?<![\d.])0+(?=\d)/g;
 
 /**
@@ -15,12 +17,7 @@ export function targetOf(key: CacheKey): CacheKey {
   const start = base.indexOf('/') + 1;
   const name = base.slice(start);
   if (plainName.test(name)) return key;
-  const folded = name
-    .toLowerCase()
-    .normalize()
-    .replace(uuid, '$1$2$3$4$5')
-    .replace(/[^/:]+/g, (part) => (Number.isSafeInteger(Number(part)) ? String(Number(part)) : part))
-    .replace(leadingZeros, '');
+  const folded = withPlainIds(name.toLowerCase().normalize());
   // One replacement can enable another, and a target must be its own target.
   return folded === name ? key : targetOf(`${base.slice(0, start)}${folded}${key.slice(base.length)}` as CacheKey);
 }
@@ -28,4 +25,17 @@ export function targetOf(key: CacheKey): CacheKey {
 /** Returns the target that covers the key with all its variants and spellings. */
 export function baseTargetOf(key: CacheKey): CacheKey {
   return targetOf(baseOf(key));
+}
+
+/** Whether two keys differ at most in the notation of integers and hexadecimal IDs, and not in the case of a word. */
+export function haveSameIds(one: CacheKey, other: CacheKey): boolean {
+  return one === other || withPlainIds(one) === withPlainIds(other);
+}
+
+function withPlainIds(text: string): string {
+  return text
+    .replace(uuid, '$1$2$3$4$5')
+    .replace(hexadecimalId, (id) => id.toLowerCase())
+    .replace(/[^/:]+/g, (part) => (Number.isSafeInteger(Number(part)) ? String(Number(part)) : part))
+    .replace(leadingZeros, '');
 }

@@ -1,6 +1,7 @@
-import { isVariant, type CacheKey } from '../core/cache-key.js';
+import { baseOf, isVariant, variantIn, type CacheKey } from '../core/cache-key.js';
 import type { CoherentCacheState } from '../core/cache-state.js';
 import { forget } from '../core/coherent-cache.js';
+import { haveSameIds } from '../core/key-spelling.js';
 import type { Version } from '../core/version.js';
 import { digestOf } from './response/digest.js';
 import type { Payload } from './response/payload.js';
@@ -30,7 +31,9 @@ export function dropDifferingCopies(
     digest,
     keepsLoads: isFromOwnLoad,
     keeps: (covered, entry) => {
-      if (isVariant(covered) && covered !== slot) return isFromOwnLoad;
+      if (isVariant(covered) && variantIn(covered) !== variantIn(slot)) return isFromOwnLoad;
+      // The loads of `links/aB` and `links/Ab` would otherwise evict each other forever.
+      if (digest !== undefined && !haveSameIds(baseOf(covered), baseOf(key))) return true;
       return digest !== undefined && entry.kind === 'value' && digestOf(entry.value, entry.groups) === digest;
     },
   });

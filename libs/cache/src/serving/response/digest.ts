@@ -11,38 +11,44 @@ import { BufferedStream } from './streamed-body.js';
  */
 export function digestOf({ held, response, fingerprint }: Payload, groups: readonly CacheKey[]): string | undefined {
   if ('digest' in fingerprint) return fingerprint.digest;
-  const parts = [...groups].sort().map((group) => JSON.stringify(group));
-  const isReliable = response === undefined && !(held instanceof BufferedStream) && describe(held, parts, new Map());
-  return (fingerprint.digest = isReliable ? hash('sha256', parts.join(), 'base64url').slice(0, 22) : undefined);
+  if (response !== undefined || held instanceof BufferedStream) return undefined;
+  const parts: unknown[] = [[...groups].sort()];
+  const isReliable = describe(held, parts, new Map());
+  return (fingerprint.digest = isReliable
+    ? hash('sha256', JSON.stringify(parts), 'base64url').slice(0, 22)
+    : undefined);
 }
 
-/** Appends an unambiguous description of a result of `copyOf`. Returns false if there is none. */
-function describe(value: unknown, parts: string[], seen: Map<object, number>): boolean {
+/**
+ * Appends a description of a result of `copyOf` that is unambiguous as JSON. An array in it announces an object, or
+ * stands for a primitive that JSON lacks. Returns false if there is no such description.
+ */
+function describe(value: unknown, parts: unknown[], seen: Map<object, number>): boolean {
   if (typeof value === 'function' || typeof value === 'symbol') return false;
-  if (typeof value !== 'object' || value === null) {
-    parts.push(
-      typeof value === 'string' ? JSON.stringify(value) : `${typeof value} ${Object.is(value, -0) ? '-0' : value}`,
-    );
-    return true;
+  if (typeof value === 'string' || (Number.isFinite(value) && !Object.is(value, -0))) parts.push(value);
+  else if (typeof value !== 'object' || value === null) parts.push([typeof value, String(value)]);
+  else if (seen.has(value)) parts.push([seen.get(value)]);
+  else {
+    seen.set(value, seen.size);
+    const className = (Object.getPrototypeOf(value) as object | null)?.constructor?.name;
+    const contents = (className === 'Object' ? undefined : nativeContentsOf(value)) ?? propertiesOf(value);
+    parts.push([className, contents.length]);
+    for (const each of contents) if (!describe(each, parts, seen)) return false;
   }
-  if (seen.has(value)) {
-    parts.push(`#${seen.get(value)}`);
-    return true;
-  }
-  seen.set(value, seen.size);
-  const contents = contentsOf(value);
-  parts.push(`${(Object.getPrototypeOf(value) as object | null)?.constructor?.name}(${contents.length})`);
-  for (const each of contents) if (!describe(each, parts, seen)) return false;
   return true;
 }
 
-function contentsOf(value: object): readonly unknown[] {
+function nativeContentsOf(value: object): readonly unknown[] | undefined {
   if (types.isDate(value)) return [value.getTime()];
   if (types.isMap(value) || types.isSet(value)) return [...value];
   if (types.isArrayBuffer(value)) return [hash('sha256', new Uint8Array(value))];
   if (types.isTypedArray(value)) return [hash('sha256', value)];
   const tag: unknown = Reflect.get(value, Symbol.toStringTag);
   if (types.isRegExp(value) || value instanceof URL || String(tag).startsWith('Temporal.')) return [String(value)];
+  return undefined;
+}
+
+function propertiesOf(value: object): readonly unknown[] {
   const contents: unknown[] = [];
   for (const name of Reflect.ownKeys(value)) {
     const property: unknown = Reflect.get(value, name);
