@@ -1,0 +1,195 @@
+import { setImmediate } from 'node:timers/promises';
+
+import {
+  CACHE_MANAGER,
+  CacheInterceptor as NestInterceptor,
+  CacheKey,
+  CacheModule,
+  type Cache,
+} from '@nestjs/cache-manager';
+import {
+  applyDecorators,
+  Controller,
+  ForbiddenException,
+  Get,
+  Headers,
+  Inject,
+  Param,
+  Post,
+  UseGuards,
+  UseInterceptors,
+  type DynamicModule,
+  type ExecutionContext,
+  type Type,
+} from '@nestjs/common';
+
+import { coherentCacheManagerOptions } from '../../src/cache-manager/index.js';
+import { Cached, CacheInterceptor, CoherentCache, versioned } from '../../src/index.js';
+import { send } from './http.js';
+import type { Data } from './modes.js';
+import {
+  isIntercepted,
+  isNested,
+  routeOf,
+  servicesOf,
+  type Path,
+  type Reader,
+  type Route,
+  type Service,
+} from './readers.js';
+import { rowOf, type Value } from './row.js';
+import { writes, type Target, type Write } from './writes.js';
+
+/** The URL without the ID. It is also the collection of a route without `key`. */
+export function prefixOf({ collection, paths }: Reader, offset: number): string {
+  return offset === 0 && !isNested(paths[0] as Path) ? collection : `${collection}-path${offset}`;
+}
+
+export class Toys {
+  constructor(
+    private readonly cache: CoherentCache,
+    private readonly manager: Cache,
+    private readonly data: Data,
+    private readonly invalidationPort: number,
+  ) {}
+
+  async read([service, ...inner]: readonly Service[], id: string): Promise<Value> {
+    if (service === undefined) return this.query(id);
+    const key = `${rowOf(id).reader.collection}${inner.length > 0 ? '-outer' : ''}/${id}`;
+    const load = () => this.load(inner, id);
+    if (service === 'wrap') return this.cache.wrap(key, load);
+    if (service === "cache-manager's wrap") return withoutVersion(await this.manager.wrap(key, load));
+    const cached = await (service === 'cache-aside' ? this.manager.get<Value>(key) : this.getLater(key));
+    if (cached) return cached;
+    const loaded = await load();
+    await this.manager.set(key, loaded);
+    return withoutVersion(loaded);
+  }
+
+  async load(inner: readonly Service[], id: string, own: Partial<Value> = {}) {
+    const version = this.data.version?.();
+    rowOf(id).loads += 1;
+    const value = { ...(await this.read(inner, id)), ...own };
+    if (inner.length > 0) await rowOf(id).pass('inner read');
+    return version === undefined ? value : versioned(value, version);
+  }
+
+  async write(write: Write, target: Target, id: string): Promise<void> {
+    const { collection, paths } = rowOf(id).reader;
+    const start = paths[0]?.[0] === "Nest's interceptor by URL" ? '/' : '';
+    const key = `${start}${collection}/${target === 'key' ? id : ''}`;
+    await writes[write]({
+      cache: this.cache,
+      manager: this.manager,
+      key,
+      update: async () => ({ revision: await this.data.update(rowOf(id), key), id, producer: 'service' }),
+      sendDelete: () => send({ port: this.invalidationPort, method: 'DELETE', path: `/cache/${key}` }),
+    });
+  }
+
+  private async query(id: string): Promise<Value> {
+    const revision = await this.data.read(rowOf(id));
+    await rowOf(id).pass('query');
+    return { revision, id, producer: 'service' };
+  }
+
+  private async getLater(key: string): Promise<Value | undefined> {
+    await setImmediate();
+    return await this.manager.get<Value>(key);
+  }
+}
+
+const withoutVersion = (loaded: Value | { value: Value }): Value => ('value' in loaded ? loaded.value : loaded);
+const idOf = (context: ExecutionContext): string => context.switchToHttp().getRequest().params.id;
+
+function checkPermission(id: string): true {
+  rowOf(id).checks += 1;
+  if (rowOf(id).isForbidden) throw new ForbiddenException();
+  return true;
+}
+
+function Checked(check: NonNullable<Route['check']>): MethodDecorator {
+  if (check === 'guard') return UseGuards({ canActivate: (context) => checkPermission(idOf(context)) });
+  return (_target, _name, descriptor: PropertyDescriptor) => {
+    const method = descriptor.value;
+    descriptor.value = async function (id: string, caller?: string, language?: string) {
+      checkPermission(id);
+      return method.call(
+        this,
+        id,
+        check === 'changes arguments' ? (caller ?? 'guest').toUpperCase() : caller,
+        language,
+      );
+    };
+    if (check === 'drops metadata') return;
+    for (const key of Reflect.getOwnMetadataKeys(method))
+      Reflect.defineMetadata(key, Reflect.getOwnMetadata(key, method), descriptor.value);
+  };
+}
+
+/** Returns the decorators of the path's handler, from the bottom up. */
+function decoratorsOf({ collection, reusesKey }: Reader, path: Path): MethodDecorator[] {
+  if (path[0] === "Nest's interceptor")
+    return [CacheKey((context) => `${collection}/${idOf(context)}`), UseInterceptors(NestInterceptor)];
+  if (isIntercepted(path)) return [UseInterceptors(NestInterceptor)];
+  const route = routeOf(path);
+  if (route === undefined) return [];
+  const own = isNested(path) && !reusesKey ? `${collection}-route` : collection;
+  const cached = Cached({
+    ...(route.hasKey && { key: ({ id }) => `${own}/${id}` }),
+    ...(route.isPrivate && { scope: 'private', user: ({ headers }) => headers['x-caller'] ?? 'guest' }),
+    // Only the user, or the wrapper's argument, distinguishes the callers of these routes.
+    ...((route.isPrivate || route.check === 'changes arguments') && { ignoreHeaders: ['x-caller'] }),
+  });
+  return [cached as MethodDecorator, ...(route.check ? [Checked(route.check)] : []), UseInterceptors(CacheInterceptor)];
+}
+
+function controllerOf(reader: Reader, path: Path, offset: number): Type {
+  @Controller(prefixOf(reader, offset))
+  class Reads {
+    constructor(@Inject(Toys) private readonly toys: Toys) {}
+
+    @Get(':id')
+    @applyDecorators(...decoratorsOf(reader, path))
+    async read(
+      @Param('id') id: string,
+      @Headers('x-caller') caller = 'guest',
+      @Headers('accept-language') language?: string,
+    ) {
+      if (path[0] === 'a request') return this.toys.read(servicesOf(path), id);
+      const own = routeOf(path) && { producer: offset, caller: caller.toLowerCase(), language };
+      return this.toys.load(servicesOf(path), id, own);
+    }
+  }
+  return Object.defineProperty(Reads, 'name', { value: prefixOf(reader, offset) });
+}
+
+@Controller('writes')
+class Writes {
+  constructor(@Inject(Toys) private readonly toys: Toys) {}
+
+  @Post(':write/:target/:id')
+  write(@Param() { write, target, id }: { write: Write; target: Target; id: string }) {
+    return this.toys.write(write, target, id);
+  }
+}
+
+export function shopModule(
+  readers: readonly Reader[],
+  data: Data,
+  { imports, invalidationPort }: { readonly imports: DynamicModule[]; readonly invalidationPort: number },
+): DynamicModule {
+  const useFactory = (cache: CoherentCache, manager: Cache) => new Toys(cache, manager, data, invalidationPort);
+  return {
+    module: class Shop {},
+    imports: [
+      ...imports,
+      CacheModule.registerAsync({ inject: [CoherentCache], useFactory: coherentCacheManagerOptions }),
+    ],
+    providers: [{ provide: Toys, inject: [CoherentCache, CACHE_MANAGER], useFactory }],
+    controllers: [
+      Writes,
+      ...readers.flatMap((reader) => reader.paths.map((path, at) => controllerOf(reader, path, at))),
+    ],
+  };
+}

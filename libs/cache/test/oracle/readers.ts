@@ -1,0 +1,92 @@
+/** The ways in which a service reads through the cache. Its values are the same for all callers. */
+const services = ['wrap', 'cache-aside', 'a helper that awaits before get', "cache-manager's wrap"] as const;
+export type Service = (typeof services)[number];
+
+/** A route with `@Cached`. Its responses depend on the caller and the language. */
+export interface Route {
+  readonly hasKey?: true;
+  readonly isPrivate?: true;
+  /** What checks the caller's permission: a guard, or a decorator above `@Cached`. */
+  readonly check?: 'guard' | 'copies metadata' | 'drops metadata' | 'changes arguments';
+}
+
+// A synchronous method is not listed, because it can neither query PostgreSQL nor overlap with a write.
+export const routes = {
+  'a route': {},
+  'a route with key': { hasKey: true },
+  'a private route with key': { hasKey: true, isPrivate: true },
+  'a guarded route with key': { hasKey: true, check: 'guard' },
+  'a wrapped route': { check: 'copies metadata' },
+  'a wrapped route with key': { hasKey: true, check: 'copies metadata' },
+  'a route whose wrapper drops metadata': { check: 'drops metadata' },
+  'a route whose wrapper changes arguments': { check: 'changes arguments' },
+} satisfies Record<string, Route>;
+
+type Entrance = keyof typeof routes | 'a request' | 'a job' | "Nest's interceptor" | "Nest's interceptor by URL";
+
+/** The layers through which a read passes, outermost first. Writes name only the key of the innermost one. */
+export type Path = readonly [Entrance, ...Service[]];
+
+/** One path, or several that use the same key. */
+export interface Reader {
+  readonly name: string;
+  /** The collection of the written key, and the name of the table. Readers run concurrently, so each has its own. */
+  readonly collection: string;
+  readonly paths: readonly Path[];
+  /** Whether the route has the same key as the service that it calls. */
+  readonly reusesKey: boolean;
+}
+
+export const routeOf = ([entrance]: Path): Route | undefined => (routes as Record<string, Route>)[entrance];
+export const servicesOf = ([, ...layers]: Path): Service[] => layers;
+export const isIntercepted = ([entrance]: Path): boolean => entrance.startsWith("Nest's");
+export const usesBridge = (path: Path): boolean => isIntercepted(path) || servicesOf(path).some((it) => it !== 'wrap');
+export const isNested = (path: Path): boolean => path.length > (routeOf(path) === undefined ? 2 : 1);
+
+// The bridge is never an outer layer: the cache does not see the load of a value that is given to `set`.
+const outerLayers: Path[] = [
+  ['a request'],
+  ['a job'],
+  ['a route'],
+  ['a route with key'],
+  ['a wrapped route'],
+  ['a request', 'wrap'],
+  ['a route', 'wrap'],
+];
+
+const alone: Path[] = [
+  ...Object.keys(routes).map((route): Path => [route as Entrance]),
+  ["Nest's interceptor"],
+  ["Nest's interceptor by URL"],
+  ...outerLayers.flatMap((outer) => services.map((service): Path => [...outer, service])),
+];
+
+// prettier-ignore
+const withOneKey: Path[][] = [
+  [['a route with key'], ['a route with key']],
+  [['a route with key'], ['a request', 'wrap']],
+  [['a route with key'], ['a request', 'cache-aside']],
+  [['a route with key'], ['a request', "cache-manager's wrap"]],
+  [['a route with key'], ['a job', 'cache-aside']],
+  [['a route with key'], ['a request', 'wrap', 'cache-aside']],
+  [['a route'], ['a request', 'cache-aside']],
+  [['a private route with key'], ['a request', 'cache-aside']],
+  [['a guarded route with key'], ['a request', 'cache-aside']],
+  [['a wrapped route with key'], ['a request', 'cache-aside']],
+  [['a request', 'wrap'], ['a request', 'cache-aside']],
+];
+
+export const describePath = (path: Path): string => [...path].reverse().join(' in ');
+
+export const readers: readonly Reader[] = [
+  ...[...alone.map((path) => [path]), ...withOneKey].map((paths) => ({ paths, reusesKey: false })),
+  // The documentation of `key` forbids a handler to call `wrap` with the key of its route.
+  ...services
+    .filter((service) => service !== 'wrap')
+    .map((service) => ({ paths: [['a route with key', service] as const], reusesKey: true })),
+].map(({ paths, reusesKey }, offset) => ({
+  name: paths.map(describePath).join(' and ') + (reusesKey || paths.length > 1 ? ', under one key' : ''),
+  collection: `toys${offset}`,
+  paths,
+  reusesKey,
+}));
