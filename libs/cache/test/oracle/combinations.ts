@@ -50,6 +50,10 @@ const exclusions: Readonly<Record<string, (combination: Combination) => boolean>
     reader,
     timing,
   }) => reader.paths.some(joinsCallers) && /during a.*late reader/.test(timing),
+  "A load that joins cache-manager's wrap never calls the bridge, so the cache does not learn what it read.": (each) =>
+    each.timing === 'after concurrent loads' &&
+    !each.reader.reusesKey &&
+    each.reader.paths.some((path) => isNested(path) && joinsCallers(path)),
 };
 
 /** Crosses the reader with every write, target, timing and spelling. */
@@ -64,7 +68,6 @@ export function combinationsOf(mode: Mode, reader: Reader): Combination[] {
 
 /** Whether every read must load, because the cache cannot know that a hit would be correct. */
 export function mustLoad(mode: Mode, path: Path): boolean {
-  const { check } = routeOf(path) ?? {};
-  if (check === 'drops metadata' || check === 'changes arguments') return true;
+  if (routeOf(path)?.check === 'changes arguments') return true;
   return mode === 'followPostgres' && isNested(path) && usesBridge(path);
 }

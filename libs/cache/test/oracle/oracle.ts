@@ -3,7 +3,7 @@ import { combinationsOf, isSlow, mustLoad, namesOf, type Combination } from './c
 import { hasLease, platforms, until, withInstances, type Instance, type Platform } from './deployment.js';
 import { modes, neverMs, type Mode } from './modes.js';
 import { callers, Observer, type Visit } from './observer.js';
-import { readers, type Path, type Reader } from './readers.js';
+import { readers, usesBridge, type Path, type Reader } from './readers.js';
 import { createRow, spellings } from './row.js';
 import { shortTimeoutMs, timings } from './timings.js';
 import { writes } from './writes.js';
@@ -66,7 +66,28 @@ async function checkWrite(combination: Combination, instances: readonly Instance
   return describe(`${reader.name} | ${write} of the ${target} | ${timing} | ${spelling}`, observer);
 }
 
-/** Lets every caller read on every instance until the loads stop, and then revokes their permission. */
+async function readUntilLoadsStop(mode: Mode, observer: Observer, visits: readonly Visit[]): Promise<void> {
+  const { row } = observer;
+  let hasLoaded = true;
+  for (let round = 0; round < 2 || (hasLoaded && round < roundsMax);) {
+    await until(() => visits.every(({ instance }) => hasLease(instance)));
+    let hasLapsed = false;
+    hasLoaded = false;
+    for (const visit of visits) {
+      const { loads } = row;
+      await observer.read(visit);
+      hasLapsed ||= !hasLease(visit.instance);
+      if (!mustLoad(mode, row.reader.paths[visit.offset] as Path)) hasLoaded ||= row.loads > loads;
+      else if (row.loads === loads) observer.violations.set('unsafe hit', 'a read did not load');
+    }
+    // An instance without a lease has to load, so such a round shows nothing.
+    if (!hasLapsed) round += 1;
+  }
+  if (hasLoaded)
+    observer.violations.set('endless loads', `still loading ${[...new Set(visits.map(({ id }) => id))].join(' and ')}`);
+}
+
+/** Lets every caller read on every instance, then without permission, and then under two spellings of the ID. */
 async function checkWithoutWrites(mode: Mode, reader: Reader, instances: readonly Instance[]): Promise<string[]> {
   const row = createRow(reader);
   const observer = new Observer(row);
@@ -74,26 +95,14 @@ async function checkWithoutWrites(mode: Mode, reader: Reader, instances: readonl
   const visits = instances.flatMap((instance) =>
     callers.flatMap((caller) => reader.paths.map((_, offset): Visit => ({ instance, offset, id, ...caller }))),
   );
-  let hasLoaded = true;
-  for (let round = 0; round < 2 || (hasLoaded && round < roundsMax);) {
-    await until(() => instances.every(hasLease));
-    let hasLapsed = false;
-    hasLoaded = false;
-    for (const visit of visits) {
-      const { loads } = row;
-      await observer.read(visit);
-      hasLapsed ||= !hasLease(visit.instance);
-      if (!mustLoad(mode, reader.paths[visit.offset] as Path)) hasLoaded ||= row.loads > loads;
-      else if (row.loads === loads) observer.violations.set('unsafe hit', 'a read did not load');
-    }
-    // An instance without a lease has to load, so such a round shows nothing.
-    if (!hasLapsed) round += 1;
-  }
-  if (hasLoaded) observer.violations.set('endless loads', `${row.loads} loads in ${roundsMax} rounds`);
+  await readUntilLoadsStop(mode, observer, visits);
   row.isForbidden = true;
   await observer.readEach(visits.slice(0, callers.length));
   row.isForbidden = false;
-  await observer.readEach(visits.slice(0, reader.paths.length).map((visit) => ({ ...visit, id: otherId })));
+  const respelled = visits.slice(0, reader.paths.length).flatMap((visit) => [visit, { ...visit, id: otherId }]);
+  // A `set` may be a write to the row under its other spelling, so two such values keep removing each other.
+  if (reader.paths.some(usesBridge)) await observer.readEach(respelled);
+  else await readUntilLoadsStop(mode, observer, respelled);
   return describe(`${reader.name} | no write`, observer);
 }
 

@@ -80,10 +80,7 @@ export const describePath = (path: Path): string => [...path].reverse().join(' i
 
 export const readers: readonly Reader[] = [
   ...[...alone.map((path) => [path]), ...withOneKey].map((paths) => ({ paths, reusesKey: false })),
-  // The documentation of `key` forbids a handler to call `wrap` with the key of its route.
-  ...services
-    .filter((service) => service !== 'wrap')
-    .map((service) => ({ paths: [['a route with key', service] as const], reusesKey: true })),
+  ...services.map((service) => ({ paths: [['a route with key', service] as const], reusesKey: true })),
 ].map(({ paths, reusesKey }, offset) => ({
   name: paths.map(describePath).join(' and ') + (reusesKey || paths.length > 1 ? ', under one key' : ''),
   collection: `toys${offset}`,
