@@ -95,7 +95,7 @@ export const campaigns: readonly Campaign[] = [
     description: 'The caches of several instances of one application that share a database.',
     world: 'virtual',
     faults: 'crashes around the commit, leader changes, partitions, pauses, delayed messages, lasting slowness',
-    shoppers: 'read, write, roll back, and nest writes',
+    shoppers: 'read, write, roll back, nest writes and loads, and use cache-aside code',
     guarantees: instanceGuarantees,
     mutants: instanceMutants,
     simulation: async () => (await import('./instances/simulation.js')).simulation,

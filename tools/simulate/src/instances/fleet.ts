@@ -1,3 +1,4 @@
+import { createCoherentKeyv } from '@quorumkit/cache/cache-manager';
 import {
   createInstanceInMemory,
   type InstanceGroup,
@@ -21,10 +22,23 @@ interface Route {
   readonly call: string;
 }
 
+export interface Application extends InstanceInMemory {
+  /** The store behind the application's `CACHE_MANAGER`. */
+  readonly bridge: ReturnType<typeof createCoherentKeyv>;
+}
+
+/** Starts an application with one release of the cache. */
+export type Release = (...settings: Parameters<typeof createInstanceInMemory>) => Application;
+
+export const currentRelease: Release = (...settings) => {
+  const started = createInstanceInMemory(...settings);
+  return { ...started, bridge: createCoherentKeyv(started.cache) };
+};
+
 export interface Member {
   readonly process: VirtualProcess;
   readonly role: InstancesPlan['instances'][number];
-  running: InstanceInMemory | undefined;
+  running: Application | undefined;
   follows: Leadership | undefined;
   cutUntil: number;
   /** For each other member, the time until which the link to it is down. */
@@ -47,6 +61,7 @@ export class Fleet {
   constructor(
     readonly world: World,
     private readonly plan: Pick<InstancesPlan, 'instances' | 'sharesAddress'>,
+    private readonly releases: readonly Release[] = [],
   ) {
     this.members = plan.instances.map((role, at) => {
       const process = world.addProcess(`instance ${at}`);
@@ -66,7 +81,8 @@ export class Fleet {
     process.after(0, () => {
       const withoutLeader = role === 'proceeds' ? 'proceed' : 'refuse';
       const options = { changeMs, withoutLeader, serve: role === 'serves' || role === 'proceeds' } as const;
-      member.running = createInstanceInMemory(this.groupOf(member), process.scheduler(), options);
+      const start = this.releases[this.members.indexOf(member)] ?? currentRelease;
+      member.running = start(this.groupOf(member), process.scheduler(), options);
       this.incarnations.push(member.running);
     });
     if (wasLeader) this.elect(this.world.prng.pick(this.members), []);

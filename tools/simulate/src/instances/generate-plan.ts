@@ -1,11 +1,15 @@
 import { Prng } from '../world/prng.js';
 import { earlierChanges, openings } from './openings.js';
-import { manners, toys, type InstancesPlan, type Step } from './plan.js';
+import { manners, readPaths, toys, writePaths, type InstancesPlan, type Step } from './plan.js';
 
-/** @param variant `interleaved`, `slow`, or the name of a scripted scenario in `openings` to use as the whole plan */
+/** A random number between this and 1 selects a fault. */
+const faultsFrom = 0.65;
+
+/** @param variant `interleaved`, `slow`, `bridge`, or the name of a scenario in `openings` to use as the whole plan */
 export function generatePlan(seed: number, variant?: string): InstancesPlan {
   const random = new Prng(seed);
   const isInterleaved = variant === 'interleaved';
+  if (variant === 'bridge') return generateBridgePlan(seed);
   const named = openings[variant ?? ''];
   if (named !== undefined) return { seed, isInterleaved, ...named(random) };
   const opening = random.chance(0.3) ? random.pick(Object.values(openings))(random) : undefined;
@@ -24,12 +28,51 @@ export function generatePlan(seed: number, variant?: string): InstancesPlan {
   const steps = Array.from({ length: random.pick([5, 10, 20, 50]) }).flatMap((): Step[] => [
     generateStep(random, instances.length),
     isInterleaved && random.chance(0.8)
-      ? { kind: 'release', places: Array.from({ length: random.integer(1, 12) }, () => random.integer(0, 63)) }
+      ? generateRelease(random)
       : { kind: 'wait', ms: random.integer(0, random.pick([1, 5, 50, 600, 3_000])) },
   ]);
   const sharesAddress = opening?.sharesAddress ?? random.chance(0.1);
   const slow = variant === 'slow' || random.chance(0.2) ? generateSlowSteps(random, instances.length) : [];
   return { seed, isInterleaved, instances, sharesAddress, steps: [...(opening?.steps ?? earlier), ...steps, ...slow] };
+}
+
+/** Uses one toy, three quantities and a few ways to read, so that operations collide and values repeat. */
+function generateBridgePlan(seed: number): InstancesPlan {
+  const random = new Prng(seed);
+  const isInterleaved = random.chance(0.3);
+  const instances = [
+    'serves',
+    'serves',
+    random.pick(['serves', 'serves', 'serves', 'tells', 'proceeds'] as const),
+  ] as const;
+  const reads = [random.pick(readPaths), random.pick(['cache-aside', random.pick(readPaths)] as const)];
+  const writes = [random.pick(writePaths), random.pick(['set', 'get, then set', 'mutate'] as const)];
+  const faultChance = random.pick([0, 0.1, 0.2]);
+  const someReads = (chance: number) => reads.filter(() => random.chance(chance));
+  const generate = (): Step => {
+    const common = {
+      at: random.integer(0, 2),
+      toy: 'tux',
+      lastsMs: random.pick([0, 0, 0, 1.5, 1.5, 20, 700]),
+    } as const;
+    if (random.chance(faultChance))
+      return generateFault(random, { at: common.at, count: 3, lot: random.between(faultsFrom, 1) });
+    if (random.chance(0.03)) return { kind: 'count', ...common, paths: ['cache-aside'], lastsMs: 6_000 };
+    if (random.chance(0.55)) return { kind: 'count', ...common, paths: [random.pick(reads)] };
+    const write = { path: random.pick(writes), quantity: random.integer(0, 2) };
+    return { kind: 'restock', ...common, ...write, readsDuring: someReads(0.3), readsAfter: someReads(0.6) };
+  };
+  const steps = Array.from({ length: random.pick([10, 20, 50]) }).flatMap((): Step[] => [
+    generate(),
+    isInterleaved && random.chance(0.8)
+      ? generateRelease(random)
+      : { kind: 'wait', ms: random.between(0, random.pick([1, 1, 5, 50, 600, 2_000])) },
+  ]);
+  return { seed, isInterleaved, instances, steps };
+}
+
+function generateRelease(random: Prng): Step {
+  return { kind: 'release', places: Array.from({ length: random.integer(1, 12) }, () => random.integer(0, 63)) };
 }
 
 function generateSlowSteps(random: Prng, count: number): readonly Step[] {
@@ -55,7 +98,10 @@ function generateStep(random: Prng, count: number): Step {
     return { kind: 'change', at, toy, manner, names, lastsMs, otherKeys };
   }
   if (lot < 0.5) return { kind: 'browse', toy };
-  if (lot < 0.65) return { kind: 'read', toy };
+  return lot < faultsFrom ? { kind: 'read', toy } : generateFault(random, { at, count, lot });
+}
+
+function generateFault(random: Prng, { at, count, lot }: { at: number; count: number; lot: number }): Step {
   if (lot < 0.78) {
     const heardAfterMs = Array.from({ length: count }, () => random.pick([0, 50, 1_000, 6_000]));
     return { kind: 'elect', at, heardAfterMs };

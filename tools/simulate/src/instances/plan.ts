@@ -30,6 +30,43 @@ export interface ChangeStep {
   readonly otherKeys?: number;
 }
 
+/** The ways to read stock. `around` stands for an entry of `wrap` whose load reads the stock's key. */
+export const readPaths = [
+  'cache-aside',
+  'wrap',
+  'around cache-aside',
+  'around wrap',
+  'around get',
+  'around two wraps',
+] as const;
+export type ReadPath = (typeof readPaths)[number];
+
+export const writePaths = ['set', 'get, then set', 'del', 'mutate', 'mutate the collection'] as const;
+export type WritePath = (typeof writePaths)[number];
+
+/** Reads a toy's stock on one instance, once for each path. */
+export interface CountStep {
+  readonly kind: 'count';
+  readonly at: number;
+  readonly toy: Toy;
+  readonly paths: readonly ReadPath[];
+  /** How long each load continues after it has read the quantity. */
+  readonly lastsMs: number;
+}
+
+export interface RestockStep {
+  readonly kind: 'restock';
+  readonly at: number;
+  readonly toy: Toy;
+  readonly path: WritePath;
+  readonly quantity: number;
+  readonly lastsMs: number;
+  /** How every instance reads the stock just before the commit. */
+  readonly readsDuring: readonly ReadPath[];
+  /** How every instance reads the stock when the write has ended. */
+  readonly readsAfter: readonly ReadPath[];
+}
+
 export interface Slowness {
   /** The duration of a commit on the election's server. A proof of leadership takes up to two of them. */
   readonly commitMs: number;
@@ -40,6 +77,8 @@ export interface Slowness {
 /** One step of a simulation. `at` and `from` are indexes of application instances. */
 export type Step =
   | ChangeStep
+  | CountStep
+  | RestockStep
   | { readonly kind: 'read'; readonly toy: Toy }
   /** Reads the toy's offer, an entry derived from its price, several times on every instance within a few ms. */
   | { readonly kind: 'browse'; readonly toy: Toy }

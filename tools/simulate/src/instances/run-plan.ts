@@ -1,7 +1,10 @@
+import { Logger } from '@nestjs/common';
 import type { Outcome, RunOptions } from '../campaign/campaign.js';
+import { withVirtualGlobals } from '../world/virtual-globals.js';
 import { World } from '../world/world.js';
+import { Clerks } from './clerks.js';
 import { Fleet, type Member } from './fleet.js';
-import { toys, type InstancesPlan, type Step } from './plan.js';
+import { readPaths, toys, type InstancesPlan, type Step } from './plan.js';
 import { Shoppers } from './shoppers.js';
 
 /**
@@ -11,11 +14,20 @@ import { Shoppers } from './shoppers.js';
 const recoveryMs = 30_000;
 /** How long timeouts may take to adapt to slowness, and how long a slow write may take. */
 const adaptsInMs = 10_000;
+/** How many rounds of reads may load. More than one does, because entries are nested and may expire meanwhile. */
+const loadingRoundsMax = 6;
 
-export async function runPlan(plan: InstancesPlan, { record = false, recorder }: RunOptions = {}): Promise<Outcome> {
+export function runPlan(plan: InstancesPlan, { record = false, recorder }: RunOptions = {}): Promise<Outcome> {
   const world = new World(plan.seed, { keepTrace: record, recorder });
+  Logger.overrideLogger(false);
+  // Keyv compares an entry's expiry with `Date.now()`.
+  return withVirtualGlobals(world, () => run(plan, world));
+}
+
+async function run(plan: InstancesPlan, world: World): Promise<Outcome> {
   const fleet = new Fleet(world, plan);
   const shoppers = new Shoppers(fleet);
+  const clerks = new Clerks(fleet);
   fleet.elect(fleet.members[0] as Member, []);
   await world.runUntil(1_000);
   await readAll(fleet, shoppers);
@@ -24,27 +36,32 @@ export async function runPlan(plan: InstancesPlan, { record = false, recorder }:
     if (world.violations.length > 0) break;
     if (plan.isInterleaved) fleet.held ??= [];
     world.trace(JSON.stringify(step));
-    await take(step, fleet, shoppers);
+    await take(step, fleet, shoppers, clerks);
     await world.runUntil(world.now);
   }
 
   await recover(fleet, shoppers);
+  if (clerks.counts['stock reads'] > 0) await checkStockAtRest(fleet, clerks);
   fleet.stop();
   const [first] = world.violations;
   return {
     breach: first && { promise: first.rule, detail: first.message, atMs: first.atMs },
     digest: world.traceDigest,
-    counts: { ...shoppers.counts },
+    counts: { ...shoppers.counts, ...clerks.counts },
     sequence: world.traceLines,
   };
 }
 
-async function take(step: Step, fleet: Fleet, shoppers: Shoppers): Promise<unknown> {
+async function take(step: Step, fleet: Fleet, shoppers: Shoppers, clerks: Clerks): Promise<unknown> {
   const { world } = fleet;
   const member = fleet.members['at' in step ? step.at : 0] as Member;
   switch (step.kind) {
     case 'change':
       return shoppers.change(member, step);
+    case 'count':
+      return clerks.count(member, step);
+    case 'restock':
+      return clerks.restock(member, step);
     case 'read':
       return shoppers.readEverywhere(step.toy);
     case 'browse':
@@ -106,6 +123,21 @@ async function checkProgress({ world, members }: Fleet, shoppers: Shoppers): Pro
   await world.runUntil(world.now + adaptsInMs);
   const missing = expected - shoppers.counts.acknowledged;
   if (missing > 0) world.violate('Progress', `${missing} writes were not acknowledged while the system was slow`);
+}
+
+async function checkStockAtRest({ world, members }: Fleet, clerks: Clerks): Promise<void> {
+  if (clerks.open.size > 0) world.violate('Recovery', `${clerks.open.size} reads and writes of stock still wait`);
+  clerks.requireInvalidationsSent();
+  for (let round = 0; round <= loadingRoundsMax; round++) {
+    const loads = clerks.counts['stock loads'];
+    for (const member of members) {
+      clerks.count(member, { toy: 'tux', paths: readPaths, lastsMs: 0 });
+      await world.runUntil(world.now);
+      await world.runUntil(world.now + recoveryMs, () => clerks.open.size === 0);
+    }
+    if (clerks.counts['stock loads'] === loads) return;
+  }
+  world.violate('Loads Stop', `reads still load after ${loadingRoundsMax} rounds without a write`);
 }
 
 function checkRecovery({ world, members }: Fleet, { open }: Shoppers): void {

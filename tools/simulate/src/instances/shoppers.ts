@@ -211,7 +211,7 @@ function keysOf({ toy, names, at, otherKeys = 0 }: ChangeStep): readonly string[
   return [...others, names === 'group' ? `groups/${toy}` : 'toys/'];
 }
 
-function outcomeOf(error: unknown): 'failed' | 'refused' | 'unacknowledged' {
+export function outcomeOf(error: unknown): 'failed' | 'refused' | 'unacknowledged' {
   if (error instanceof PlannedFailure) return 'failed';
   const { code } = error as { readonly code?: string };
   if (code === 'cache_change_refused') return 'refused';

@@ -7,7 +7,10 @@ import { runPlan } from './run-plan.js';
 export const simulation: Simulation<InstancesPlan> = {
   generate: generatePlan,
   run: runPlan,
-  variants: { interleaved: 'hold back every message, load and commit, and let the schedule choose which one proceeds' },
+  variants: {
+    interleaved: 'hold back every message, load and commit, and let the schedule choose which one proceeds',
+    bridge: 'read and write through cache-manager’s get and set, and through nested loads',
+  },
   describe: ({ steps }) => steps.map((step) => JSON.stringify(step)),
   async shrink(plan) {
     const brokenBy = async (steps: InstancesPlan['steps']) => (await runPlan({ ...plan, steps })).breach?.promise;
