@@ -8,4 +8,8 @@ describe('the simulation of caches on several instances of one application', () 
       expect(await runTool(`${command} --seed 1 --schedules 200`.split(' '))).toMatchObject({ exitCode: 0 });
     },
   );
+
+  it('finds none in 60 schedules with cache-aside code and nested loads', async () => {
+    expect(await runTool('instances --bridge --seed 1 --schedules 60'.split(' '))).toMatchObject({ exitCode: 0 });
+  });
 });

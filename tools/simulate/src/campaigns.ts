@@ -3,6 +3,7 @@ import { moduleMutants } from './cache/modules/module-mutants.js';
 import { cacheGuarantees, moduleGuarantees } from './cache/guarantees.js';
 import type { Campaign, Simulation } from './campaign/campaign.js';
 import { unknown } from './command-line/choices.js';
+import { bridgeMutants } from './instances/bridge-mutants.js';
 import { instanceMutants } from './instances/mutants.js';
 import { instanceGuarantees } from './instances/guarantees.js';
 import { jobMutants } from './jobs/job-mutants.js';
@@ -97,7 +98,7 @@ export const campaigns: readonly Campaign[] = [
     faults: 'crashes around the commit, leader changes, partitions, pauses, delayed messages, lasting slowness',
     shoppers: 'read, write, roll back, nest writes and loads, and use cache-aside code',
     guarantees: instanceGuarantees,
-    mutants: instanceMutants,
+    mutants: [...instanceMutants, ...bridgeMutants],
     simulation: async () => (await import('./instances/simulation.js')).simulation,
   },
 ];

@@ -21,6 +21,8 @@ export class Clerks {
   readonly counts = { 'stock reads': 0, 'stock loads': 0, 'stock writes': 0 };
   /** The reads and writes in flight. */
   readonly open = new Set<object>();
+  /** The application of each `get` that may have missed, and whose `set` has not been called yet. */
+  private readonly misses = new Set<{ readonly application: Application }>();
   private readonly stock: Stock;
   private readonly ended: Commit[] = [];
 
@@ -28,8 +30,9 @@ export class Clerks {
     this.stock = new Stock(fleet.world);
   }
 
-  count(member: Member, { toy, paths, lastsMs }: Omit<CountStep, 'kind' | 'at'>): void {
-    for (const path of paths) this.on(member, (application) => this.read(member, application, { toy, path, lastsMs }));
+  count(member: Member, { toy, paths, ...timing }: Omit<CountStep, 'kind' | 'at'>): void {
+    for (const path of paths)
+      this.on(member, (application) => this.read(member, application, { toy, path, ...timing }));
   }
 
   restock(member: Member, step: RestockStep): void {
@@ -54,7 +57,7 @@ export class Clerks {
   private async read(
     member: Member,
     application: Application,
-    { toy, path, lastsMs }: { toy: Toy; path: ReadPath; lastsMs: number },
+    { toy, path, lastsMs, withinMs = Infinity }: Omit<CountStep, 'kind' | 'at' | 'paths'> & { path: ReadPath },
   ): Promise<void> {
     const { world } = this.fleet;
     const reader = `${member.process.name} (${path})`;
@@ -66,9 +69,15 @@ export class Clerks {
       await this.fleet.hop(member, lastsMs);
       return quantity;
     };
+    const query = () => {
+      const miss = { application };
+      if (path.endsWith('cache-aside')) this.misses.add(miss);
+      return load(this.stock.quantityOf(toy)).finally(() => this.misses.delete(miss));
+    };
     this.counts['stock reads'] += 1;
     try {
-      check(await readStock(application, path, { toy, query: () => load(this.stock.quantityOf(toy)), render: load }));
+      check(await readStock(application, path, { toy, query, render: load }));
+      if (world.now - beganAt > withinMs) world.violate('Readable', `${reader} took more than ${withinMs} ms`);
     } catch (error) {
       const wasPaused = member.process.pausedUntil > Math.max(0, beganAt - fillTimeoutMs);
       if (!(error instanceof FillTimeoutError && wasPaused)) world.violate('Readable', `${reader}: ${String(error)}`);
@@ -82,13 +91,19 @@ export class Clerks {
       members.forEach((other) => this.count(other, { toy, paths, lastsMs: 0 }));
     let revision: number | undefined;
     let updatedAt = 0;
+    let mayFollowOtherMiss = false;
     const update = async () => {
+      const miss = { application };
+      if (path === 'get, then set') this.misses.add(miss);
       await new Promise<void>((resolve) => member.process.after(lastsMs, resolve));
       readEverywhere(readsDuring);
       await this.fleet.hop(member);
       revision = this.stock.commit(toy, quantity);
       await this.fleet.hop(member);
       updatedAt = world.now;
+      this.misses.delete(miss);
+      // Outside HTTP requests, a `set` may belong to any open miss of its key.
+      mayFollowOtherMiss = path.endsWith('set') && [...this.misses].some((other) => other.application === application);
       // The cache cannot order two writers whose `set` calls arrive in the opposite order to their commits, so a writer
       // sets the latest quantity.
       return this.stock.quantityOf(toy);
@@ -96,7 +111,9 @@ export class Clerks {
     const outcome = await writeStock(application, path, { toy, update }).then(({ followsMiss }) => {
       // A `set` that follows a miss also resolves when it gives up on the leader.
       const mayHaveGivenUp = !application.cache.stats().leaseInForce || world.now - updatedAt >= retriesMs;
-      return member.role === 'proceeds' || (followsMiss && mayHaveGivenUp) ? 'unconfirmed' : 'acknowledged';
+      return member.role === 'proceeds' || ((followsMiss || mayFollowOtherMiss) && mayHaveGivenUp)
+        ? 'unconfirmed'
+        : 'acknowledged';
     }, outcomeOf);
     world.trace(`${member.process.name}: the stock of ${toy} = ${quantity} (${path}) is ${outcome}`);
     if (revision === undefined) return;

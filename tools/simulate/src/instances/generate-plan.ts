@@ -1,16 +1,17 @@
 import { Prng } from '../world/prng.js';
+import { bridgeOpenings } from './bridge-openings.js';
 import { earlierChanges, openings } from './openings.js';
 import { manners, readPaths, toys, writePaths, type InstancesPlan, type Step } from './plan.js';
 
 /** A random number between this and 1 selects a fault. */
 const faultsFrom = 0.65;
 
-/** @param variant `interleaved`, `slow`, `bridge`, or the name of a scenario in `openings` to use as the whole plan */
+/** @param variant `interleaved`, `slow`, `bridge`, or the name of a scripted opening to use as the whole plan */
 export function generatePlan(seed: number, variant?: string): InstancesPlan {
   const random = new Prng(seed);
   const isInterleaved = variant === 'interleaved';
   if (variant === 'bridge') return generateBridgePlan(seed);
-  const named = openings[variant ?? ''];
+  const named = { ...openings, ...bridgeOpenings }[variant ?? ''];
   if (named !== undefined) return { seed, isInterleaved, ...named(random) };
   const opening = random.chance(0.3) ? random.pick(Object.values(openings))(random) : undefined;
   const instances =
@@ -68,7 +69,8 @@ function generateBridgePlan(seed: number): InstancesPlan {
       ? generateRelease(random)
       : { kind: 'wait', ms: random.between(0, random.pick([1, 1, 5, 50, 600, 2_000])) },
   ]);
-  return { seed, isInterleaved, instances, steps };
+  const opening = random.chance(0.3) ? random.pick(Object.values(bridgeOpenings))(random).steps : [];
+  return { seed, isInterleaved, instances, steps: [...opening, ...steps] };
 }
 
 function generateRelease(random: Prng): Step {

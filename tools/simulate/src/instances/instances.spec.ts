@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { runSeeds } from '../campaign/run-seeds.js';
+import { bridgeOpenings } from './bridge-openings.js';
 import { simulation } from './simulation.js';
 
 describe('the caches of several application instances, simulated in virtual time', () => {
@@ -13,4 +14,15 @@ describe('the caches of several application instances, simulated in virtual time
       expect(totals['acknowledged']).toBeGreaterThan(0);
     },
   );
+
+  it('violate no guarantee and behave deterministically with cache-aside code and nested loads', async () => {
+    const { failures, totals } = await runSeeds(simulation, { first: 1, count: 3, repeatEvery: 3, variant: 'bridge' });
+
+    expect(failures).toEqual([]);
+    expect(totals['stock writes']).toBeGreaterThan(0);
+  });
+
+  it.each(Object.keys(bridgeOpenings))('violate no guarantee in the scenario "%s"', async (variant) => {
+    expect((await simulation.run(simulation.generate(1, variant))).breach).toBeUndefined();
+  });
 });

@@ -67,7 +67,7 @@ export const instanceMutants = mutantsIn(
       where: 'interleaved',
       description: 'An invalidation removes the entry, but loads in flight still store their values.',
       rule: 'An invalidation voids the loads in flight, regardless of their versions.',
-      edits: [['drop-key.js', 'forget(store.state, key)', 'forget({ ...store.state, flights: new Map() }, key)']],
+      edits: [['drop-key.js', '(store.state, key,', '({ ...store.state, flights: new Map() }, key,']],
     },
     {
       name: 'keeps-entries',
@@ -368,7 +368,13 @@ export const instanceMutants = mutantsIn(
       where: 'many keys',
       description: 'The leader sends a lease holder at most 256 keys at a time.',
       rule: 'A lease holder invalidates all keys of a write in one step.',
-      edits: [['lease-authority.js', '= allPendingOf(session);', '= allPendingOf(session).slice(0, 256);']],
+      edits: [
+        [
+          'lease-authority.js',
+          '= allPendingOf(session, this.digests);',
+          '= allPendingOf(session, this.digests).slice(0, 256);',
+        ],
+      ],
     },
     {
       name: 'notes-in-pieces',

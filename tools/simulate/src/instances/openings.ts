@@ -1,13 +1,13 @@
 import type { Prng } from '../world/prng.js';
 import { changeMs, manners, type ChangeStep, type InstancesPlan, type Step } from './plan.js';
 
-type Opening = (random: Prng) => Pick<InstancesPlan, 'instances' | 'sharesAddress' | 'steps'>;
+export type Opening = (random: Prng) => Pick<InstancesPlan, 'instances' | 'sharesAddress' | 'steps'>;
 
-const instances = ['serves', 'serves', 'serves'] as const;
+export const instances = ['serves', 'serves', 'serves'] as const;
 const read: Step = { kind: 'read', toy: 'tux' };
-const wait = (ms: number): Step => ({ kind: 'wait', ms });
+export const wait = (ms: number): Step => ({ kind: 'wait', ms });
 const elect = (...heardAfterMs: number[]): Step => ({ kind: 'elect', at: 1, heardAfterMs });
-const cut = (at: number, ms = 9_000): Step => ({ kind: 'cut', at, ms });
+export const cut = (at: number, ms = 9_000): Step => ({ kind: 'cut', at, ms });
 const sever = (at: number, from: number): Step => ({ kind: 'sever', at, from, ms: 9_000 });
 
 function change(at: number, manner: ChangeStep['manner'] = 'plain', lastsMs = 0): ChangeStep {

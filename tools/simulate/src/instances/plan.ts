@@ -38,6 +38,7 @@ export const readPaths = [
   'around wrap',
   'around get',
   'around two wraps',
+  'around get and wrap',
 ] as const;
 export type ReadPath = (typeof readPaths)[number];
 
@@ -52,6 +53,8 @@ export interface CountStep {
   readonly paths: readonly ReadPath[];
   /** How long each load continues after it has read the quantity. */
   readonly lastsMs: number;
+  /** How long each read may take. */
+  readonly withinMs?: number;
 }
 
 export interface RestockStep {

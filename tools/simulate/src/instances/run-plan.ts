@@ -128,13 +128,16 @@ async function checkProgress({ world, members }: Fleet, shoppers: Shoppers): Pro
 async function checkStockAtRest({ world, members }: Fleet, clerks: Clerks): Promise<void> {
   if (clerks.open.size > 0) world.violate('Recovery', `${clerks.open.size} reads and writes of stock still wait`);
   clerks.requireInvalidationsSent();
+  const readOn = async (readers: readonly Member[]) => {
+    for (const member of readers) clerks.count(member, { toy: 'tux', paths: readPaths, lastsMs: 0 });
+    await world.runUntil(world.now);
+    await world.runUntil(world.now + recoveryMs, () => clerks.open.size === 0);
+  };
+  // The first reads are concurrent, because one instance's `set` would remove the stale copies of the others.
+  await readOn(members);
   for (let round = 0; round <= loadingRoundsMax; round++) {
     const loads = clerks.counts['stock loads'];
-    for (const member of members) {
-      clerks.count(member, { toy: 'tux', paths: readPaths, lastsMs: 0 });
-      await world.runUntil(world.now);
-      await world.runUntil(world.now + recoveryMs, () => clerks.open.size === 0);
-    }
+    for (const member of members) await readOn([member]);
     if (clerks.counts['stock loads'] === loads) return;
   }
   world.violate('Loads Stop', `reads still load after ${loadingRoundsMax} rounds without a write`);

@@ -42,6 +42,12 @@ export async function readStock(application: Application, path: ReadPath, read: 
       return around(() => readStock(application, 'wrap', read));
     case 'around get':
       return around(async () => cache.get<number>(key) ?? query());
+    case 'around get and wrap':
+      return around(async () => {
+        const first = cache.get<number>(key) ?? (await query());
+        await cache.wrap(key, query);
+        return first;
+      });
     case 'around two wraps':
       return around(() => readStock(application, 'around wrap', read));
   }
