@@ -1,0 +1,105 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { currentRelease, Fleet, type Application, type Member, type Release } from '@toystore/simulate/instances/fleet';
+import type { WritePath } from '@toystore/simulate/instances/plan';
+import { readStock, startTask, writeStock } from '@toystore/simulate/instances/stock-access';
+import { inWorkspace } from '@toystore/simulate/workspace';
+import { World } from '@toystore/simulate/world/world';
+
+const folder = mkdtempSync(join(tmpdir(), 'toystore-release-'));
+let oldRelease: Release;
+
+beforeAll(async () => void (oldRelease = await installOldRelease()));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+describe.each(['old old old', 'old old new', 'old new new', 'new old old', 'new new old'])(
+  'instances of release 0.5.0 and of this release (%s, the first leads)',
+  (releases) => {
+    it.each(['set', 'del', 'mutate'] as const)('have no stale value after %s on any of them', async (path) => {
+      expect(await staleReads(releases, path)).toEqual([]);
+    });
+
+    // Release 0.5.0 notifies no instance of a `set` that follows a miss. Such misses are more frequent in a mixed group,
+    // because that release ignores digests, and so loses its copy whenever a new instance loads the key.
+    it('have a stale value after get and set only if an old writer has missed the key', async () => {
+      expect(new Set(await staleReads(releases, 'get, then set'))).toEqual(new Set(['old writer after a miss']));
+    });
+  },
+);
+
+/** Lets each instance write after each order of cache-aside reads, and describes the writer of each stale read. */
+async function staleReads(releases: string, path: WritePath): Promise<string[]> {
+  const world = new World(1);
+  const starts = releases.split(' ').map((release) => (release === 'old' ? oldRelease : currentRelease));
+  const fleet = new Fleet(world, { instances: ['serves', 'serves', 'serves'] }, starts);
+  const on = async <T>(at: string, task: (application: Application) => Promise<T>) => {
+    let result: unknown;
+    startTask(fleet.members[Number(at)] as Member, async (application) => void (result = await task(application)));
+    await world.runUntil(world.now + 10_000, () => result !== undefined);
+    expect(world.violations).toEqual([]);
+    expect(result).toBeDefined();
+    return result as T;
+  };
+  fleet.elect(fleet.members[0] as Member, []);
+  // A new leader empties all caches once more, which would hide stale values.
+  await world.runUntil(10_000);
+
+  const stale: string[] = [];
+  for (const writer of '012')
+    for (const earlierReaders of ['0', '1', '2', '012', '120', '201']) {
+      let quantity = 1;
+      const toy = `${writer} writes after reads on ${earlierReaders}`;
+      const access = {
+        toy,
+        query: async () => quantity,
+        render: async (read: number) => read,
+        update: async () => ++quantity,
+      };
+      for (const reader of earlierReaders)
+        await on(reader, (application) => readStock(application, 'cache-aside', access));
+      const { followsMiss } = await on(writer, (application) => writeStock(application, path, access));
+      // These reads do not call `set`, which could remove a stale copy before the next instance is checked.
+      for (const reader of '012') {
+        const read = await on(reader, async ({ bridge }) => (await bridge.get(`stock/${toy}`)) ?? quantity);
+        if (read !== quantity)
+          stale.push(`${releases.split(' ')[Number(writer)]} writer ${followsMiss ? 'after' : 'without'} a miss`);
+      }
+    }
+  fleet.stop();
+  return stale;
+}
+
+/** The packed release has no test support, so this function assembles an instance from its modules. */
+async function installOldRelease(): Promise<Release> {
+  const release = join(folder, 'release');
+  mkdirSync(release);
+  execFileSync('tar', ['-xzf', inWorkspace('apps/store-e2e/fixtures/release-7.tar.gz'), '-C', release]);
+  symlinkSync(inWorkspace('node_modules'), join(folder, 'node_modules'));
+  const load = (file: string) => import(pathToFileURL(join(release, 'node_modules/@quorumkit/cache/dist', file)).href);
+  const { createCoherentKeyv } = await load('cache-manager/index.js');
+  const { CacheInstance } = await load('instances/cache-instance.js');
+  const { parseInstanceOptions } = await load('instances/instance-options.js');
+  const { isCall } = await load('instances/messages.js');
+  const { instancesMode } = await load('modes/instances-mode.js');
+  const { createRuntime } = await load('serving/cache-runtime.js');
+  const { createStore } = await load('serving/cache-store.js');
+  const { CoherentCache } = await load('serving/coherent-cache.service.js');
+  const { parseCacheOptions } = await load('serving/parse-cache-options.js');
+  return (group, scheduler, options) => {
+    const store = createStore(parseCacheOptions({ metrics: false }), scheduler);
+    const instance = new CacheInstance(store, group, parseInstanceOptions(options), scheduler);
+    const cache = new CoherentCache(createRuntime(store, { mode: instancesMode(instance), instances: instance }));
+    const handleCall = instance.handleCall.bind(instance);
+    // The release's transport, which the simulation replaces, rejects a call that fails this check.
+    instance.handleCall = (term: number, call: unknown) => {
+      if (!isCall(JSON.parse(JSON.stringify(call)))) throw new Error(`0.5.0 rejects ${JSON.stringify(call)}`);
+      return handleCall(term, call);
+    };
+    instance.start();
+    return { cache, instance, bridge: createCoherentKeyv(cache) };
+  };
+}
