@@ -7,6 +7,7 @@ export const bridgeMutants = mutantsIn(
   [
     {
       name: 'set-after-miss-stays-local',
+      likelySeed: 23,
       where: 'bridge',
       description: 'A set that follows a miss counts as a load, and notifies no other instance.',
       rule: 'Every set removes the differing copies on all instances.',
@@ -20,6 +21,7 @@ export const bridgeMutants = mutantsIn(
     },
     {
       name: 'set-keeps-local-copies',
+      likelySeed: 23,
       where: 'bridge',
       description: 'A set removes nothing on its own instance.',
       rule: 'Every set removes the differing copies on all instances.',
@@ -27,6 +29,7 @@ export const bridgeMutants = mutantsIn(
     },
     {
       name: 'set-does-not-wait',
+      likelySeed: 23,
       where: 'bridge',
       description: 'A set without a miss resolves before the other instances have applied it.',
       rule: 'A set waits for the other instances.',
@@ -34,6 +37,7 @@ export const bridgeMutants = mutantsIn(
     },
     {
       name: 'set-after-miss-does-not-wait',
+      likelySeed: 23,
       where: 'bridge',
       description: 'A set that follows a miss resolves before the other instances have applied it.',
       rule: 'A set that follows a miss waits while the leader is reachable.',
@@ -72,7 +76,7 @@ export const bridgeMutants = mutantsIn(
     },
     {
       name: 'stores-outdated-set',
-      where: 'bridge',
+      where: 'slow readers',
       description: 'A set stores a value whose key has changed since its miss.',
       rule: 'A value is as old as the miss that preceded its load.',
       edits: [['cache-manager/own-data-loads.js', 'isStored = isCurrent && ', 'isStored = ']],
@@ -108,6 +112,7 @@ export const bridgeMutants = mutantsIn(
     },
     {
       name: 'any-digest-matches',
+      likelySeed: 23,
       where: 'bridge',
       description: 'An invalidation with a digest removes no copy.',
       rule: 'A copy stays only if it has the digest of the set.',
@@ -128,6 +133,7 @@ export const bridgeMutants = mutantsIn(
     },
     {
       name: 'leader-keeps-last-digest',
+      likelySeed: 11,
       where: 'merged sets',
       description: 'The leader sends merged invalidations with the latest digest.',
       rule: 'Merged invalidations have a digest only if they agree.',
@@ -150,6 +156,7 @@ export const bridgeMutants = mutantsIn(
     },
     {
       name: 'keeps-dependents',
+      likelySeed: 24,
       where: 'bridge',
       description: 'An invalidation keeps the entries that were built from its key.',
       rule: 'An entry depends on the keys that its load read.',
@@ -157,6 +164,7 @@ export const bridgeMutants = mutantsIn(
     },
     {
       name: 'collection-keeps-dependents',
+      likelySeed: 42,
       where: 'bridge',
       description: 'The invalidation of a collection keeps the entries that were built from its keys.',
       rule: 'An entry depends on the collections of the keys that its load read.',
@@ -164,6 +172,7 @@ export const bridgeMutants = mutantsIn(
     },
     {
       name: 'set-keeps-dependents',
+      likelySeed: 24,
       where: 'bridge',
       description: 'A set keeps the entries that were built from another value.',
       rule: 'An entry stays only if it was built from the value of the set.',
@@ -171,6 +180,7 @@ export const bridgeMutants = mutantsIn(
     },
     {
       name: 'depends-on-hits-only',
+      likelySeed: 24,
       where: 'bridge',
       description: 'A load does not depend on a key that it missed.',
       rule: 'A miss counts as a read of the key.',
@@ -178,6 +188,7 @@ export const bridgeMutants = mutantsIn(
     },
     {
       name: 'depends-on-one-level',
+      likelySeed: 27,
       where: 'bridge',
       description: 'A load does not inherit the dependencies of the entries that it reads.',
       rule: 'Dependencies are transitive.',
@@ -185,6 +196,7 @@ export const bridgeMutants = mutantsIn(
     },
     {
       name: 'stores-outdated-dependent',
+      likelySeed: 27,
       where: 'bridge',
       description: 'A load is stored although a key that it read has changed since.',
       rule: 'An invalidation voids the loads that have read its key.',
@@ -192,6 +204,7 @@ export const bridgeMutants = mutantsIn(
     },
     {
       name: 'joins-outdated-dependent',
+      likelySeed: 38,
       where: 'bridge',
       description: 'A caller shares a load that read an inner key before a write.',
       rule: 'A caller loads again if a shared load has read a key that has changed.',

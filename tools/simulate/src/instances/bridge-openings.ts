@@ -61,7 +61,7 @@ export const bridgeOpenings: Readonly<Record<string, Opening>> = {
   /** A write commits between a load's two reads of one key. */
   'two reads in a load': () => ({
     instances,
-    steps: [count(2, 'around get and wrap', 20), wait(5), unobserved(restock(1, 'set')), wait(500)],
+    steps: [count(2, 'around get and wrap', 20), wait(5), unobserved(restock(2, 'set')), wait(500)],
   }),
   /** Several loads of the old value end after a write. */
   'slow readers': (random) => ({

@@ -1,3 +1,4 @@
+import { AsyncResource } from 'node:async_hooks';
 import { FillTimeoutError, type CoherentCache } from '@quorumkit/cache';
 import type { Fleet, Member } from './fleet.js';
 import { changeMs, type ChangeStep, type Toy } from './plan.js';
@@ -80,7 +81,10 @@ export class Shoppers {
   /** Reads a derived cache entry (the toy's offer), whose loader reads another cache entry: the toy's price. */
   private async readOffer(member: Member, cache: CoherentCache, toy: Toy): Promise<void> {
     const check = this.prices.readStarted(toy, `the offer of ${member.process.name}`);
-    check(await cache.wrap(offerOf(toy), () => this.priceOf(member, cache, toy), { groups: [toy] }));
+    // The price is read outside the load's async context, as by a batching loader. The cache then sees no dependency,
+    // and the offer is fresh only if a write's keys are invalidated together.
+    const load = AsyncResource.bind(() => this.priceOf(member, cache, toy));
+    check(await cache.wrap(offerOf(toy), load, { groups: [toy] }));
   }
 
   private priceOf(member: Member, cache: CoherentCache, toy: Toy): Promise<number> {
