@@ -126,8 +126,8 @@ export const bridgeMutants = mutantsIn(
       edits: [
         [
           'instances/change-reports.js',
-          'mergeDigest(this.pendingSets, key, digest)',
-          'this.pendingSets.set(key, digest)',
+          'addPendingSet(key, digest) {',
+          'addPendingSet(key, digest) { this.pendingSets.delete(key);',
         ],
       ],
     },
@@ -137,7 +137,7 @@ export const bridgeMutants = mutantsIn(
       where: 'merged sets',
       description: 'The leader sends merged invalidations with the latest digest.',
       rule: 'Merged invalidations have a digest only if they agree.',
-      edits: [['instances/pending-digests.js', 'mergeDigest(this.digests, pending, ', 'this.digests.set(pending, ']],
+      edits: [['instances/pending-digests.js', 'latest?.otherSequence === 0', 'latest !== undefined']],
     },
     {
       name: 'history-keeps-last-digest',
@@ -184,7 +184,17 @@ export const bridgeMutants = mutantsIn(
       where: 'bridge',
       description: 'A load does not depend on a key that it missed.',
       rule: 'A miss counts as a read of the key.',
-      edits: [['serving/nested-reads.js', 'add(load, target, { readAt, value: undefined });', '']],
+      edits: [
+        ['serving/nested-reads.js', 'add(load, target, { readAt, value: undefined });', ''],
+        ['serving/nested-reads.js', 'add(load, target, { readAt, value: noValue })', ''],
+      ],
+    },
+    {
+      name: 'later-read-hides-miss',
+      where: 'two reads in a load',
+      description: 'A load that missed a key depends only on the value that it read later.',
+      rule: 'A miss equals no value of a set.',
+      edits: [['serving/nested-reads.js', 'value: noValue', 'value: undefined']],
     },
     {
       name: 'depends-on-one-level',

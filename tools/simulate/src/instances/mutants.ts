@@ -368,13 +368,7 @@ export const instanceMutants = mutantsIn(
       where: 'many keys',
       description: 'The leader sends a lease holder at most 256 keys at a time.',
       rule: 'A lease holder invalidates all keys of a write in one step.',
-      edits: [
-        [
-          'lease-authority.js',
-          '= allPendingOf(session, this.digests);',
-          '= allPendingOf(session, this.digests).slice(0, 256);',
-        ],
-      ],
+      edits: [['lease-authority.js', '(session, this.digests);', '(session, this.digests).slice(0, 256);']],
     },
     {
       name: 'notes-in-pieces',
