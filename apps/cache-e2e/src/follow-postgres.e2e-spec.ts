@@ -188,6 +188,33 @@ const triggers = `select string_agg(tgrelid::regclass::text, ' ' order by tgreli
     expect([(await get('price')).isHit, await manager.get('codes:1')]).toEqual([false, 12]);
   });
 
+  it('warns of a handler that uses a value from set(), unless it has ttlMs, and ignores a guard that uses one', async () => {
+    const handler = (): Promise<unknown> => manager.get('codes/1');
+    const routes = { code: handler, accepted: { handler, ttlMs: 60_000 } };
+    const { cache, get, warm } = await bed.start({ routes, guard: handler });
+    const manager = createCoherentKeyv(cache);
+    await manager.set('codes/1', 'abc');
+
+    expect([await warm('price'), await warm('accepted')]).toEqual([10, 'abc']);
+    expect((await get('code')).cacheStatus).toContain('detail=uncacheable');
+    expect(bed.logged(/is not cached/)).toEqual([expect.stringMatching(/Shop\.code .*CACHE_MANAGER/)]);
+  });
+
+  it('compares a route with a fresh load although its request has opened a transaction', async () => {
+    let rate = 1;
+    const session = await bed.session();
+    const guard = async () => {
+      for (const sql of ['commit', 'begin', 'table users']) await session.query(sql);
+    };
+    const { get, warm, advanceClock } = await bed.start({ guard, routes: { rate: () => rate } });
+    await warm('rate');
+
+    rate = 2;
+    advanceClock(5000);
+
+    expect((await get('rate')).value).toBe(2);
+  });
+
   it('lets concurrent requests share one poll of the table in which triggers log writes', async () => {
     const { cache, metrics } = await bed.start();
     const polls = async () =>

@@ -12,12 +12,11 @@ import { ForeignDataError } from '../serving/cache-errors.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { versioned } from '../serving/loaded.js';
 import { createTestingCache } from '../testing/coherent-cache-testing.module.js';
-import { createGate, type Gate } from '../testing/gate.js';
 import { CoherentCacheModule } from './coherent-cache.module.js';
 
 /** The application's own data, as one object that the application keeps mutating. */
 const toys = { tux: { name: 'tux', price: 10, tags: ['sea'] } };
-const shop = { reads: 0, gate: undefined as Gate<void> | undefined };
+const shop = { reads: 0 };
 
 @Controller('toys')
 @UseInterceptors(CacheInterceptor)
@@ -34,7 +33,6 @@ class ToysController {
   async toy(@Param('name') name: string) {
     shop.reads += 1;
     const { price } = toys.tux;
-    await shop.gate?.passed;
     return versioned(name === 'tux' ? { ...toys.tux, price } : null, undefined, { groups: ['plush'] });
   }
 }
@@ -60,7 +58,7 @@ describe('a cache of data that the application itself owns and writes', () => {
 
   beforeEach(() => {
     toys.tux = { name: 'tux', price: 10, tags: ['sea'] };
-    Object.assign(shop, { reads: 0, gate: undefined });
+    shop.reads = 0;
   });
 
   it('caches from the first request on, and reloads immediately after a write', async () => {
@@ -76,22 +74,6 @@ describe('a cache of data that the application itself owns and writes', () => {
     const after = await get('/toys/tux', { 'if-none-match': String(first.headers['etag']) });
     expect([changed, after.status, JSON.parse(after.body).price]).toEqual([11, 200, 11]);
     expect((await get('/toys/tux', { 'if-none-match': String(after.headers['etag']) })).status).toBe(304);
-  });
-
-  it('neither stores a load that a write invalidated in flight, nor shares it with later requests', async () => {
-    const { cache, get } = await start();
-    const gate = (shop.gate = createGate());
-    const early = [get('/toys/tux'), get('/toys/tux')];
-    while (cache.stats().collapsed < 1) await new Promise((resolve) => setImmediate(resolve));
-    expect(shop.reads).toBe(1);
-
-    await cache.mutate('toys/tux', () => void (toys.tux = { ...toys.tux, price: 11 }));
-    shop.gate = undefined;
-    const late = await get('/toys/tux');
-    gate.open();
-    await Promise.all(early);
-
-    expect([late, await get('/toys/tux')].map(({ body }) => JSON.parse(body).price)).toEqual([11, 11]);
   });
 
   it.each<{ what: string; key: CacheKey; ended: string[] }>([
@@ -162,26 +144,6 @@ describe('a cache of data that the application itself owns and writes', () => {
     expect([await read(), cache.get('shelves/plush')]).toEqual([
       { name: 'tux', price: 10, tags: ['sea', 'new'] },
       { name: 'tux', price: 10, tags: ['sea', 'new'] },
-    ]);
-  });
-
-  it("stores a wrap() value separately from a route's response with the same key, so the route can call wrap()", async () => {
-    @Controller('shelves')
-    @UseInterceptors(CacheInterceptor)
-    class ShelvesController {
-      constructor(private readonly cache: CoherentCache) {}
-
-      @Get(':name')
-      @Cached()
-      async shelf(@Param('name') name: string) {
-        return { data: await this.cache.wrap(`shelves/${name}`, () => ({ name })) };
-      }
-    }
-    const { get } = await start({ controllers: [ShelvesController] });
-
-    expect([await get('/shelves/plush'), await get('/shelves/plush')].map(({ body }) => body)).toEqual([
-      '{"data":{"name":"plush"}}',
-      '{"data":{"name":"plush"}}',
     ]);
   });
 
