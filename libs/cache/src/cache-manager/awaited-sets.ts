@@ -19,6 +19,16 @@ export interface Origin {
 }
 
 /**
+ * A period of `KeyHistory` in which a key changed only by calls of `set` without a miss of their own. These are ordered as
+ * they arrive. Otherwise, a job that refreshes a key would lose its values for as long as a reader keeps missing it.
+ */
+interface SetRun {
+  readonly from: number;
+  readonly to: number;
+  readonly isInRequest: boolean;
+}
+
+/**
  * Matches each `set` with the read that preceded it: the one in its async context, or else one in its request. A `set`
  * with neither may have lost its context, so it counts as old as the other callers' recent misses of its key.
  */
@@ -26,8 +36,7 @@ export class AwaitedSets {
   private readonly byCaller = new WeakMap<Caller, OpenMisses>();
   private readonly inRequests = new OpenMisses();
   private readonly inBackground = new OpenMisses();
-  /** The last stored `set` of each key that had no miss of its own. Such calls are ordered as they arrive. */
-  private readonly lastSets = new LruSlots<CacheKey, { readonly at: number; readonly isInRequest: boolean }>(keysMax);
+  private readonly runs = new LruSlots<CacheKey, SetRun>(keysMax);
 
   constructor(private readonly fillTimeoutMs: number) {}
 
@@ -62,31 +71,34 @@ export class AwaitedSets {
       read?.readAt ?? Infinity,
       ...others.map((misses) => misses.earliest(key, now - this.fillTimeoutMs)),
     );
-    // Without this, a job that refreshes a key would lose its values for as long as a reader keeps missing that key.
-    const last = this.lastSets.peek(key);
-    return {
-      read,
-      readAt: Math.max(missedAt, removedAt, last?.isInRequest === isInRequest ? last.at : -1),
-      isOwn: false,
-    };
+    const readAt = Math.max(missedAt, removedAt);
+    return { read, readAt: this.runAround(key, readAt)?.to ?? readAt, isOwn: false };
   }
 
-  /**
-   * Records that a `set` has followed the read.
-   *
-   * @param acceptedAt - The time just after the `set` in `KeyHistory`, or undefined if its value was too old.
-   */
-  close({ read, isOwn }: Origin, acceptedAt: number | undefined): void {
+  /** Records that a `set` without a miss of its own was the key's only change between the two times. */
+  extendRun(key: CacheKey, { from, to }: Pick<SetRun, 'from' | 'to'>): void {
+    this.runs.set(key, {
+      from: this.runAround(key, from)?.from ?? from,
+      to,
+      isInRequest: callerInFlight() !== undefined,
+    });
+  }
+
+  /** Records that a `set` has followed the read. */
+  close({ read, isOwn }: Origin, { isCurrent }: { readonly isCurrent: boolean }): void {
     if (read === undefined) return;
-    const isInRequest = callerInFlight() !== undefined;
-    if (acceptedAt !== undefined && !isOwn) this.lastSets.set(read.key, { at: acceptedAt, isInRequest });
     this.inBackground.delete(read);
     if (!isOwn) return;
     // A caller and a load that it started without awaiting share one read. If the caller's `set` comes first and is
     // rejected, the load's `set` must be checked against that read too.
-    read.state = acceptedAt !== undefined || read.state === 'rejected' ? 'settled' : 'rejected';
+    read.state = isCurrent || read.state === 'rejected' ? 'settled' : 'rejected';
     this.inRequests.delete(read);
     if (read.state === 'settled') this.ofRequest?.delete(read);
+  }
+
+  private runAround(key: CacheKey, at: number): SetRun | undefined {
+    const run = this.runs.peek(key);
+    return run?.isInRequest === (callerInFlight() !== undefined) && run.from <= at && at <= run.to ? run : undefined;
   }
 
   private get ofRequest(): OpenMisses | undefined {

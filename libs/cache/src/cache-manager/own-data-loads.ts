@@ -80,16 +80,17 @@ export class OwnDataLoads {
     const { read, readAt } = origin;
     const followsRead = read !== undefined;
     const isCurrent = ![key, ...groups].some((each) => hasChanged(state.history, each, readAt, digest));
+    this.sets.close(origin, { isCurrent });
     if (read?.kind === 'refresh' && !isCurrent) {
       // Later hits share this outdated background refresh, and each of them is about to `set` the same value.
       recordChange(state, key);
-      this.sets.close(origin, undefined);
       return false;
     }
 
     if (origin.isOwn && currentLoad() !== undefined) mode.readUnfollowed();
+    const extendsRun = followsRead && !origin.isOwn && !hasChanged(state.history, key, readAt);
     value.dropOtherCopies();
-    this.sets.close(origin, isCurrent ? beginRead(state) : undefined);
+    if (extendsRun) this.sets.extendRun(key, { from: readAt, to: beginRead(state) });
     mode.replaced(key, digest);
     // Store the value before waiting for the other instances, so that a write that arrives during the wait removes it.
     const isStored = isCurrent && !mode.isHeldOff(key) && value.store();
