@@ -55,7 +55,18 @@ export async function compile(application: string, options: Readonly<Record<stri
 }
 
 export function copyFixtures(
-  name: 'blog' | 'both' | 'bundled' | 'generated' | 'metrics' | 'nest10' | 'nest11' | 'nest12' | 'transactions',
+  name:
+    | 'blog'
+    | 'both'
+    | 'bridge'
+    | 'bundled'
+    | 'generated'
+    | 'integrations'
+    | 'metrics'
+    | 'nest10'
+    | 'nest11'
+    | 'nest12'
+    | 'transactions',
   folder: string,
 ): void {
   cpSync(join(checkout, 'apps/packages-e2e/fixtures', name), folder, { recursive: true });

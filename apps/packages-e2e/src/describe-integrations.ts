@@ -1,0 +1,94 @@
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from '@jest/globals';
+import { compile, copyFixtures, installInto } from './fresh-application.js';
+import { run } from './run.js';
+
+/** `parent` has NestJS installed. An application in a subfolder installs only the packages under test. */
+type Place = () => { readonly parent: string; readonly libraries: readonly string[] };
+
+const platforms = ['Express', 'Fastify'] as const;
+type Observations<Result> = Record<string, Record<(typeof platforms)[number], Result>>;
+
+/** Without `--legacy-peer-deps`, npm would install a second copy of NestJS. */
+const installFlags = ['--legacy-peer-deps', '--ignore-scripts'];
+const miss = (body: string) => ({ body, isHit: false });
+const hit = (body: string) => ({ body, isHit: true });
+
+/** Tests the bridge with one release of `@nestjs/cache-manager` and one of keyv. Every pair must behave the same. */
+export function describeBridge(
+  { nestCacheManager, keyv, type }: { nestCacheManager: string; keyv: string; type: 'module' | 'commonjs' },
+  place: Place,
+): void {
+  it(`serves CACHE_MANAGER from the cache with @nestjs/cache-manager ${nestCacheManager} and keyv ${keyv}`, async () => {
+    const { parent, libraries } = place();
+    const application = join(parent, `bridge-${nestCacheManager}-${keyv}`);
+    await installInto(application, { type }, [
+      ...[...installFlags, `@nestjs/cache-manager@${nestCacheManager}`, 'cache-manager@7.2.9', `keyv@${keyv}`],
+      // The parent's copy of the cache would import the parent's keyv.
+      ...libraries.filter((tarball) => tarball.includes('quorumkit-cache-')),
+    ]);
+    copyFixtures('bridge', join(application, 'src'));
+    await compile(application, { skipLibCheck: true });
+
+    const seen = await run(application, process.execPath, 'dist/main.js');
+
+    const rate = { value: 19, load: 1 };
+    expect(JSON.parse(seen)).toEqual({
+      wrap: [rate, rate],
+      mutate: [10, null],
+      severalKeys: { stored: [0, 1, 2], remaining: [null, 1, 2], cleared: [null, null, null] },
+      iterator: [['any text', 1]],
+      keepsDates: true,
+      ttlHours: 2,
+      slowSetAfterDel: 'new',
+      refresh: ['old', 'old', 'new'],
+      slowRefreshAfterDel: null,
+    });
+  });
+}
+
+/** Tests cached routes with the libraries that translate or trace them. */
+export function describeRouteLibraries(place: Place): void {
+  let languages: Observations<
+    Record<'cookie' | 'query' | 'wrapped' | 'get', unknown> & { profiles: Record<'cached' | 'uncached', string[]> }
+  >;
+  let traces: Observations<unknown>;
+  beforeAll(async () => {
+    const application = join(place().parent, 'integrations');
+    const packages = [
+      ...['nestjs-i18n@10.8.5', 'nestjs-otel@8.1.1', '@sentry/nestjs@11.21.0'],
+      // A copy of this API records no spans if it is newer than the one that the parent's SDK uses.
+      '@opentelemetry/api@1.9.1',
+    ];
+    await installInto(application, { type: 'module' }, [...installFlags, ...packages]);
+    copyFixtures('integrations', join(application, 'src'));
+    await compile(application, { skipLibCheck: true });
+    languages = JSON.parse(await run(application, process.execPath, 'dist/languages.js'));
+    traces = JSON.parse(await run(application, process.execPath, 'dist/traces.js'));
+  });
+
+  describe.each(platforms)('on %s', (platform) => {
+    const setups = ['before the cache', 'after the cache', 'after another interceptor and the cache'].flatMap(
+      (order) => [`${order}, with its middleware`, `${order}, without its middleware`],
+    );
+
+    it.each(setups)('caches each language separately if the interceptor of nestjs-i18n runs %s', (setup) => {
+      const { profiles, ...seen } = languages[setup]?.[platform] ?? {};
+
+      const responses = [miss('Drachen'), miss('cerf-volant'), hit('Drachen'), hit('cerf-volant')];
+      expect(seen).toEqual({
+        cookie: responses,
+        query: responses,
+        wrapped: responses,
+        get: ['Drachen', 'cerf-volant', 'miss', 'miss'],
+      });
+      expect(profiles?.cached).toEqual(profiles?.uncached);
+      expect(profiles?.cached).toEqual(expect.arrayContaining(['de Drachen', 'fr cerf-volant']));
+    });
+
+    it.each(['@SentryTraced()', '@Span()'])('serves hits below %s, which traces every request', (decorator) => {
+      const responses = [miss('tux 10'), hit('tux 10'), miss('kite 10'), miss('tux 12'), hit('tux 12')];
+      expect(traces[decorator]?.[platform]).toEqual({ responses, loads: 3, spans: 5 });
+    });
+  });
+}
