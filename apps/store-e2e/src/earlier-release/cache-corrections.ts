@@ -1,3 +1,4 @@
+import { hasPostgres } from '@quorumkit/leader/internal/testing';
 import type { Difference } from './cache-comparison.js';
 
 /** A permitted difference between the current cache and some releases. */
@@ -24,6 +25,29 @@ function isNoLongerStored(difference: Difference): boolean {
   const becamePrivate = before['cache-control'] === 'no-cache' && now['cache-control'] === 'private, no-cache';
   return (becamePrivate && property === 'cache-control') || restores(difference, validation);
 }
+
+/** For each action of a script, its value in the releases and its current value. */
+type Changes = Readonly<Record<string, readonly [before: unknown, now: unknown]>>;
+
+const upTo050 = ['0.3.0', '0.4.0', '0.5.0'];
+
+/** Requires exactly these changes in the named scripts of `libs/cache/test/releases/interactions.ts`. */
+function changes(wrongResult: string, scripts: Readonly<Record<string, Changes>>, releases = upTo050): Correction[] {
+  return Object.entries(scripts).flatMap(([script, actions]) =>
+    Object.entries(actions).map(([action, [was, is]]): Correction => ({
+      releases,
+      wrongResult: `${wrongResult} (${script}: ${action})`,
+      explains: ({ where, before, now }) =>
+        where['example'] === script && where['action'] === action && before['value'] === was && now['value'] === is,
+    })),
+  );
+}
+
+const lostHit = (body: string) => [`${body} (hit)`, body] as const;
+const rejected: Changes = { outside: ['10 (hit)', '403'] };
+const invalidated: Changes = { 'after the write': ['10 (hit)', '11'], last: ['10 (hit)', '11 (hit)'] };
+const hiddenFromGet: Changes = { 'own get': ['discount', 'nothing'], "another caller's get": ['discount', 'nothing'] };
+const removedByGet: Changes = { 'route again': lostHit('discount') };
 
 const corrections: readonly Correction[] = [
   {
@@ -120,6 +144,120 @@ const corrections: readonly Correction[] = [
     explains: ({ where, property }) =>
       String(where['example']).endsWith('request.startTime') && ['hasHits', 'cache-control'].includes(property),
   },
+
+  ...changes('A hit skipped a check in a decorator above @Cached.', {
+    'a check above @Cached': rejected,
+    // A lookup returns a promise, which the wrapper of a synchronous method does not expect.
+    'a check above a synchronous method': { ...rejected, 'office again': lostHit('10'), last: lostHit('10') },
+    // Only the first call shows that this method is not synchronous.
+    'a check above a method that returns a promise': { ...rejected, 'office again': lostHit('10') },
+  }),
+  ...changes('A hit skipped a check in a decorator that drops metadata.', { 'a check that drops metadata': rejected }, [
+    '0.5.0',
+  ]),
+  ...changes(
+    'A route below a decorator that drops metadata was never cached.',
+    { 'a check that drops metadata': { 'office again': ['10', '10 (hit)'], last: ['10', '10 (hit)'] } },
+    ['0.3.0', '0.4.0'],
+  ),
+  ...changes('A caller received the response to the arguments that a wrapper had passed for another caller.', {
+    'a wrapper that changes an argument': {
+      outside: ['discount (hit)', 'list price'],
+      'office again': lostHit('discount'),
+      last: lostHit('discount'),
+    },
+  }),
+  {
+    releases: upTo050,
+    wrongResult: "A hit repeated a wrapper's old output, and the cache's ETag confirmed it with a 304.",
+    // Unlike Express, Fastify has no ETag of its own.
+    explains: ({ where, property, now }) => {
+      const expected: Difference['now'] = { body: 'sale 10', etag: undefined, isRevalidated: false };
+      return (
+        where['example'] === 'a wrapper that changes the result on Fastify' &&
+        property in expected &&
+        now[property] === expected[property]
+      );
+    },
+  },
+
+  ...changes('A route served what another route or a service had stored under its key.', {
+    'two routes with one key': { label: ['10 (hit)', 'label'], 'label again': ['10 (hit)', 'label (hit)'] },
+    "a service's value under a route's key": {
+      'after the write': ['raw row (hit)', '10'],
+      last: ['raw row (hit)', '10 (hit)'],
+    },
+  }),
+  ...changes("A load took another route's response for its own value.", {
+    "a load that reads a route's key": { page: ['label', '10'], 'page again': ['label (hit)', '10 (hit)'] },
+  }),
+  ...changes(
+    "get returned the response to another caller's headers.",
+    { 'get of a response for a header': { "another caller's get": ['discount', 'nothing'] } },
+    ['0.3.0', '0.5.0'],
+  ),
+  ...changes(
+    "get did not find the response to its own request's headers.",
+    { 'get of a response for a header': { 'own get': ['nothing', 'discount'] } },
+    ['0.4.0'],
+  ),
+  // `get` cannot run the route's checks, so it also misses for a caller that would pass them.
+  ...changes('get returned a response to a caller that the route rejects.', {
+    'get of a response for credentials': hiddenFromGet,
+    'get of a guarded response': hiddenFromGet,
+    'get of a wrapped response': hiddenFromGet,
+  }),
+  ...changes(
+    "A visitor received a dealer's response.",
+    { 'del only if get finds a value': { visitor: ['dealer 10 (hit)', 'visitor 10'] } },
+    ['0.3.0'],
+  ),
+  ...changes(
+    'A writer skipped del because its get had missed, and the route stayed stale.',
+    { 'del only if get finds a value': { 'after the write': ['dealer 10 (hit)', 'dealer 11'] } },
+    ['0.4.0', '0.5.0'],
+  ),
+  ...changes("A route's response outlived a missed get, so it would stay stale if that caller wrote and skipped del.", {
+    'get of a response for a header': removedByGet,
+    'get of a response for credentials': removedByGet,
+    'get of a guarded response': removedByGet,
+    'get of a wrapped response': removedByGet,
+    "a load that reads a route's key": { 'label again': lostHit('label') },
+  }),
+
+  ...changes('A route stayed stale after a write of a key that its load had read.', {
+    'wrap in a route': invalidated,
+    'wrap in wrap in a route': invalidated,
+    'cache-aside in a route': invalidated,
+    'a missed get in a route': { 'after the write': ['nothing (hit)', '11'], last: ['nothing (hit)', '11 (hit)'] },
+  }),
+  ...changes('A slow read stored its old value after del.', {
+    "a slow read through Nest's interceptor": { 'after the write': ['10', '11'] },
+    'a slow read through a helper': { 'after the write': ['10', '11'] },
+  }),
+  ...changes('A route stayed stale if the writer spelled its ID differently.', {
+    'an ID in capitals': invalidated,
+    'an ID with leading zeros': invalidated,
+    'an ID without hyphens': invalidated,
+  }),
+  ...(hasPostgres
+    ? [
+        ...changes('A set after a miss left the old value on the other instances.', {
+          'a miss, an update and a set on another instance': { 'first again': ['10', '11'], loads: [2, 3] },
+        }),
+        ...changes("A followed route stayed stale after an UPDATE, even when the bridge's value had expired.", {
+          'the bridge in a followed route': {
+            second: lostHit('10'),
+            'after the write': ['10 (hit)', '11'],
+            last: ['10 (hit)', '11'],
+          },
+        }),
+        ...changes('A followed route or wrap served a value from set, which no UPDATE invalidated.', {
+          'set under the key of a followed route': invalidated,
+          'set under the key of a followed wrap': { 'after the write': ['10', '11'], last: ['10', '11'] },
+        }),
+      ]
+    : []),
 ];
 
 function correctionOf(difference: Difference): Correction | undefined {

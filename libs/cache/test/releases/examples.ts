@@ -88,7 +88,7 @@ function programs(writerName: string, readerName?: string): Script {
   };
 }
 
-const bridged: ShopOptions = {
+export const bridged = {
   imports: [
     CacheModule.registerAsync({ isGlobal: true, inject: [CoherentCache], useFactory: coherentCacheManagerOptions }),
   ],
@@ -212,9 +212,12 @@ export const examples: Readonly<Record<string, Script>> = {
   },
 };
 
-const raisePrices = 'update toys set price = price + 1';
+export const raisePrices = 'update toys set price = price + 1';
 
-async function openDatabase(session: Session, url: string): Promise<{ client: pg.Client; read(): Promise<unknown> }> {
+export async function openDatabase(
+  session: Session,
+  url: string,
+): Promise<{ client: pg.Client; read(): Promise<unknown> }> {
   const client = new pg.Client({ connectionString: url });
   await client.connect();
   session.defer(() => client.end());

@@ -6,17 +6,16 @@ import { Logger } from '@nestjs/common';
 
 import { databaseExamples, examples } from './examples.js';
 import { generated } from './generated.js';
+import { databaseInteractions, interactions } from './interactions.js';
 import { Session, type Script } from './session.js';
 
 const [, , selection = '', caching, databaseUrl = ''] = process.argv;
 const [isCached, hasDatabase] = [caching === 'cached', databaseUrl !== ''];
-const named = Object.entries({ ...examples, ...(hasDatabase && databaseExamples) }).map(
-  ([example, script]): Script =>
-    (session, url) => {
-      session.where = { example };
-      return script(session, url);
-    },
-);
+const scripts = { ...examples, ...interactions, ...(hasDatabase && { ...databaseExamples, ...databaseInteractions }) };
+const named = Object.entries(scripts).map(([example, script]): Script => (session, url) => {
+  session.where = { example };
+  return script(session, url);
+});
 
 Logger.overrideLogger(false);
 const observations: Session['observations'] = [];

@@ -71,13 +71,23 @@ export class Session {
     return page;
   }
 
+  /** Sends only the given headers. Records the body or the error status, and whether it was a hit, as one `value`. */
+  async read(action: string, path: string, headers: Visit['headers'] = {}): Promise<void> {
+    const page = await this.browser.visit({ method: 'GET', path, headers, condition: undefined });
+    this.observe(action, { value: `${page.status === 200 ? page.body : page.status}${isHit(page) ? ' (hit)' : ''}` });
+  }
+
   /** Requests a page twice and revalidates it. Records the responses, and whether any of them was a hit. */
   async browse(path: string, headers: Visit['headers'] = {}): Promise<void> {
     const pages: Page[] = [];
     for (const condition of [undefined, undefined, '$tag'])
       pages.push(await this.visit({ method: 'GET', path, headers, condition }));
-    this.observe(`GET /${path}`, { hasHits: pages.some((page) => page.headers['cache-status']?.includes('; hit')) });
+    this.observe(`GET /${path}`, { hasHits: pages.some(isHit) });
   }
+}
+
+function isHit(page: Page): boolean {
+  return page.headers['cache-status']?.includes('; hit') === true;
 }
 
 /** Starts an application and uses it. It may use only what every compared release exports. */

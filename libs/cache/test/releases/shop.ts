@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { Controller, Get, Req, UseInterceptors, type INestApplication, type ModuleMetadata } from '@nestjs/common';
-import { NestFactory } from '@nestjs/core';
+import { NestFactory, type AbstractHttpAdapter } from '@nestjs/core';
+import { ExpressAdapter } from '@nestjs/platform-express';
 
 import { Cached, CacheInterceptor, CoherentCache, CoherentCacheModule, type CachedOptions } from '../../src/index.js';
 import type { Session } from './session.js';
@@ -11,8 +12,9 @@ export interface ShopRequest {
   user?: object;
 }
 
-export interface ShopOptions extends Pick<ModuleMetadata, 'imports' | 'providers'> {
+export interface ShopOptions extends Pick<ModuleMetadata, 'imports' | 'providers' | 'controllers'> {
   readonly module?: Parameters<typeof CoherentCacheModule.forRoot>[0];
+  readonly adapter?: AbstractHttpAdapter;
   readonly cached?: CachedOptions;
   /** The route's interceptors, outermost first. The default is the cache's interceptor. */
   readonly interceptors?: Parameters<typeof UseInterceptors>;
@@ -28,7 +30,7 @@ export interface Shop {
 
 /** Starts an application that caches `GET /toys` and `GET /toys/:name`. `Authorization: tenant user` logs a user in. */
 export async function openShop(session: Session, options: ShopOptions = {}): Promise<Shop> {
-  const { imports = [], providers = [], interceptors = [CacheInterceptor] } = options;
+  const { imports = [], providers = [], controllers = [], interceptors = [CacheInterceptor] } = options;
 
   @Controller('toys')
   @UseInterceptors(...interceptors)
@@ -44,8 +46,16 @@ export async function openShop(session: Session, options: ShopOptions = {}): Pro
     options.read ? options.read(shop, request) : { price: shop.price, user: request.user };
 
   const cacheModule = CoherentCacheModule.forRoot({ isGlobal: true, ...options.module });
-  const root = { module: class Root {}, imports: [cacheModule, ...imports], providers, controllers: [Toys] };
-  const app = await NestFactory.create(root, { logger: false, abortOnError: false });
+  const root = {
+    module: class Root {},
+    imports: [cacheModule, ...imports],
+    providers,
+    controllers: [Toys, ...controllers],
+  };
+  const app = await NestFactory.create(root, options.adapter ?? new ExpressAdapter(), {
+    logger: false,
+    abortOnError: false,
+  });
   session.defer(() => app.close());
   app.useGlobalGuards({
     canActivate: (context) => {
