@@ -40,7 +40,7 @@ async function open(session: Session, routes: Record<string, Route>, options: Sh
     return Routes;
   });
   const imports = [...bridged.imports, ...(options.imports ?? [])];
-  const opened = await openShop(session, { ...options, imports, controllers });
+  const opened = await openShop(session, { ...options, imports, controllers, hasLogin: false });
   const shop: BridgedShop = Object.assign(opened, { manager: opened.app.get<Cache>(CACHE_MANAGER) });
   return shop;
 }

@@ -16,6 +16,8 @@ export interface ShopOptions extends Pick<ModuleMetadata, 'imports' | 'providers
   readonly module?: Parameters<typeof CoherentCacheModule.forRoot>[0];
   readonly adapter?: AbstractHttpAdapter;
   readonly cached?: CachedOptions;
+  /** Whether a global guard logs users in. The default is true. */
+  readonly hasLogin?: boolean;
   /** The route's interceptors, outermost first. The default is the cache's interceptor. */
   readonly interceptors?: Parameters<typeof UseInterceptors>;
   /** The handler. The default returns the price and the user. */
@@ -57,14 +59,15 @@ export async function openShop(session: Session, options: ShopOptions = {}): Pro
     abortOnError: false,
   });
   session.defer(() => app.close());
-  app.useGlobalGuards({
-    canActivate: (context) => {
-      const request = context.switchToHttp().getRequest<ShopRequest>();
-      const [tenantId, id] = request.headers['authorization']?.split(' ') ?? [];
-      if (id !== undefined) request.user = { tenantId, id, sub: id };
-      return true;
-    },
-  });
+  if (options.hasLogin !== false)
+    app.useGlobalGuards({
+      canActivate: (context) => {
+        const request = context.switchToHttp().getRequest<ShopRequest>();
+        const [tenantId, id] = request.headers['authorization']?.split(' ') ?? [];
+        if (id !== undefined) request.user = { tenantId, id, sub: id };
+        return true;
+      },
+    });
   const shop: Shop = { app, cache: app.get(CoherentCache), price: 10 };
   await app.listen(0, '127.0.0.1');
   await connect(session, app);
