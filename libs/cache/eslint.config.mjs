@@ -20,7 +20,6 @@ export default [
     ['serving/read-request', 'serving/difference', 'serving/cache-report', 'serving/cache-settings'],
     ['serving/look-up-terms', 'serving/past-requests', 'serving/group-keys', 'serving/response', 'serving/miss-causes'],
     ['serving/served-as', 'serving/loaded', 'serving/cache-errors', 'serving/cache-counters'],
-    ['serving/metrics-registry'],
     ['integrations'], // recognizes optional libraries
     ['calls'], // signed HTTP calls, timers, checks of options
     ['problem'], // errors as problem details

@@ -1,6 +1,6 @@
 import { Injectable, Logger, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 
-import { callInBackground } from '../calls/background-call.js';
+import { callInBackground } from '../integrations/opentelemetry.js';
 import type { HttpResponse, HttpCaller } from '../calls/http-caller.js';
 import type { Cancel } from '../calls/scheduler.js';
 import {

@@ -4,7 +4,7 @@ import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { invalidationOutcomes, invalidationSources } from '../serving/invalidation-tally.js';
 import { instanceStates, type OtherInstances } from '../serving/other-instances.js';
 import { MetricGroup } from './metric-group.js';
-import { warnOfDefaultRegistry } from '../serving/metrics-registry.js';
+import { warnOfDefaultRegistry } from '../integrations/metrics-registry.js';
 
 const requestResults = {
   hit: 'hits',

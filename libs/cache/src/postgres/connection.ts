@@ -10,7 +10,7 @@ import pg, {
   type QueryResult,
 } from 'pg';
 
-import { withoutTracing } from '../calls/background-call.js';
+import { withoutTracing } from '../integrations/opentelemetry.js';
 import { urlsForPg } from './tls-spellings.js';
 import { ownClients } from './tracking/pg-driver.js';
 import { serverOf } from './tracking/server-identity.js';

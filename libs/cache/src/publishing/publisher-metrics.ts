@@ -1,7 +1,7 @@
 import { Histogram, register as defaultRegistry, type Registry } from 'prom-client';
 
 import { MetricGroup } from '../metrics/metric-group.js';
-import { warnOfDefaultRegistry } from '../serving/metrics-registry.js';
+import { warnOfDefaultRegistry } from '../integrations/metrics-registry.js';
 
 export interface PublisherCounters {
   acknowledged: number;

@@ -1,4 +1,4 @@
-import type { MetricsRegistry } from '../serving/metrics-registry.js';
+import type { MetricsRegistry } from '../integrations/metrics-registry.js';
 import type { CallAuthentication } from '../calls/call-authenticator.js';
 import type { HttpCaller } from '../calls/http-caller.js';
 

@@ -1,4 +1,4 @@
-import type { MetricsRegistry } from './metrics-registry.js';
+import type { MetricsRegistry } from '../integrations/metrics-registry.js';
 import type { CallAuthentication } from '../calls/call-authenticator.js';
 import type { ServiceAddress } from '../calls/moving-caller.js';
 import type { EvictionPolicyName } from '../core/slots/eviction.js';

@@ -1,7 +1,7 @@
 import type { CallAuthentication } from '../calls/call-authenticator.js';
 import type { ServiceAddress } from '../calls/moving-caller.js';
 import type { EvictionPolicy } from '../core/slots/slots.js';
-import type { MetricsRegistry } from './metrics-registry.js';
+import type { MetricsRegistry } from '../integrations/metrics-registry.js';
 
 /**
  * Describes a cached value that differs from a fresh load although it was not invalidated. The `verify` option finds

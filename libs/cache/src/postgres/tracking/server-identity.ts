@@ -1,4 +1,4 @@
-import { withoutTracing } from '../../calls/background-call.js';
+import { withoutTracing } from '../../integrations/opentelemetry.js';
 
 /**
  * The server behind a connection. The address is not enough to identify it, because a connector or a tunnel can give a

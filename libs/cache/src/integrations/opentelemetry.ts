@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 
-import type { HttpResponse, HttpCall, HttpCaller } from './http-caller.js';
+import type { HttpResponse, HttpCall, HttpCaller } from '../calls/http-caller.js';
 
 // This file does not import the OpenTelemetry API. All copies of that API in a process share a registry under one
 // global symbol, which is read directly here.
