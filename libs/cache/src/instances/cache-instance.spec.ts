@@ -371,6 +371,18 @@ describe("Nest's CACHE_MANAGER on a cache that runs on several instances", () =>
     expect(reader.get('toys/tux')).toBeUndefined();
   });
 
+  it('invalidates everything instead of remembering more than 1,000 sets during an outage', async () => {
+    const { time, link, writer, reader } = await twoInstances({ withoutLeader: 'proceed' });
+    link.failure = new Error('the cable is cut');
+    await time.advance(6_000);
+
+    await managerOf(writer).mset(Array.from({ length: 1_001 }, (_, at) => ({ key: `shelves/${at}`, value: [] })));
+    link.failure = undefined;
+    await time.advance(100);
+
+    expect(reader.get('toys/tux')).toBeUndefined();
+  });
+
   it('rejects a set that follows no miss if no leader confirms it', async () => {
     const { time, link, writer } = await twoInstances();
     link.failure = new Error('the cable is cut');

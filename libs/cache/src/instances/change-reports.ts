@@ -8,7 +8,7 @@ import type { InstanceConfig } from './instance-options.js';
 import { retryPauseMs, type LeaderCalls } from './leader-calls.js';
 import { bounded, keysPerChangeMax, leaseMs, type Call, type OpenChange } from './messages.js';
 
-/** If `set` has changed more keys than this since the leader last responded, all keys are invalidated instead. */
+/** If more keys from `set` are waiting than this, all keys are invalidated instead. */
 const pendingSetsMax = 100_000;
 
 /** Why the leader did not acknowledge this instance's report of a write within `waitMs`, or undefined if it did. */
@@ -81,7 +81,8 @@ export class ChangeReports {
   addPendingSet(key: CacheKey, digest: string | undefined): void {
     const differs = this.pendingSets.has(key) && this.pendingSets.get(key) !== digest;
     this.pendingSets.set(key, differs ? undefined : digest);
-    if (this.pendingSets.size <= pendingSetsMax) return;
+    // During an outage, each `set` can start an attempt that copies the list, so the list must stay short.
+    if (this.pendingSets.size <= (this.reachesLeader ? pendingSetsMax : keysPerChangeMax)) return;
     this.pendingSets.clear();
     this.addPending([everything]);
   }
