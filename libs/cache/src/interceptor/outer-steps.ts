@@ -50,6 +50,7 @@ export class OuterSteps {
     this.hasEnded = true;
     const { runtime, stored } = this;
     const { state, config } = runtime;
+    this.stored = undefined;
     if (stored === undefined || heldUnder(state, stored.key) !== stored.entry) return;
     const { key, entry } = stored;
     const groups = groupKeys(key, this.scope.groups);

@@ -211,8 +211,9 @@ export class RouteRequest implements Exchange {
       reachedWrapper: () => steps.reachedWrapper(),
     });
     const isShareable = this.watchResponse();
+    const discard = (): void => steps.settle(() => false);
     return observeIn(steps.scope, () => handlerResult(this, next, call)).pipe(
-      tap({ next: () => steps.settle(isShareable), error: () => steps.settle(() => false) }),
+      tap({ next: () => steps.settle(isShareable), error: discard, unsubscribe: discard }),
       map((each) => this.unwrap(each)),
     );
   }

@@ -66,7 +66,7 @@ function copied(value: unknown, walk: Walk): unknown {
 }
 
 /** The copied arrays that have a class or further properties. Searching for those on each hit would be slow. */
-const extendedArrays = new WeakSet<object>();
+export const extendedArrays = new WeakSet<object>();
 
 function copiedArray(value: readonly unknown[], walk: Walk): unknown {
   const copy: unknown[] = new Array(value.length);

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { types } from 'node:util';
 
 import type { CacheKey } from '../../core/cache-key.js';
+import { extendedArrays } from './copy.js';
 import type { Payload } from './payload.js';
 import { BufferedStream } from './streamed-body.js';
 
@@ -25,20 +26,28 @@ export function digestOf({ held, response, fingerprint }: Payload, groups: reado
  */
 function describe(value: unknown, parts: unknown[], seen: Map<object, number>): boolean {
   if (typeof value === 'function' || typeof value === 'symbol') return false;
-  if (typeof value === 'string' || (Number.isFinite(value) && !Object.is(value, -0))) parts.push(value);
+  if (isJsonScalar(value)) parts.push(value);
   else if (typeof value !== 'object' || value === null) parts.push([typeof value, String(value)]);
   else if (seen.has(value)) parts.push([seen.get(value)]);
   else {
     seen.set(value, seen.size);
     const className = (Object.getPrototypeOf(value) as object | null)?.constructor?.name;
-    const contents = (className === 'Object' ? undefined : nativeContentsOf(value)) ?? propertiesOf(value);
+    const contents = nativeContentsOf(value, className) ?? propertiesOf(value, className);
     parts.push([className, contents.length]);
     for (const each of contents) if (!describe(each, parts, seen)) return false;
   }
   return true;
 }
 
-function nativeContentsOf(value: object): readonly unknown[] | undefined {
+function isJsonScalar(value: unknown): boolean {
+  if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0);
+  return typeof value === 'string' || typeof value === 'boolean' || value === null;
+}
+
+function nativeContentsOf(value: object, className: string | undefined): readonly unknown[] | undefined {
+  if (className === 'Object') return undefined;
+  if (Array.isArray(value))
+    return extendedArrays.has(value) ? [true, ...propertiesOf(value, className)] : [false, ...value];
   if (types.isDate(value)) return [value.getTime()];
   if (types.isMap(value) || types.isSet(value)) return [...value];
   if (types.isArrayBuffer(value)) return [hash('sha256', new Uint8Array(value))];
@@ -48,9 +57,11 @@ function nativeContentsOf(value: object): readonly unknown[] | undefined {
   return undefined;
 }
 
-function propertiesOf(value: object): readonly unknown[] {
+function propertiesOf(value: object, className: string | undefined): readonly unknown[] {
   const contents: unknown[] = [];
-  for (const name of Reflect.ownKeys(value)) {
+  // The copy of a plain object has only enumerable properties, which are much faster to list.
+  const names = className === 'Object' ? Object.keys(value) : Object.getOwnPropertyNames(value);
+  for (const name of [...names, ...Object.getOwnPropertySymbols(value)]) {
     const property: unknown = Reflect.get(value, name);
     // decimal.js, which Prisma uses, stores its class in each instance.
     contents.push(String(name), name === 'constructor' && typeof property === 'function' ? property.name : property);
