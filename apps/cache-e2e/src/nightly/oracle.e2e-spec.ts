@@ -50,7 +50,7 @@ const rules: { rule: string; mode: string; bug: PlantedBug; violation: string }[
   {
     rule: 'a route serves only what it produced',
     mode: 'default',
-    bug: ['interceptor/route-identity.js', 'return routeVariantOf(key, number);', 'return key;'],
+    bug: ['interceptor/route-identity.js', 'return routeVariantOf(key, number);', 'return routeVariantOf(key, 0);'],
     violation: '[foreign value] a route with key and a route with key',
   },
   {

@@ -7,6 +7,7 @@ import { inspectProvider } from '../integrations/inspect-provider.js';
 import { RouteSurvey } from '../fast-path/route-survey.js';
 import { cachedMetadata } from '../interceptor/cached.decorator.js';
 import { pathCollection } from '../interceptor/path-key.js';
+import { headerKeyOf } from '../interceptor/route-headers.js';
 import { CoherentCache } from '../serving/coherent-cache.service.js';
 import { bindingAdvice } from './binding-advice.js';
 
@@ -37,7 +38,9 @@ export class RouteAdvice implements OnModuleInit {
         continue;
       }
       routes.push(route);
-      callers.needsRequests ||= route.options.key !== undefined;
+      // `get` finds the entry of a route that ignores all headers under the plain key, whatever the request.
+      callers.needsRequests ||=
+        route.options.key !== undefined && !headerKeyOf(this.cache.runtime, route.options).ignoresAll;
       if (route.options.scope === 'private') advice.routesAwaitingUser.set(route.options, route.name);
       const collection = route.options.key === undefined ? pathCollection(route.options) : undefined;
       if (collection === undefined) advice.unknownRoutes.add(route.options);

@@ -30,9 +30,13 @@ export class Callers {
   private inFlight: Caller[] = [];
   private pruneAt = 0;
 
+  get areKnown(): boolean {
+    return this.needsContext || this.needsRequests;
+  }
+
   /** Attributes `next` to the request or, without `next`, the calling code from here on. */
   enter(request: object, response: object, next?: () => void): void {
-    if (!this.needsContext && !this.needsRequests) return next?.();
+    if (!this.areKnown) return next?.();
     const caller = { request, response } as Caller;
     if (this.needsContext) return next ? callerContext.run({ caller }, next) : callerContext.enterWith({ caller });
     if (this.inFlight.length >= this.pruneAt) this.pruneAt = 2 * this.possible().length + 4;

@@ -75,7 +75,7 @@ export function responsesUnder({ state }: CacheRuntime, key: CacheKey): Readonly
 /** Finds the response that a route would serve to the caller's request. If several qualify, they must be equal. */
 function responseForCaller(runtime: CacheRuntime, key: CacheKey, isShared: boolean): Found | undefined {
   const responses = responsesUnder(runtime, key);
-  if (responses.size === 0) return undefined;
+  if (responses.size === 0 || !runtime.callers.areKnown) return undefined;
   const caller = callerContext.getStore()?.caller;
   const callers = caller === undefined ? runtime.callers.possible() : [caller];
   const isForOne = caller !== undefined && !isShared;
