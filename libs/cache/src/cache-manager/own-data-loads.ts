@@ -21,7 +21,7 @@ export class OwnDataLoads {
   private readonly stateAdvice: StateAdvice;
 
   private constructor(private readonly runtime: CacheRuntime) {
-    runtime.callers.needsContext = true;
+    runtime.callers.bridge = 'idle';
     this.sets = new AwaitedSets(runtime.config.fillTimeoutMs);
     this.contended = new ContendedKeys(runtime, this.sets);
     this.stateAdvice = new StateAdvice(runtime);
@@ -35,6 +35,7 @@ export class OwnDataLoads {
   }
 
   missed(key: CacheKey): void {
+    this.runtime.callers.bridge = 'has-missed';
     const miss = this.begin(key, 'miss');
     this.sets.missed(miss);
     if (miss.readAt >= 0 && currentWrite(this.runtime) === undefined) this.stateAdvice.missed(key);
