@@ -21,7 +21,7 @@ export class OwnDataLoads {
   private readonly stateAdvice: StateAdvice;
 
   private constructor(private readonly runtime: CacheRuntime) {
-    runtime.callers.bridge = 'idle';
+    runtime.callers.needsContext = true;
     this.sets = new AwaitedSets(runtime.config.fillTimeoutMs);
     this.contended = new ContendedKeys(runtime, this.sets);
     this.stateAdvice = new StateAdvice(runtime);
@@ -35,7 +35,6 @@ export class OwnDataLoads {
   }
 
   missed(key: CacheKey): void {
-    this.runtime.callers.bridge = 'has-missed';
     const miss = this.begin(key, 'miss');
     this.sets.missed(miss);
     if (miss.readAt >= 0 && currentWrite(this.runtime) === undefined) this.stateAdvice.missed(key);

@@ -23,19 +23,22 @@ export function isInFlight({ response }: Caller): boolean {
 
 /** Determines on whose behalf `get` and `set` are called, at no more cost than the application needs. */
 export class Callers {
-  /** The state of the bridge to cache-manager. A bridge for values with versions needs no context, and counts as none. */
-  bridge: 'none' | 'idle' | 'has-missed' = 'none';
+  /** Whether each request runs in `callerContext`. Only the bridge needs that, for values without versions. */
+  needsContext = false;
   /** Whether `get` can find the response of a route, so that it must know which requests are in flight. */
   needsRequests = false;
   private inFlight: Caller[] = [];
   private pruneAt = 0;
 
+  get areKnown(): boolean {
+    return this.needsContext || this.needsRequests;
+  }
+
   /** Attributes `next` to the request or, without `next`, the calling code from here on. */
   enter(request: object, response: object, next?: () => void): void {
-    // The requests that arrive before the bridge's first miss count as background work.
-    if (!this.needsRequests && this.bridge !== 'has-missed') return next?.();
+    if (!this.areKnown) return next?.();
     const caller = { request, response } as Caller;
-    if (this.bridge !== 'none') return next ? callerContext.run({ caller }, next) : callerContext.enterWith({ caller });
+    if (this.needsContext) return next ? callerContext.run({ caller }, next) : callerContext.enterWith({ caller });
     if (this.inFlight.length >= this.pruneAt) this.pruneAt = 2 * this.possible().length + 4;
     this.inFlight.push(caller);
     next?.();

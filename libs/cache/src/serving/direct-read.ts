@@ -75,9 +75,8 @@ export function responsesUnder({ state }: CacheRuntime, key: CacheKey): Readonly
 /** Finds the response that a route would serve to the caller's request. If several qualify, they must be equal. */
 function responseForCaller(runtime: CacheRuntime, key: CacheKey, isShared: boolean): Found | undefined {
   const responses = responsesUnder(runtime, key);
-  if (responses.size === 0) return undefined;
+  if (responses.size === 0 || !runtime.callers.areKnown) return undefined;
   const caller = callerContext.getStore()?.caller;
-  if (caller === undefined && !runtime.callers.needsRequests) return undefined;
   const callers = caller === undefined ? runtime.callers.possible() : [caller];
   const isForOne = caller !== undefined && !isShared;
   const [first, ...others] = [...responses]
