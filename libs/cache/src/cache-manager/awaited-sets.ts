@@ -2,7 +2,7 @@ import type { CacheKey } from '../core/cache-key.js';
 import { LruSlots } from '../core/slots/lru-slots.js';
 import { callerContext, isInFlight, type Caller } from '../serving/callers.js';
 import { OpenMisses } from './open-misses.js';
-import { latestRead, rememberRead, type Read } from './reads-in-context.js';
+import { latestRead, readsInContext, type Read } from './reads-in-context.js';
 
 const keysMax = 10_000;
 /** After this time, a miss is no longer matched with a `set` from another context, even if no later miss is open. */
@@ -40,9 +40,7 @@ export class AwaitedSets {
 
   constructor(private readonly fillTimeoutMs: number) {}
 
-  /** Call this synchronously from `get`, so that the miss becomes part of the caller's async context. */
   missed(miss: Read): void {
-    rememberRead(miss);
     const caller = callerInFlight();
     if (caller === undefined) return this.inBackground.add(miss);
     if (!this.byCaller.has(caller)) this.follow(caller);
@@ -94,6 +92,10 @@ export class AwaitedSets {
     read.state = isCurrent || read.state === 'rejected' ? 'settled' : 'rejected';
     this.inRequests.delete(read);
     if (read.state === 'settled') this.ofRequest?.delete(read);
+    // A caller that has missed the key several times makes only one load. Its next `set` follows none of those misses.
+    const lists = [this.inBackground, this.inRequests, this.ofRequest];
+    if (isCurrent && lists.some((misses) => misses?.has(read.key)))
+      for (const earlier of readsInContext(this, read.key)) for (const misses of lists) misses?.delete(earlier);
   }
 
   private runAround(key: CacheKey, at: number): SetRun | undefined {

@@ -29,8 +29,8 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  *
  * `get` finds the values of `set` and `CoherentCache.wrap`, and a route's response under the rules of
  * {@link CoherentCache.get}. If it misses outside a load, it removes this instance's responses under that key, so that
- * `if (await get(key)) await del(key)` leaves none behind. The store's iterator lists all fresh shared entries, whoever
- * requested them. `del` and `clear` also prevent loads in flight from storing their results. Inside `mutate`, `get`
+ * `if (await get(key)) await del(key)` leaves none behind. The store's iterator lists all fresh shared entries, those
+ * of other callers too. `del` and `clear` also prevent loads in flight from storing their results. Inside `mutate`, `get`
  * always misses and `set` only removes the entry. A value that cannot be copied is never stored.
  *
  * You cannot put another Keyv store, such as Redis, behind this cache. An entry is valid only while the process that
@@ -40,7 +40,7 @@ export function createCoherentKeyv(cache: CoherentCache, options?: CoherentKeyvO
  * responses of routes under that key. A value that cannot be copied, or that contains a function, differs from every copy.
  * Unlike `del`, it keeps the value of a key that differs in the letter case of a word.
  *
- * If the key is invalidated or set to another value between a `get` and the following `set`, the value is not stored. The
+ * If the key is invalidated or set to another value between a miss and the following `set`, the value is not stored. The
  * same applies to a background refresh by `wrap`, counted from the hit that started it. A `set` follows the miss in its
  * async context, or else those in its HTTP request. With neither, it is checked against the open misses of other callers
  * from the last `fillTimeoutMs`, and its value replaces that of an earlier such `set`.

@@ -11,6 +11,7 @@ import type { Payload } from '../serving/response/payload.js';
 import { entryKeyOf } from './entry-key.js';
 import { NewValue } from './new-value.js';
 import { OwnDataLoads } from './own-data-loads.js';
+import type { Read } from './reads-in-context.js';
 
 /** The application's key for each value from `set`, which the iterator lists. */
 const originalKeys = new WeakMap<Payload, string>();
@@ -49,11 +50,13 @@ export class CoherentKeyvStore {
     const key = entryKeyOf(name);
     const { isInWrap, loads } = this;
     const startedMs = this.cache.runtime.scheduler.now();
+    let reserved: Read | undefined;
     for (;;) {
       const envelope = this.read(key, { isInWrap });
       if (envelope !== undefined) return envelope as Value;
       const pause = loads?.contended.pauseFor(key, startedMs);
-      if (pause === undefined) return void loads?.missed(key);
+      if (pause === undefined) return void loads?.missed(key, reserved);
+      reserved ??= loads?.reserve(key);
       await pause;
     }
   }

@@ -35,6 +35,10 @@ export class OpenMisses {
     if (others?.delete(miss) === true && others.size === 0) this.byKey.delete(miss.key);
   }
 
+  has(key: CacheKey): boolean {
+    return this.byKey.has(key);
+  }
+
   of(key: CacheKey): readonly Read[] {
     return [...(this.byKey.get(key) ?? [])];
   }

@@ -220,6 +220,39 @@ describe.each([
     expect(writer.get(held as typeof key)).toBe(expected);
   });
 
+  it('stores both values of a caller that has missed twice', async () => {
+    const { reader, manager } = await shop(caches);
+
+    await request(async () => {
+      for (const _ of [1, 2]) await manager.get(key);
+      for (const price of [10, 12]) await manager.set(key, price);
+    });
+
+    expect(reader.get(key)).toBe(12);
+  });
+
+  it('does not store a load that spans a set, although its get had to wait for other loads', async () => {
+    const { time, reader, manager, getOrLoad } = await shop(caches);
+    const [others, last, slow] = [createGate(), createGate(), createGate()];
+    for (let at = 0; at < 8; at++)
+      void request(
+        async () => (await manager.get(key), await (at < 7 ? others : last).passed, manager.set(key, { at })),
+      );
+    await time.advance(0);
+    await time.advance(50);
+    others.open();
+    await time.advance(1);
+    const loading = getOrLoad(slow.passed);
+    await time.advance(1);
+    last.open();
+    await time.advance(20);
+
+    await request(() => manager.set(key, 12));
+    await Promise.all([slow.open(), loading]);
+
+    expect(reader.get(key)).not.toBe(10);
+  });
+
   it('stops loading a value with a timestamp under steady traffic, and warns once', async () => {
     const { time, manager } = await shop(caches);
     let loads = 0;

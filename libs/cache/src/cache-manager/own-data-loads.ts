@@ -34,8 +34,15 @@ export class OwnDataLoads {
     return loads;
   }
 
-  missed(key: CacheKey): void {
-    const miss = this.begin(key, 'miss');
+  /** Adds a place for a miss to the caller's async context, which `get` can do only before its first `await`. */
+  reserve(key: CacheKey): Read {
+    const reserved: Read = { ...this.begin(key, 'miss'), state: 'settled' };
+    rememberRead(reserved);
+    return reserved;
+  }
+
+  missed(key: CacheKey, reserved = this.reserve(key)): void {
+    const miss = Object.assign(reserved, this.begin(key, 'miss'));
     this.sets.missed(miss);
     if (miss.readAt >= 0 && currentWrite(this.runtime) === undefined) this.stateAdvice.missed(key);
   }

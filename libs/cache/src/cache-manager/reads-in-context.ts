@@ -41,9 +41,14 @@ export function rememberRead(read: Read): void {
 
 /** The latest read of the key in this context, if a `set` may still follow it. */
 export function latestRead(of: object, key: CacheKey): Read | undefined {
-  let link = latestLink();
-  while (link !== undefined && (link.read.key !== key || link.read.of !== of)) link = link.earlier;
-  return link?.read.state === 'settled' ? undefined : link?.read;
+  const [latest] = readsInContext(of, key);
+  return latest?.state === 'settled' ? undefined : latest;
+}
+
+/** Yields this context's reads of the key, starting with the latest. */
+export function* readsInContext(of: object, key: CacheKey): Generator<Read, void> {
+  for (let link = latestLink(); link !== undefined; link = link.earlier)
+    if (link.read.key === key && link.read.of === of) yield link.read;
 }
 
 function latestLink(): Link | undefined {

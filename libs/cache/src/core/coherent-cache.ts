@@ -488,11 +488,23 @@ function issueTicket<V>(
 ): FillTicket {
   cache.fillsInFlight += 1;
   cache.lastTicketId += 1;
-  if (baseTargetOf(load.key) !== load.key) cache.hasVariants = true;
+  const target = baseTargetOf(load.key);
+  if (target !== load.key) cache.hasVariants = true;
   const session = sessionOf(cache.lease);
   const floorAtStart = cache.rules.floorOf(cache.floors, load.key, noGroups);
   const { key, now: startedAt, attempt, shared, since } = load;
-  return { id: cache.lastTicketId, key, session, startedAt, attempt, floorAtStart, shared, since, fate: 'live' };
+  return {
+    id: cache.lastTicketId,
+    key,
+    target,
+    session,
+    startedAt,
+    attempt,
+    floorAtStart,
+    shared,
+    since,
+    fate: 'live',
+  };
 }
 
 function settleTicket<V>(cache: CoherentCacheState<V>, ticket: FillTicket): void {

@@ -1,12 +1,4 @@
-import {
-  collectionOf,
-  isGroup,
-  isVariant,
-  isWholeCollection,
-  wholeCollection,
-  withoutRoute,
-  type CacheKey,
-} from './cache-key.js';
+import { collectionOf, isGroup, isVariant, isWholeCollection, withoutRoute, type CacheKey } from './cache-key.js';
 import type { CoherentCacheState } from './cache-state.js';
 import { variantsOf } from './held-variants.js';
 import { baseTargetOf, targetOf } from './key-spelling.js';
@@ -39,8 +31,7 @@ export function coverageOf<V>(cache: CoherentCacheState<V>, key: CacheKey): Cove
     return { held: [key, ...variantsOf(cache.heldVariants, key)], loading: loadingKeys(cache, isSame) };
   }
   if (!cache.hasVariants) return { held: [target], loading: [target] };
-  const collection = wholeCollection(collectionOf(key));
-  const isAbout = (candidate: CacheKey) => candidate.startsWith(collection) && baseTargetOf(candidate) === target;
+  const isAbout = (candidate: CacheKey) => (cache.flights.get(candidate)?.target ?? baseTargetOf(candidate)) === target;
   return { held: [target, ...(cache.heldVariants.get(target) ?? [])], loading: loadingKeys(cache, isAbout) };
 }
 

@@ -20,6 +20,8 @@ export type TicketState = 'live' | 'overtaken' | 'void';
 export interface FillTicket {
   readonly id: number;
   readonly key: CacheKey;
+  /** The `baseTargetOf` the key, which each invalidation would otherwise compute again for each load. */
+  readonly target?: CacheKey;
   /** The cache's `Session` ID when the load started. If the cache is emptied meanwhile, the result is not stored. */
   readonly session: string | undefined;
   readonly startedAt: number;

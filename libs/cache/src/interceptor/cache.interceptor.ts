@@ -131,10 +131,11 @@ export class CacheInterceptor implements NestInterceptor {
 
     const served = this.cache.lookUp(key, () => request.load(key), request.prepareLookUp(key));
 
-    if (!(served instanceof Promise)) return of(request.respond(key, served));
+    const isDirect = call.outerSteps === undefined;
+    if (isDirect && !(served instanceof Promise)) return of(request.respond(key, served));
     return from(
-      served.then(
-        (loaded) => request.respond(key, loaded),
+      Promise.resolve(served).then(
+        (loaded) => (isDirect ? request.respond(key, loaded) : request.respondIfApproved(key, loaded)),
         (error: unknown) => request.respondWithoutEntry(error),
       ),
     );

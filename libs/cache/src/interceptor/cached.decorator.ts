@@ -160,7 +160,7 @@ type CachedHandler = (...parameters: never[]) => unknown;
  * tracing span, runs for every request, as do the route's pipes and interceptors. The route then has no fast path, and
  * leaves `ETag` to the framework. It runs uncached, with a warning, if the method returns neither a promise nor an
  * observable, or if the wrapper replaces its arguments. Only a wrapper's first call of the method in the request's async
- * context uses the cache. If the wrapper then throws, or makes the response unfit for sharing, a new entry is removed.
+ * context uses the cache. If the wrapper then throws, or makes the response unfit for sharing, the result is not shared.
  *
  * If the application owns the data, the handler may return any value. If another service owns it, the handler must
  * return the result of {@link versioned} or {@link absent}, and any other result fails the request.

@@ -7,7 +7,10 @@ import type { CacheRuntime } from '../serving/cache-runtime.js';
 import { currentLoad, LoadScope } from '../serving/call-context.js';
 import { everything, groupKeys } from '../serving/group-keys.js';
 import { inheritSources } from '../serving/nested-reads.js';
-import type { Payload } from '../serving/response/payload.js';
+import type { Approval, Payload } from '../serving/response/payload.js';
+
+/** A request waits no longer for the wrappers of another, because they may in turn be waiting for it. */
+const approvalMsMax = 1_000;
 
 /** For each cache and key, the groups that were named only after the method had returned. */
 const lateGroups = new WeakMap<CacheRuntime, LruSlots<CacheKey, readonly string[]>>();
@@ -18,9 +21,10 @@ const lateGroups = new WeakMap<CacheRuntime, LruSlots<CacheKey, readonly string[
  */
 export class OuterSteps {
   readonly scope: LoadScope;
+  readonly approval: Approval = { waiting: [] };
   private sources: Sources | undefined;
-  private stored: { readonly key: CacheKey; readonly entry: Entry<Payload> } | undefined;
-  private hasEnded = false;
+  private loaded: { readonly key: CacheKey; readonly entry: Entry<Payload> } | undefined;
+  private hasLoaded = false;
 
   constructor(private readonly runtime: CacheRuntime) {
     this.scope = new LoadScope(runtime, undefined, everything);
@@ -33,31 +37,47 @@ export class OuterSteps {
 
   /** Adds the groups and sources to the load that the calling code belongs to. */
   contributeTo(key: CacheKey): void {
+    this.hasLoaded = true;
     inheritSources(this.runtime, this.sources);
     currentLoad()?.groups.push(...this.scope.groups, ...(lateGroups.get(this.runtime)?.touch(key) ?? []));
   }
 
-  hasStored(key: CacheKey, entry: Entry<Payload>): void {
-    this.stored = { key, entry };
-    // The entry has all groups so far.
-    this.scope.groups.length = 0;
-    // A wrapper that has timed out may have taken back what it provided for the method, such as a connection.
-    if (this.hasEnded) this.settle(() => false);
+  /** Resolves with whether this request may use the entry that its lookup has returned. */
+  async mayUse(key: CacheKey, entry: Entry<Payload>): Promise<boolean> {
+    const approval = entry.kind === 'value' ? entry.value.approval : undefined;
+    if (approval === this.approval || (entry.kind === 'absence' && this.hasLoaded)) {
+      this.loaded = { key, entry };
+      // The entry has all groups so far.
+      this.scope.groups.length = 0;
+      // A wrapper that has timed out may have taken back what it provided for the method, such as a connection.
+      if (this.approval.isGiven === false) this.settle(() => false);
+      return true;
+    }
+    if (approval === undefined) return true;
+    if (approval.isGiven === undefined)
+      await new Promise<void>((resolve) =>
+        approval.waiting.push(resolve, this.runtime.scheduler.after(approvalMsMax, resolve)),
+      );
+    return approval.isGiven === true;
   }
 
-  /** Removes the entry that this request has stored, unless it is shareable and has all its groups. */
-  settle(isShareable: () => boolean): void {
-    this.hasEnded = true;
-    const { runtime, stored } = this;
-    const { state, config } = runtime;
-    this.stored = undefined;
-    if (stored === undefined || heldUnder(state, stored.key) !== stored.entry) return;
-    const { key, entry } = stored;
+  /** Approves the entry that this request has loaded, or removes it if it is not shareable or lacks a group. */
+  settle(isShareable: (key: CacheKey) => boolean): void {
+    const { runtime, loaded, approval } = this;
+    approval.isGiven ??= loaded !== undefined && this.hasAllGroups(loaded.key, loaded.entry) && isShareable(loaded.key);
+    for (const wake of approval.waiting.splice(0)) wake();
+    if (!approval.isGiven && loaded !== undefined && heldUnder(runtime.state, loaded.key) === loaded.entry)
+      remove(runtime.state, loaded.key);
+  }
+
+  /** If a group is missing, this method remembers it for the key's next load. */
+  private hasAllGroups(key: CacheKey, entry: Entry<Payload>): boolean {
+    const { runtime } = this;
     const groups = groupKeys(key, this.scope.groups);
-    const lacksGroups = groups.some((group) => !entry.groups.includes(group));
-    if (lacksGroups || !isShareable()) remove(state, key);
-    if (!lacksGroups) return;
-    if (!lateGroups.has(runtime)) lateGroups.set(runtime, new LruSlots(config.capacity + config.privateCapacity));
+    if (groups.every((group) => entry.groups.includes(group))) return true;
+    const { capacity, privateCapacity } = runtime.config;
+    if (!lateGroups.has(runtime)) lateGroups.set(runtime, new LruSlots(capacity + privateCapacity));
     lateGroups.get(runtime)?.set(key, groups.map(nameOf));
+    return false;
   }
 }

@@ -31,6 +31,7 @@ import {
 } from './request-key.js';
 import { RequestState } from './request-state.js';
 import { audienceOf } from './route-audience.js';
+import { learnVary } from './route-headers.js';
 import type { Route } from './route-identity.js';
 import { handlerResult, runHandler, type Exchange } from './run-handler.js';
 import { isAboutRequest, isServerFault, rejectAsHttp } from './served-errors.js';
@@ -144,7 +145,7 @@ export class RouteRequest implements Exchange {
     try {
       const loaded = await runHandler(this.runtime, this, this.call.next, key);
       const audience = audienceOf(this.runtime, this.call, this.request, key);
-      return audience === undefined ? loaded : { ...loaded, audience };
+      return { ...loaded, audience, approval: this.call.outerSteps?.approval };
     } catch (error) {
       if (error instanceof Object && (this.record.changes() !== undefined || isAboutRequest(error)))
         errorOwners.set(error, this);
@@ -154,8 +155,7 @@ export class RouteRequest implements Exchange {
 
   /** Sets the status and the headers of the entry, and returns the body for Nest to send. */
   respond(key: CacheKey, served: Served): unknown {
-    const { entry, as } = served;
-    if (as.kind === 'forward' && !as.collapsed) this.call.outerSteps?.hasStored(key, entry);
+    const { entry } = served;
     this.hasResponded = true;
     if (this.isDetached) return entry.kind === 'value' ? entry.value.value : absent();
     this.recorded?.restore();
@@ -166,6 +166,12 @@ export class RouteRequest implements Exchange {
     if (entry.value.response !== undefined) this.record.replay(entry.value.response);
     this.output.describe(served);
     return this.output.bodyOf(key, entry, this.exposure);
+  }
+
+  /** Works like `respond` on a wrapped route, but runs the method if the entry turns out to be meant for another client. */
+  async respondIfApproved(key: CacheKey, served: Served): Promise<unknown> {
+    if (await this.call.outerSteps?.mayUse(key, served.entry)) return this.respond(key, served);
+    return lastValueFrom(this.isDetached ? this.passOn() : this.bypass('decorator'));
   }
 
   /**
@@ -219,15 +225,16 @@ export class RouteRequest implements Exchange {
   }
 
   /** Returns a function that checks whether the changes to the response from now on allow sharing it. */
-  private watchResponse(): () => boolean {
-    const { record, options } = this;
+  private watchResponse(): (key: CacheKey) => boolean {
+    const { runtime, record, options, response } = this;
     const state = new RequestState(this.application, this, 'bytes');
     record.begin();
-    return () => {
+    return (key) => {
       const set = record.changes();
       const cacheControl = set?.headers.get('cache-control')?.toString();
       const facts = { set, status: record.status, cacheControl, isPrivateEntry: options.scope === 'private' };
-      return !state.hasNewCookie() && whyUnshareable(facts) === undefined;
+      if (state.hasNewCookie() || whyUnshareable(facts) !== undefined) return false;
+      return learnVary(runtime, { key, options, response, varyBefore: record.varyBefore, set });
     };
   }
 

@@ -154,6 +154,31 @@ describe.each(adapters)('a route with a wrapper above @Cached on %s', (_, adapte
     expect([await result, cache.stats().keys]).toEqual([10, []]);
   });
 
+  it.each([
+    ['x-trace', '1', 1],
+    ['set-cookie', 'token=1', 2],
+    ['cache-control', 'private', 2],
+    ['vary', 'accept-encoding', 2],
+  ])('after a wrapper has set %s: %s, gives two concurrent requests %i results', async (name, value, count) => {
+    const gate = createGate();
+    let latest!: { header(name: string, value: string): unknown };
+    const setting: Wrapper = (method, toy) => {
+      const response = latest;
+      return (method(toy) as Promise<unknown>).finally(() => void response.header(name, value));
+    };
+    const { get, cache } = await start(
+      toysWith(setting, async () => gate.passed.then(() => ++loads)),
+      (app) =>
+        app.useGlobalGuards({ canActivate: (context) => Boolean((latest = context.switchToHttp().getResponse())) }),
+    );
+    const responses = Promise.all([get('/toys/tux'), get('/toys/tux')]);
+    while (cache.stats().collapsed === 0) await sleep(1);
+
+    gate.open();
+
+    expect(new Set((await responses).map(({ body }) => body)).size).toBe(count);
+  });
+
   it('caches an absence, which the wrapper sees as undefined', async () => {
     const seen: unknown[] = [];
     const { get } = await start(

@@ -11,6 +11,7 @@ import { compareVersions, newerOf, type Version } from '../core/version.js';
 /** Collects the invalidation tags (`groups`), keys and data versions that a value depends on while it is loaded. */
 export class LoadScope {
   readonly groups: string[] = [];
+  readonly sources = new Map<CacheKey, Source>();
   private oldest: Version | undefined;
 
   /**
@@ -21,7 +22,6 @@ export class LoadScope {
     readonly cache: object,
     private readonly minimum: Version | undefined,
     private readonly key: CacheKey,
-    readonly sources = new Map<CacheKey, Source>(),
   ) {}
 
   isFor(cache: object, key: CacheKey): boolean {

@@ -4,7 +4,7 @@ import type { Sources } from '../core/sources.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { groupKeys, groupsPerEntryMax } from './group-keys.js';
 import type { CachedResponse } from './response/cached-response.js';
-import { Payload, type Audience } from './response/payload.js';
+import { Payload, type Approval, type Audience } from './response/payload.js';
 import type { Loaded } from './loaded.js';
 import type { LookUp } from './look-up-terms.js';
 
@@ -12,6 +12,7 @@ import type { LookUp } from './look-up-terms.js';
 export type LoadedResponse = Loaded<unknown> & {
   readonly response?: CachedResponse | undefined;
   readonly audience?: Audience | undefined;
+  readonly approval?: Approval | undefined;
 };
 
 /**
@@ -53,6 +54,7 @@ export function toResult(
   const mayServeStale = response === undefined;
   const payload = new Payload(value, response, { mayBeJson: how.mayKeepJson === true });
   payload.audience = loaded.audience;
+  payload.approval = loaded.approval;
   return {
     kind: 'value',
     value: payload,

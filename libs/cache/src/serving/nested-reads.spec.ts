@@ -17,6 +17,14 @@ describe('an entry that is built from other keys', () => {
     expect(cache.runtime.state.dependents.size).toBe(0);
   });
 
+  it('belongs to the groups of an inner load whose error it has caught', async () => {
+    const cache = start();
+    const offer = () => cache.wrap('offers/tux', () => Promise.reject(new Error()), { groups: ['sale'] });
+    await cache.wrap('pages/tux', () => offer().catch(() => 'no offer'));
+
+    expect(cache.invalidate('groups/sale')).toBe('dropped');
+  });
+
   it('does not pass an error to a caller that arrives after a write to an inner key', async () => {
     const cache = start();
     const [hasRead, mayEnd] = [createGate(), createGate()];

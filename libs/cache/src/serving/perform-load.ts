@@ -1,6 +1,5 @@
 import { nameOf, type CacheKey } from '../core/cache-key.js';
 import type { LoadResult } from '../core/coherent-cache.js';
-import type { Source } from '../core/sources.js';
 import { beforeAnyVersion, newerOf } from '../core/version.js';
 import type { CacheRuntime } from './cache-runtime.js';
 import { currentLoad, LoadScope, runLoad } from './call-context.js';
@@ -19,8 +18,8 @@ export interface RequestedLoad {
   readonly load: (signal: AbortSignal) => Promise<Loaded<unknown>>;
   readonly how: LookUp;
   readonly knownGroups?: readonly CacheKey[] | undefined;
-  /** Receives the keys that the load reads, for a caller that needs them even if the load fails. */
-  readonly sources?: Map<CacheKey, Source>;
+  /** Receives the load's scope, for a caller that needs its keys and groups even if the load fails. */
+  readonly started?: (scope: LoadScope) => void;
 }
 
 /**
@@ -30,17 +29,19 @@ export interface RequestedLoad {
  */
 export async function performLoad(
   runtime: CacheRuntime,
-  { key, load, how, knownGroups, sources }: RequestedLoad,
+  { key, load, how, knownGroups, started }: RequestedLoad,
   signal: AbortSignal,
 ): Promise<PerformedLoad> {
   const { advice, state, mode } = runtime;
   const floor = state.rules.floorOf(state.floors, key, knownGroups ?? []);
-  const scope = new LoadScope(runtime, mode.comparable(newerOf(floor, how.minimum ?? beforeAnyVersion)), key, sources);
+  const scope = new LoadScope(runtime, mode.comparable(newerOf(floor, how.minimum ?? beforeAnyVersion)), key);
+  scope.groups.push(...(how.groups ?? []));
+  started?.(scope);
   const run = (): Promise<Loaded<unknown>> => runLoad(scope, () => load(signal));
   const tracking = mode.track(key, how, run);
   const tracked = tracking && (await tracking);
   const loaded = tracked === undefined ? await run() : tracked.loaded;
-  const groups = [...(how.groups ?? []), ...scope.groups, ...[...(tracked?.readAt.keys() ?? [])].map(nameOf)];
+  const groups = [...scope.groups, ...[...(tracked?.readAt.keys() ?? [])].map(nameOf)];
   try {
     const result = toResult(runtime, key, loaded, { ...how, groups, sources: scope.sources });
     if (tracked === undefined) return { ...result, version: scope.versionOf(result.version) };

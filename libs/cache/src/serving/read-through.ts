@@ -19,12 +19,12 @@ import {
 import type { FillTicket } from '../core/fill-ticket.js';
 import { invariant, unreachable } from '../core/invariant.js';
 import { leaseInForce } from '../core/lease.js';
-import { outdatedFrom, type Source, type Sources } from '../core/sources.js';
+import { outdatedFrom } from '../core/sources.js';
 import { arrive } from './arrival.js';
 import { CacheOverloadedError, FillTimeoutError } from './cache-errors.js';
 import type { Reader } from './cache-mode.js';
 import type { CacheRuntime } from './cache-runtime.js';
-import { currentLoad, currentWrite } from './call-context.js';
+import { currentLoad, currentWrite, type LoadScope } from './call-context.js';
 import type { Comparison } from './difference.js';
 import { groupKeys } from './group-keys.js';
 import { type ReadRequest, type HitDecision, type Served, type Load, countHit } from './read-request.js';
@@ -65,11 +65,11 @@ interface LoadOutcome {
   readonly isUncacheable: boolean;
 }
 
-/** The error of a load, with the keys that the load had read. It never leaves this file. */
+/** The error of a load, with the keys and groups that it depends on. It never leaves this file. */
 class FailedLoad {
   constructor(
     readonly error: unknown,
-    readonly sources: Sources | undefined,
+    readonly scope: LoadScope | undefined,
   ) {}
 }
 
@@ -313,16 +313,19 @@ export class ReadThrough implements Reader {
         as: { kind: 'forward', because: forwarding.because, verdict, collapsed: forwarding.collapsed, detail },
       };
     } catch (failure) {
-      const { error, sources } = failure instanceof FailedLoad ? failure : new FailedLoad(failure, undefined);
+      const { error, scope } = failure instanceof FailedLoad ? failure : new FailedLoad(failure, undefined);
       const { state, scheduler, counters, mode } = this.runtime;
       // The error of a shared load, such as a 404, may predate a write that this caller must see. The invalidation
       // groups (tags) of a failed load are unknown, so assume that an invalidation of any group affects it.
       const mayBeStale =
         forwarding.joinedSince !== undefined &&
-        (mode.learnsOfWritesLate || anyGroupAt > forwarding.joinedSince || outdatedFrom(history, sources) < since);
+        (mode.learnsOfWritesLate ||
+          anyGroupAt > forwarding.joinedSince ||
+          outdatedFrom(history, scope?.sources) < since);
       if (mayBeStale && !(error instanceof UnshareableResponse || error instanceof FillTimeoutError))
         return await this.respond({ ...request, staleJoins: staleJoinsMax });
-      inheritSources(this.runtime, sources);
+      inheritSources(this.runtime, scope?.sources);
+      currentLoad()?.groups.push(...(scope?.groups.filter((name) => typeof name === 'string') ?? []));
       const now = scheduler.now();
       // Without the mode's confirmation, even an unexpired entry may be stale, so it needs `staleIfErrorMs`.
       const isAllowed = request.isUnconfirmed !== true || (how.keep?.staleIfErrorMs ?? 0) > 0;
@@ -387,9 +390,10 @@ export class ReadThrough implements Reader {
   }
 
   private load(ticket: FillTicket | undefined, { key, load, how, knownGroups }: ReadRequest): Promise<PerformedLoad> {
-    const sources = new Map<CacheKey, Source>();
-    return loadInTime(this.runtime, ticket, { key, load, how, knownGroups, sources }).catch((error: unknown) =>
-      Promise.reject(new FailedLoad(error, sources)),
+    let scope: LoadScope | undefined;
+    const started = (given: LoadScope): void => void (scope = given);
+    return loadInTime(this.runtime, ticket, { key, load, how, knownGroups, started }).catch((error: unknown) =>
+      Promise.reject(new FailedLoad(error, scope)),
     );
   }
 

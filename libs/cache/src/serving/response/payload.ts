@@ -12,6 +12,14 @@ export interface Audience {
   includes(request: object): boolean;
 }
 
+/** Whether the wrappers of the request that loaded a response have let other requests share it. */
+export interface Approval {
+  /** Undefined while those wrappers are running. */
+  isGiven?: boolean;
+  /** These are called at the decision. A promise would retain the request through its async context. */
+  readonly waiting: (() => void)[];
+}
+
 /**
  * The content of an entry: a private copy of the value, and its serialized form once it has been requested over HTTP.
  */
@@ -19,6 +27,8 @@ export class Payload {
   representation?: Representation;
   /** @internal */
   audience: Audience | undefined;
+  /** @internal */
+  approval: Approval | undefined;
   /** @internal */
   readonly fingerprint: Fingerprint = {};
   /**
