@@ -7,19 +7,16 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { forgottenSeparator } from './forgotten-separator.mjs';
 
 const root = join(import.meta.dirname, '../..');
 const alwaysBuild = process.argv[2] === '--build';
 const [path, ...args] = process.argv.slice(alwaysBuild ? 3 : 2);
 const program = join(root, path);
 
-// npm consumes `--dry-run` unless `--` precedes it, and some versions of npm.ps1 drop the `--`. Running the command
-// anyway would make the change that the user only wanted to preview.
-if (process.env.npm_config_dry_run === 'true') {
-  console.error(
-    'npm took --dry-run for itself, so the command was not run and nothing was changed.\n' +
-      'Put -- before the arguments, as in: npm run lab -- toys import FILE --dry-run. In PowerShell, write npm.cmd for npm.',
-  );
+const mistake = forgottenSeparator(process.env, process.argv.slice(2));
+if (mistake !== undefined) {
+  console.error(mistake);
   process.exit(2);
 }
 if (alwaysBuild || !existsSync(program)) {

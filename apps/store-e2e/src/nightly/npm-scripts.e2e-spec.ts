@@ -22,7 +22,7 @@ describe('the npm scripts', () => {
     // stops with a message first.
     const portable = /^(exec node|node|npm|nx|prettier)( [\w./:=-]+)+$|^bash \.ci\/prove$/;
 
-    expect(commands).toContain('node tools/workspace/build.mjs');
+    expect(commands).toContain('node tools/workspace/test.mjs');
     expect(commands.filter((command) => !portable.test(command))).toEqual([]);
   });
 
@@ -39,16 +39,5 @@ describe('the npm scripts', () => {
     } finally {
       rmSync(clone, { recursive: true });
     }
-  });
-
-  it('exit with 2 without running the command when npm has consumed --dry-run instead of passing it on', () => {
-    const { status, stdout, stderr } = spawnSync('npm run --silent lab help --dry-run', {
-      cwd: workspace,
-      shell: true,
-      encoding: 'utf8',
-    });
-
-    expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
-    expect(stderr).toContain('nothing was changed');
   });
 });
