@@ -6,6 +6,8 @@ import type { StateMachine } from './state-machine.js';
  */
 export class LaterCommandError extends Error {
   override readonly name = 'LaterCommandError';
+  readonly code = 'LATER_COMMAND';
+  readonly definite = true;
 
   constructor(
     readonly index: number,
@@ -15,7 +17,7 @@ export class LaterCommandError extends Error {
     super(
       `The log was written by a later release: up to entry ${index} it needs version ${needs} of the commands, ` +
         `but StateMachine.commands of this member is ${commands}. Nothing was changed. Install the release that ` +
-        'the other members run, and start again.',
+        'wrote the log, or a later one, and start again.',
     );
   }
 }

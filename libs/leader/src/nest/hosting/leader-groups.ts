@@ -21,6 +21,7 @@ import type { LeaderModuleOptions } from '../leader-module-options.js';
 import { jobSpans } from '../../jobs/monitoring/job-spans.js';
 import { LeaderMetrics } from '../monitoring/leader-metrics.js';
 import { warnOfDefaultRegistry } from '../monitoring/metrics-registry.js';
+import { LaterCommandError } from '../../group/replicated-log/later-command.js';
 import type { ReplicaObserver } from '../../group/runtime/replica-observer.js';
 import type { ReplicaUser } from '../../group/runtime/replica-ports.js';
 import { jobSettingsProblems } from '../../jobs/nest/job-settings.js';
@@ -382,9 +383,11 @@ export class LeaderGroups
       this.options.onFatal(error);
       return;
     }
+    // The data of a later release is not a bug, so a stack trace would only hide the advice.
+    const details = error instanceof LaterCommandError ? error.message : (error.stack ?? error.message);
     // Custom loggers, and that of NestJS 10.0, may lack the level `fatal`.
     this.logger[this.logger.fatal === undefined ? 'error' : 'fatal']?.(
-      `[${group}] this replica cannot keep its promises any more and ends its process: ${error.stack ?? error.message}`,
+      `[${group}] this replica cannot keep its promises any more and ends its process: ${details}`,
     );
     process.exit(1);
   }
