@@ -2,6 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { productFields } from '@toystore/contracts';
 import { MemoryLogStore } from '@quorumkit/leader/internal/testing';
 import { StockStateMachine } from '@toystore/domain/catalog';
 import { filter, firstValueFrom, startWith } from 'rxjs';
@@ -322,8 +323,10 @@ describe('catalog.csv', () => {
     await app.stop();
     catalog = undefined;
 
+    const header = ['name,quantity,price', ...productFields()].join();
+    const gaps = ','.repeat(productFields().length);
     expect(await readFile(join(folder, 'catalog.csv'), 'utf8')).toBe(
-      '\ufeffname,quantity,price\ntux,7,25.99\nfox,1,3.50\n',
+      `\ufeff${header}\ntux,7,25.99${gaps}\nfox,1,3.50${gaps}\n`,
     );
   });
 });

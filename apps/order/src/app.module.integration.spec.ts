@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { optionalFields } from '@toystore/contracts';
 import { CatalogReachability, Leadership } from '@toystore/domain/order';
 import { FakeCatalog, until } from '@toystore/domain/testing';
 import { OrderApp } from './testing/order-app.js';
@@ -285,8 +286,10 @@ describe('orders.csv', () => {
     for (const [key, note] of ['=1+1', '\t@x', 'a,"b"\nc', 'a\r=b', 'last'].entries())
       await order.place({ name: 'tux', quantity: 1, note }, { 'idempotency-key': `${key}` });
 
-    expect(await csvWith('last\n')).toBe(
-      `\ufeffnumber,name,quantity,note\n0,tux,2,\n1,tux,1,'=1+1\n2,tux,1,"'\t@x"\n3,tux,1,"a,""b""\nc"\n4,tux,1,"a\r=b"\n5,tux,1,last\n`,
-    );
+    const fields = optionalFields.map(({ field }) => field).join();
+    const gaps = ','.repeat(optionalFields.length - 1);
+    const notes = ['', "'=1+1", `"'\t@x"`, '"a,""b""\nc"', '"a\r=b"', 'last'];
+    const rows = notes.map((note, number) => `${number},tux,${number === 0 ? 2 : 1},${note}${gaps}\n`);
+    expect(await csvWith(`last${gaps}\n`)).toBe(`\ufeffnumber,name,quantity,${fields}\n${rows.join('')}`);
   });
 });

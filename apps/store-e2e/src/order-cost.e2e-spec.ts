@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { optionalFields } from '@toystore/contracts';
 import type { OrderOutcome } from '@toystore/contracts';
 import { parseOrderRecords } from '@toystore/lab';
 import { startStoreUnderTest, until, type StoreUnderTest } from './store-under-test.js';
@@ -70,7 +71,9 @@ describe('an order’s total price (the cost field)', () => {
   }, 180_000);
 
   it('is written to orders.csv, and verification detects an altered cost', async () => {
-    const csv = '\ufeffnumber,name,quantity,note,cost\n0,tux,3,,29.97\n1,tux,3,,0.30\n';
+    const fields = optionalFields.map(({ field }) => field).join();
+    const gaps = ','.repeat(optionalFields.length - 1);
+    const csv = `\ufeffnumber,name,quantity,${fields},cost\n0,tux,3,${gaps},29.97\n1,tux,3,${gaps},0.30\n`;
     const path = join(sut.dataDir, 'order-1', 'orders.csv');
     await until('the file has both orders', async () => (await readFile(path, 'utf8')) === csv);
 

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { productFields } from '@toystore/contracts';
 import { CachePublisher, PublisherOverloadedError, PublisherStoppedError } from '@quorumkit/cache';
 import { IndeterminateError, type ReplicatedLog, replicatedLogToken } from '@quorumkit/leader';
 import { MemoryLogStore } from '@quorumkit/leader/internal/testing';
@@ -149,7 +150,9 @@ describe('POST /toys/corrections (sets a toy’s stock or price, or removes the 
 
     expect((await catalog.get('/products')).body['products']).toEqual([]);
     expect((await catalog.get('/products/tux')).status).toBe(404);
-    expect((await catalog.call({ method: 'GET', url: '/toys' })).body.trim()).toBe('name,quantity,price');
+    expect((await catalog.call({ method: 'GET', url: '/toys' })).body.trim()).toBe(
+      ['name,quantity,price', ...productFields()].join(),
+    );
   });
 
   it('shows stock corrections and removed toys in GET /audit', async () => {

@@ -2,12 +2,14 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { OpenAPIObject } from '@nestjs/swagger';
+import { Test } from '@nestjs/testing';
 import { BackpressureError } from '@quorumkit/leader';
 import type { Attempt, CallOptions, Leader } from '@quorumkit/leader/internal';
 import { Validator } from '@seriousme/openapi-schema-validator';
 import { ConnectionFailedError, UnexpectedAnswerError } from '@toystore/contracts';
 import { type Script, ScriptedOrderGroup } from '@toystore/domain/testing';
 import { Readiness } from '@toystore/service';
+import { AppModule } from '../app.module.js';
 import { MemoryCatalog, publicApp } from '../testing/public-app.js';
 import { DescribedApi } from './testing/described-api.js';
 
@@ -19,6 +21,7 @@ class OrderGroup extends ScriptedOrderGroup {
   }
 }
 
+const builder = Test.createTestingModule({ imports: [AppModule] });
 const catalog = new MemoryCatalog();
 const group = new OrderGroup();
 const member = { id: 'order-1', url: 'http://127.0.0.1:9', priority: 1, kind: 'voter' as const };
@@ -30,6 +33,7 @@ beforeAll(async () => {
   // Every price with two decimals below 30, because each one has a different binary rounding error.
   for (let cents = 0; cents < 3_000; cents++) catalog.set(`toy ${cents}`, { priceCents: cents, quantity: 1 });
   application = await publicApp({
+    builder,
     catalog,
     group,
     members: [{ member, reply: { kind: 'silent', why: 'timeout' } }],
@@ -118,7 +122,7 @@ describe('the frontend’s OpenAPI document', () => {
     expect(await new Validator().validate(structuredClone(document) as never)).toEqual({ valid: true });
   });
 
-  it.each(exchanges)('matches the actual response for $answer', async (exchange) => {
+  it.each(exchanges)('matches the actual response for $response', async (exchange) => {
     const [method = '', path = '', status] = exchange.response.split(' ');
     group.play(exchange.script ?? {});
     group.isFull = exchange.isFull ?? false;

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Logger } from '@nestjs/common';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { optionalFields } from '@toystore/contracts';
 import { OrderStateMachine } from '@toystore/domain/order';
 import { writeMarks } from './followed-marks.js';
 import { OrdersProjection } from './orders-projection.js';
@@ -93,8 +94,10 @@ describe('OrdersProjection (writes orders.csv)', () => {
     machine.apply({ term: 1, time: 1_000, index: 3, command: { kind: 'sales', first: 1, sales } });
     await projection.onApplicationShutdown();
 
+    const fields = optionalFields.map(({ field }) => field).join();
+    const gaps = ','.repeat(optionalFields.length - 1);
     expect(await readFile(path, 'utf8')).toBe(
-      '\ufeffnumber,name,quantity,note,cost\n0,tux,1,,\n1,fox,3,,0.30\n2,fox,3,free,0.00\n',
+      `\ufeffnumber,name,quantity,${fields},cost\n0,tux,1,${gaps},\n1,fox,3,${gaps},0.30\n2,fox,3,free${gaps},0.00\n`,
     );
   });
 

@@ -70,7 +70,7 @@ const getToy = (port: number, name = 'tux'): Promise<Response> => fetch(`http://
 beforeAll(async () => {
   copy = realpathSync(mkdtempSync(join(tmpdir(), 'toystore-generator-')));
   const rootFiles = readdirSync(workspace, { withFileTypes: true }).filter((entry) => entry.isFile());
-  copyCheckout(copy, [...rootFiles.map(({ name }) => name), 'apps', 'libs', 'tools', 'data/toys.csv']);
+  copyCheckout(copy, [...rootFiles.map(({ name }) => name), 'apps', 'libs', 'tools', 'docs', 'data/toys.csv']);
   symlinkSync(join(workspace, 'node_modules/.bin'), join(copy, 'node_modules/.bin'));
   ports = { PORT: await findFreeBasePort(), SAMPLE_PORT: await freePort(), SECOND_SAMPLE_PORT: await freePort() };
   const settings = Object.entries(ports).map(([variable, port]) => `${variable}=${port}\n`);
@@ -142,7 +142,7 @@ describe('the recipes of CONTRIBUTING.md [needs a POSIX shell]', () => {
       }
       ${text.replace('controllers: [', '$&Reviews, ')}`,
     );
-    const setting = `reviewsUrl: baseUrl('REVIEWS_URL', { default: 'http://127.0.0.1:${ports.SAMPLE_PORT}' }),`;
+    const setting = `\n/** The URL of the reviews service. */\nreviewsUrl: baseUrl('REVIEWS_URL', { default: 'http://127.0.0.1:${ports.SAMPLE_PORT}' }),`;
     edit('apps/frontend/src/config/frontend.config.ts', (text) =>
       text.replace('balancedDelayMs,', '$& baseUrl,').replace('...common,', `$& ${setting}`),
     );
@@ -155,6 +155,12 @@ describe('the recipes of CONTRIBUTING.md [needs a POSIX shell]', () => {
     edit(
       'libs/contracts/src/products/product-details.ts',
       (text) => recipe('product-field') + text.slice(text.indexOf('export function')),
+    );
+    edit('libs/contracts/src/settings/misspelled-settings.ts', (text) =>
+      text.replace("'RESTOCK',", "$& 'REVIEWS_URL',"),
+    );
+    edit('apps/frontend/src/docs/api-document.integration.spec.ts', (text) =>
+      text.replace('\ndescribe(', `${recipe('api-example')}$&`),
     );
     write('brands.csv', 'name,quantity,price,brand\ntux,1,25.99,Acme\n');
     const serve = start('nx run-many -t serve');
@@ -172,6 +178,34 @@ describe('the recipes of CONTRIBUTING.md [needs a POSIX shell]', () => {
     expect(await (await review('yeti')).json()).toMatchObject({ status: 404, detail: expect.stringContaining('yeti') });
     await expectSuccess('node tools/lab/dist/main.js toys import brands.csv');
     expect(await (await fetch(`${store}/products/tux`)).json()).toMatchObject({ data: { brand: 'Acme' } });
+  });
+
+  it('end with passing tests, also after a field is added to orders', async () => {
+    edit('libs/contracts/src/orders/order-content.ts', (text) =>
+      text
+        .replaceAll(
+          'readonly note?: string;',
+          '$& @FreeTextProperty({ lengthMax: 20, optional: true }) readonly coupon?: string;',
+        )
+        .replace('since: 3 },', "$& { field: 'coupon', since: 7 },"),
+    );
+    await expectSuccess('nx run docs:reference');
+
+    await expectSuccess(
+      'jest --workerIdleMemoryLimit 1GB apps/frontend apps/catalog apps/order libs/contracts libs/domain settings-files',
+    );
+  });
+
+  it('leave data that the unchanged catalog rejects without a stack trace', async () => {
+    const { status, output } = await run(`node ${JSON.stringify(join(workspace, 'apps/catalog/dist/main.js'))}`, {
+      DATA_DIR: join(copy, 'data/var/catalog'),
+      PORT: String(ports.PORT + 2),
+      CLUSTER_SECRET: 's'.repeat(32),
+    });
+
+    expect(status).toBe(1);
+    expect(output).toContain('written by a later release');
+    expect(output).not.toContain('    at ');
   });
 });
 
