@@ -8,6 +8,7 @@ import { type Fence, LeaderCron, LeaderJob, LeaderJobs, LeaderJobsModule } from 
 import { LeaderTestingModule } from '@quorumkit/leader/testing';
 import type { Browser, Page } from 'playwright-core';
 import { hasBrowser, launchBrowser } from '../browser.js';
+import { pointerAt } from '../pointer.js';
 
 const oddName = `<img src=x>${'w'.repeat(150)}`;
 
@@ -139,6 +140,18 @@ class Reports {
       await button('Run now: report').click();
 
       await shown('recorded a run');
+      expect(await app.get(LeaderJobs).history('report')).toHaveLength(1);
+    });
+
+    it.each([1, 2])('runs a job once for a double click whose second click has the count %i', async (clickCount) => {
+      const click = await pointerAt(button('Run now: report'));
+      await click({ atMs: 0 });
+      await shown('A run is recorded');
+      await shown('done');
+
+      await click({ atMs: 300, clickCount });
+      await shown('A run is recorded');
+
       expect(await app.get(LeaderJobs).history('report')).toHaveLength(1);
     });
 

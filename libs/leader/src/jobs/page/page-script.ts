@@ -16,6 +16,8 @@ const pressed = new Set();
 const token = random();
 let shownAt = new Date();
 let refreshes = 0;
+const repeatMsMax = 500;
+let lastClick;
 
 async function request(url, options) {
   const response = await fetch(url, { ...options, redirect: 'manual', signal: AbortSignal.timeout(15000) })
@@ -80,6 +82,7 @@ async function press({ id, name: action, value }) {
     const result = cancelled === false ? 'There was no run to cancel for ' : results[action];
     showText('notice', (replayed ? 'The earlier click already recorded a run for ' : result) + title + '.');
   } catch (error) {
+    lastClick = undefined;
     byId('notice').className = 'problem';
     showText('notice', 'Not confirmed. ' + error.message + (action === 'run' ? ' Clicking again does not add a second run.' : ''));
   }
@@ -92,9 +95,13 @@ async function keepFresh() {
   setTimeout(keepFresh, 2000);
 }
 
-document.addEventListener('click', ({ target, detail: clicks }) => {
+document.addEventListener('click', ({ target, detail: clicks, timeStamp }) => {
+  // Not every browser counts taps, and none counts keys. A key may undo a pause immediately, but not add a second run.
+  const isSoon = lastClick?.id === target.id && timeStamp - lastClick.timeStamp <= repeatMsMax;
+  const isRepeat = clicks > 1 || (isSoon && (clicks === 1 || target.name === 'run'));
+  lastClick = { id: target.id, timeStamp };
   if (!target.matches('button')) showText('notice', '');
-  else if (clicks <= 1 && !pressed.has(target.id)) press(target);
+  else if (!isRepeat && !pressed.has(target.id)) press(target);
 });
 document.addEventListener('keydown', (event) => {
   if (event.key === 'Escape') showText('notice', '');
