@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import { hasBrowser, launchBrowser } from '../browser.js';
+import { pointerAt } from '../pointer.js';
 import { startStoreUnderTest, type StoreUnderTest, until } from '../store-under-test.js';
 
 /** The timeout is long enough that only a broken store triggers it, not a slow machine. */
@@ -89,6 +90,21 @@ const timeoutMs = 60_000;
     expect(await visitor.getByRole('button', { name: /(Kill|Pause|Start|Resume)/ }).count()).toBe(0);
     await visitor.close();
   }, 120_000);
+
+  it('ignores the second click of a double click, although another button has replaced the first', async () => {
+    await page.getByRole('button', { name: 'Pause order-2' }).click();
+    const resume = page.getByRole('button', { name: 'Resume order-2' });
+    const click = await pointerAt(resume);
+
+    await click({ atMs: 0, clickCount: 2 });
+
+    await replica('order-2').getByText('no response', { exact: true }).waitFor();
+    expect(await resume.isEnabled()).toBe(true);
+    await click({ atMs: 600 });
+    await replica('order-2')
+      .locator('.badge', { hasText: /^(follower|leader)$/ })
+      .waitFor();
+  }, 300_000);
 
   it('pauses a replica, shows it as unresponsive, and resumes it', async () => {
     await page.getByRole('button', { name: 'Pause order-1' }).click();

@@ -42,7 +42,7 @@ export class Page {
   }
 }
 
-/** The folder with `theme.css` and `icon.svg`, which every page includes. */
+/** The folder with the files that the pages share, such as `theme.css`. */
 const themeFolder = new URL('../../src/pages/', import.meta.url);
 
 /**
