@@ -4,7 +4,7 @@ import { readStorefront } from './storefront-page.js';
 
 async function open({ isObserved = true, currency = 'USD', headers = {} }): Promise<LightMyRequestResponse> {
   const server = fastify();
-  const page = await readStorefront({ isObserved, currency });
+  const page = await readStorefront({ isObserved, currency, storeTag: 'c0ffee' });
   server.get('/', (request, reply) => page.open(request, reply));
   return server.inject({ url: '/', headers }).finally(() => server.close());
 }

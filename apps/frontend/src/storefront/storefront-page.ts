@@ -6,11 +6,12 @@ interface StorefrontOptions {
   readonly isObserved: boolean;
   /** A validated ISO 4217 code. It is written into the markup, so the page's ETag changes with it. */
   readonly currency: string;
+  readonly storeTag: string;
 }
 
-export function readStorefront({ isObserved, currency }: StorefrontOptions): Promise<Page> {
+export function readStorefront({ isObserved, currency, storeTag }: StorefrontOptions): Promise<Page> {
   const edit = (markup: string): string => {
-    const priced = markup.replace('data-currency="USD"', `data-currency="${currency}"`);
+    const priced = markup.replace('data-currency="USD"', `data-currency="${currency}" data-store-tag="${storeTag}"`);
     return isObserved ? priced : priced.replaceAll(/<!-- lab -->.*?<!-- \/lab -->/gs, '');
   };
   return readPage(

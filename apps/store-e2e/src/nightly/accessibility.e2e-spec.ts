@@ -66,6 +66,19 @@ async function isOnPhoneScreen(elements: Locator): Promise<boolean> {
     await page.locator('[data-step="kept"]').waitFor();
   }
 
+  it('the shop has no serious finding with an order, an unconfirmed purchase and a search', async () => {
+    await page.goto(sut.store.url);
+    await page.getByRole('button', { name: 'Buy tux' }).click();
+    await page.getByText('is placed:').waitFor();
+    await page.route('**/orders?*', (route) => route.abort());
+    await page.getByRole('searchbox').fill('x');
+    await page.getByRole('button', { name: 'Buy fox' }).click();
+    await page.locator('#unconfirmed button').waitFor();
+    await page.getByRole('button', { name: 'Orders' }).click();
+
+    expect(await seriousFindings(page)).toEqual([]);
+  });
+
   it('/docs starts with products and orders, and has no serious finding outside Swagger UI', async () => {
     await page.goto(`${sut.store.url}/docs`);
     await page.getByText('/products/{name}').waitFor();

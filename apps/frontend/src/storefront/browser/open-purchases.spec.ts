@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { JsonStorage } from './json-storage.js';
 import { OpenPurchases } from './open-purchases.js';
 
 class MemoryStorage {
@@ -13,27 +14,27 @@ class MemoryStorage {
   }
 }
 
+const openIn = (storage: MemoryStorage): OpenPurchases => new OpenPurchases(new JsonStorage(() => storage as never));
 const fox = { name: 'fox', quantity: 2, key: 'k1' };
 
 describe('OpenPurchases (the browser’s list of purchases without a known outcome)', () => {
   it('restores a purchase after a page reload until its outcome is known', () => {
     const storage = new MemoryStorage();
-    new OpenPurchases(storage).keep(fox);
+    openIn(storage).keep(fox);
 
-    const reloaded = new OpenPurchases(storage);
-    expect(reloaded.of('fox')).toEqual(fox);
+    const reloaded = openIn(storage);
+    expect(reloaded.all()).toEqual([fox]);
 
     reloaded.settle('fox');
-    expect(new OpenPurchases(storage).of('fox')).toBeUndefined();
+    expect(openIn(storage).all()).toEqual([]);
   });
 
   it('ignores stored values that are not valid purchases', () => {
     const storage = new MemoryStorage();
     storage.setItem('open-purchases', JSON.stringify([fox, { name: 'tux' }, null, 7]));
 
-    const open = new OpenPurchases(storage);
+    const open = openIn(storage);
 
-    expect(open.of('fox')).toEqual(fox);
-    expect(open.of('tux')).toBeUndefined();
+    expect(open.all()).toEqual([fox]);
   });
 });

@@ -1,4 +1,5 @@
-import type { Purchase } from './purchase.js';
+import type { JsonStorage } from './json-storage.js';
+import { isPurchase, type Purchase } from './purchase.js';
 
 /**
  * Stores the purchases whose outcome is not yet known, for the lifetime of the browser tab. A reload during an order
@@ -7,13 +8,21 @@ import type { Purchase } from './purchase.js';
 export class OpenPurchases {
   private static readonly item = 'open-purchases';
   private readonly byName: Map<string, Purchase>;
+  private isWritten = true;
 
-  constructor(private readonly storage: Pick<Storage, 'getItem' | 'setItem'>) {
-    this.byName = new Map(parse(storage.getItem(OpenPurchases.item)).map((purchase) => [purchase.name, purchase]));
+  constructor(private readonly storage: JsonStorage) {
+    const stored = storage.read(OpenPurchases.item);
+    const purchases = Array.isArray(stored) ? stored.filter(isPurchase) : [];
+    this.byName = new Map(purchases.map((purchase) => [purchase.name, purchase]));
   }
 
-  of(name: string): Purchase | undefined {
-    return this.byName.get(name);
+  /** Whether every open purchase would survive a reload. */
+  get areSaved(): boolean {
+    return this.isWritten || this.byName.size === 0;
+  }
+
+  all(): Purchase[] {
+    return [...this.byName.values()];
   }
 
   keep(purchase: Purchase): void {
@@ -27,18 +36,6 @@ export class OpenPurchases {
   }
 
   private write(): void {
-    this.storage.setItem(OpenPurchases.item, JSON.stringify([...this.byName.values()]));
+    this.isWritten = this.storage.write(OpenPurchases.item, this.all());
   }
-}
-
-function parse(text: string | null): Purchase[] {
-  const stored: unknown = text ? JSON.parse(text) : [];
-  return Array.isArray(stored) ? stored.filter(isPurchase) : [];
-}
-
-function isPurchase(value: unknown): value is Purchase {
-  const candidate = value as Partial<Purchase> | null;
-  return (
-    typeof candidate?.name === 'string' && typeof candidate.key === 'string' && Number.isSafeInteger(candidate.quantity)
-  );
 }

@@ -3,6 +3,17 @@ import type { OrderRequest } from '@toystore/contracts';
 /** One purchase. It keeps the same idempotency key until its outcome is known. */
 export type Purchase = OrderRequest;
 
+/** Validates a purchase that was read from the browser's storage. */
+export function isPurchase(value: unknown): value is Purchase {
+  const candidate = value as Partial<Purchase> | null | undefined;
+  return (
+    typeof candidate?.name === 'string' &&
+    typeof candidate.key === 'string' &&
+    Number.isSafeInteger(candidate.quantity) &&
+    (candidate.note === undefined || typeof candidate.note === 'string')
+  );
+}
+
 export type PurchaseResult =
   | { readonly kind: 'placed'; readonly orderNumber: number; readonly cost?: number | undefined }
   | { readonly kind: 'refused'; readonly reason: RejectionReason; readonly detail: string }

@@ -1,12 +1,18 @@
 import type { ProductView } from '@toystore/contracts';
-import { fetchShelf } from './store-api.js';
+import { fetchShelf, toysPerPage } from './store-api.js';
 import { type CardOptions, ToyCard } from './toy-card.js';
+import { ToySearch } from './toy-search.js';
 
 /** The poll interval in ms. It is multiplied by the number of pages of toys that are shown. */
 const pollMs = 2_500;
+/** A search reads the whole catalog, so its poll interval grows with the catalog, up to this many ms. */
+const searchPollMsMax = 10_000;
+/** A page of matches is short enough to be rendered between two keystrokes. */
+const matchesPerPage = 60;
 
 interface ShelfElements {
   readonly list: HTMLElement;
+  readonly search: HTMLInputElement;
   readonly count: HTMLElement;
   readonly more: HTMLButtonElement;
   readonly freshness: HTMLElement;
@@ -18,7 +24,12 @@ interface ShelfElements {
  * immediately after an order.
  */
 export class Shelf {
+  /** Includes the cards that a search hides, so that they keep what the shopper has entered. */
   private readonly cards = new Map<string, ToyCard>();
+  private shown = new Set<ToyCard>();
+  private loaded: { readonly toys: ToySearch<ProductView>; readonly hasMore: boolean } | undefined;
+  private query = '';
+  private isReached = true;
   private timer: ReturnType<typeof setTimeout> | undefined;
   private latestRequest = 0;
   private pages = 1;
@@ -34,6 +45,7 @@ export class Shelf {
   constructor(
     private readonly elements: ShelfElements,
     private readonly cardOptions: CardOptions,
+    private readonly onRefreshed: () => void,
   ) {}
 
   start(): void {
@@ -43,40 +55,92 @@ export class Shelf {
     );
     this.elements.more.addEventListener('click', () => {
       this.pages += 1;
-      void this.refresh();
+      if (this.query === '') void this.refresh();
+      else this.show();
     });
+    this.elements.search.addEventListener('input', () => this.search(this.elements.search.value.trim()));
+    this.query = this.elements.search.value.trim();
     void this.refresh();
   }
 
   async refresh(): Promise<void> {
     clearTimeout(this.timer);
     const request = ++this.latestRequest;
-    const response = await fetchShelf(this.pages);
+    const response = await fetchShelf(this.query === '' ? this.pages : Infinity);
     // A late response to an earlier request must not overwrite newer stock.
     if (request !== this.latestRequest) return;
-    if (response.kind === 'products') this.show(response);
-    this.showFreshness(response.kind === 'products' ? 'live' : 'lost');
-    for (const card of this.cards.values()) card.showReach(response.kind === 'products');
-    if (!document.hidden) this.timer = setTimeout(() => void this.refresh(), pollMs * this.pages);
+    this.isReached = response.kind === 'products';
+    if (response.kind === 'products') {
+      this.loaded = { toys: new ToySearch(response.products), hasMore: response.hasMore };
+      const names = new Set(response.products.map(({ name }) => name));
+      for (const name of this.cards.keys()) if (!names.has(name)) this.cards.delete(name);
+    }
+    this.show();
+    this.showFreshness(this.isReached ? 'live' : 'lost');
+    this.onRefreshed();
+    const delayMs = this.pollDelayMs(response.kind === 'products' ? response.products.length : 0);
+    if (!document.hidden) this.timer = setTimeout(() => void this.refresh(), delayMs);
   }
 
-  private show({ products, hasMore }: { readonly products: readonly ProductView[]; readonly hasMore: boolean }): void {
+  shows(name: string): boolean {
+    return this.cards.get(name)?.element.isConnected ?? false;
+  }
+
+  showPurchase(name: string): void {
+    this.cards.get(name)?.showPurchase();
+  }
+
+  private pollDelayMs(toyCount: number): number {
+    if (this.query === '') return pollMs * this.pages;
+    return Math.min(pollMs * Math.max(1, toyCount / toysPerPage), searchPollMsMax);
+  }
+
+  private search(query: string): void {
+    if (query === this.query) return;
+    const needsOtherPages = this.query === '' || query === '';
+    this.query = query;
+    this.pages = 1;
+    this.show();
+    if (needsOtherPages) void this.refresh();
+  }
+
+  private show(): void {
+    if (this.loaded === undefined) return;
+    const isSearch = this.query !== '';
+    const matches = this.loaded.toys.find(this.query);
+    const products = matches.slice(0, this.pages * (isSearch ? matchesPerPage : toysPerPage));
+    this.showCards(products);
+    const hasMore = products.length < matches.length || (!isSearch && this.loaded.hasMore);
     this.elements.more.hidden = !hasMore;
-    const names = new Set(products.map((product) => product.name));
-    const sameToys = names.size === this.cards.size && [...names].every((name) => this.cards.has(name));
-    for (const product of products) this.cardOf(product.name).show(product);
-    // An empty catalog must still be rendered, so that the loading placeholders disappear.
-    if (sameToys && names.size > 0) return;
-    for (const [name, { element }] of this.cards) {
-      if (names.has(name)) continue;
-      this.sight.unobserve(element);
-      element.remove();
-      this.cards.delete(name);
+    const count = isSearch
+      ? this.describeMatches(matches.length)
+      : `${hasMore ? 'the first ' : ''}${countToys(products.length)}`;
+    // A screen reader repeats a status that is set again.
+    if (this.elements.count.textContent !== count) this.elements.count.textContent = count;
+  }
+
+  private describeMatches(count: number): string {
+    if (this.loaded?.hasMore) return this.isReached ? 'Searching…' : 'Search incomplete; trying again';
+    return count === 0 ? 'No toy matches your search' : `${countToys(count)} found`;
+  }
+
+  private showCards(products: readonly ProductView[]): void {
+    const before = this.shown;
+    this.shown = new Set();
+    for (const product of products) {
+      const card = this.cardOf(product.name);
+      card.show(product);
+      card.showReach(this.isReached);
+      this.shown.add(card);
+      if (!before.has(card)) this.sight.observe(card.element);
     }
-    this.arrange(products.map(({ name }) => this.cardOf(name).element));
+    for (const card of before) {
+      if (this.shown.has(card)) continue;
+      this.sight.unobserve(card.element);
+      card.element.remove();
+    }
+    this.arrange([...this.shown].map(({ element }) => element));
     this.elements.list.setAttribute('aria-busy', 'false');
-    const count = products.length === 1 ? '1 toy' : `${products.length} toys`;
-    this.elements.count.textContent = hasMore ? `the first ${count}` : count;
   }
 
   /**
@@ -97,7 +161,6 @@ export class Shelf {
     if (known) return known;
     const card = new ToyCard(name, this.cardOptions);
     this.cards.set(name, card);
-    this.sight.observe(card.element);
     return card;
   }
 
@@ -107,6 +170,10 @@ export class Shelf {
     this.elements.freshnessText.textContent =
       state === 'live' ? 'Stock is live' : 'Nothing can be bought at the moment; trying again';
   }
+}
+
+function countToys(count: number): string {
+  return count === 1 ? '1 toy' : `${count} toys`;
 }
 
 function ghost(): HTMLLIElement {

@@ -1,5 +1,8 @@
-import type { OrderPlacedAnswer, OrderView, ProblemDetails, ProductView } from '@toystore/contracts';
+import type { OrderPlacedAnswer, OrderView, ProblemDetails, productsPerPage, ProductView } from '@toystore/contracts';
 import type { Purchase, PurchaseResult } from './purchase.js';
+
+/** The number of toys in a full page of `GET /products`. */
+export const toysPerPage: typeof productsPerPage = 1_000;
 
 export type ShelfResult =
   | { readonly kind: 'products'; readonly products: readonly ProductView[]; readonly hasMore: boolean }
@@ -33,9 +36,16 @@ export async function fetchShelf(pages: number): Promise<ShelfResult> {
   }
 }
 
+export async function fetchStoreTag(): Promise<string | undefined> {
+  const response = await send('storefront/tag', {}, readTimeoutMs);
+  return response?.status === 200 ? (await jsonOf<{ tag: string }>(response))?.tag : undefined;
+}
+
 export async function findOrder(number: string): Promise<LookupResult> {
   const response = await send(`orders/${encodeURIComponent(number)}?include=cost`, {}, orderTimeoutMs);
-  if (response?.status === 404) return { kind: 'absent' };
+  // A proxy may respond with a 404 of its own while the store is down.
+  if (response?.status === 404 && (await jsonOf<Partial<ProblemDetails>>(response))?.type?.endsWith('order-not-found'))
+    return { kind: 'absent' };
   if (response?.status !== 200) return { kind: 'unreachable' };
   const body = await jsonOf<{ data: OrderView }>(response);
   return body ? { kind: 'found', order: body.data } : { kind: 'unreachable' };

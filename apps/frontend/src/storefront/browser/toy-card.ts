@@ -1,17 +1,16 @@
 import type { ProductView } from '@toystore/contracts';
-import type { OpenPurchases } from './open-purchases.js';
+import type { Checkout } from './checkout.js';
+import { showNotice } from './notice-box.js';
 import { OrderForm } from './order-form.js';
-import { idle, isOpen, nextPurchase, type PurchaseEvent, type PurchaseState } from './purchase.js';
-import { placeOrder, randomKey } from './store-api.js';
+import type { PurchaseState } from './purchase.js';
+import { randomKey } from './store-api.js';
 import { blockLookOf, renderBlock } from './toy-block.js';
 import { formatPrice, describeStock, noticeFor } from './messages.js';
 
 export interface CardOptions {
   readonly template: HTMLTemplateElement;
   readonly formTemplate: HTMLTemplateElement;
-  readonly open: OpenPurchases;
-  /** Called when an order of this toy has been placed or finally rejected. */
-  readonly onSettled: (state: PurchaseState) => void;
+  readonly checkout: Checkout;
 }
 
 /** The card of one toy, which shows its details, its stock and the state of the current purchase. */
@@ -19,7 +18,6 @@ export class ToyCard {
   readonly element: HTMLLIElement;
   private form: OrderForm | undefined;
   private product: ProductView | undefined;
-  private state: PurchaseState = idle;
   private isReached = true;
 
   constructor(
@@ -31,8 +29,11 @@ export class ToyCard {
     this.element.style.setProperty('--hue', String(blockLookOf(name).hue));
     this.element.dataset['name'] = name;
     this.text('.toy-name', name);
-    const unanswered = options.open.of(name);
-    if (unanswered) this.take({ kind: 'restored', purchase: unanswered });
+    if (this.state.kind !== 'idle') this.showPurchase();
+  }
+
+  private get state(): PurchaseState {
+    return this.options.checkout.stateOf(this.name);
   }
 
   /**
@@ -67,7 +68,7 @@ export class ToyCard {
     const line = part<HTMLElement>(this.element, '.toy-stock');
     line.dataset['stock'] = stock.level;
     this.text('.toy-stock-text', stock.text);
-    if (before) restartAnimation(line, 'changed');
+    if (before && this.element.isConnected) restartAnimation(line, 'changed');
     this.enable();
   }
 
@@ -78,40 +79,19 @@ export class ToyCard {
     this.enable();
   }
 
+  showPurchase(): void {
+    this.notice(noticeFor(this.state));
+    this.enable();
+    if (this.state.kind === 'placed') this.form?.reset();
+  }
+
   private buy(quantity: number | undefined): void {
     if (quantity === undefined) this.notice({ tone: 'bad', text: 'Choose a whole number from 1 to 100000.' });
     else
-      this.take({
+      this.options.checkout.take(this.name, {
         kind: 'buy',
         purchase: { name: this.name, quantity, ...this.form?.optionalContent, key: randomKey() },
       });
-  }
-
-  private take(event: PurchaseEvent): void {
-    const before = this.state;
-    const state = nextPurchase(before, event);
-    if (state === before) return;
-    this.state = state;
-    if (isOpen(state)) this.options.open.keep(state.purchase);
-    else this.options.open.settle(this.name);
-    this.notice(noticeFor(state));
-    this.enable();
-    switch (state.kind) {
-      case 'sending':
-        void placeOrder(state.purchase).then((result) => this.take({ kind: 'responded', result }));
-        return;
-      case 'waiting':
-        setTimeout(() => this.take({ kind: 'retry_due' }), state.retryAfterMs);
-        return;
-      case 'placed':
-      case 'refused':
-        if (state.kind === 'placed') this.form?.reset();
-        this.options.onSettled(state);
-        return;
-      case 'idle':
-      case 'unanswered':
-        return;
-    }
   }
 
   private enable(): void {
@@ -119,23 +99,10 @@ export class ToyCard {
   }
 
   private notice(notice: ReturnType<typeof noticeFor>): void {
-    const box = part<HTMLElement>(this.element, '.toy-result');
-    box.replaceChildren();
-    box.dataset['tone'] = notice?.tone ?? 'plain';
-    if (!notice) return;
-    const text = document.createElement('span');
-    text.textContent = notice.text;
-    box.append(text);
-    if (!notice.again) return;
-    const button = document.createElement('button');
-    button.type = 'button';
-    button.className = 'button quiet small again';
-    button.textContent = notice.again;
-    button.addEventListener('click', () => {
+    showNotice(part<HTMLElement>(this.element, '.toy-result'), notice, () => {
       this.form?.focus();
-      this.take({ kind: 'check_again' });
+      this.options.checkout.take(this.name, { kind: 'check_again' });
     });
-    box.append(button);
   }
 
   private text(selector: string, text: string): void {

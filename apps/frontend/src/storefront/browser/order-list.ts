@@ -1,0 +1,97 @@
+import { describeOrder } from './messages.js';
+import type { PurchaseState } from './purchase.js';
+import { isReceiptFor, type Receipt, type Receipts } from './receipts.js';
+import { fetchStoreTag, findOrder } from './store-api.js';
+
+interface OrderListElements {
+  readonly list: HTMLElement;
+  readonly hint: HTMLElement;
+  readonly count: HTMLElement;
+}
+
+/**
+ * Shows "Your orders": the receipts that have this store's tag. Each is also compared with the store's order, because a
+ * store that was emptied or restored from a backup can keep its tag.
+ */
+export class OrderList {
+  /** The idempotency keys of the receipts that the store has confirmed since it was last unreachable. */
+  private readonly confirmed = new Set<string>();
+  private isChecking = false;
+
+  constructor(
+    private readonly elements: OrderListElements,
+    private readonly receipts: Receipts,
+    private storeTag: string,
+  ) {}
+
+  start(): void {
+    addEventListener('storage', () => this.show());
+    this.show();
+    void this.check();
+  }
+
+  async add({ purchase, orderNumber, cost }: Extract<PurchaseState, { kind: 'placed' }>): Promise<void> {
+    const receipt = { purchase, orderNumber, cost, storeTag: this.storeTag, placedAtMs: Date.now() };
+    this.confirmed.add(purchase.key);
+    this.receipts.save(receipt);
+    this.show();
+    // Another store may have taken over the address since the last check.
+    await this.refreshTag();
+    if (this.storeTag === receipt.storeTag) return;
+    this.receipts.save({ ...receipt, storeTag: this.storeTag });
+    this.show();
+  }
+
+  /** Removes the orders that the store does not have. While the store is unreachable, nothing is removed. */
+  async check(): Promise<void> {
+    if (this.isChecking) return;
+    this.isChecking = true;
+    try {
+      if (!(await this.refreshTag())) return this.confirmed.clear();
+      for (const receipt of this.receipts.of(this.storeTag)) {
+        if (this.confirmed.has(receipt.purchase.key)) continue;
+        const found = await findOrder(String(receipt.orderNumber));
+        if (found.kind === 'unreachable') return;
+        if (found.kind === 'found' && isReceiptFor(receipt, found.order)) this.confirmed.add(receipt.purchase.key);
+        else {
+          this.receipts.remove(receipt);
+          this.show();
+        }
+      }
+    } finally {
+      this.isChecking = false;
+    }
+  }
+
+  /** Returns whether the store responded. */
+  private async refreshTag(): Promise<boolean> {
+    const tag = await fetchStoreTag();
+    if (tag !== undefined && tag !== this.storeTag) {
+      this.storeTag = tag;
+      this.show();
+    }
+    return tag !== undefined;
+  }
+
+  private show(): void {
+    const { list, hint, count } = this.elements;
+    const receipts = this.receipts.of(this.storeTag);
+    list.replaceChildren(...receipts.map(row));
+    count.textContent = receipts.length === 0 ? '' : String(receipts.length);
+    hint.hidden = receipts.length > 0 && this.receipts.areSaved;
+    hint.textContent = this.receipts.areSaved
+      ? 'Orders that you place in this browser are listed here.'
+      : 'This browser cannot save the list. Write down the order numbers before you leave.';
+  }
+}
+
+function row({ purchase, cost, orderNumber }: Receipt): HTMLLIElement {
+  const item = document.createElement('li');
+  const what = document.createElement('span');
+  what.textContent = describeOrder(purchase, cost);
+  const number = document.createElement('span');
+  number.className = 'number';
+  number.textContent = `order ${orderNumber}`;
+  item.append(what, number);
+  return item;
+}

@@ -1,0 +1,23 @@
+import { describe, expect, it } from '@jest/globals';
+import { ToySearch } from './toy-search.js';
+
+const names = ['Éléphant rose', 'Fußball', 'Łódź', 'KIRMIZI', 'Κόσμος', "Rubik's cube", '<b>(a+', 'red fox', 'Fox'];
+const search = new ToySearch(names.map((name) => ({ name })));
+
+describe('the search for toys', () => {
+  it.each<[string, string[]]>([
+    [' ROSE  eleph', ['Éléphant rose']],
+    ['e\u0301le\u0301', ['Éléphant rose']],
+    ['FUSS', ['Fußball']],
+    ['lodz', ['Łódź']],
+    ['kırmızı', ['KIRMIZI']],
+    ['ΚΟΣ', ['Κόσμος']],
+    ['rubik’s', ["Rubik's cube"]],
+    ['>(a+', ['<b>(a+']],
+    ['.*', []],
+    ['fóx', ['Fox', 'red fox']],
+    [' ', names],
+  ])('finds for %j the toys %j', (query, expected) => {
+    expect(search.find(query).map(({ name }) => name)).toEqual(expected);
+  });
+});

@@ -1,0 +1,224 @@
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { productsMax } from '@toystore/contracts';
+import type { Browser, Locator, Page } from 'playwright-core';
+import { hasBrowser, launchBrowser } from '../browser.js';
+import { pointerAt } from '../pointer.js';
+import { startStoreUnderTest, type StoreUnderTest, toys, until } from '../store-under-test.js';
+
+jest.setTimeout(240_000);
+
+const phone = { width: 360, height: 640 };
+const lastToy = 'Éléphant <b>(rosé)';
+/** Counts orders as the page sends them, so that a test need not wait to know that none was sent. */
+const countOrders = `{
+  const send = fetch;
+  window.sent = 0;
+  window.fetch = (path, init) => ((window.sent += init?.method === 'POST'), send(path, init));
+}`;
+
+(hasBrowser ? describe : describe.skip)('the storefront', () => {
+  let sut: StoreUnderTest;
+  let browser: Browser;
+  let page: Page;
+  let failures: string[];
+  beforeAll(async () => {
+    sut = await startStoreUnderTest({ stock: 100 });
+    browser = await launchBrowser();
+  });
+  beforeEach(async () => {
+    const context = await browser.newContext({ hasTouch: true });
+    context.setDefaultTimeout(60_000);
+    await context.addInitScript(countOrders);
+    page = await context.newPage();
+    failures = [];
+    page.on('pageerror', (error) => failures.push(error.message));
+    await page.goto(sut.store.url);
+  });
+  afterEach(async () => {
+    await page.context().close();
+    expect(failures).toEqual([]);
+  });
+  afterAll(async () => {
+    await browser?.close();
+    await sut?.stop();
+  });
+
+  const buy = (name: string, tab = page): Locator => tab.getByRole('button', { name: `Buy ${name}`, exact: true });
+  const sent = (): Promise<number> => page.evaluate<number>('sent');
+  const orders = (tab = page): Promise<string[]> => tab.locator('#orders li').allTextContents();
+  const listed = (count: number, tab = page): Promise<void> =>
+    until(`${count} orders are listed`, async () => (await orders(tab)).length === count);
+
+  it('lists no order of an earlier store, although the new store has an identical order', async () => {
+    await buy('tux').click();
+    await listed(1);
+    const openTab = await page.context().newPage();
+    await openTab.goto(sut.store.url);
+    await page.goto('about:blank');
+
+    await sut.stop();
+    sut = await startStoreUnderTest({ stock: 100, port: Number(new URL(sut.store.url).port) });
+    await sut.shop.placeOrder({ name: 'tux', quantity: 1, key: 'identical', deadlineMs: 60_000 });
+    await page.goto(sut.store.url);
+
+    expect(await orders()).toEqual([]);
+    await listed(0, openTab);
+    await buy('fox', openTab).click();
+    await listed(1);
+  });
+
+  it.each<['mouse' | 'touch', number, number]>([
+    ['mouse', 120, 1],
+    ['mouse', 700, 2],
+    ['touch', 300, 1],
+  ])(
+    'places one order for two presses by %s %i ms apart, and another for a later press',
+    async (device, atMs, clickCount) => {
+      const press = await pointerAt(buy('tux'), device);
+      await press({ atMs: 0 });
+      await listed(1);
+
+      await press({ atMs, clickCount });
+
+      expect(await sent()).toBe(1);
+      await press({ atMs: atMs + 600 });
+      await listed(2);
+    },
+  );
+
+  it('does not buy another toy that moves under the second click', async () => {
+    const click = await pointerAt(buy('tux'));
+    await click({ atMs: 0 });
+    await page.evaluate(`document.querySelector('[data-name="tux"]').style.display = 'none'`);
+
+    await click({ atMs: 200 });
+
+    expect(await sent()).toBe(1);
+    await click({ atMs: 800 });
+    await listed(2);
+  });
+
+  it.each(['Buy tux', 'Quantity of tux'])('places one order while Enter is held on "%s"', async (label) => {
+    await page.getByLabel(label).focus();
+    await page.keyboard.down('Enter');
+    await listed(1);
+
+    // A keyboard can start to repeat later than a double click ends.
+    await page.waitForTimeout(600);
+    await page.keyboard.down('Enter');
+
+    expect(await sent()).toBe(1);
+    await page.keyboard.up('Enter');
+    await page.keyboard.press('Enter');
+    await listed(2);
+  });
+
+  it('counts both clicks of a double click on the quantity stepper', async () => {
+    await page.getByLabel('One tux more').dblclick();
+
+    expect(await page.getByLabel('Quantity of tux').inputValue()).toBe('3');
+  });
+
+  it('keeps the orders of two tabs through reloads and outages, and drops one that the store does not have', async () => {
+    await page.getByLabel('Add a note for tux').click();
+    await page.keyboard.insertText(' cafe\u0301\n <b> ');
+    const other = await page.context().newPage();
+    await other.goto(sut.store.url);
+    await buy('fox', other).click();
+    await listed(1);
+    await other.close();
+    await buy('tux').click();
+    await listed(2);
+    const before = await orders();
+    const foxLookup = `**/orders/${before[1]?.split(' ').at(-1)}?*`;
+
+    for (const status of [503, 404]) {
+      let lookups = 0;
+      await page.route(foxLookup, (route) => route.fulfill({ status, body: `failure ${++lookups}` }));
+      await page.reload();
+      await until('the page repeats its lookup', async () => lookups > 1);
+      expect(await orders()).toEqual(before);
+    }
+    await page.route(foxLookup, (route) => route.fulfill({ json: { data: { name: 'fox', quantity: 7 } } }));
+
+    await listed(1);
+    expect(await orders()).toEqual(before.slice(0, 1));
+  });
+
+  it.each([
+    [
+      'disabled',
+      `for (const name of ['localStorage', 'sessionStorage']) Object.defineProperty(window, name, { get() { throw new Error(name); } })`,
+    ],
+    ['full', `Storage.prototype.setItem = () => { throw new Error('full'); }`],
+    [
+      'corrupt',
+      `sessionStorage['open-purchases'] = localStorage['receipt / a'] = '{'; localStorage['receipt / b'] = '[7]'`,
+    ],
+  ])('sells and lists a toy when storage is %s', async (condition, script) => {
+    await page.addInitScript(script);
+    await page.reload();
+
+    await buy('tux').click();
+
+    await listed(1);
+    expect(await page.getByText('cannot save the list').isVisible()).toBe(condition !== 'corrupt');
+  });
+
+  describe('with the largest catalog', () => {
+    beforeAll(async () => {
+      const names = [...Array.from({ length: productsMax - toys.length - 1 }, (_, at) => `block ${at}`), lastToy];
+      const list = Buffer.from(['name,quantity,price', ...names.map((name) => `${name},50,2.50`)].join('\n'));
+      await sut.store.importToys({ list, apply: true });
+    });
+
+    it('renders matches a page at a time, and restores the shelf and its forms after a search', async () => {
+      await page.getByLabel('Quantity of tux').fill('4');
+
+      await page.getByRole('searchbox').pressSequentially('BLÖCK');
+
+      await page.getByText('9989 toys found').waitFor();
+      await page.locator('#more-toys').press('Enter');
+      expect(await page.locator('.toy').count()).toBe(120);
+      await page.getByRole('searchbox').fill('.*');
+      await page.getByText('No toy matches').waitFor();
+      await page.getByRole('searchbox').press('Escape');
+      await page.getByText('the first 1000 toys').waitFor();
+      expect(await page.getByLabel('Quantity of tux').inputValue()).toBe('4');
+    });
+
+    it('recovers a purchase from the last page that was in flight during a reload, and places it once', async () => {
+      await page.setViewportSize(phone);
+      let isPlaced = false;
+      await page.route('**/orders?*', async (route) =>
+        isPlaced ? route.continue() : (isPlaced = (await route.fetch()).ok()),
+      );
+      await page.getByRole('searchbox').pressSequentially('elephant <b>(ROSE');
+      await buy(lastToy).tap();
+      await until('the order is placed', async () => isPlaced);
+
+      await page.reload();
+      await page.getByRole('button', { name: 'Check again' }).tap();
+
+      await page.getByText(`is placed: 1 × ${lastToy}`).waitFor();
+      await listed(1);
+      const response = await fetch(`${sut.store.url}/products/${encodeURIComponent(lastToy)}`);
+      expect(await response.json()).toMatchObject({ data: { quantity: 49 } });
+    });
+
+    it('has the search, three toys and the orders on the first screen of a phone', async () => {
+      const expectOnScreen = async (element: Locator): Promise<void> => {
+        const box = await element.boundingBox();
+        expect(box && box.y + box.height).toBeLessThan(phone.height);
+      };
+
+      await page.setViewportSize(phone);
+
+      await expectOnScreen(page.locator('.buy').nth(2));
+      await expectOnScreen(page.getByRole('searchbox'));
+      await page.getByRole('button', { name: 'Orders' }).tap();
+      for (const name of ['Find an order', 'Your orders']) await expectOnScreen(page.getByRole('heading', { name }));
+      expect(await page.evaluate('[scrollY, document.documentElement.scrollWidth]')).toEqual([0, phone.width]);
+    });
+  });
+});
