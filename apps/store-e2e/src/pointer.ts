@@ -16,8 +16,11 @@ export async function pointerAt(element: Locator, device: 'mouse' | 'touch' = 'm
   return async ({ atMs, clickCount = 1 }) => {
     const timestamp = (startedAtMs + atMs) / 1_000;
     if (device === 'touch') {
-      await session.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [point], timestamp });
-      await session.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [], timestamp });
+      // On a slow machine, waiting between the two events would make a long press.
+      await Promise.all([
+        session.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [point], timestamp }),
+        session.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [], timestamp }),
+      ]);
     } else {
       for (const type of ['mousePressed', 'mouseReleased'] as const)
         await session.send('Input.dispatchMouseEvent', { type, ...point, button: 'left', clickCount, timestamp });
