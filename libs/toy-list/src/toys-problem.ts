@@ -2,7 +2,11 @@
 export interface Choice {
   readonly options: string;
   readonly effect: string;
+  /** Set if the options separate variants from their parent. Skipping rows instead could sell the parent. */
+  readonly revealsVariants?: true;
 }
+
+export const skipInvalid: Choice = { options: '--skip-invalid', effect: 'skip every invalid row, and import the rest' };
 
 /** One thing that is wrong with a toy list. `wanted` completes the sentence "it must be …". */
 export interface ToyProblem {

@@ -8,7 +8,7 @@ import {
   StockStateMachine,
 } from '@toystore/domain/catalog';
 import { ProblemError } from '@toystore/service';
-import { comparedWithStore, optionsInQuery, type ParsedList, problemLines } from '@toystore/toy-list';
+import { comparedWithStore, optionsInQuery, type ParsedList, problemLines, withWarnings } from '@toystore/toy-list';
 import { type CatalogConfig, catalogConfig } from '../config/catalog.config.js';
 import { notLeader } from '../stock/leader.guard.js';
 import { openEpoch } from '../stock/open-epoch.js';
@@ -52,6 +52,7 @@ export class ToysController {
       );
     // A catalog that was deposed during the parse would compare the list with outdated products.
     if (!this.leadership.isServing) throw notLeader(this.leadership.notLeader());
+    const existing = this.machine.ledger.list().map(({ name }) => name);
     const applied = query['apply'] === 'true';
     const outcome = applied
       ? await this.importToys.import(toys, operatorDeadline(), fields).catch((error: unknown): ImportOutcome => {
@@ -68,7 +69,7 @@ export class ToysController {
       ...(updated && { updated: updated.length }),
       unchanged,
       unlisted,
-      reading: comparedWithStore(reading, this.config.currency),
+      reading: comparedWithStore(withWarnings(reading, toys, existing), this.config.currency),
     };
   }
 
@@ -77,8 +78,7 @@ export class ToysController {
       throw new ProblemError('unsupported-media-type', 'A toy list is sent as application/octet-stream.');
     if (list.length > toyListBytesMax)
       throw invalidList(`it has ${list.length} bytes, and a toy list may have at most ${toyListBytesMax}`);
-    const encoding = typeof query['encoding'] === 'string' ? query['encoding'] : undefined;
-    const file = await this.parser.parse(list, { encoding, options: optionsInQuery(query) });
+    const file = await this.parser.parse(list, { options: optionsInQuery(query) });
     if (file.kind === 'valid') return file;
     const lines = problemLines(file, 'Choose an option for each problem and add it to the command.');
     throw invalidList(`\n${lines.join('\n')}`);

@@ -98,6 +98,30 @@ describe('the currency of the prices in a toy list (CSV)', () => {
   });
 });
 
+describe('likely mistakes in a toy list', () => {
+  it('cause warnings at the first start, whose options may include the encoding', async () => {
+    await writeFile(join(folder, 'toys.csv'), 'Name,Quantity,Cost\nchèvre,1,0.0001\nChevre,1,2\n', 'latin1');
+
+    await start({ TOYS_CSV_OPTIONS: '--encoding windows-1252 --round-prices' });
+
+    expect(await savedReport()).toMatchObject({
+      text: expect.stringMatching(/Warning: .* 1 of 2 .* free.*\nWarning: .*"Chevre" and the new "chèvre"/),
+    });
+  });
+
+  it('include a new name that resembles an existing one, until both exist', async () => {
+    const app = await start(bothStocks);
+    const warningsOf = async (query: string): Promise<unknown> =>
+      ((await app.sendToys('name,quantity,price\nTOP,1,2\nTop,1,2\n', query)).body['reading'] as ToyListReading)
+        .warnings;
+    const similar = [{ message: expect.stringContaining('the new "TOP" and the existing "Top"') }];
+
+    expect(await warningsOf('apply=false')).toEqual(similar);
+    expect(await warningsOf('apply=true')).toEqual(similar);
+    expect(await warningsOf('apply=true')).toBeUndefined();
+  });
+});
+
 describe('a long toy list', () => {
   /** Counts the worker threads that start during `action`. Unlike a measured delay, this does not depend on load. */
   async function workersDuring(action: () => Promise<unknown>): Promise<number> {

@@ -13,6 +13,7 @@ export const toyListOptions = [
   { name: 'long-names', value: 'action', help: 'for names over 64 characters: reject (default), shorten or skip' },
   { name: 'default-quantity', value: 'count', help: 'the stock of toys that have no count' },
   { name: 'decimal-mark', value: 'mark', help: 'point or comma, for numbers such as 1.000' },
+  { name: 'round-prices', value: undefined, help: 'round prices that have more than two decimals' },
 ] as const;
 
 export type ToyListOptionName = (typeof toyListOptions)[number]['name'];

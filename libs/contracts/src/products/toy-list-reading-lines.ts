@@ -19,6 +19,7 @@ export function toyListReadingLines(reading: ToyListReading): readonly string[] 
           `Warning: the store shows these amounts as ${reading.storeCurrency}, without converting them. ` +
             `To change that, restart it with CURRENCY=${reading.currency ?? 'CODE'} in .env.local or in its environment.`,
         ]),
+    ...(reading.warnings ?? []).map(({ message }) => `Warning: ${message}`),
   ];
   // Replace control characters from the imported file, because a terminal would interpret them.
   return lines.map((line) => line.replace(/\p{Cc}/gu, '\ufffd'));

@@ -54,6 +54,12 @@ export class RowRemark {
   reason!: string;
 }
 
+/** A likely mistake in a toy list that does not stop its import. */
+class ListWarning {
+  @TextProperty({ lengthMax: 2_000 })
+  message!: string;
+}
+
 /** How the catalog interpreted the columns and rows of an imported CSV file of toys. */
 export class ToyListReading {
   @ListProperty(UsedColumn, { countMax: toyListColumnsMax })
@@ -70,7 +76,7 @@ export class ToyListReading {
 
   @ListProperty(RowRemark, {
     countMax: toyListRowsReportedMax,
-    description: 'the first rows whose name or stock was adjusted',
+    description: 'the first rows whose name, stock or price was adjusted',
   })
   adjusted!: RowRemark[];
 
@@ -85,6 +91,9 @@ export class ToyListReading {
 
   @TextProperty({ lengthMax: 3, optional: true, description: "the store's currency, if the list has another one" })
   storeCurrency?: string;
+
+  @ListProperty(ListWarning, { countMax: 20, optional: true, description: 'absent if there are none' })
+  warnings?: ListWarning[];
 }
 
 /** An existing toy whose price the import changes. */

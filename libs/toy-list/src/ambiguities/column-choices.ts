@@ -17,8 +17,9 @@ import type { Role, ToyColumns } from '../table/toy-columns.js';
 import type { Choice } from '../toys-problem.js';
 
 /*
- * Users paste the option that a message suggests. An option is therefore suggested only if the header and the values of
- * a column agree on its meaning. Otherwise these functions return undefined, and the user decides.
+ * Users paste the option that a message suggests. An option is therefore the only choice only if the header and the
+ * values of a column agree on its meaning. Otherwise these functions return undefined, and the user picks one of
+ * the alternatives in `column-alternatives.ts`.
  */
 
 /** A CSV column with its distinct values in the rows that would be imported as toys. */
@@ -30,7 +31,9 @@ export interface Column {
 
 export function statusChoice({ offset, word, cells }: Column, { header }: ToyColumns): Choice | undefined {
   const explainsFlags = suggests.hidden.test(word) || suggests.status.test(word);
-  const readsFlags = explainsFlags && !negatedHeader.test(word.replace(legend, ''));
+  // Flags such as "Available online only" and "Delete existing images" do not decide what is for sale.
+  const readsFlags =
+    explainsFlags && !/\b(?:only|images?)\b/.test(word) && !negatedHeader.test(word.replace(legend, ''));
   const meanings = cells.map((cell) => (readsFlags ? isForSale(folded(cell), word) : statusOf(folded(cell))));
   if (meanings.includes(undefined) || !meanings.includes(true)) return undefined;
   const forSale = cells.filter((_, index) => meanings[index]);
@@ -42,10 +45,13 @@ export function statusChoice({ offset, word, cells }: Column, { header }: ToyCol
 
 export function priceChoice(
   { offset, word, cells }: Column,
-  { header, empty, roles }: ToyColumns,
+  { header, empty, roles, assigned }: ToyColumns,
   sold: readonly ProductRow[],
 ): Choice | undefined {
-  const as = (role: Role, effect: string): Choice => ({ options: header.option('column', offset, { role }), effect });
+  const as = (role: Role, effect: string): Choice | undefined =>
+    role !== 'sale-price' && assigned.has(role)
+      ? undefined
+      : { options: header.option('column', offset, { role }), effect };
   const price = roles.get('price')?.[0] ?? -1;
   if (word.includes('surcharge')) return as('surcharge', 'add it to the price');
   if (discountHeader.test(word)) {
@@ -70,7 +76,7 @@ export function priceChoice(
     .matching(/date|datum|fecha|start|end|until|from/)
     .some((each) => !empty.has(each) && salePriceHeader.test(header.words[each] ?? ''));
   const isSale = salePriceHeader.test(word) && !formerPriceHeader.test(word) && !isDated;
-  return isSale && differences.every((each) => each <= 0)
+  return isSale && cells.some((cell) => amountOf(cell) !== undefined) && differences.every((each) => each <= 0)
     ? as('sale-price', 'charge this lower price in the rows that have one')
     : undefined;
 }

@@ -6,16 +6,22 @@ import { inheritedCell, type ProductRow, type Row } from '../table/product-rows.
 import type { RowSelection } from '../rows/rows-for-sale.js';
 import { cellOf, type ToyColumns } from '../table/toy-columns.js';
 import { toyNameOf } from '../rows/toy-name.js';
-import { quoted, type ToyProblem } from '../toys-problem.js';
+import { confirmChoice, isConfirmed, skipChoices } from './parent-choices.js';
+import { quoted, skipInvalid, type ToyProblem } from '../toys-problem.js';
 
 /** Only this many characters of a name or an identifier are searched for the name of a parent product. */
 const prefixLengthMax = 100;
+/** The most `--skip` options in one choice. */
+const skipsMax = 25;
 
 /**
  * Returns a problem for each inferred parent row whose stock differs from the total of its variants, because that row
  * may be a toy of its own.
  */
-export function parentsWithOwnStock(columns: ToyColumns, { all, sold, replaced }: RowSelection): readonly ToyProblem[] {
+export function parentsWithOwnStock(
+  columns: ToyColumns,
+  { all, sold, replaced }: RowSelection,
+): readonly (ToyProblem & { readonly line: number })[] {
   const variantsOf = new Map<Row, Row[]>();
   for (const { row, ancestors } of all.filter(({ kind }) => kind !== 'parent' && kind !== 'inferred-parent'))
     for (const parent of ancestors) addToGroup(variantsOf, parent, row);
@@ -27,6 +33,8 @@ export function parentsWithOwnStock(columns: ToyColumns, { all, sold, replaced }
     return {
       where: `${describe(row, columns)} has a stock of ${stock}, but its variants on ${linesOf(variants)} have ${total}`,
       wanted: 'a parent with their total or no stock, or else be listed as one more variant',
+      choices: [{ ...skipInvalid, effect: 'import only the variants of such rows, and skip every invalid row' }],
+      line: row.line,
     };
   });
 }
@@ -37,11 +45,15 @@ export function parentsWithOwnStock(columns: ToyColumns, { all, sold, replaced }
  */
 export function suspectedParents(columns: ToyColumns, selection: RowSelection): readonly ToyProblem[] {
   const references = unusedReferences(columns, selection);
-  return references.length > 0 ? references : totalsOfSimilarRows(columns, selection.sold);
+  // Only one column can name the parent, so the columns are decided one at a time.
+  return references.length > 0 || isConfirmed(columns)
+    ? references.slice(0, 1)
+    : totalsOfSimilarRows(columns, selection);
 }
 
 /** Finds unused columns whose values all identify rows that may be parent products (no own stock, or not for sale). */
-function unusedReferences(columns: ToyColumns, { all, sold }: RowSelection): readonly ToyProblem[] {
+function unusedReferences(columns: ToyColumns, selection: RowSelection): readonly ToyProblem[] {
+  const { all, sold } = selection;
   const { header, roles, dismissed, empty } = columns;
   if (roles.has('parent')) return [];
   const rows = all.map(({ row }) => row);
@@ -63,15 +75,39 @@ function unusedReferences(columns: ToyColumns, { all, sold }: RowSelection): rea
     // A numeric column needs stronger evidence, because a number such as an age often equals a row's id by chance.
     const isNumeric = [...references.keys()].every((row) => /^\d+$/.test(keyIn(row, offset)));
     if (first === undefined || (isNumeric && suspects.length < families.length)) return [];
+    const ignore = header.option('ignore', offset);
+    // As the product column, a column in which the parent names itself would not mark it as a parent.
+    const canLink =
+      !columns.assigned.has('product') &&
+      !keys.some((index) => index.offset !== offset && index.rows.has(keyIn(first[0], offset)));
+    const parents = new Set(suspects.map(([parent]) => parent));
+    const isParent = ({ row }: ProductRow): boolean => parents.has(row);
+    const skips = sold.filter(isParent).flatMap(
+      skipChoices(
+        keys.map((index) => index.offset),
+        columns,
+        selection,
+        isParent,
+      ),
+    );
+    const canSkip = skips.length === parents.size && skips.length <= skipsMax;
+    const options = canLink
+      ? header.option('column', offset, { role: 'product' })
+      : [...skips.map((each) => each.options), ignore].join(' ');
     return {
       where: `${describe(first[0], columns)} looks like the parent of ${linesOf(first[1])}, because the column ${header.quoted(offset)} refers to it`,
       wanted: 'decided with --column "product=COLUMN" if that column names the parent, or else with --ignore "COLUMN"',
+      choices: [
+        ...(canLink || canSkip ? [{ options, effect: 'sell only the variants' }] : []),
+        { options: ignore, effect: 'do not link rows by this column' },
+      ],
     };
   });
 }
 
 /** Finds likely parent products: rows whose name or id is a prefix of other rows', and that seem to total them. */
-function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): readonly ToyProblem[] {
+function totalsOfSimilarRows(columns: ToyColumns, selection: RowSelection): readonly ToyProblem[] {
+  const { sold } = selection;
   const { header, roles } = columns;
   const knownOptions = [optionHeader, variantNameHeader].flatMap((known) => header.matching(known));
   const candidates = sold.filter(
@@ -86,7 +122,8 @@ function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): 
   const toyName = (each: ProductRow): string => Object.values(toyNameOf(each, columns)).join('');
   const summaryAmong = summaryFinder(columns);
   const problems = new Map<Row, ToyProblem>();
-  for (const offset of [...(roles.get('name') ?? []), ...header.matching(identifierHeader).slice(0, 3)]) {
+  const keys = [...(roles.get('name') ?? []), ...header.matching(identifierHeader).slice(0, 3)];
+  for (const offset of keys) {
     const keyOf = (each: ProductRow): string => inheritedCell(each, offset).slice(0, prefixLengthMax).toLowerCase();
     const byKey = groupBy(candidates, keyOf);
     const similar = new Map<string, ProductRow[]>();
@@ -109,7 +146,13 @@ function totalsOfSimilarRows(columns: ToyColumns, sold: readonly ProductRow[]): 
       });
     }
   }
-  return [...problems.values()];
+  if (problems.size === 0) return [];
+  const offsets = [...keys, ...describingOptions(columns)];
+  const skipChoice = skipChoices(offsets, columns, selection, ({ row }) => problems.has(row));
+  return sold.flatMap((each) => {
+    const problem = problems.get(each.row);
+    return problem === undefined ? [] : { ...problem, choices: [...skipChoice(each), confirmChoice(columns)] };
+  });
 }
 
 /**

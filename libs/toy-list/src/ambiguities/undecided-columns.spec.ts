@@ -69,18 +69,22 @@ describe('a CSV column that the toy import does not recognize', () => {
     ['Sale price', '1|', ['--column "sale-price=Sale price"']],
     ['Discount', '10%|', ['--column "discount=Discount"']],
     ['Statut', 'actif|brouillon', ['--only "Statut=actif"']],
-    ['List price', '1|6', []],
-    ['Sale price', '3|4', []],
-    ['Purchase price', '1|2', []],
-    ['Price with tax', '2.40|6', []],
-    ['Discount', '1|2', []],
-    ['Reserved quantity', '2|1', []],
-    ['Not for sale', 'no|yes', []],
-    ['Fragile', 'no|yes', []],
-    ['Status', 'active|seasonal', []],
-    ['Status', 'draft|draft', []],
+    ['List price', '1|6', ['--ignore "List price"', '--column "price=List price"']],
+    ['Sale price', '3|4', ['--ignore "Sale price"', '--column "price=Sale price"']],
+    ['Purchase price', '1|2', ['--ignore "Purchase price"', '--column "price=Purchase price"']],
+    ['Price with tax', '2.40|6', ['--ignore "Price with tax"', '--column "price=Price with tax"']],
+    ['Discount', '1|2', ['--ignore "Discount"', '--column "discount=Discount"']],
+    [
+      'Reserved quantity',
+      '2|1',
+      ['--ignore "Reserved quantity"', '--column "quantity=quantity" --column "quantity=Reserved quantity"'],
+    ],
+    ['Not for sale', 'no|yes', ['--ignore "Not for sale"', '--only "Not for sale=no"', '--only "Not for sale=yes"']],
+    ['Fragile', 'no|yes', ['--ignore "Fragile"', '--only "Fragile=no"', '--only "Fragile=yes"']],
+    ['Status', 'active|seasonal', ['--only "Status=active"', '--only "Status=active" --only "Status=seasonal"']],
+    ['Status', 'draft|draft', ['--only "Status=draft"']],
   ])(
-    'causes an error that suggests a command-line option for the column only if its meaning is unambiguous: header %s, values %s',
+    'causes an error that offers one option if the meaning of the column is certain, and alternatives otherwise: header %s, values %s',
     (header, values, suggestions) => {
       const list = listWith(header, values);
 

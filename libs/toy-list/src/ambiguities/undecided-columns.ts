@@ -1,3 +1,4 @@
+import { priceAlternatives, statusAlternatives, stockAlternatives } from './column-alternatives.js';
 import { type Column, priceChoice, statusChoice, stockChoice } from './column-choices.js';
 import { discountHeader, legend, suggests, withoutTax, withTax } from '../table/column-words.js';
 import { readNumber } from '../cells/decimal-number.js';
@@ -33,6 +34,8 @@ export function undecidedColumns(columns: ToyColumns, { sold, parents }: RowSele
     const isSame = (cell: string, text: string): boolean => cell === text || nothing.test(cell);
     return further.length === 0 && sold.every((row) => isSame(inheritedCell(row, offset), inheritedCell(row, other)));
   };
+  // A role that the first choice of one column takes is not offered for a later column.
+  const assigned = new Set(columns.assigned);
   return header.words.flatMap((word, offset) => {
     if (only.has(offset) || skip.has(offset) || dismissed.has(offset)) return [];
     const isStatus = roles.get('status')?.includes(offset) === true;
@@ -48,13 +51,16 @@ export function undecidedColumns(columns: ToyColumns, { sold, parents }: RowSele
         decidingCells(each, offset, columns, parents).some((cell) => values.has(cell)),
       );
       const where = `the status column ${header.quoted(offset)} has values of unknown meaning (${samples(unknown)}) on ${linesOf(rows.map(({ row }) => row))}`;
-      return [{ where, wanted: decisions.status }];
+      return [{ where, wanted: decisions.status, choices: statusAlternatives(column, columns) }];
     }
     const likeness = likenessOf(column, columns);
     // An extra column with the same values as the price column can be ignored. One that equals the stock column cannot,
     // because it may be the stock of a second warehouse.
     if (likeness === undefined || (likeness === 'price' && !changesPrice(word) && repeats(offset, 'price'))) return [];
-    return [undecided(column, likeness, columns, sold)];
+    const problem = undecided(column, likeness, { ...columns, assigned }, sold);
+    for (const role of ['price', 'discount', 'surcharge'] as const)
+      if (problem.choices?.[0]?.options === header.option('column', offset, { role })) assigned.add(role);
+    return [problem];
   });
 }
 
@@ -122,7 +128,8 @@ function numericLikeness(cells: readonly string[]): Likeness | undefined {
 
 function isAmount(cell: string): boolean {
   const amount = readPriceCell(cell.replace(/^[-+]| ?%$/g, ''))?.amount;
-  return amount !== undefined && readNumber(amount).kind !== 'none';
+  // In a column of unknown meaning, a cell such as 2E-3 is a code or a measurement.
+  return amount !== undefined && !/E-/i.test(amount) && readNumber(amount).kind !== 'none';
 }
 
 const ignored = 'or ignored with --ignore "COLUMN"';
@@ -131,6 +138,7 @@ const decisions: Readonly<Record<Likeness, string>> = {
   price: `used with --column "ROLE=COLUMN" as price, sale-price or discount if customers pay it, ${ignored}`,
   quantity: `used with --column "quantity=COLUMN", once for each column to add up, ${ignored}`,
 };
+const alternatives = { status: statusAlternatives, price: priceAlternatives, quantity: stockAlternatives } as const;
 const likenessNames: Readonly<Record<Likeness, string>> = {
   status: 'a status or a visibility flag',
   price: 'a second price',
@@ -151,7 +159,7 @@ function undecided(column: Column, likeness: Likeness, columns: ToyColumns, sold
   return {
     where: `the column ${header.quoted(offset)} (${samples(shown)}${lines}) looks like ${likenessNames[likeness]}${isUnnamed ? ' or price' : ''}`,
     ...(choice === undefined
-      ? { wanted: decisions[likeness] }
+      ? { wanted: decisions[likeness], choices: alternatives[likeness](column, columns) }
       : { wanted: 'used or ignored explicitly', choices: [choice] }),
   };
 }

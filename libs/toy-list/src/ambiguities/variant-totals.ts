@@ -2,11 +2,12 @@ import { folded } from '../cells/folded.js';
 import { coversValues, isSingleValue } from '../cells/option-value.js';
 import { groupBy } from '../group-by.js';
 import { linesOf, stockOf } from '../rows/inferred-parents.js';
-import { decidingCells, type RowSelection } from '../rows/rows-for-sale.js';
+import type { RowSelection } from '../rows/rows-for-sale.js';
 import { identifierHeader, optionHeader } from '../table/column-words.js';
 import { inheritedCell, type ProductRow } from '../table/product-rows.js';
 import { cellOf, type ToyColumns } from '../table/toy-columns.js';
-import { type Choice, quoted, type ToyProblem } from '../toys-problem.js';
+import { confirmChoice, isConfirmed, skipChoices } from './parent-choices.js';
+import { quoted, type ToyProblem } from '../toys-problem.js';
 
 /** Only this many option columns, and as many identifier columns, are examined. That keeps the check linear. */
 const columnsMax = 4;
@@ -31,11 +32,11 @@ interface Variant extends ProductRow {
  * confirmation is `--only "STOCK=*"`, which has no other use.
  */
 export function variantTotals(columns: ToyColumns, selection: RowSelection): readonly ToyProblem[] {
-  const { header, roles, only } = columns;
+  const { header, roles } = columns;
   const options = [...(roles.get('variant-name') ?? []), ...(roles.get('option') ?? [])].slice(0, columnsMax);
   const [quantity] = roles.get('quantity') ?? [];
   // Without an option column, rows with one title are rejected as duplicates.
-  if (options.length === 0 || quantity === undefined || only.get(quantity)?.includes('*')) return [];
+  if (options.length === 0 || quantity === undefined || isConfirmed(columns)) return [];
   const identifiers = [...(roles.get('product') ?? []), 0, ...header.matching(identifierHeader)].slice(0, columnsMax);
 
   const totals = new Map<ProductRow['row'], { total: Variant; others: readonly Variant[] }>();
@@ -47,10 +48,6 @@ export function variantTotals(columns: ToyColumns, selection: RowSelection): rea
   if (totals.size === 0) return [];
 
   const skipChoice = skipChoices([...options, ...identifiers], columns, selection, ({ row }) => totals.has(row));
-  const confirm: Choice = {
-    options: header.option('only', quantity, { value: '*' }),
-    effect: 'sell every such row as a variant, whatever its stock',
-  };
   const inheritedFrom = new Set(selection.sold.flatMap(({ ancestors }) => ancestors));
   return [...totals.values()]
     .sort((a, b) => a.total.row.line - b.total.row.line)
@@ -61,7 +58,7 @@ export function variantTotals(columns: ToyColumns, selection: RowSelection): rea
       return {
         where: `line ${row.line}: ${name} has a stock of ${stock}, which is the total of ${linesOf(others.map((each) => each.row))} with the same name`,
         wanted: `left out if it is their parent (${edit}), or else confirmed as a variant`,
-        choices: [...skipChoice(total), confirm],
+        choices: [...skipChoice(total), confirmChoice(columns)],
       };
     });
 }
@@ -117,27 +114,4 @@ function totalAmong(family: readonly Variant[]): Variant | undefined {
     const hasTwin = stocked.some(({ values }) => values.join('\n') === candidate.values.join('\n'));
     return hasTwin || !differences.every(({ value }) => isSingleValue(value));
   });
-}
-
-/** Returns a function that suggests a `--skip` option for a total, if there is one that skips nothing but totals. */
-function skipChoices(
-  offsets: readonly number[],
-  columns: ToyColumns,
-  { sold, parents }: RowSelection,
-  isTotal: (each: ProductRow) => boolean,
-): (total: ProductRow) => readonly Choice[] {
-  const others = sold.filter((each) => !isTotal(each));
-  const usedByOthers = offsets.map((offset) => ({
-    offset,
-    values: new Set(others.flatMap((each) => decidingCells(each, offset, columns, parents).map(folded))),
-  }));
-  return (total) => {
-    for (const { offset, values } of usedByOthers) {
-      const value = inheritedCell(total, offset);
-      const options = columns.header.option('skip', offset, { value });
-      // A wildcard replaces what cannot be typed into a shell, and could match other rows.
-      if (!values.has(folded(value)) && !options.includes('*')) return [{ options, effect: 'skip the parent' }];
-    }
-    return [];
-  };
 }

@@ -30,7 +30,7 @@ export type NumberReading =
 const none = { kind: 'none' } as const;
 const plain = /^\d+$/;
 const grouped = /^\d{1,3}(?:([.,' ])\d{3})(?:\1\d{3})*$/;
-const exponent = /^(\d)(?:[.,](\d+))?E\+?(\d{1,2})$/i;
+const exponent = /^(\d)(?:[.,](\d+))?E([-+]?\d{1,2})$/i;
 
 /** Parses a number in European or American notation. Some numbers are ambiguous without the rest of the list. */
 export function readNumber(raw: string): NumberReading {
@@ -75,6 +75,7 @@ function thousands(text: string, proves: DecimalMark | undefined): NumberReading
  */
 function readExponent([, first = '', decimals = '', power = '']: RegExpExecArray): NumberReading {
   const shift = Number(power);
+  if (shift < 0) return { kind: 'number', value: decimal('0', '0'.repeat(-shift - 1) + first + decimals) };
   if (shift > decimals.length) return none;
   return { kind: 'number', value: decimal(first + decimals.slice(0, shift), decimals.slice(shift)) };
 }

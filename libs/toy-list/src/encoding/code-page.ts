@@ -1,10 +1,12 @@
-import { quoted, ToyListError } from '../toys-problem.js';
+import { type Choice, quoted, ToyListError } from '../toys-problem.js';
 
 /**
  * The Windows code pages of Europe and the Americas. Pages of the same region map most non-ASCII bytes to the same
  * letters.
  */
 const windowsPages = ['windows-1252', 'windows-1250', 'windows-1254', 'windows-1257', 'windows-1251', 'windows-1253'];
+/** Further encodings that an error offers. */
+const otherPages = ['macintosh', 'shift_jis', 'gbk', 'big5', 'euc-kr'];
 
 const wanted =
   'in UTF-8: save it again as "CSV UTF-8", or say which encoding it has, such as windows-1252 ' +
@@ -39,18 +41,33 @@ export function readCodePage(bytes: Uint8Array): string {
     if (!readings.has(text) && !misreadings.some((sign) => sign.test(text))) readings.set(text, page);
   }
   const [first, second] = readings;
-  if (first !== undefined && second !== undefined) throw ambiguous(first, second);
+  if (first !== undefined && second !== undefined)
+    throw new ToyListError({ where: firstDifference(first, second), wanted, choices: encodingChoices(bytes) });
   if (first !== undefined) return first[0];
   const macintosh = new TextDecoder('macintosh').decode(bytes);
   if (!misreadings.some((sign) => sign.test(macintosh))) return macintosh;
-  throw new ToyListError({ where: firstInvalidUtf8Line(bytes), wanted });
+  throw new ToyListError({ where: firstInvalidUtf8Line(bytes), wanted, choices: encodingChoices(bytes) });
 }
 
-function ambiguous(first: readonly [string, string], second: readonly [string, string]): ToyListError {
+/** Offers the encodings that give a plausible text, or else all that give any text, each with a sample. */
+export function encodingChoices(bytes: Uint8Array): readonly Choice[] {
+  const texts = new Map<string, string>();
+  for (const page of [...windowsPages, ...otherPages]) {
+    const text = new TextDecoder(page).decode(bytes);
+    if (!texts.has(text) && !text.includes('\ufffd')) texts.set(text, page);
+  }
+  const plausible = [...texts].filter(([text]) => !misreadings.some((sign) => sign.test(text)));
+  return (plausible.length > 0 ? plausible : [...texts]).map(([text, page]) => {
+    const start = Math.max(0, text.search(/\P{ASCII}/u) - 20);
+    const sample = /[^\p{Cc},;"]*[^\p{ASCII}\p{Cc}][^\p{Cc},;"]*/u.exec(text.slice(start, start + 60))?.[0] ?? '';
+    return { options: `--encoding ${page}`, effect: `if ${quoted(sample)} is spelled correctly` };
+  });
+}
+
+function firstDifference(first: readonly [string, string], second: readonly [string, string]): string {
   const [lines, others] = [first, second].map(([text]) => text.split(/\r\n?|\n/)) as [string[], string[]];
   const offset = lines.findIndex((line, index) => line !== others[index]);
-  const where = `line ${offset + 1} may be ${quoted(lines[offset] ?? '')} (${first[1]}) or ${quoted(others[offset] ?? '')} (${second[1]})`;
-  return new ToyListError({ where, wanted });
+  return `line ${offset + 1} may be ${quoted(lines[offset] ?? '')} (${first[1]}) or ${quoted(others[offset] ?? '')} (${second[1]})`;
 }
 
 function firstInvalidUtf8Line(bytes: Uint8Array): string {

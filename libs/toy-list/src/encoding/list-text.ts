@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { readCodePage } from './code-page.js';
+import { encodingChoices, readCodePage } from './code-page.js';
 import { ToyListError } from '../toys-problem.js';
 
 /** Other file formats that spreadsheet programs save, identified by their first bytes. */
@@ -52,13 +52,20 @@ function decodeAs(bytes: Uint8Array, encoding: string): string {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
+    const unicode = utf16Of(bytes) ?? (isUtf8(bytes) ? 'utf-8' : undefined);
+    const choices = (
+      unicode === undefined
+        ? encodingChoices(bytes)
+        : [{ options: `--encoding ${unicode}`, effect: 'use the detected encoding' }]
+    ).filter(({ options }) => options !== `--encoding ${encoding}`);
     if (code === 'ERR_ENCODING_NOT_SUPPORTED')
       throw new ToyListError({
         where: `the encoding ${encoding}`,
         wanted: 'one that is known, such as windows-1252, windows-1250 or macintosh',
+        choices,
       });
     if (code === 'ERR_ENCODING_INVALID_ENCODED_DATA')
-      throw new ToyListError({ where: 'the file', wanted: `in the encoding ${encoding}, as you said` });
+      throw new ToyListError({ where: 'the file', wanted: `in the encoding ${encoding}, as you said`, choices });
     throw error;
   }
 }

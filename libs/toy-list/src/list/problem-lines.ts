@@ -9,9 +9,10 @@ import type { InvalidList } from './toys-csv.js';
 export function problemLines({ problems, reading }: InvalidList, howToPass: string): readonly string[] {
   const offered = new Set<string>();
   const lines = problems.flatMap(({ where, wanted, choices = [] }) => {
-    // Many rows often have the same problem, so each suggested import option is listed only once.
-    const fresh = choices.filter(({ options }) => !offered.has(options));
-    for (const { options } of fresh) offered.add(options);
+    // Many rows often have the same problem, so each set of choices is listed only once.
+    const key = choices.map(({ options }) => options).join('\n');
+    const fresh = offered.has(key) ? [] : choices;
+    if (fresh.length > 0) offered.add(key);
     return [
       `  ${where}: it must be ${wanted}`,
       ...fresh.map(({ options, effect }) => `      ${options}   (${effect})`),

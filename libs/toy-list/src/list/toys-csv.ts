@@ -1,20 +1,16 @@
-import {
-  type ProductDetails,
-  productsMax,
-  toyListBytesMax,
-  type ToyListOptions,
-  type ToyListReading,
-} from '@toystore/contracts';
+import { type ProductDetails, productsMax, toyListBytesMax, type ToyListReading } from '@toystore/contracts';
 import { parentsWithOwnStock, suspectedParents } from '../ambiguities/doubtful-parents.js';
-import { type ListOptions, readListOptions } from '../table/list-options.js';
+import { type GivenOptions, type ListOptions, readListOptions } from '../table/list-options.js';
 import { listReading } from './list-reading.js';
+import { withWarnings } from './list-warnings.js';
+import { excludedRowChoices, otherColumnChoices } from '../ambiguities/nothing-to-sell.js';
 import { decodeList } from '../encoding/list-text.js';
-import { selectRows } from '../rows/rows-for-sale.js';
+import { type RowSelection, selectRows } from '../rows/rows-for-sale.js';
 import { assignColumns } from '../table/toy-columns.js';
 import { ToyFigures } from '../rows/toy-figures.js';
 import { readToyRows, type Toy } from '../rows/toy-rows.js';
 import { findToyTable } from '../table/toy-table.js';
-import { clipped, ToyListError, type ToyProblem } from '../toys-problem.js';
+import { type Choice, clipped, skipInvalid, ToyListError, type ToyProblem } from '../toys-problem.js';
 import { undecidedColumns } from '../ambiguities/undecided-columns.js';
 import { variantTotals } from '../ambiguities/variant-totals.js';
 
@@ -38,9 +34,9 @@ interface ValidList {
 export type ParsedList = ValidList | InvalidList;
 
 interface ParseOptions {
-  /** The encoding of the bytes. By default it is detected. */
+  /** The encoding of the bytes, unless the options name one. By default it is detected. */
   readonly encoding?: string | undefined;
-  readonly options?: ToyListOptions;
+  readonly options?: GivenOptions;
 }
 
 const problemsMax = 25;
@@ -55,7 +51,8 @@ const rowsMax = 5 * productsMax;
  */
 export function parseToys(list: Uint8Array | string, { encoding, options = {} }: ParseOptions = {}): ParsedList {
   try {
-    const text = typeof list === 'string' ? list.replace(/^\ufeff/, '') : decodeList(list, encoding);
+    const text =
+      typeof list === 'string' ? list.replace(/^\ufeff/, '') : decodeList(list, options.encoding?.at(-1) ?? encoding);
     return readToys(text.replace(/\r\n?/g, '\n'), readListOptions(options));
   } catch (error) {
     if (error instanceof ToyListError) return { kind: 'invalid', problems: error.problems };
@@ -70,27 +67,36 @@ function readToys(text: string, options: ListOptions): ParsedList {
   if (selection.sold.length > productsMax)
     throw new ToyListError({
       where: `more than ${productsMax} products`,
-      wanted: `a list of 1 to ${productsMax} products`,
+      wanted: `a list of 1 to ${productsMax} products; select them with --only "COLUMN=VALUE" or --skip "COLUMN=VALUE"`,
     });
   const titles = above.map(({ line, cells }) => ({
     line,
     name: clipped(cells.find((cell) => cell !== '') ?? ''),
     reason: 'it is above the header',
   }));
-  const skipped = [...titles, ...selection.skipped];
+  const stocked = parentsWithOwnStock(columns, selection);
+  const lostStock = new Map(stocked.map(({ line, where }) => [line, where.replace(/^line \d+: /, '')]));
+  const skipped = [
+    ...titles,
+    ...selection.skipped.map((row) => ({ ...row, reason: lostStock.get(row.line) ?? row.reason })),
+  ];
   const suspected = options.ignoreOthers ? [] : suspectedParents(columns, selection);
   const undecided = [
-    ...parentsWithOwnStock(columns, selection),
+    ...(options.skipInvalid ? [] : stocked),
     ...(options.ignoreOthers || suspected.length > 0 ? suspected : undecidedColumns(columns, selection)),
   ];
   if (undecided.length > 0)
     return { kind: 'invalid', problems: shortened(undecided), reading: listReading(columns, { skipped }) };
 
   const figures = new ToyFigures(selection.sold, columns, options);
-  const { toys, problems, ...read } = readToyRows(selection.sold, { columns, figures, options });
+  const { toys, problems, ...read } = readToyRows(selection, { columns, figures, options });
   const findings = { skipped: [...skipped, ...read.skipped], adjusted: read.adjusted, currency: figures.currency };
   const reading = listReading(columns, findings);
-  if (problems.length > 0) return { kind: 'invalid', problems: shortened(problems), reading };
+  if (toys.length === 0)
+    return { kind: 'invalid', problems: shortened(whyNoToys(selection, { columns, figures, options })), reading };
+  const canSkip = !problems.some(({ choices = [] }) => choices.some((choice) => choice.revealsVariants));
+  if (problems.length > 0)
+    return { kind: 'invalid', problems: shortened(offering(problems, canSkip ? [skipInvalid] : [])), reading };
   const unusable = new Set(read.skipped.map(({ line }) => line));
   const totals = variantTotals(columns, {
     ...selection,
@@ -104,9 +110,28 @@ function readToys(text: string, options: ListOptions): ParsedList {
       wanted: `split into lists that need at most ${storedBytesMax}`,
     });
   const { fields } = columns;
-  if (toys.length > 0) return { kind: 'valid', toys, ...(fields.length > 0 && { fields }), reading };
-  const problem = { where: 'every row is skipped', wanted: 'a list with at least one toy for sale' };
-  return { kind: 'invalid', problems: [problem], reading };
+  return { kind: 'valid', toys, ...(fields.length > 0 && { fields }), reading: withWarnings(reading, toys, []) };
+}
+
+/** Skipping rows cannot help a list without any toy, so this reports the problems of the skipped rows too. */
+function whyNoToys(selection: RowSelection, context: Parameters<typeof readToyRows>[1]): readonly ToyProblem[] {
+  const { columns, options } = context;
+  const longNames = options.longNames === 'skip' ? 'reject' : options.longNames;
+  const { problems } = readToyRows(selection, { ...context, options: { ...options, skipInvalid: false, longNames } });
+  const allSkipped = { where: 'every row is skipped', wanted: 'a list with at least one toy for sale' };
+  if (problems.some(({ choices = [] }) => choices.length > 0)) return problems;
+  // A valid row counts as a duplicate of an invalid one until that one is skipped.
+  const { toys } = readToyRows(selection, { ...context, options: { ...options, skipInvalid: true } });
+  return offering(
+    problems.length > 0 ? problems : [allSkipped],
+    toys.length > 0
+      ? [skipInvalid]
+      : [...otherColumnChoices(selection.sold, context), ...excludedRowChoices(columns, selection)],
+  );
+}
+
+function offering(problems: readonly ToyProblem[], more: readonly Choice[]): readonly ToyProblem[] {
+  return problems.map((problem) => ({ ...problem, choices: [...(problem.choices ?? []), ...more] }));
 }
 
 /**

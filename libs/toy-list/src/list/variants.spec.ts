@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { messageOf, readingOf, suggestionsFor, toysOf } from '../testing/read-list.js';
+import { followOffers, messageOf, readingOf, suggestionsFor, toysOf } from '../testing/read-list.js';
 
 const csv = (rows: string): string => `${rows.replaceAll(' / ', '\n')}\n`;
 
@@ -19,6 +19,7 @@ describe('a CSV row for a parent product with variant rows, when no type column 
   it.each([
     ['is the only row with a name', 'id,name,price,qty,colour / 1,Kite,2,9, / 1,,2,4,red / 1,,,5,blue'],
     ['has the same name as its variants', 'sku,name,price,qty,colour / K,Kite,2,9, / A,Kite,2,4,red / B,Kite,2,5,blue'],
+    ['lacks option values', 'name,price,qty,optionValues / Kite,2,9, / ,2,4,red / ,2,5,blue'],
     ['has no stock', 'name,price,qty,colour / Kite,2,, / Kite,2,4,red / Kite,2,5,blue'],
     ['has a stock of 0', 'name,price,qty,colour / Kite,2,0,- / Kite,2,4,red / Kite,2,5,blue'],
     ['lists all options', 'name,price,qty,colour / Kite,2,9,red|blue / Kite,2,4,red / Kite,2,5,blue'],
@@ -94,14 +95,18 @@ describe('a CSV row for a parent product with variant rows, when no type column 
   ])(
     'stops the import with an error that names the related lines when it is unclear whether it is a parent: the row %s',
     (_how, rows) => {
-      expect(outcomesOf(csv(rows))).toEqual([expect.stringMatching(/^line 2: "Kite" .* lines 3, 4/)]);
+      const list = csv(rows);
+      const option = suggestionsFor(list).find((each) => each.includes('option='));
+
+      expect(messageOf(list, option)).toMatch(/^ {2}line 2: "Kite" .* lines 3, 4/);
+      expect(followOffers(list).toys.map((toy) => toy.slice(-5))).toEqual(['4 200', '5 200']);
     },
   );
 
   it('stops the import as a suspected parent, even if --column option=sku distinguishes rows of the same name by their SKU', () => {
     const list = csv('sku,name,price,qty / K,Kite,2,9 / A,Kite,2,4 / B,Kite,2,5');
 
-    expect(suggestionsFor(list)).toEqual([]);
+    expect(followOffers(list).toys).toEqual(['Kite (A) 4 200', 'Kite (B) 5 200']);
     expect(messageOf(list, '--column option=sku')).toContain('looks like the parent of lines 3, 4');
   });
 

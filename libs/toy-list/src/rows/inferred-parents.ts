@@ -4,7 +4,7 @@ import { groupBy } from '../group-by.js';
 import { keyIn, keyIndexes, referencesIn } from '../table/parent-references.js';
 import { inheritedCell, type ProductRow, type Row } from '../table/product-rows.js';
 import { cellOf, cellsOf, type ToyColumns } from '../table/toy-columns.js';
-import { ToyListError } from '../toys-problem.js';
+import { type Choice, ToyListError } from '../toys-problem.js';
 
 const depthMax = 8;
 
@@ -35,10 +35,14 @@ export function withInferredParents(all: readonly ProductRow[], columns: ToyColu
   for (const product of products.values())
     if (product.length > 1) for (const [row, parent] of linksByOptions(product, columns)) parentOf.set(row, parent);
 
+  const canIgnore = column !== undefined && (columns.roles.has('parent') || !columns.assigned.has('product'));
+  const unlink = canIgnore
+    ? [{ options: columns.header.option('ignore', column), effect: 'do not link rows by this column' }]
+    : [];
   const parents = new Set(parentOf.values());
   const parentColumn = columns.roles.get('parent')?.[0] ?? -1;
   return all.map((each): ProductRow => {
-    const inferred = ancestorsOf(each.row, parentOf);
+    const inferred = ancestorsOf(each.row, parentOf, unlink);
     if (parents.has(each.row))
       return { row: each.row, kind: each.kind === 'parent' ? 'parent' : 'inferred-parent', ancestors: inferred };
     if (inferred.length === 0) return each;
@@ -48,13 +52,14 @@ export function withInferredParents(all: readonly ProductRow[], columns: ToyColu
   });
 }
 
-function ancestorsOf(row: Row, parentOf: ReadonlyMap<Row, Row>): readonly Row[] {
+function ancestorsOf(row: Row, parentOf: ReadonlyMap<Row, Row>, choices: readonly Choice[]): readonly Row[] {
   const ancestors: Row[] = [];
   for (let parent = parentOf.get(row); parent !== undefined; parent = parentOf.get(parent)) {
     if (ancestors.push(parent) > depthMax)
       throw new ToyListError({
         where: `line ${row.line}: its parents on ${linesOf([...new Set(ancestors)])} form a cycle or too long a chain`,
         wanted: `a variant with at most ${depthMax} parents above it`,
+        choices,
       });
   }
   return ancestors;

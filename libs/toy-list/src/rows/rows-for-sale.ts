@@ -37,9 +37,10 @@ export function selectRows(rows: readonly Row[], columns: ToyColumns): RowSelect
   for (const each of all) {
     const view = hasDefaultView ? cellOf(each.row, columns, 'store-view') : '';
     const reason =
-      view === ''
+      whyMalformed(each) ??
+      (view === ''
         ? (whyNotForSale(each, columns, parents) ?? whyNoToy(each, columns))
-        : `it repeats a product for the store view ${quoted(view)}`;
+        : `it repeats a product for the store view ${quoted(view)}`);
     if (reason === undefined) sold.push(each);
     else skipped.push({ line: each.row.line, name: clipped(inheritedCell(each, relating.name)), reason });
   }
@@ -51,7 +52,12 @@ function isParent({ kind }: ProductRow): boolean {
   return kind === 'parent' || kind === 'inferred-parent';
 }
 
-function whyNoToy(each: ProductRow, columns: ToyColumns): string | undefined {
+function whyMalformed({ row, ancestors }: ProductRow): string | undefined {
+  const product = ancestors.find(({ defect }) => defect !== undefined);
+  return row.defect ?? (product && `the row of its product on line ${product.line} is malformed`);
+}
+
+export function whyNoToy(each: ProductRow, columns: ToyColumns): string | undefined {
   const { row, kind, ancestors } = each;
   if (isParent(each)) return 'its variants are imported instead';
   const hasStock = cellsOf(row, columns, 'quantity').some((cell) => /[1-9]/.test(cell));
@@ -59,7 +65,10 @@ function whyNoToy(each: ProductRow, columns: ToyColumns): string | undefined {
     return `a product of the type ${quoted(cellOf(row, columns, 'kind'))} has no stock of its own`;
   if (kind === 'attachment' && !hasStock) return `it is a row of the type ${quoted(cellOf(row, columns, 'kind'))}`;
   const roles = ['quantity', 'price', 'option', 'variant-name'] as const;
-  const isBlank = roles.every((role) => cellsOf(row, columns, role).every((cell) => cell === ''));
+  // An image row repeats the product's handle, which may also serve as an option.
+  const isBlank = roles
+    .flatMap((role) => columns.roles.get(role) ?? [])
+    .every((offset) => !row.cells[offset] || columns.roles.get('product')?.includes(offset));
   if (ancestors.length > 0 && kind !== 'variant' && isBlank) return 'it only adds an image or details to a product';
   return undefined;
 }

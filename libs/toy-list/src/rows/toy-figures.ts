@@ -94,7 +94,8 @@ export class ToyFigures {
     const value = this.isPercent(each)
       ? Math.round((full * (10_000 - discount.value)) / 10_000)
       : full - discount.value;
-    if (value >= 0 && value <= priceCentsMax) return { value };
+    const note = base.note ?? surcharge.note ?? discount.note;
+    if (value >= 0 && value <= priceCentsMax) return { value, ...(note !== undefined && { note }) };
     return wrong(each, 'price', regular, 'a valid price after its discount and surcharge');
   }
 
@@ -113,7 +114,7 @@ export class ToyFigures {
     if (isZero(cell)) return { value: 0 };
     const figure = this.cents(each, role, cell.replace(role === 'discount' ? /^-|%$/g : /^[-+]/, '').trim());
     return role === 'surcharge' && cell.startsWith('-') && figure.problem === undefined
-      ? { value: -figure.value }
+      ? { ...figure, value: -figure.value }
       : figure;
   }
 
@@ -135,9 +136,15 @@ export class ToyFigures {
   private cents(each: ProductRow, role: Role, cell: string): Figure {
     const digits = readPriceCell(cell)?.amount ?? '';
     const number = this.decimalOf(digits);
-    const value =
-      number && parsePriceCents(number.fraction === '' ? number.whole : `${number.whole}.${number.fraction}`);
-    return value === undefined ? this.unreadable(each, role, { cell, digits, wanted: wantedPrice }) : { value };
+    const truncated = number && parsePriceCents(`${number.whole}.${number.fraction.slice(0, 2).padEnd(2, '0')}`);
+    if (number === undefined || truncated === undefined)
+      return this.unreadable(each, role, { cell, digits, wanted: wantedPrice });
+    if (number.fraction.length <= 2) return { value: truncated };
+    const value = truncated + (number.fraction.charAt(2) >= '5' ? 1 : 0);
+    const rounded = (value / 100).toFixed(2);
+    if (this.options.roundPrices) return { value, note: `its ${role} of ${cell} is rounded to ${rounded}` };
+    const effect = `round every such amount, and this one to ${rounded}`;
+    return wrong(each, role, cell, wantedPrice, [{ options: '--round-prices', effect }]);
   }
 
   private decimalOf(digits: string): Decimal | undefined {

@@ -6,10 +6,9 @@ import {
   type RowRemark,
   StockItem,
 } from '@toystore/contracts';
-import { identifierHeader, optionLikeHeader } from '../table/column-words.js';
-import { groupBy } from '../group-by.js';
+import { distinguishingChoices } from './distinguishing-columns.js';
 import type { ListOptions } from '../table/list-options.js';
-import type { ProductRow } from '../table/product-rows.js';
+import type { RowSelection } from './rows-for-sale.js';
 import { isTotalRow } from './total-row.js';
 import { cellOf, type ToyColumns } from '../table/toy-columns.js';
 import { readDetails } from './toy-details.js';
@@ -34,7 +33,7 @@ const shorten: Choice = {
 
 /** Turns the rows that are for sale into toys, and collects the problems of all rows. */
 export function readToyRows(
-  rows: readonly ProductRow[],
+  { sold: rows, skipped }: RowSelection,
   { columns, figures, options }: { columns: ToyColumns; figures: ToyFigures; options: ListOptions },
 ): ToyRows {
   const result: ToyRows = { toys: [], problems: [], skipped: [], adjusted: [] };
@@ -42,7 +41,7 @@ export function readToyRows(
   const fullNames = parts.map(({ product, suffix }) => product + suffix);
   const names = options.longNames === 'shorten' ? shortenedNames(parts) : fullNames;
   const lineOfName = new Map<string, number>();
-  const distinguishing = distinguishingChoices(rows, fullNames, columns);
+  const distinguishing = distinguishingChoices(rows, fullNames, columns, skipped);
 
   for (const [offset, each] of rows.entries()) {
     const { line } = each.row;
@@ -99,7 +98,7 @@ export function readToyRows(
       result.adjusted.push(
         remark('its product is not in the list, so it is sold whatever the status of that product is'),
       );
-    if (quantity.note !== undefined) result.adjusted.push(remark(quantity.note));
+    for (const { note } of [quantity, price]) if (note !== undefined) result.adjusted.push(remark(note));
   }
   return result;
 }
@@ -111,31 +110,4 @@ function contractProblems(toy: Readonly<Record<string, unknown>>, line: number):
     where: `line ${line}: ${pointer.slice(1)} ${quoted(String(toy[pointer.slice(1)] ?? ''))}`,
     wanted: /^(?:\w+ )?must be (.*)/.exec(detail)?.[1] ?? `valid: ${detail}`,
   }));
-}
-
-/** Suggests columns, such as the colour, to append to toy names so that duplicate or empty names become unique. */
-function distinguishingChoices(
-  rows: readonly ProductRow[],
-  names: readonly string[],
-  { header, roles }: ToyColumns,
-): readonly Choice[] {
-  const excluded = [...[...roles.values()].flat(), ...header.matching(identifierHeader)];
-  const groups = [...groupBy(rows.entries(), ([index]) => names[index])];
-  const differs = (offset: number): boolean =>
-    groups.some(([name, group]) => {
-      const cells = group.map(([, { row }]) => row.cells[offset] ?? '');
-      return cells.some((cell) => cell !== (name === '' ? '' : cells[0]));
-    });
-  const offsets = header
-    .matching(optionLikeHeader)
-    .filter((offset) => !excluded.includes(offset))
-    .slice(0, 4)
-    .filter(differs);
-  if (offsets.length === 0) return [];
-  return [
-    {
-      options: offsets.map((offset) => header.option('column', offset, { role: 'option' })).join(' '),
-      effect: `append ${offsets.map((offset) => header.quoted(offset)).join(' and ')} to each name`,
-    },
-  ];
 }

@@ -22,6 +22,10 @@ export const fieldRole = (field: string): AssignableRole => `field:${field}`;
 /** A role as options and reports spell it. */
 export const roleName = (role: string): string => role.replace(/^field:/, '');
 
+/** The options as they are given. They include `--encoding`, so that every offered option works in every place. */
+export type GivenOptions = ToyListOptions & { readonly encoding?: readonly string[] };
+const knownOptions = [...toyListOptions, { name: 'encoding', value: 'name' }] as const;
+
 /** The options of an import after validation. Column names are resolved later, against the header. */
 export interface ListOptions {
   readonly columns: readonly { readonly role: AssignableRole; readonly column: string }[];
@@ -31,6 +35,7 @@ export interface ListOptions {
   readonly only: readonly string[];
   readonly skip: readonly string[];
   readonly skipInvalid: boolean;
+  readonly roundPrices: boolean;
   readonly longNames: 'reject' | 'shorten' | 'skip';
   readonly defaultQuantity: number | undefined;
   readonly decimalMark: DecimalMark | undefined;
@@ -62,6 +67,7 @@ export function readListOptions(given: ToyListOptions): ListOptions {
     only: given.only ?? [],
     skip: given.skip ?? [],
     skipInvalid: isSet('skip-invalid'),
+    roundPrices: isSet('round-prices'),
     longNames: longNames as ListOptions['longNames'],
     defaultQuantity: quantity === undefined ? undefined : Number(quantity),
     decimalMark: mark === undefined ? undefined : mark === 'point' ? '.' : ',',
@@ -83,17 +89,17 @@ function readAssignment(text: string): ListOptions['columns'][number] {
  *
  * @throws ToyListError
  */
-export function optionsInSetting(setting: string): ToyListOptions {
+export function optionsInSetting(setting: string): GivenOptions {
   const part = /"([^"]*)"|'([^']*)'/g;
   const invalid = (why: string): ToyListError =>
     new ToyListError({
       where: `TOYS_CSV_OPTIONS (${why})`,
-      wanted: `a list of the options ${toyListOptions.map(({ name }) => `--${name}`).join(', ')}, with quotes around values that contain spaces`,
+      wanted: `a list of the options ${knownOptions.map(({ name }) => `--${name}`).join(', ')}, with quotes around values that contain spaces`,
     });
   if (/["']/.test(setting.replace(part, ''))) throw invalid('a quote is not closed');
   const args = (setting.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? []).map((word) => word.replace(part, '$1$2'));
   const options = Object.fromEntries(
-    toyListOptions.map(({ name, value }) => [name, { type: value ? 'string' : 'boolean', multiple: true }] as const),
+    knownOptions.map(({ name, value }) => [name, { type: value ? 'string' : 'boolean', multiple: true }] as const),
   );
   try {
     return optionsInQuery(parseArgs({ args, options }).values);
@@ -104,8 +110,8 @@ export function optionsInSetting(setting: string): ToyListOptions {
 }
 
 /** Picks the options from a parsed query string, in which a repeated parameter is an array. */
-export function optionsInQuery(query: Readonly<Record<string, unknown>>): ToyListOptions {
+export function optionsInQuery(query: Readonly<Record<string, unknown>>): GivenOptions {
   return Object.fromEntries(
-    toyListOptions.flatMap(({ name }) => (query[name] === undefined ? [] : [[name, [query[name]].flat().map(String)]])),
+    knownOptions.flatMap(({ name }) => (query[name] === undefined ? [] : [[name, [query[name]].flat().map(String)]])),
   );
 }

@@ -33,6 +33,8 @@ export interface ToyColumns {
   readonly roles: ReadonlyMap<Role, readonly number[]>;
   /** The optional product fields that have a column, even an empty one. */
   readonly fields: readonly (keyof ProductDetails)[];
+  /** The roles that `--column` has assigned. Most roles cannot be assigned twice. */
+  readonly assigned: ReadonlySet<Role>;
   readonly only: RowFilter;
   readonly skip: RowFilter;
   /** The columns that an import option such as `--ignore` excludes or replaces. They never stop an import. */
@@ -48,7 +50,17 @@ export function requiredColumns(header: ListHeader, role: RequiredRole, options:
   const assigned = options.columns.filter((each) => each.role === role);
   if (assigned.length > 0) return assigned.flatMap(({ column }) => header.find(column));
   const taken = [...options.ignore, ...options.columns.map(({ column }) => column)];
-  return bestMatch(header, role, new Set(taken.flatMap((column) => header.find(column))));
+  const offsets = new Set(taken.flatMap((column) => header.find(column)));
+  const found = bestMatch(header, role, offsets);
+  return role === 'price' && found.length === 0 ? costAsPrice(header).filter((each) => !offsets.has(each)) : found;
+}
+
+/** `Cost` is the price in a list of only names, quantities and costs. In a wider list, it may be what the shop paid. */
+function costAsPrice(header: ListHeader): readonly number[] {
+  const isNarrow =
+    header.cells.filter((cell) => cell !== '').length === requiredRoles.length &&
+    (['name', 'quantity'] as const).every((role) => bestMatch(header, role, new Set()).length > 0);
+  return header.words.flatMap((word, offset) => (isNarrow && withoutCurrency(word) === 'cost' ? [offset] : []));
 }
 
 function bestMatch(header: ListHeader, role: keyof typeof headersOf, taken: ReadonlySet<number>): readonly number[] {
@@ -68,6 +80,7 @@ function bestMatch(header: ListHeader, role: keyof typeof headersOf, taken: Read
  */
 export function assignColumns(header: ListHeader, rows: readonly Row[], options: ListOptions): ToyColumns {
   const roles = assignedByOptions(header, options);
+  const assigned = new Set(roles.keys());
   const only = filterOf(header, 'only', options.only);
   const skip = filterOf(header, 'skip', options.skip);
   const ignored = options.ignore.flatMap((column) => resolve(header, column, `--ignore ${quoted(column)}`));
@@ -136,7 +149,7 @@ export function assignColumns(header: ListHeader, rows: readonly Row[], options:
 
   const hasOwnHeaders = requiredRoles.every((role) => header.words[roles.get(role)?.[0] ?? -1] === role);
   const isPlain = hasOwnHeaders && roles.size === requiredRoles.length + fields.length;
-  return { header, roles, fields, only, skip, dismissed: new Set([...ignored, ...replaced]), empty, isPlain };
+  return { header, roles, fields, assigned, only, skip, dismissed: new Set([...ignored, ...replaced]), empty, isPlain };
 }
 
 /** Whether a header such as `Minimum age` names a field such as `minimumAge`. */

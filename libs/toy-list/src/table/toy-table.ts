@@ -1,22 +1,19 @@
-import { CsvError, parse } from 'csv-parse/sync';
 import { toyListColumnsMax } from '@toystore/contracts';
-import { formerPriceHeader, identifierHeader, suggests } from './column-words.js';
-import { folded } from '../cells/folded.js';
+import { candidateColumns, candidatesMax, columnChoice, stockForAll } from './column-candidates.js';
+import { readRows } from './csv-rows.js';
 import { ListHeader } from './list-header.js';
 import type { ListOptions } from './list-options.js';
-import { readPriceCell } from '../cells/price-cell.js';
 import type { Row } from './product-rows.js';
-import { flagOf } from './status-words.js';
 import { requiredColumns, type RequiredRole, requiredRoles } from './toy-columns.js';
-import { type Choice, quoted, samples, ToyListError, type ToyProblem } from '../toys-problem.js';
+import { type Choice, quoted, skipInvalid, ToyListError, type ToyProblem } from '../toys-problem.js';
 
-const separators = [',', ';', '\t'] as const;
+const separators = [',', ';', '\t', '|'] as const;
 /** The optional first line, such as `sep=;`, with which Excel declares the separator. */
 const separatorLine = /^"?sep=(.)"?[,;\t]*(?:\n|$)/i;
 /** The maximum number of rows above the header, such as a title or the date of the export. */
 const rowsAboveMax = 20;
-/** The maximum number of candidates that an error lists when the name, quantity or price column is not found. */
-const candidatesMax = 8;
+/** The number of rows whose values show which columns could replace a missing one. */
+const rowsSampledMax = 1_000;
 
 export interface ToyTable {
   readonly header: ListHeader;
@@ -32,7 +29,6 @@ interface Candidate {
   readonly header: ListHeader;
   readonly line: number;
   readonly missing: readonly RequiredRole[];
-  readonly below: readonly Row[];
 }
 
 /**
@@ -47,30 +43,29 @@ export function findToyTable(text: string, rowsMax: number, options: ListOptions
   const delimiters = named?.[1] === undefined ? separators : [named[1]];
   const body = named === null ? text : `\n${text.slice(named[0].length)}`;
   const { delimiter, offset, header, line } = findHeader(body, delimiters, options);
-  const { rows: all, error } = readRows(body, delimiter, offset + 1 + rowsMax + 1);
-  if (error !== undefined) throw new ToyListError({ where: error.message, wanted: 'well-formed CSV' });
+  const all = readRows(body, delimiter, offset + 1 + rowsMax + 1);
   rejectRepeatedColumn(header, line, options);
-  const rows = all.slice(offset + 1);
+  const rows = all.slice(offset + 1).map((row) => withinWidth(header.cells.length, row));
   if (rows.length === 0) throw new ToyListError({ where: '0 products', wanted: 'a list with at least one product' });
   if (rows.length > rowsMax)
     throw new ToyListError({ where: `more than ${rowsMax} rows`, wanted: `a list of at most ${rowsMax} rows` });
-  for (const row of rows) rejectWiderThan(header.cells.length, row);
+  rejectDefects(rows, options);
   return { header, rows, above: all.slice(0, offset) };
 }
 
 function findHeader(text: string, delimiters: readonly string[], options: ListOptions): Candidate {
   const candidates: Candidate[] = [];
   for (const delimiter of delimiters) {
-    const { rows } = readRows(text, delimiter, rowsAboveMax + 1);
-    for (const [offset, { line, cells }] of rows.entries()) {
-      if (cells.length > toyListColumnsMax) continue;
+    const rows = readRows(text, delimiter, rowsAboveMax + 1);
+    for (const [offset, { line, cells, defect }] of rows.entries()) {
+      if (defect !== undefined || cells.length > toyListColumnsMax) continue;
       const header = new ListHeader(cells);
       const missing = requiredRoles.filter(
         (role) =>
           requiredColumns(header, role, options).length === 0 &&
           !(role === 'quantity' && options.defaultQuantity !== undefined),
       );
-      const candidate = { delimiter, offset, header, line, missing, below: rows.slice(offset + 1) };
+      const candidate = { delimiter, offset, header, line, missing };
       if (missing.length === 0 && filledCells(candidate) > 1) return candidate;
       candidates.push(candidate);
     }
@@ -94,52 +89,37 @@ function rejectRepeatedColumn(header: ListHeader, line: number, options: ListOpt
           .slice(0, candidatesMax)
           .map((offset) => `#${offset + 1}`)
           .join(' or ')}`,
+        choices: same.slice(0, candidatesMax).map((offset) => ({
+          options: header.option('column', offset, { role }),
+          effect: `read the ${role} from column ${offset + 1}`,
+        })),
       });
   }
 }
 
-function rejectWiderThan(width: number, { line, cells }: Row): void {
+function withinWidth(width: number, row: Row): Row {
   // An unquoted comma inside a number would shift all following cells.
-  if (cells.slice(width).some((cell) => cell !== ''))
-    throw new ToyListError({
-      where: `line ${line}: ${cells.length} cells under ${width} columns`,
-      wanted: `a row of ${width} cells; a number or name with a separator in it needs quotes`,
-    });
+  const isWider = row.cells.slice(width).some((cell) => cell !== '');
+  return isWider ? { defect: `${row.cells.length} cells under ${width} columns`, ...row } : row;
 }
 
-/** Reads the rows that are not empty, up to the first one that is not well-formed. */
-function readRows(text: string, delimiter: string, rowsMax: number): { rows: readonly Row[]; error?: CsvError } {
-  const rows: Row[] = [];
-  try {
-    parse(text, {
-      delimiter,
-      record_delimiter: '\n',
-      relax_column_count: true,
-      skip_empty_lines: true,
-      trim: true,
-      on_record: (raw: string[], { lines }) => {
-        const breaks = raw.reduce((sum, cell) => sum + (cell.includes('\n') ? cell.split('\n').length - 1 : 0), 0);
-        const cells = raw.map((cell) => cell.trim());
-        if (cells.some((cell) => cell !== '')) rows.push({ line: lines - breaks, cells });
-        if (rows.length >= rowsMax) throw new EnoughRows();
-        return null;
-      },
-    });
-  } catch (error) {
-    if (error instanceof CsvError) return { rows, error };
-    if (!(error instanceof EnoughRows)) throw error;
-  }
-  return { rows };
+function rejectDefects(rows: readonly Row[], options: ListOptions): void {
+  const hasOthers = rows.some(({ defect }) => defect === undefined);
+  const [first, ...more] = rows.filter(({ defect }) => defect !== undefined);
+  if (first === undefined || (options.skipInvalid && hasOthers)) return;
+  throw new ToyListError({
+    where: `line ${first.line}: ${first.defect}${more.length > 0 ? ` (the first of ${more.length + 1} malformed rows)` : ''}`,
+    wanted: 'well-formed CSV; a cell with a separator in it needs quotes, and a quote in such a cell is doubled',
+    choices: hasOthers ? [skipInvalid] : [],
+  });
 }
-
-class EnoughRows extends Error {}
 
 function noHeader(text: string, candidates: readonly Candidate[], options: ListOptions): ToyListError {
   const isNumber = (cell: string): boolean => /^[\d.,]+$/.test(cell);
   const [best] = candidates
     .filter((each) => filledCells(each) > 1 && (each.missing.length < 2 || !each.header.cells.some(isNumber)))
     .sort((a, b) => a.missing.length - b.missing.length || filledCells(b) - filledCells(a));
-  const [first, ...more] = best?.missing.map((role) => missingColumn(best, role, options)) ?? [];
+  const [first, ...more] = best === undefined ? [] : missingColumns(text, best, options);
   if (first !== undefined) return new ToyListError(first, ...more);
   const lines = text.split('\n', rowsAboveMax);
   const offset = Math.max(
@@ -149,44 +129,46 @@ function noHeader(text: string, candidates: readonly Candidate[], options: ListO
   return new ToyListError({
     where: `line ${offset + 1}: header ${quoted(lines[offset] ?? '')}`,
     wanted: `name,quantity,price, in any order and among at most ${toyListColumnsMax} columns, in one of the first ${rowsAboveMax} rows`,
+    choices: firstRowAsHeader(candidates),
   });
 }
 
-/**
- * Builds the error for a missing name, quantity or price column. The error lists the columns whose values would fit,
- * and suggests one only if there is no other candidate.
- */
-function missingColumn({ header, line, below }: Candidate, role: RequiredRole, options: ListOptions): ToyProblem {
-  const taken = requiredRoles.flatMap((each) => requiredColumns(header, each, options));
-  const fits = (cell: string): boolean =>
-    role === 'name'
-      ? /\p{L}{2}/u.test(cell) && readPriceCell(cell)?.currency === undefined && flagOf(folded(cell)) === undefined
-      : /^\D{0,4}\d[\d\s.,']*\D{0,4}$/.test(cell);
-  const hint = role === 'name' ? /name|title|nom|naam|nazwa|名|item|artic|artik|produ|descr|design/ : suggests[role];
-  const isOther = (word: string): boolean =>
-    [suggests.setting, formerPriceHeader, identifierHeader].some((pattern) => pattern.test(word)) ||
-    (!hint.test(word) && suggests.descriptive.test(word));
-  const fitting = header.words
-    .map((word, offset) => {
-      const values = [...new Set(below.map(({ cells }) => cells[offset] ?? ''))].filter((cell) => cell !== '');
-      return { offset, word, values };
-    })
-    .filter(({ offset, values }) => !taken.includes(offset) && values.some((cell) => fits(cell.slice(0, 80))));
-  const plausible = fitting.filter(({ word }) => !isOther(word));
-  const hinted = plausible.filter(({ word }) => hint.test(word));
-  const [sole, competitor] = hinted.length > 0 || role !== 'name' ? hinted : plausible;
-  const choices: Choice[] = [];
-  if (sole !== undefined && competitor === undefined)
-    choices.push({ options: header.option('column', sole.offset, { role }), effect: samples(sole.values) });
-  if (role === 'quantity' && plausible.length === 0)
-    choices.push({ options: '--default-quantity 10', effect: 'give every toy a stock of 10' });
-  const listed = [...new Set([...hinted, ...plausible, ...fitting])]
-    .slice(0, choices.length > 0 ? 0 : candidatesMax)
-    .map(({ offset, values }) => `${header.quoted(offset)} (${samples(values)})`);
-  const given = options.columns.find((each) => each.role === role);
-  return {
-    where: `line ${line}: no column ${given === undefined ? `with the ${role}` : quoted(given.column)} among ${quoted(header.cells.join(', '))}`,
-    wanted: `named with --column "${role}=COLUMN"${listed.length > 0 ? `; the candidates are ${listed.join(', ')}` : ''}`,
-    choices,
-  };
+/** A list without a header can be read in the standard order of columns, at the cost of its first row. */
+function firstRowAsHeader(candidates: readonly Candidate[]): readonly Choice[] {
+  const [first, second] = candidates.filter(({ header }) =>
+    [1, 2].every((at) => /^[\d.,]+$/.test(header.cells[at] ?? '')),
+  );
+  if (first === undefined || second === undefined) return [];
+  return [
+    {
+      options: requiredRoles.map((role, offset) => `--column "${role}=#${offset + 1}"`).join(' '),
+      effect: `if the columns have this order; line ${first.line} then counts as the header, and is not imported`,
+    },
+  ];
+}
+
+/** Returns a problem for each missing name, quantity or price column, which offers the columns whose values fit. */
+function missingColumns(text: string, best: Candidate, options: ListOptions): readonly ToyProblem[] {
+  const { header, line, missing, delimiter, offset } = best;
+  const rows = readRows(text, delimiter, rowsSampledMax).slice(offset + 1);
+  const found = new Map(missing.map((role) => [role, candidateColumns(header, rows, role, options)]));
+  return missing.map((role) => {
+    // The likeliest price is not offered as the quantity, so that the first choices never name one column twice.
+    const candidates = (found.get(role) ?? []).filter(
+      (each) => role !== 'quantity' || each.offset !== found.get('price')?.[0]?.offset,
+    );
+    const among = `among ${quoted(header.cells.join(', '))}`;
+    const given = options.columns.find((each) => each.role === role);
+    const choices = candidates.map((each) => columnChoice(header, role, each));
+    if (given !== undefined)
+      return {
+        where: `line ${line}: no column ${quoted(given.column)} ${among}`,
+        wanted: `replaced with ${choices.map((each) => each.options).join(' or ') || 'one of them'}`,
+      };
+    return {
+      where: `line ${line}: no column with the ${role} ${among}`,
+      wanted: `named with --column "${role}=COLUMN"`,
+      choices: role === 'quantity' ? [...choices, stockForAll] : choices,
+    };
+  });
 }

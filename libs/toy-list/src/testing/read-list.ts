@@ -18,13 +18,43 @@ export function readingOf(list: string, options = ''): ToyListReading {
   return valid(list, options).reading;
 }
 
-/** Returns the message with which a list is rejected, or an empty string if it is accepted. */
+/**
+ * Adds the options that each error prints until the list is accepted. By default, it takes the first choice of every
+ * problem. Throws if an error offers nothing, or if the errors do not end.
+ */
+export function followOffers(
+  list: string | Uint8Array,
+  given = '',
+  pick: 0 | -1 = 0,
+): { toys: readonly string[]; options: string } {
+  for (let step = 0, options = given; ; step++) {
+    const file = parseToys(list, { options: optionsInSetting(options) });
+    if (file.kind === 'valid')
+      return { toys: file.toys.map((toy) => `${toy.name} ${toy.quantity} ${toy.priceCents}`), options };
+    const message = problemLines(file, '').join('\n');
+    const offers = message.split(/^ {2}(?=\S)/m).flatMap((problem) => offersIn(problem).at(pick) ?? []);
+    if (offers.length === 0 || step === 10)
+      throw new Error(`No way to import\n${String(list)}\nafter ${options}:\n${message}`);
+    options = [options, ...offers].join(' ');
+  }
+}
+
+/**
+ * Returns the message with which a list is rejected, or an empty string if it is accepted. Unless the given options are
+ * at fault, this also checks that the offered options lead to an import, so every fixture tests that rule.
+ */
 export function messageOf(list: string, options = ''): string {
   const file = parseToys(list, { options: optionsInSetting(options) });
-  return file.kind === 'invalid' ? problemLines(file, '').join('\n') : '';
+  if (file.kind === 'valid') return '';
+  if (!file.problems.some(({ where }) => /^--|: no column "/.test(where))) followOffers(list, options);
+  return problemLines(file, '').join('\n');
 }
 
 /** Returns the import options that the error message for a rejected list suggests. */
 export function suggestionsFor(list: string, options = ''): readonly string[] {
-  return messageOf(list, options).match(/(?<=^ {6})--.*(?= {3}\()/gm) ?? [];
+  return offersIn(messageOf(list, options));
+}
+
+function offersIn(message: string): readonly string[] {
+  return message.match(/(?<=^ {6})--.*(?= {3}\()/gm) ?? [];
 }

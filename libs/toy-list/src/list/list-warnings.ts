@@ -1,0 +1,46 @@
+import type { ToyListReading } from '@toystore/contracts';
+import { folded } from '../cells/folded.js';
+import type { Toy } from '../rows/toy-rows.js';
+import { quoted, samples } from '../toys-problem.js';
+
+const pairsShownMax = 5;
+
+/**
+ * Adds warnings about free toys, and about new names that look like another name, to an import report.
+ *
+ * @param existing the names in the catalog before the import
+ */
+export function withWarnings(
+  reading: ToyListReading,
+  toys: readonly Toy[],
+  existing: readonly string[],
+): ToyListReading {
+  const rest = { ...reading };
+  delete rest.warnings;
+  const warnings = [...freeToys(toys), ...similarNames(toys, existing)].map((message) => ({ message }));
+  return warnings.length === 0 ? rest : { ...rest, warnings };
+}
+
+function freeToys(toys: readonly Toy[]): readonly string[] {
+  const free = toys.filter(({ priceCents }) => priceCents === 0).map(({ name }) => name);
+  if (free.length === 0) return [];
+  return [
+    `a price of 0 makes ${free.length} of ${toys.length} listed toys free (${samples(free)}). If that is a mistake, correct the prices and import the list again.`,
+  ];
+}
+
+function similarNames(toys: readonly Toy[], existing: readonly string[]): readonly string[] {
+  const known = new Set(existing);
+  const spellings = new Map(existing.map((name) => [folded(name), name]));
+  const pairs: string[] = [];
+  for (const { name } of toys.filter((toy) => !known.has(toy.name))) {
+    const other = spellings.get(folded(name));
+    if (other === undefined) spellings.set(folded(name), name);
+    else pairs.push(`the new ${quoted(name)} and the ${known.has(other) ? 'existing' : 'new'} ${quoted(other)}`);
+  }
+  if (pairs.length === 0) return [];
+  const rest = pairs.length > pairsShownMax ? `, and ${pairs.length - pairsShownMax} more pairs` : '';
+  return [
+    `names that differ only in case, accents or spacing are separate toys: ${pairs.slice(0, pairsShownMax).join(', ')}${rest}. If that is a mistake, correct the list, and delete an imported duplicate with "toys remove".`,
+  ];
+}
