@@ -29,6 +29,7 @@ async function run(given: ClientArguments): Promise<void> {
       );
     },
   });
+  const warnings = new Set<string>();
   try {
     const writePage = html === undefined ? undefined : reportFile(html);
     const report = await runFleet({
@@ -39,6 +40,10 @@ async function run(given: ClientArguments): Promise<void> {
       out: folderFor(out),
       onVisit: () => progress.advance(),
       onFirstFailure: (failure) => progress.print(['First failed request:', ...describeFailedRequest(failure)]),
+      onWarning: (message) => {
+        if (!warnings.has(message)) process.stderr.write(`Warning: ${printable(message)}\n`);
+        warnings.add(message);
+      },
       signal: interrupts.signal,
     });
     progress.stop();

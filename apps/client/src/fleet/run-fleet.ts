@@ -57,6 +57,8 @@ export interface FleetOptions {
   readonly onLatency?: (kind: 'query' | 'order' | 'lookup', latencyMs: number) => void;
   /** Called as soon as the first request has failed. The report lists all failures. */
   readonly onFirstFailure?: (failure: FailedRequest) => void;
+  /** Called in every run for each line of the files in `out` that cannot be used. */
+  readonly onWarning?: (message: string) => void;
   /**
    * Ends the run early. No further visit starts, the orders placed so far are verified for at most `wrapUpMs`, and the
    * report is marked as interrupted.
@@ -244,5 +246,5 @@ async function openRecords(options: FleetOptions, client: string): Promise<Order
   const [url] = urlsOf(options);
   return out === undefined
     ? new MemoryOrderRecords()
-    : FileOrderRecords.open({ folder: out, client, store: new URL(url).origin });
+    : FileOrderRecords.open({ folder: out, client, store: new URL(url).origin, onWarning: options.onWarning });
 }

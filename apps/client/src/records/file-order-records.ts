@@ -1,7 +1,7 @@
 import { mkdir, open, readFile, rename, truncate, writeFile, type FileHandle } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { formatJournalLine, pendingOrders, type JournalLine } from './journal.js';
-import { formatOrderRow, orderCsvHeader, parseOrderRows, upgradeOrderCsv } from './order-csv.js';
+import { formatJournalLine, parseJournalLine, pendingOrders, type JournalLine } from './journal.js';
+import { formatOrderRow, isCompleteRow, orderCsvHeader, parseOrderRows, upgradeOrderCsv } from './order-csv.js';
 import type { AcknowledgedOrder, IntendedOrder, OrderRecords } from './order-records.js';
 import { RecordsError } from './records-error.js';
 
@@ -12,6 +12,15 @@ export interface OrderFiles {
   readonly client: string;
   /** The URL of the toy store at which the orders are placed. */
   readonly store: string;
+  /** Called for each line of the existing files that cannot be used. */
+  readonly onWarning?: ((message: string) => void) | undefined;
+}
+
+interface LineFile {
+  readonly path: string;
+  /** Whether a last line without a newline is a whole record. */
+  readonly isComplete: (line: string) => boolean;
+  readonly warn: (message: string) => void;
 }
 
 /**
@@ -34,11 +43,20 @@ export class FileOrderRecords implements OrderRecords {
   private static async openFiles(files: OrderFiles): Promise<FileOrderRecords> {
     const { folder, client, store } = files;
     await mkdir(folder, { recursive: true });
-    const csv = await openOrderCsv(join(folder, `${client}.csv`));
-    const journal = await openForAppending(join(folder, `${client}.journal`));
+    const lineFile = (extension: string, isComplete: LineFile['isComplete']): LineFile => {
+      const path = join(folder, `${client}.${extension}`);
+      return { path, isComplete, warn: (message) => files.onWarning?.(`${path}, ${message}`) };
+    };
+    const journalFile = lineFile('journal', (line) => parseJournalLine(line) !== undefined);
+    const journal = await openForAppending(journalFile);
+    const pending = new Map(pendingOrders(journal.text, store, journalFile.warn).map((order) => [order.key, order]));
+    const csvFile = lineFile('csv', (line) => isCompleteRow(line, [...pending.keys()]));
+    const csv = await openOrderCsv(csvFile).catch(async (error: unknown) => {
+      await journal.handle.close();
+      throw error;
+    });
     if (csv.text === '') await appendDurably(csv.handle, orderCsvHeader);
-    const acknowledged = [...parseOrderRows(csv.text)];
-    const pending = new Map(pendingOrders(journal.text, store).map((order) => [order.key, order]));
+    const acknowledged = [...parseOrderRows(csv.text, csvFile.warn)];
     const records = new FileOrderRecords(files, csv.handle, journal.handle, pending, acknowledged);
     // An order is written to the CSV file before the journal marks it as done. Repair a crash between those steps.
     for (const { key } of acknowledged) if (pending.has(key)) await records.settle(key);
@@ -96,15 +114,16 @@ async function explained<T>(
 }
 
 /** Opens the order file. The file of an earlier release is first replaced, atomically, by one in the current format. */
-async function openOrderCsv(path: string): Promise<{ handle: FileHandle; text: string }> {
-  const csv = await openForAppending(path);
+async function openOrderCsv(file: LineFile): Promise<{ handle: FileHandle; text: string }> {
+  const { path } = file;
+  const csv = await openForAppending(file);
   const upgraded = upgradeOrderCsv(csv.text);
   if (upgraded === undefined) return csv;
   await csv.handle.close();
   await writeFile(`${path}.tmp`, upgraded, { flush: true });
   await rename(`${path}.tmp`, path);
   await syncFolder(dirname(path));
-  return openForAppending(path);
+  return openForAppending(file);
 }
 
 /** Makes a rename durable. Otherwise, a power failure could restore the old file and lose the rows appended since. */
@@ -116,16 +135,23 @@ async function syncFolder(path: string): Promise<void> {
 }
 
 /**
- * Opens a line-based file and truncates a last line that a crash left incomplete, so that the next record starts on a
- * new line.
+ * Opens a line-based file so that the next record starts on a new line. A last line without a newline gets one if it is
+ * complete, and is removed if a crash truncated it.
  */
-async function openForAppending(path: string): Promise<{ handle: FileHandle; text: string }> {
+async function openForAppending({ path, isComplete, warn }: LineFile): Promise<{ handle: FileHandle; text: string }> {
   const handle = await open(path, 'a+');
   const bytes = await readFile(path);
   const completeBytes = bytes.lastIndexOf(0x0a) + 1;
+  const [text, last] = [bytes.toString('utf8', 0, completeBytes), bytes.toString('utf8', completeBytes)];
+  if (last === '') return { handle, text };
+  if (isComplete(last)) {
+    await appendDurably(handle, '\n');
+    return { handle, text: `${text}${last}\n` };
+  }
   // Truncate by path, because Windows cannot truncate through a handle that was opened for appending.
-  if (completeBytes < bytes.length) await truncate(path, completeBytes);
-  return { handle, text: bytes.toString('utf8', 0, completeBytes) };
+  await truncate(path, completeBytes);
+  warn(`line ${text.split('\n').length} is incomplete, and was removed: ${JSON.stringify(last.slice(0, 200))}`);
+  return { handle, text };
 }
 
 async function appendDurably(handle: FileHandle, text: string): Promise<void> {

@@ -139,6 +139,35 @@ describe('FileOrderRecords', () => {
     await records.close();
   });
 
+  const intended = JSON.stringify({ kind: 'intended', store, ...first });
+
+  it.each([
+    ['7,tux,3,k1,2.50', intended, [1, 0], /^$/],
+    ['7,tux,3,k1,', '', [1, 0], /^$/],
+    ['', intended, [0, 1], /^$/],
+    ['7,tux,3,k', intended, [0, 1], /csv, line 2 is incomplete/],
+    ['7,tux,3,k1,2.', intended, [0, 1], /csv, line 2 is incomplete/],
+    ['7,tux\n', '', [0, 0], /csv, line 2 is not an order/],
+    ['', 'oops\n{"kind', [0, 0], /line 2 is incomplete.*line 1 is not a journal entry/],
+    ['', intended.replace('8080', '9000'), [0, 0], /line 1 is an unresolved order at/],
+  ])('reads or warns of every line of the rows %j and the journal %j', async (rows, journal, counts, warning) => {
+    writeFileSync(join(folder, 'client-1.csv'), `\ufeffnumber,name,quantity,key,cost\n${rows}`);
+    writeFileSync(join(folder, 'client-1.journal'), journal);
+    const warnings: string[] = [];
+
+    const records = await FileOrderRecords.open({
+      folder,
+      client: 'client-1',
+      store,
+      onWarning: (text) => warnings.push(text),
+    });
+    await records.close();
+
+    expect([records.acknowledged().length, records.pending().length]).toEqual(counts);
+    expect(warnings.join()).toMatch(warning);
+    expect(csv()).toMatch(/\n$/);
+  });
+
   it('ignores pending orders that were recorded for another store URL', async () => {
     const other = await openFiles('http://127.0.0.1:9000');
     await other.intend(first);

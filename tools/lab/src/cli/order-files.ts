@@ -5,9 +5,12 @@ import { type AcknowledgedOrder, parseOrderRecords } from '../verification/ackno
 import { typedPath } from './typed-path.js';
 
 /** Reads the orders in a client's order file, an `orders.csv` or an export. */
-export async function readOrders(source: string): Promise<readonly AcknowledgedOrder[]> {
+export async function readOrders(
+  source: string,
+  warn?: (message: string) => void,
+): Promise<readonly AcknowledgedOrder[]> {
   const path = typedPath(source);
-  if ((await findExport(path)) === undefined) return parseOrderRecords(readOrderFile(path), source);
+  if ((await findExport(path)) === undefined) return parseOrderRecords(readOrderFile(path), source, warn);
   const { StoreState } = await import('../moving/store-state.js');
   const { states } = await readStoreFile(path);
   return StoreState.ofExports(states).placedOrders.map((order) => ({ ...order, source }));

@@ -238,7 +238,8 @@ export function labProgram(ports: ProgramPorts): Command {
     .option('--wait <ms>', 'how long to wait for the store to become idle', wholeNumber, idleWaitMsDefault)
     .option('--allow-unchecked', 'do not fail because of replicas that are dead or paused')
     .action(async (options: ClientOptions & VerifySettings) => {
-      const acknowledged = (await Promise.all((options.orders ?? []).map(readOrders))).flat();
+      const warn = (message: string): void => ports.stderr(`Warning: ${message}`);
+      const acknowledged = (await Promise.all((options.orders ?? []).map((file) => readOrders(file, warn)))).flat();
       const { wait: restWaitMs, allowUnchecked = false } = options;
       const report = (await send(options, {
         kind: 'verify',

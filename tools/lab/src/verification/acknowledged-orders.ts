@@ -23,13 +23,17 @@ export interface AcknowledgedOrder extends OrderContent {
 }
 
 /**
- * Parses a client's order file: a header with at least `number,name,quantity`, then one order per line. A last line
- * that was truncated by a crash is ignored.
+ * Parses a client's order file: a header with at least `number,name,quantity`, then one order per line. `warn`
+ * receives a message for all text that is not checked, such as a last line that a crash truncated.
  */
-export function parseOrderRecords(text: string, source: string): readonly AcknowledgedOrder[] {
-  // Every complete line ends with a line feed, and no cell contains one. Text after the last line feed is therefore a
-  // torn line.
-  const [columns = [], ...rows] = readRows(text.slice(0, text.lastIndexOf('\n') + 1), source);
+export function parseOrderRecords(
+  text: string,
+  source: string,
+  warn: (message: string) => void = () => undefined,
+): readonly AcknowledgedOrder[] {
+  // No cell contains a line break, so only the text after the last one can be a truncated line.
+  const end = Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r')) + 1 || text.length;
+  const [columns = [], ...rows] = readRows(text.slice(0, end), source);
   const [number, name, quantity, key, cost] = ['number', 'name', 'quantity', 'key', 'cost'].map((column) =>
     columns.indexOf(column),
   ) as [number, number, number, number, number];
@@ -40,7 +44,10 @@ export function parseOrderRecords(text: string, source: string): readonly Acknow
     );
   }
   const optional = optionalFields.filter(({ field }) => columns.includes(field));
-  return rows.map((cells, offset) => {
+  const warnOf = (offset: number, what: string): void => warn(`${source}, line ${offset + 2} ${what}`);
+  const toOrder = (cells: readonly string[], offset: number): AcknowledgedOrder => {
+    if (cells.slice(columns.length).some((cell) => cell !== ''))
+      warnOf(offset, 'has more cells than the header. The extra cells are not checked.');
     const order = {
       number: Number(cells[number]),
       name: fromSpreadsheetText(cells[name] ?? ''),
@@ -62,12 +69,30 @@ export function parseOrderRecords(text: string, source: string): readonly Acknow
       throw new LabError('invalid-command', `${source}, line ${offset + 2} is not a valid order: '${cells.join(',')}'`);
     }
     return order;
-  });
+  };
+  const orders = rows.map(toOrder);
+  const last = text.slice(end);
+  if (last.trim() === '') return orders;
+  try {
+    const [cells = []] = readRows(last, source);
+    // Order files have costs with two decimals, so a shorter one at the very end may have lost digits.
+    const isCostCut = cost === cells.length - 1 && /^\d+(?:\.\d?)?$/.test(cells[cost] ?? '');
+    if (cells.length >= columns.length) {
+      const order = toOrder(isCostCut ? cells.slice(0, -1) : cells, rows.length);
+      if (isCostCut)
+        warnOf(rows.length, 'may be truncated, so its cost is not checked. If it is complete, end it with a newline.');
+      return [...orders, order];
+    }
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+  }
+  warnOf(rows.length, `is not a complete order, and is not checked: ${JSON.stringify(last.slice(0, 200))}`);
+  return orders;
 }
 
 function readRows(text: string, source: string): readonly (readonly string[])[] {
   try {
-    return parse(text, { bom: true, relax_column_count: true });
+    return parse(text, { bom: true, relax_column_count: true, record_delimiter: ['\r\n', '\n', '\r'] });
   } catch (cause) {
     if (!(cause instanceof CsvError)) throw cause;
     throw new LabError('invalid-command', `${source} is not a client's order file: ${cause.message}`, { cause });

@@ -301,8 +301,22 @@ describe('parseOrderRecords (parses a client’s CSV file of orders)', () => {
     expect(parseOrderRecords(text, 'c.csv').map(({ name }) => name)).toEqual(['Lego® car (red), 3+', '=1+1']);
   });
 
-  it('ignores a last line that a crash truncated', () => {
-    expect(parseOrderRecords('number,name,quantity\n0,tux,3\n1,le', 'c.csv').map(({ number }) => number)).toEqual([0]);
+  it.each([
+    ['1,lego,1,2.50', [1, 2.5], /^$/],
+    ['1,lego,1,2.50\n2,fox,1,3.00\r', [1, 2.5, 3], /^$/],
+    ['1,lego,1,2.', [1, undefined], /line 3 .* its cost is not checked/],
+    ['1,le', [1], /c\.csv, line 3 is not a complete order/],
+    ['1,"le', [1], /line 3 is not a complete order/],
+    ['1,lego,1,2.50,2,fox\n', [1, 2.5], /line 3 has more cells/],
+  ])('reads the ending %j, or warns of what it does not check', (ending, costs, warning) => {
+    const warnings: string[] = [];
+
+    const orders = parseOrderRecords(`number,name,quantity,cost\r\n0,tux,3,1.00\r\n${ending}`, 'c.csv', (text) =>
+      warnings.push(text),
+    );
+
+    expect(orders.map(({ cost }) => cost)).toEqual(costs);
+    expect(warnings.join()).toMatch(warning);
   });
 
   it('finds the columns by name', () => {
