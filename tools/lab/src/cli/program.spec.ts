@@ -57,6 +57,21 @@ describe('the CLI of the lab, the supervisor process that runs a local toy store
     },
   );
 
+  it.each([
+    [{}, 0],
+    [{ ordersRefused: 'no leader' }, 1],
+    [{ ordersUnknown: 'no response' }, 1],
+    [{ services: [] }, 1],
+    [{ services: [], frontends: [{ reachesLeader: false }, { reachesLeader: true }] }, 0],
+  ])('reports in the exit code whether orders are accepted only with --check (%j, %d)', async (fields, exitCode) => {
+    const status = { services: [{ state: 'dead' }, { reachesLeader: true }], ...fields };
+
+    const plain = await run(['status', '--json'], status);
+
+    expect(plain.exitCode).toBe(0);
+    expect(await run(['status', '--json', '--check'], status)).toEqual({ ...plain, exitCode });
+  });
+
   it('warns, after it restores a toy store from an export file, that order numbers issued since the export will be reused', async () => {
     expect((await run(['import', '/a'])).out.join()).toMatch(/next order gets number 3\..*issued again.*idempotency/);
   });

@@ -7,7 +7,7 @@ import { isStandardOutput } from '../moving/file-target.js';
 import type { CutReport } from '../network/fault-network.js';
 import type { ProcessPair } from '../network/link-table.js';
 import type { ExplainReport } from '../observation/explain-product.js';
-import type { StatusReport } from '../observation/status-report.js';
+import { acceptsOrders, type StatusReport } from '../observation/status-report.js';
 import { parseSignal } from '../supervision/kill-signal.js';
 import type { HealReport } from '../store/local-store.js';
 import type { NamedProcess } from '../supervision/supervisor.js';
@@ -90,7 +90,10 @@ export function labProgram(ports: ProgramPorts): Command {
       ).env('ENGINE'),
     )
     .addOption(
-      new Option('--currency <code>', 'the ISO 4217 code of all prices, such as EUR (default: USD)').env('CURRENCY'),
+      new Option(
+        '--currency <code>',
+        'the ISO 4217 code of all prices, such as EUR (default: the recorded one, or USD)',
+      ).env('CURRENCY'),
     )
     .option('--no-restock', 'leave sold-out toys sold out, as RESTOCK=off does')
     .option('--faults', 'enable fault injection, which the cut, heal and fault commands need')
@@ -140,11 +143,14 @@ export function labProgram(ports: ProgramPorts): Command {
   const clientCommand = (nameAndArguments: string, description: string): Command =>
     clientCommandIn(program, nameAndArguments, description);
 
-  clientCommand('status', 'show the state of each process').action(async (options: ClientOptions) => {
-    const report = (await send(options, { kind: 'status' })) as StatusReport;
-    print(options, report, statusTable);
-    if (report.services.some(({ rejection }) => rejection !== undefined)) ports.exitCode(1);
-  });
+  clientCommand('status', 'show the state of each process')
+    .option('--check', 'exit with code 1 unless orders are accepted; places no order')
+    .action(async (options: ClientOptions & { check?: boolean }) => {
+      const report = (await send(options, { kind: 'status' })) as StatusReport;
+      print(options, report, statusTable);
+      const isRejected = report.services.some(({ rejection }) => rejection !== undefined);
+      if (options.check ? !acceptsOrders(report) : isRejected) ports.exitCode(1);
+    });
   clientCommand(
     'explain <product>',
     'explain for each frontend why a request for a product would hit or miss its cache',

@@ -107,6 +107,11 @@ export function reportStatus(
   return { leader: leaderOf(rows, 'order'), catalogLeader: leadingCatalogOf(rows), services: rows, cut };
 }
 
+/** Whether the report shows that a shopper can order: the leaders work, and a frontend is known to reach them. */
+export function acceptsOrders({ ordersRefused, ordersUnknown, services, frontends = services }: StatusReport): boolean {
+  return (ordersRefused ?? ordersUnknown) === undefined && frontends.some(({ reachesLeader }) => reachesLeader);
+}
+
 /** Whether the process is unreachable or rejects status requests, in which case it may still be working. */
 export function isUnknown({ state, rejection }: ServiceStatus): boolean {
   return state === 'silent' || rejection !== undefined;
