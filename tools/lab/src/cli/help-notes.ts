@@ -26,9 +26,12 @@ A comment starts with # or ;, and a comment after a value needs a space before t
 reads the same file, leave out "export" and comments after values.`;
 
 const commandNotes: Readonly<Record<string, string>> = {
-  status: `With --env, a process is running, silent (unreachable from this machine) or rejected. Its
+  status: `With --check, the exit code is 0 if orders are accepted through at least one frontend, and 1 if they
+are refused, if that cannot be determined, or if no store is running.
+
+With --env, a process is running, silent (unreachable from this machine) or rejected. Its
 "rejection" is wrong-secret, wrong-address (a process with another id has this address) or
-unexplained (another 401, such as a proxy's). The exit code is 1 if a process rejects the lab.
+unexplained (another 401, such as a proxy's). Plain status exits with 1 if a process rejects the lab.
 The frontends are those that the leading catalog knows. One that has died stays listed for an hour,
 or until another catalog leads.
 
@@ -175,7 +178,7 @@ the whole logs of the most up-to-date order replica and catalog as committed, an
   - Units that the catalog sold to lost orders stay out of stock, and are booked as an adjustment.
   - Orders that the catalog lacks are deducted from the stock.
   - Toys that the catalog lacks count as removed, until you import them again.
-The shop settings come from --env, or else from the last npm start. The file is written, but the
+The shop settings come from --env, or else from the folder's record. The file is written, but the
 exit code is 1, if no catalog is intact, its history differs from that of the orders, or an
 orders.csv has later orders ("problems").
 
@@ -187,6 +190,9 @@ also present if a running store could not write, and "unread" then lists members
 
   import: `An import into an existing store is rejected without --replace. A store whose import was interrupted
 does not start. The file - is standard input.
+
+On one machine, --replace verifies the new store before it moves the old one into replaced-DATE. It
+keeps the cluster secret and, without --catalogs, the number of catalogs (made odd on local disks).
 
 With --env, the command creates the folders order and catalog in --data-dir, and gives them to the
 owner of --data-dir if it runs as root. It stops if CURRENCY differs from the export's, or if only the

@@ -1,13 +1,20 @@
 import { resolve } from 'node:path';
 import { isStream } from '../moving/file-target.js';
+import { replaceStore } from '../moving/replace-store.js';
 import { readStaged } from '../moving/staged-file.js';
 import { findExport, readStoreFile } from '../moving/store-file.js';
 import { StoreState } from '../moving/store-state.js';
+import { catalogsIn } from '../store/catalog-count.js';
 import { startStore } from '../store/start-store.js';
 import type { ImportReport, ImportStore } from './moving-commands.js';
 import { readMembersFile } from './settings-files.js';
 import { storeSettings } from './store-settings.js';
 import { typedPath } from './typed-path.js';
+
+interface LocalImport {
+  readonly file: string;
+  readonly catalogs?: number | undefined;
+}
 
 /** Performs a dry run: loads and verifies the file in memory, so that it needs no writable folder. */
 async function tryImport(file: string, dataDir: string): Promise<ImportReport> {
@@ -20,7 +27,11 @@ export const importStore: ImportStore = async ({ dataDir, environmentFile, engin
   if (dryRun) return tryImport(options.file, dataDir);
   if (environmentFile === undefined) {
     const importFrom = (file: string): Promise<ImportReport> =>
-      importInto(resolve(dataDir), { ...options, file }, engine === undefined ? {} : { ENGINE: engine });
+      (replace ? importOver : importInto)(
+        resolve(dataDir),
+        { ...options, file },
+        engine === undefined ? {} : { ENGINE: engine },
+      );
     return isStream(options.file) ? readStaged({ file: options.file, dataDir }, importFrom) : importFrom(options.file);
   }
   const { importMachine } = await import('../moving/import-machine.js');
@@ -31,10 +42,23 @@ export const importStore: ImportStore = async ({ dataDir, environmentFile, engin
   });
 };
 
+/** Like {@link importInto}, but replaces a store. The new one has as many catalogs, if its engine allows that number. */
+function importOver(
+  dataDir: string,
+  { file, catalogs }: LocalImport,
+  engine: Readonly<Record<string, string>>,
+): Promise<ImportReport> {
+  return replaceStore(dataDir, (folder) => {
+    const previous = catalogsIn(dataDir) ?? 1;
+    const allowed = engine['ENGINE'] || previous % 2 === 1 ? previous : previous + 1;
+    return importInto(folder, { file, catalogs: catalogs ?? allowed }, engine);
+  });
+}
+
 /** Imports the file into a new store, which runs only until it has been verified. */
 async function importInto(
   dataDir: string,
-  { file, catalogs }: { readonly file: string; readonly catalogs?: number | undefined },
+  { file, catalogs }: LocalImport,
   engine: Readonly<Record<string, string>>,
 ): Promise<ImportReport> {
   const store = await startStore({

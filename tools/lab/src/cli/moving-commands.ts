@@ -25,7 +25,7 @@ interface ImportOptions extends ClientOptions {
   readonly catalogs?: number;
 }
 
-/** The import does not apply the exported store's settings, so the new store must be configured with them. */
+/** The new store must be configured with the exported store's settings. Only the lab keeps the currency by itself. */
 export interface ImportReport extends ExportedSettings {
   readonly dataDir: string;
   readonly orders: number;
@@ -140,17 +140,12 @@ function addImportCommand(program: Command, { importStore, print, wholeNumber }:
         'ENGINE',
       ),
     )
-    .option('--replace', "with --env: move this machine's stopped order replica and catalog into a subfolder")
+    .option('--replace', 'move the stopped store in --data-dir into a subfolder, and put the new one in its place')
     .option('--catalogs <count>', 'how many catalogs the new store has', wholeNumber)
     .option('--dry-run', 'only validate the file: load it into memory and check every invariant')
     .option('--json', 'print one JSON document on stdout')
     .action(async (file: string, options: ImportOptions, command: Command) => {
       const { dataDir, env, engine, catalogs, replace, dryRun = false } = options;
-      if (replace && env === undefined)
-        throw new LabError(
-          'invalid-command',
-          '--replace needs --env. Nothing was changed. On one machine, import into a new folder.',
-        );
       if (env !== undefined && !dryRun) requireMachineOptions(command);
       const report = await importStore({
         ...(dryRun && { dryRun }),
@@ -171,7 +166,7 @@ function addImportCommand(program: Command, { importStore, print, wholeNumber }:
             : isOnServer
               ? `The server in ${env} has ${imported}, as exported; every invariant holds. Start the services on all machines, without another import.`
               : `This machine's order replica and catalog in ${dataDir} have ${imported}, as exported; every invariant holds. Import the same file on each of the other machines, and then start the services on all of them. Keep any other machine of the old store off.`;
-        return [result, ...replacedLines(report), ...restockLines(report), reissueWarning(orders)].join('\n');
+        return [result, ...replacedLines(report, options), ...restockLines(report), reissueWarning(orders)].join('\n');
       });
     });
 }
@@ -192,13 +187,14 @@ function contents(orders: number, products: number): string {
   return `${counted(orders, 'order')} and ${counted(products, 'product')}`;
 }
 
-function replacedLines({ replaced, orders, isOnServer }: ImportReport): readonly string[] {
+function replacedLines({ replaced, orders, isOnServer }: ImportReport, { env }: ImportOptions): readonly string[] {
   if (replaced === undefined) return [];
   const remedy = isOnServer
     ? 'start the old store with its own settings and export it'
     : 'export that folder with --offline';
   const loss = ` THE FILE LACKS ${counted(replaced.orders - orders, 'order')} of theirs, from number ${orders}. To lose none, ${remedy}, and import the result instead.`;
-  return [`The old order replica and catalog are now in ${replaced.folder}.${replaced.orders > orders ? loss : ''}`];
+  const members = env === undefined ? "store's folders" : 'order replica and catalog';
+  return [`The old ${members} are now in ${replaced.folder}.${replaced.orders > orders ? loss : ''}`];
 }
 
 const catalogDefaults: Readonly<Record<string, number>> = { RESTOCK_LEVEL: 100, RESTOCK_INTERVAL_MS: 10_000 };

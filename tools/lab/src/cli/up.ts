@@ -13,7 +13,8 @@ import { storeSettings } from './store-settings.js';
 import { hasPassword, redactEngine } from '../store/redact-engine.js';
 import { engineEnvironment } from '../store/store-name.js';
 import { LabError, messageOf } from '../lab-error.js';
-import { recordSettings } from '../moving/offline-settings.js';
+import { announceStart, recordedCurrency, recordStart } from '../store/reopening.js';
+import { settledWithin } from '../supervision/managed-process.js';
 import { watchFirstImport } from '../toys/first-import.js';
 import { stopOnHangUp } from './stop-on-hang-up.js';
 import { surviveErrors } from './survive-errors.js';
@@ -42,8 +43,10 @@ export async function up(options: UpOptions & { log: (line: string) => void }): 
   const env = {
     ...storeSettings(process.env, typedPath),
     ...(options.engine !== undefined && { ENGINE: options.engine }),
+    ...(await recordedCurrency(dataDir, process.env)),
     ...shopSettings(options),
   };
+  const start = { dataDir, env: { ...process.env, ...env }, log };
   const toys = (env as Record<string, string | undefined>)['TOYS_CSV'];
   if (toys !== undefined && existsSync(join(dataDir, 'catalog', 'catalog.csv')))
     log(
@@ -56,6 +59,7 @@ export async function up(options: UpOptions & { log: (line: string) => void }): 
   const firstImport = watchFirstImport(dataDir);
   let starting: LocalStore | undefined;
   let ready = false;
+  let isCancelled = false;
   const interrupts = new Interrupts({
     onFirst: (signal) => {
       log(`${signal}: stopping the store. A second signal stops it immediately.`);
@@ -83,8 +87,14 @@ export async function up(options: UpOptions & { log: (line: string) => void }): 
         log(
           `${name} is missing, and the store opens without it. ${why}\nTo start it again: npm run lab -- start ${name}`,
         ),
-      onStarting: (store) => {
+      beforeSpawn: async (store) => {
         starting = store;
+        if (interrupts.signal.aborted) return store.stop();
+        const waitMs = await announceStart(start, 'press Ctrl-C or run: npm run lab -- down');
+        await settledWithin(store.stopped, waitMs);
+        isCancelled = store.isStopping;
+      },
+      onStarting: (store) => {
         log(
           `Starting ${several(store, 'catalog')}, three order replicas and ${several(store, 'frontend')} in ${dataDir} …`,
         );
@@ -94,7 +104,6 @@ export async function up(options: UpOptions & { log: (line: string) => void }): 
         });
         // Load the rest of the export's code now, because `git clean` deletes it together with the data folder.
         import('../moving/store-state.js').catch((error: unknown) => log(messageOf(error)));
-        if (interrupts.signal.aborted) void store.stop();
       },
       onUnexpectedExit: (name, exit) => {
         // During startup, the error from startStore already reports the exit, with the last log lines.
@@ -105,16 +114,14 @@ export async function up(options: UpOptions & { log: (line: string) => void }): 
       },
     });
     ready = true;
-    await recordSettings(dataDir, { ...process.env, ...env }).catch((error: unknown) =>
-      log(`The settings could not be recorded for export --offline: ${messageOf(error)}`),
-    );
+    if (!store.isStopping) recordStart(start);
     const report = firstImport();
     if (report !== undefined) options.log(report.text);
     log(welcome(store));
     await store.stopped;
     log('Everything has stopped.');
   } catch (error) {
-    if (!interrupts.signal.aborted) {
+    if (!interrupts.signal.aborted && !isCancelled) {
       const report = firstImport();
       throw report?.usable === false ? new LabError('start-failed', report.text, { cause: error }) : error;
     }

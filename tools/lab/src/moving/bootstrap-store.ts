@@ -5,20 +5,23 @@ import { LabError, messageOf } from '../lab-error.js';
 import { logServer } from '../store/log-server.js';
 import type { ServiceSpec } from '../topology/store-topology.js';
 import type { VerifyReport } from '../verification/verify-report.js';
+import type { ExportedSettings } from './exported-settings.js';
+import { recordSettings } from './recorded-settings.js';
+import { clearRetirement } from './retirement.js';
 import type { StoreFigures, StoreFile } from './store-file.js';
 
 /**
  * The marker file that is in the data folder until an import has been verified. While it exists, the store may be
  * incomplete.
  */
-const markerFileName = 'import-unfinished';
+export const importMarkerFileName = 'import-unfinished';
 
 /** Throws if an import into the folder was interrupted, because the folder then contains an incomplete store. */
 export function requireNoHalfImport(dataDir: string): void {
-  if (!existsSync(join(dataDir, markerFileName))) return;
+  if (!existsSync(join(dataDir, importMarkerFileName))) return;
   throw new LabError(
     'data-folder',
-    `An import into ${dataDir} was interrupted: the folder contains an incomplete store. Nothing was started. Remove the folder and import again.`,
+    `An import into ${dataDir} was interrupted: the folder contains an incomplete store. Nothing was started. Import again with --replace, which archives what is there.`,
   );
 }
 
@@ -32,7 +35,7 @@ export function requireNewStore(dataDir: string, storeName: string | undefined):
       'invalid-command',
       `An import generates a new store name for the server and saves it in ${join(dataDir, 'store-name')}. Nothing was changed. Unset STORE_NAME=${storeName}.`,
     );
-  requireNoStore(dataDir, 'Choose a new folder with --data-dir.');
+  requireNoStore(dataDir, 'To archive that store, add --replace. Or choose a new folder with --data-dir.');
 }
 
 /** Throws if the folder contains a store or a part of one that is not `ignored`. `advice` ends the error's message. */
@@ -60,7 +63,7 @@ interface NewStore {
  */
 export async function bootstrapStore(file: StoreFile, store: NewStore): Promise<void> {
   const { dataDir, specs } = store;
-  const mark = join(dataDir, markerFileName);
+  const mark = join(dataDir, importMarkerFileName);
   writeFileSync(mark, 'This is not a whole store yet.\n');
   try {
     await bootstrapGroups(file, store);
@@ -89,10 +92,10 @@ async function bootstrapGroups({ states }: StoreFile, { specs, env }: NewStore):
   }
 }
 
-/** Completes the import by removing the marker file. Throws if the started store does not match the export file. */
+/** Records the export's settings and removes the marker file. Throws if the started store does not match the file. */
 export function finishImport(
   dataDir: string,
-  expected: StoreFigures,
+  expected: StoreFigures & { readonly settings: ExportedSettings },
   { ok, orders, replicas, violations }: VerifyReport,
 ): void {
   const others = replicas.filter(({ hash }) => hash !== expected.hash);
@@ -101,7 +104,9 @@ export function finishImport(
       'data-folder',
       `The store in ${dataDir} has ${counted(orders, 'order')}, and the file has ${expected.orders}; ${
         violations[0]?.detail ?? 'their contents differ.'
-      } The imported store cannot be used. Remove the folder and import again.`,
+      } The imported store cannot be used. Import again with --replace.`,
     );
-  rmSync(join(dataDir, markerFileName));
+  recordSettings(dataDir, expected.settings);
+  clearRetirement(dataDir);
+  rmSync(join(dataDir, importMarkerFileName));
 }

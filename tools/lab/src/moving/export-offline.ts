@@ -7,7 +7,7 @@ import type { Environment } from '@toystore/service';
 import { messageOf } from '../lab-error.js';
 import { csvCopies, lastOrderIn } from './csv-copies.js';
 import { exportError } from './export-error.js';
-import { recordedSettings, settingsIn } from './offline-settings.js';
+import { recordedSettings, settingsIn } from './recorded-settings.js';
 import { type SavedExport, saveExport } from './save-export.js';
 import type { MovedGroup } from './store-file.js';
 import { type ReconciledStore, StoreState } from './store-state.js';

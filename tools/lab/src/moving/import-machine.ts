@@ -8,7 +8,7 @@ import type { ImportReport } from '../cli/moving-commands.js';
 import { LabError, messageOf } from '../lab-error.js';
 import { requireNoStore } from './bootstrap-store.js';
 import { lastOrderIn } from './csv-copies.js';
-import { settingsIn } from './offline-settings.js';
+import { settingsIn } from './recorded-settings.js';
 import { archiveMembers, folderNames, requireSilentReplicas, requireStoppedMembers } from './replaced-members.js';
 import { type MovedGroup, movedGroups, readStoreFile, type StoreFile } from './store-file.js';
 import { StoreState } from './store-state.js';

@@ -15,11 +15,16 @@ const probeTimeoutMs = 3000;
 /** Throws if a member is running on a folder in `dataDir`. */
 export async function requireStoppedMembers(dataDir: string): Promise<void> {
   for (const group of movedGroups) {
-    const folder = join(dataDir, folderNames[group]);
-    // Any other error concerns a log that is absent or damaged, which is a reason to replace it.
-    const error = await readStoppedMember(folder, group).catch((cause: unknown) => cause);
-    if (error instanceof StoreInUseError) throw stillRunning(`Process ${error.holder?.pid} is running on ${folder}`);
+    const member = await runningMemberIn(join(dataDir, folderNames[group]), group);
+    if (member !== undefined) throw stillRunning(member);
   }
+}
+
+/** Describes the process that has locked the log of `group` in `folder`, if there is one. */
+export async function runningMemberIn(folder: string, group: MovedGroup): Promise<string | undefined> {
+  // Any other error concerns a log that is absent or damaged, which is a reason to replace it.
+  const error = await readStoppedMember(folder, group).catch((cause: unknown) => cause);
+  return error instanceof StoreInUseError ? `Process ${error.holder?.pid} is running on ${folder}` : undefined;
 }
 
 /** Throws if an order replica responds. On PostgreSQL or etcd, it locks no folder, and can sell on its own. */
@@ -41,11 +46,15 @@ function stillRunning(what: string): LabError {
   );
 }
 
+export function archivePath(dataDir: string): string {
+  return join(dataDir, `replaced-${new Date().toISOString().replaceAll(':', '')}`);
+}
+
 /** Moves the members' folders into a new subfolder, and resolves to its path, or to undefined if there are none. */
 export async function archiveMembers(dataDir: string): Promise<string | undefined> {
   const names = Object.values(folderNames).filter((name) => existsSync(join(dataDir, name)));
   if (names.length === 0) return undefined;
-  const archive = join(dataDir, `replaced-${new Date().toISOString().replaceAll(':', '')}`);
+  const archive = archivePath(dataDir);
   await mkdir(archive);
   for (const name of names) await rename(join(dataDir, name), join(archive, name));
   return archive;

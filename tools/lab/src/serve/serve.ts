@@ -4,6 +4,7 @@ import { loadLabSettings } from '../cli/settings-files.js';
 import { LabError } from '../lab-error.js';
 import { probeReadiness } from '../observation/observe-service.js';
 import { ServicePeers } from '../observation/service-peers.js';
+import { announceStart, recordedCurrency, recordStart } from '../store/reopening.js';
 import { Housekeeping } from '../supervision/housekeeping.js';
 import { isPortFree } from '../topology/free-ports.js';
 import type { ServiceKind, ServiceSpec } from '../topology/store-topology.js';
@@ -27,6 +28,8 @@ export async function serve(target: string, context: ServeContext): Promise<void
   }
 
   for (const notice of loadLabSettings()) log(notice);
+  const dataDir = servedDataDir(checkout);
+  Object.assign(process.env, await recordedCurrency(dataDir, process.env));
   const store = servedStore(checkout, process.env);
   const served = store.filter(({ kind, name }) => kind === target || name === target);
   if (served.length === 0) {
@@ -37,6 +40,12 @@ export async function serve(target: string, context: ServeContext): Promise<void
     );
   }
   for (const spec of served) await requireFreePorts(spec);
+  // Each service has its own task. Only the catalog's task waits, because nothing is sold or refilled without it.
+  if (served.some(({ kind }) => kind === 'catalog')) {
+    const waitMs = await announceStart({ dataDir, env: process.env, log }, 'press Ctrl-C.');
+    const deadline = performance.now() + waitMs;
+    if (!(await pollUntil(() => performance.now() >= deadline, context.signal))) return;
+  }
   await serveTogether(served, store, context);
 }
 
@@ -48,12 +57,15 @@ async function serveTogether(
 ): Promise<void> {
   const stop = new AbortController();
   const signal = AbortSignal.any([context.signal, stop.signal]);
-  const file = new TaskFile(servedDataDir(context.checkout), store, process.env);
+  const dataDir = servedDataDir(context.checkout);
+  const file = new TaskFile(dataDir, store, process.env);
   const housekeeping = new Housekeeping(context.log);
   const runs = served.map((spec) =>
     serveProcess(spec, { ...context, signal }, async ({ pid, ended }) => {
       if (pid !== undefined)
         housekeeping.run(`Lab commands cannot find ${spec.name}`, () => file.recordRun(spec.name, pid));
+      if (spec.kind === 'catalog' && (await untilOpen([spec], ended)))
+        recordStart({ dataDir, env: process.env, log: context.log });
       if (spec.kind === 'frontend' && (await untilOpen(store, ended)))
         context.log(`The toy store is open: ${spec.url}`);
     }),

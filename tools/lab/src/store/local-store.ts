@@ -77,6 +77,11 @@ export class LocalStore extends RunningStore {
     return this.urls[0];
   }
 
+  /** Whether {@link stop} has been called. */
+  get isStopping(): boolean {
+    return this.stopping !== undefined;
+  }
+
   /** Whether network partitions ({@link cut}) and process faults ({@link fault}) can be injected. */
   get hasFaults(): boolean {
     return this.network !== undefined;
@@ -115,7 +120,7 @@ export class LocalStore extends RunningStore {
 
   /** Spawns a dead process and returns immediately. Use {@link startAndWait} to learn whether it starts successfully. */
   start(name: string): NamedProcess {
-    if (this.stopping !== undefined) throw new LabError('no-store', 'The store is being stopped.');
+    if (this.isStopping) throw new LabError('no-store', 'The store is being stopped.');
     const started = this.supervisor.start(name);
     this.traffic.note('mend', `${name} started`);
     return started;
@@ -273,7 +278,7 @@ export class LocalStore extends RunningStore {
   }
 
   protected override members(): StoreMembers {
-    if (this.stopping !== undefined) throw new LabError('no-store', 'The store is being stopped.');
+    if (this.isStopping) throw new LabError('no-store', 'The store is being stopped.');
     return super.members();
   }
 

@@ -4,6 +4,7 @@ import type { LabCommand } from '../control/lab-command.js';
 import { parseFaultCommand } from '../faults/process-faults.js';
 import { faultShortcuts } from '../hints/fault-shortcuts.js';
 import { suggestionsFor } from '../hints/suggestions.js';
+import { markRetired } from '../moving/retirement.js';
 import { runDataCommand } from './data-command.js';
 import { labViewOf } from './lab-view.js';
 import type { LocalStore } from './local-store.js';
@@ -11,7 +12,11 @@ import type { LocalStore } from './local-store.js';
 const lessons = new Lessons(simulatorRules(new URL('../../../simulate/dist/main.js', import.meta.url)));
 
 /** Executes a command from the control endpoint, and resolves to the body of its JSON response. */
-export async function runCommand(store: LocalStore, command: LabCommand): Promise<unknown> {
+export async function runCommand(
+  store: LocalStore,
+  command: LabCommand,
+  onNotice: (message: string) => void = () => undefined,
+): Promise<unknown> {
   switch (command.kind) {
     case 'kill':
       return store.kill(command.name, command.signal);
@@ -36,6 +41,7 @@ export async function runCommand(store: LocalStore, command: LabCommand): Promis
     case 'export': {
       if (!command.down) return runDataCommand(store, command);
       const report = await store.export(command.file, { withoutOrders: true });
+      markRetired(store.dataDir, { by: 'export --down', orders: report.orders }, onNotice);
       void store.stop();
       return report;
     }

@@ -85,6 +85,8 @@ export interface StartStoreOptions {
    * Otherwise every process must be ready.
    */
   readonly onMissing?: (missing: MissingProcess) => void;
+  /** Awaited when the store accepts commands, before any process is spawned. A rejection cancels the start. */
+  readonly beforeSpawn?: (store: LocalStore) => Promise<void>;
   /** Called once, after the processes have been spawned and before they are ready. */
   readonly onStarting?: (store: LocalStore) => void;
 }
@@ -164,7 +166,7 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
   const [url] = urls;
   const control = new ControlServer(
     (command) =>
-      runCommand(store, command).catch((error: unknown) => {
+      runCommand(store, command, options.onNotice).catch((error: unknown) => {
         // The error message may suggest shell commands. Add the data folder to them here, because the lab page that may
         // show the message does not know the folder.
         throw error instanceof LabError
@@ -212,6 +214,8 @@ async function start(options: StartStoreOptions): Promise<LocalStore> {
   const store = new LocalStore({ dataDir, urls, pageUrls, supervisor, peers, release, ...(network && { network }) });
   try {
     if (imported !== undefined) await bootstrapStore(imported, { dataDir, specs, env });
+    await options.beforeSpawn?.(store);
+    if (store.isStopping) throw new LabError('no-store', 'The store was stopped before its processes started.');
     supervisor.startAll();
     options.onStarting?.(store);
     const limit = { limitMs: options.readyLimitMs ?? readyLimitMsDefault };

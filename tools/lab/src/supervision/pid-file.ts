@@ -36,7 +36,7 @@ export async function leftoversEnded(
   }
 }
 
-function hasLeftover(dataDir: string, startOf: typeof processStart): boolean {
+export function hasLeftover(dataDir: string, startOf: typeof processStart): boolean {
   const recorded = readIfPresent(pidFile(dataDir)) ?? '';
   // On macOS, the start time is a date that contains blanks.
   const [, pid, start] = /^([1-9]\d*)(?: (.+))?$/.exec(recorded.trim()) ?? [];

@@ -118,12 +118,12 @@ export class Supervisor {
   }
 
   /**
-   * Starts every process before its callers. Within a group, the member with the highest priority starts first, because
-   * it should become the leader.
+   * Starts every dead process before its callers. Within a group, the member with the highest priority starts first,
+   * because it should become the leader.
    */
   startAll(): readonly NamedProcess[] {
     const lastFirst = stopOrder.flatMap((kind) => this.services().filter(({ spec }) => spec.kind === kind));
-    return lastFirst.toReversed().map(({ name }) => this.start(name));
+    return lastFirst.toReversed().flatMap(({ name, state }) => (state === 'dead' ? this.start(name) : []));
   }
 
   /** Sends the signal. Resolves once the process has ended, or, when it survives the signal or is paused, after a limited wait. */

@@ -1,9 +1,10 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { renameSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { currencyField, durationMs, type Environment, flag, integer } from '@toystore/service';
 import { type ExportedSettings, validSettings } from './exported-settings.js';
 
-const fileName = 'last-settings.json';
+export const settingsFileName = 'last-settings.json';
 const fields = {
   currency: currencyField(),
   isRestocking: flag('RESTOCK', { default: true }),
@@ -21,16 +22,19 @@ export function settingsIn(env: Environment): ExportedSettings {
   return validSettings(Object.fromEntries(entries));
 }
 
-/** Records the shop settings of a start for `export --offline`, because the logs do not contain them. */
-export function recordSettings(dataDir: string, env: Environment): Promise<void> {
-  return writeFile(join(dataDir, fileName), `${JSON.stringify({ isRestocking: true, ...settingsIn(env) })}\n`);
+/** Records the shop settings for the next start and for `export --offline`, because the logs do not contain them. */
+export function recordSettings(dataDir: string, settings: ExportedSettings): void {
+  const path = join(dataDir, settingsFileName);
+  // A crash or a full disk must leave the previous record intact.
+  writeFileSync(`${path}.new`, `${JSON.stringify(settings)}\n`, { flush: true });
+  renameSync(`${path}.new`, path);
 }
 
 export async function recordedSettings(dataDir: string): Promise<ExportedSettings> {
   try {
-    return validSettings(JSON.parse(await readFile(join(dataDir, fileName), 'utf8')) as object);
+    return validSettings(JSON.parse(await readFile(join(dataDir, settingsFileName), 'utf8')) as object);
   } catch {
-    // A missing or damaged record must not prevent a recovery. The import reports that the settings are unknown.
+    // A missing or damaged record must not prevent a recovery or a start, which report the settings as unknown.
     return {};
   }
 }
