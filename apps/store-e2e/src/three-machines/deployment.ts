@@ -108,6 +108,10 @@ export class Deployment {
     await Promise.all(this.runningAt(place).map((service) => (service.kill(signal), once(service, 'exit'))));
   }
 
+  signal(place: number, signal: 'SIGSTOP' | 'SIGCONT'): void {
+    for (const service of this.runningAt(place)) service.kill(signal);
+  }
+
   /** Makes a machine vanish as in a power failure: its peers receive no reset. */
   async powerOff(place: number): Promise<void> {
     await this.network.dropPackets(place);

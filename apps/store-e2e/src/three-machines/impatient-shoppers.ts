@@ -5,11 +5,13 @@ import { createInterface } from 'node:readline';
 import { until } from '../store-under-test.js';
 import { type Deployment, urlOf } from './deployment.js';
 
-/** One attempt to order a toy. `status` is 0 if the frontend did not respond. */
+/** One attempt to order or to read a toy. `status` is 0 if the frontend did not respond. */
 interface Attempt {
+  readonly url: string;
   readonly name: string;
   readonly status: number;
   readonly number?: number;
+  readonly began: number;
   readonly ms: number;
 }
 
@@ -22,11 +24,11 @@ const program = `
     for (let turn = 0; isOpen && Date.now() < end; turn++) {
       const name = ['tux', 'fox', 'whale'][turn % 3];
       const began = Date.now();
-      const request = { method: 'POST', body: JSON.stringify({ name, quantity: 1 }), signal: AbortSignal.timeout(15_000) };
-      const response = await fetch(url + '/orders', request).catch(() => undefined);
+      const [target, request] = url.endsWith('/orders') ? [url, { method: 'POST', body: JSON.stringify({ name, quantity: 1 }) }] : [url + name];
+      const response = await fetch(target, { ...request, signal: AbortSignal.timeout(15_000) }).catch(() => undefined);
       const number = (await response?.json().catch(() => undefined))?.data?.order_number;
-      console.log(JSON.stringify({ name, status: response?.status ?? 0, number, ms: Date.now() - began }));
-      await new Promise((resolve) => setTimeout(resolve, 100));
+      console.log(JSON.stringify({ url, name, status: response?.status ?? 0, number, began, ms: Date.now() - began }));
+      await new Promise((resolve) => setTimeout(resolve, Number(process.env.PAUSE_MS)));
     }
   }));
   process.disconnect();
@@ -38,9 +40,10 @@ export class ImpatientShoppers {
   private readonly child: ChildProcess;
   private readonly closed: Promise<unknown>;
 
-  constructor(deployment: Deployment, places: readonly number[]) {
-    const command = [process.execPath, '--input-type=module', '--eval', program, ...places.map(urlOf)];
-    this.child = deployment.spawn(undefined, command);
+  constructor(deployment: Deployment, places: readonly number[], { paths = ['/orders'], pauseMs = 100 } = {}) {
+    const urls = places.flatMap((place) => paths.map((path) => urlOf(place) + path));
+    const command = [process.execPath, '--input-type=module', '--eval', program, ...urls];
+    this.child = deployment.spawn(undefined, command, { PAUSE_MS: String(pauseMs) });
     const lines = createInterface({ input: this.child.stdout as NodeJS.ReadableStream });
     lines.on('line', (line) => this.attempts.push(JSON.parse(line) as Attempt));
     this.closed = once(lines, 'close');
